@@ -26,8 +26,8 @@ def documented_flags():
 
 
 def mistakes(line, commands):
-    groups = {path.split()[0] for path in commands if " " in path}
     for first, second, rest in MENTION.findall(line):
+        groups = {path.split()[0] for path in commands if " " in path}
         path = f"{first} {second}" if first in groups and second else first
         if path in commands:
             yield from (f"{path} has no --{flag}" for flag in re.findall(r" --([a-z-]+)", rest) if flag not in commands[path])
@@ -48,6 +48,8 @@ def test_every_mentioned_command_exists():
         if name.startswith(OTHERS):
             continue
         for number, line in enumerate(file.read_text(encoding="utf-8", errors="replace").splitlines(), 1):
+            if "goaktctl " not in line:
+                continue
             # Only what a document or a comment marks as code is a command.
             is_text = not line.startswith(("    ", "$ ")) if file.suffix == ".md" else line.lstrip().startswith(("//", "#", "*", "/*"))
             for code in re.findall(r"`([^`]*)`", line) if is_text else [line]:

@@ -34,8 +34,7 @@ def test_every_command_fails_for_a_node_that_is_not_there_or_refuses_the_flag(fo
     """The endpoint is healthy, so a command that ignored the flag would succeed or fail for another reason."""
     cluster = Cluster(folder, 2)
     with cluster.start(0) as first, cluster.start(1) as second:
-        first.ready(), second.ready()
-        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         second.stop()
         wait_for_members(first, [cluster.id(0)])
         node = "nowhere" if state == "unknown" else cluster.id(1)

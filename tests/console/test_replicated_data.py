@@ -1,6 +1,6 @@
 """Replicated data in the web console, in Chromium: scripts/test console. The screenshots are in BUILD/screenshots."""
 from support import build
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster
 from support.console import ADMIN_TOKEN, DIALOG, NAVIGATION, confirm, row_of, sign_in
 from support.copies import converge, plugin_flag
 from support.replicas import Replica
@@ -19,7 +19,7 @@ def test_a_viewer_compares_the_copies_of_a_key_and_an_admin_reads_and_deletes_it
     cluster = Cluster(folder, 2, *flags, plugin_flag(), *PATIENT_MAP, "--remoting.insecure=true", "--cluster.split-brain.strategy=off")
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0, f"--admin.listen=127.0.0.1:{port}") as first, first.ready() and cluster.start(1) as second:
-        wait_for_members(second.ready(), [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         replica = Replica(second)
         for key, word in (("set-online", "ada"), ("set-online", "<b>grace</b>"), ("set-online/lobby", "ada"), ("counter-visits", 1200)):
             replica.write(key, word)

@@ -14,7 +14,7 @@ from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, rows, three_n
 from support.node import Node
 from support.ports import free_ports
 from support.service import Service
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 PLUGIN = f"--plugin={build.plugin('neighbour_plugin')}"
 # The limit of the kind "patient".
@@ -102,7 +102,7 @@ def test_an_accepted_request_is_sent_once_and_its_grain_gets_the_status_and_the_
         assert len(service.requests) == number + 1, path
         assert (notice["status"], notice["body"]) == (status, body), path
         assert reason in notice["reason"] and "hunter2" not in notice["reason"]
-    assert metric(node, 'goakt_activity_attempts_total{kind="patient",outcome="accepted"}') == len(cases)
+    becomes(lambda: metric(node, 'goakt_activity_attempts_total{kind="patient",outcome="accepted"}'), len(cases))
     node.stop()
     assert "hunter2" not in node.log()
 
@@ -118,8 +118,8 @@ def test_a_timeout_and_a_cancellation_abort_the_request(node, service):
     service.release()
     assert outcome(node, "late") == "ok"
     assert len(keys(service.seen("/held/late"))) == 1
-    assert metric(node, 'goakt_activity_attempts_total{kind="hasty",outcome="timed_out"}') >= 1
-    assert metric(node, 'goakt_activity_attempt_seconds_count{kind="hasty"}') >= 2
+    eventually(lambda: metric(node, 'goakt_activity_attempts_total{kind="hasty",outcome="timed_out"}') >= 1)
+    eventually(lambda: metric(node, 'goakt_activity_attempt_seconds_count{kind="hasty"}') >= 2)
     assert outcomes(node, "cancelled") == {} and service.seen("/held/cancelled") == [held]
 
 
@@ -141,7 +141,7 @@ def test_requests_beyond_the_share_of_a_server_wait_and_leave_room_for_other_ser
         eventually("four fifths of 50 requests arrive", lambda: len(service.seen("/held")) == 40)
         eventually("the last ten are postponed more often than they may fail",
                    lambda: metric(node, 'goakt_activity_attempts_total{kind="patient",outcome="postponed"}') > 10 * ATTEMPTS)
-        assert metric(node, 'goakt_limit_reached_total{limit="outgoing_requests",effect="refused"}') > 10 * ATTEMPTS
+        eventually(lambda: metric(node, 'goakt_limit_reached_total{limit="outgoing_requests",effect="refused"}') > 10 * ATTEMPTS)
         assert call(node, "other", f"{other.url}/ok", kind="other") == "ok"
         assert outcomes(node, "many") == {} and len(service.seen("/held")) == 40
         service.release()

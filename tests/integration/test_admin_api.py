@@ -7,10 +7,8 @@ import json
 import time
 
 import jsonschema
-import yaml
 
-from support import build
-from support.admin import UnixConnection
+from support.admin import UnixConnection, admin_openapi
 from support.copies import plugin_flag
 from support.node import Node
 from support.replicas import Replica
@@ -226,7 +224,7 @@ def drive(api):
 
 
 def test_every_operation_responds_as_documented(folder):
-    document = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))
+    document = admin_openapi()
     with Node(folder, "--remoting.enabled=false", plugin_flag()) as node:
         api = Api(node.ready(), document)
         drive(api)

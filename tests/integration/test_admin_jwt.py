@@ -6,12 +6,12 @@ import time
 from support.admin import metric
 from support.api import Api
 from support.certificates import make_loopback_certificate
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster
 from support.findings import check_says
 from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.tokens import ADMIN_AUDIENCE, AUDIENCE, Issuer, Key, KeyServer, provider_flags
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually
 
 
 def caller_of(port, token):
@@ -69,8 +69,8 @@ def test_a_forwarded_request_keeps_the_subject_and_the_role(folder):
     cluster = Cluster(folder, 2, *PATIENT_MAP, "--remoting.trust-loopback=true")
     # The role of the connection must not raise that of a token.
     flags = f"--admin.listen=127.0.0.1:{port}", "--admin.loopback-role=admin", *provider_flags(issuer.file)
-    with cluster.start(0, *flags) as first, cluster.start(1) as second:
-        wait_for_members(first.ready(), [cluster.id(0), cluster.id(1)])
+    with cluster.start(0, *flags), cluster.start(1) as second:
+        cluster.settled()
         second.ready()
         operator = Api(port, issuer.token("bob", aud=ADMIN_AUDIENCE, groups=["ops"]))
         path = f"/v1/nodes/{cluster.id(1)}"
@@ -91,7 +91,7 @@ def test_keys_that_cannot_be_fetched_are_a_finding(folder):
             0, f"--admin.listen=127.0.0.1:{port}", *provider_flags(server.url), f"--admin.jwt.tls.ca={certificate}",
             "--admin.jwt.refresh=100ms") as node:
         check_says(node.ready(), {"jwks": "tokens of operators"})
-        assert metric(node, "goakt_admin_jwks_failing") == 1
+        becomes(lambda: metric(node, "goakt_admin_jwks_failing"), 1)
         assert operator.get("/v1/version").problem() == (503, "starting")
         server.publish(key.jwk())
         eventually("the keys have arrived", lambda: operator.get("/v1/version").status == 200)

@@ -15,10 +15,10 @@ from support import build
 from support.admin import create_actor, metric, request
 from support.api import Api, grain_path, response_on
 from support.certificates import issue_certificate, make_authority, make_loopback_certificate
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster
 from support.node import Node, run_goaktd
 from support.ports import free_ports, listens
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually
 
 PLUGIN = f"--plugin={build.plugin('api_plugin')}"
 PROTOBUF = "application/x-protobuf"
@@ -39,8 +39,7 @@ def two_nodes(folder):
     with cluster.start(0, f"--api.listen=127.0.0.1:{ports[0]}") as first:
         first.ready()
         with cluster.start(1, f"--api.listen=127.0.0.1:{ports[1]}") as second:
-            for node in (first, second):
-                wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+            cluster.settled()
             yield (first, second), [Api(port) for port in ports]
 
 
@@ -90,7 +89,7 @@ def test_bodies_and_replies(folder):
         node.ctl("spawn", "sum", "--kind", "demo.counter")
         assert api.post("/v1/actors/sum/messages", {"type": "google.protobuf.Int64Value", "message": 5}).status == 204
         assert api.post("/v1/actors/sum/ask/google.protobuf.Empty", {}).json() == "5"
-        assert metric(node, 'goakt_api_requests_total{route="/v1/grains/{kind}/{name}/messages",code="204"}') == 2
+        becomes(lambda: metric(node, 'goakt_api_requests_total{route="/v1/grains/{kind}/{name}/messages",code="204"}'), 2)
         assert "/v1/grains" not in node.log()
         node.stop()
 

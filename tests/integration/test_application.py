@@ -8,13 +8,13 @@ import pytest
 from support import build
 from support.admin import create_actor, get, metric, status_of
 from support.api import Api
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster
 from support.collector import Collector
 from support.findings import check_says
 from support.go_peers import string
 from support.node import Node, run_goaktd
 from support.ports import free_ports
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 PLUGIN = f"--plugin={build.plugin('application_plugin')}"
 PATIENT = "--system.ask-timeout=60s", "--state.timeout=60s", "--plugins.stop-timeout=60s"
@@ -43,8 +43,7 @@ def two_nodes(folder, *flags, first=(), second=(), **process):
     with cluster.start(0, *first, **process) as one:
         one.ready()
         with cluster.start(1, *second, **process) as other:
-            for node in (one, other):
-                wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+            cluster.settled()
             yield one, other
 
 
@@ -71,7 +70,7 @@ def test_settings_come_from_files_variables_and_flags_and_are_reloaded(folder):
         [line] = node.said("configuration reloaded")
         assert (line["changed"], line["needsRestart"]) == ("app.limit", "app.share")
         assert string(node, "clerk", "show") == "hunter2 30 0.000010 2000 a b car:ada"
-        assert metric(node, "app_limit") == 30, "set by the reload hook"
+        becomes(lambda: metric(node, "app_limit"), 30, "set by the reload hook")
 
         write_settings(folder, "limit = 13")
         node.send(signal.SIGHUP)
@@ -167,13 +166,13 @@ def test_metrics_of_the_application_are_exposed_and_bounded(folder):
     with start(folder, "--app.verbose=true") as node:
         for user in ("ada", "ada", 'a"b"c'):
             string(node.ready(), "clerk", f"visit {user}")
-        assert metric(node, 'app_visits_total{user="ada"}') == 2
-        assert metric(node, r'app_visits_total{user="a\"b\"c"}') == 1
-        assert [metric(node, f'app_name_bytes_bucket{{le="{end}"}}') for end in (2, 4, "+Inf")] == [0, 2, 3]
-        assert (metric(node, "app_name_bytes_sum"), metric(node, "app_name_bytes_count")) == (11, 3)
+        becomes(lambda: metric(node, 'app_visits_total{user="ada"}'), 2)
+        becomes(lambda: metric(node, r'app_visits_total{user="a\"b\"c"}'), 1)
+        becomes(lambda: [metric(node, f'app_name_bytes_bucket{{le="{end}"}}') for end in (2, 4, "+Inf")], [0, 2, 3])
+        becomes(lambda: (metric(node, "app_name_bytes_sum"), metric(node, "app_name_bytes_count")), (11, 3))
         string(node, "clerk", "flood")
         assert get(node, "/metrics")[1].count("\napp_visits_total{") == 1001
-        assert metric(node, 'app_visits_total{user="__overflow__"}') == 5000 - 998
+        becomes(lambda: metric(node, 'app_visits_total{user="__overflow__"}'), 5000 - 998)
 
 
 def test_structs_and_types_with_serializers_cross_nodes(folder):
@@ -236,7 +235,7 @@ def test_a_program_with_a_node_of_its_own_is_operated_like_goaktd(folder):
         eventually("grains can be activated", lambda: all(Api(port).post(f"/hits/{port}", b"").status != 503 for port in ports))
         responses = [Api(port).post("/hits/ada", b"") for port in ports * 2]
         assert [(one.status, one.body) for one in responses] == [(200, b"1\n"), (200, b"2\n"), (200, b"3\n"), (429, b"try again later\n")]
-        assert metric(second, 'quota_responses_total{status="429"}') == 1
+        becomes(lambda: metric(second, 'quota_responses_total{status="429"}'), 1)
         assert "ada" in first.ctl("ls", "--grains")
         assert "demo.echo" not in first.ctl("kinds")
         second.ctl("drain", "self", "--yes")

@@ -11,7 +11,7 @@ from support.cluster import PATIENT_MAP, Cluster, members, wait_for_members, wai
 from support.findings import check_says, findings
 from support.ports import free_ports
 from support.tokens import SERVICE_TOKEN, service_flag
-from support.waiting import eventually
+from support.waiting import eventually, invariant
 
 
 def converted(call):
@@ -177,7 +177,7 @@ def test_an_update_adds_changes_and_removes_indexes(folder):
         """Returns None while the index is incomplete."""
         response = member.api.get(f"/v1/grains/shop.parcel?{conditions}")
         if response.status != 200:
-            assert response.problem() == (503, "index-incomplete"), response.body
+            invariant(response.problem() == (503, "index-incomplete"), response.body)
             return None
         return "".join(item["name"] for item in response.json()["items"])
 

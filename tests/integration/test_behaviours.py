@@ -14,7 +14,7 @@ from support.cluster import wait_for_members
 from support.datacenters import LONG_LEASES, EtcdPlane, Site, wait_for
 from support.node import Node
 from support.protos import compile_proto
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, invariant
 
 PLAYER, NARROW = "behaviours.player", "behaviours.narrow"
 LONG_MS, SHORT_MS = 1000 * DEADLINE // 2, 100
@@ -46,7 +46,7 @@ def api(node, method, path, body=None):
     """Returns what a client acts on: the reply, the problem, or else the status."""
     status, document = request(node, method, path, body)
     if "code" in (document or {}):
-        assert document["status"] == status
+        invariant(document["status"] == status, document)
         return {key: document[key] for key in ("status", "code", "retryable", "errorType", "detail", "hint") if key in document}
     return {"reply": document["message"]} if path.endswith("/ask") else status
 

@@ -8,7 +8,7 @@ import pytest
 from support import build
 from support.admin import create_actor, request
 from support.api import Api
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster
 from support.node import run_goaktd
 from support.ports import free_ports
 from support.tokens import Issuer
@@ -41,8 +41,7 @@ def two_nodes(folder):
     cluster.environment = {"MALLOC_CONF": "junk:free", "MALLOC_PERTURB_": "90"}  # Freed memory is overwritten.
     with contextlib.ExitStack() as running:
         nodes = [running.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{ports[number]}")).ready() for number in range(2)]
-        for node in nodes:
-            wait_for_members(node, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         yield Setting(nodes, ports, issuer, tokens)
 
 

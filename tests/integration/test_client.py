@@ -51,8 +51,7 @@ def test_a_client_calls_a_cluster_through_any_node_while_one_is_replaced(folder)
     cluster.seeds = cluster.gossip[:1]
     ids, places = [cluster.id(0), cluster.id(1)], [f"127.0.0.1:{port}" for port in cluster.remoting]
     with cluster.start(0) as first, first.ready() and cluster.start(1) as second, client_of(places, folder) as run:
-        for node in (first, second):
-            wait_for_members(node.ready(), ids)
+        cluster.settled()
 
         def owners(prefix):
             totals = [run(f"ask grains.counter/{prefix}{number} 1") for number in range(40)]

@@ -13,7 +13,7 @@ from support.actors import ask_while_relocated, wait_until_relocated
 from support.cluster import Cluster, events, wait_for_members
 from support.etcd import SHORT_LEASE
 from support.findings import announced, check_says_one, flattened
-from support.waiting import eventually, until_it_passes
+from support.waiting import eventually
 
 FAKETIME = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None)
 pytestmark = [
@@ -53,7 +53,7 @@ def check_clocks(cluster, hours):
             node.ctl("spawn", "single", "--kind", "demo.counter", "--singleton")
             for name in names[number]:
                 node.ctl("spawn", name, "--kind", "demo.counter")
-        until_it_passes(lambda: check_clocks_warn(nodes))
+        eventually(lambda: check_clocks_warn(nodes))
         everything = ["single", *sum(names, [])]
         for name in everything:
             nodes[2].ctl("spawn", name, "--kind", "demo.counter", code=4)

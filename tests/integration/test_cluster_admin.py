@@ -10,7 +10,7 @@ from support import build
 from support.admin import UnixConnection
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, members, rows, three_nodes, wait_for_members
 from support.findings import report
-from support.waiting import eventually
+from support.waiting import eventually, invariant
 
 
 @pytest.mark.slow
@@ -24,7 +24,7 @@ def test_a_node_that_was_frozen_does_not_report_its_former_actors_as_missing(fol
 
         def is_found_elsewhere():
             status, body = UnixConnection(third).ask("GET", "/v1/actors/one")
-            assert status != 404, f"a running actor is missing: {body}"
+            invariant(status != 404, f"a running actor is missing: {body}")
             return status == 200 and json.loads(body)["node"] != json.loads(third.ctl("members", "self", "-o", "json"))["id"]
         eventually("it finds the actor", is_found_elsewhere, CRASH_DETECTION)
 
@@ -61,9 +61,8 @@ def test_a_singleton_that_is_stopping_for_another_node_is_not_reported_as_missin
 def test_a_member_that_remoting_cannot_reach_fails_the_check(folder):
     cluster = Cluster(folder, 2)
     # The duplex protocol would agree on no compression.
-    with cluster.start(0) as first, cluster.start(1, "--remoting.protocol=legacy", "--remoting.compression=zstd") as second:
-        first.ready(), second.ready()
-        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+    with cluster.start(0) as first, cluster.start(1, "--remoting.protocol=legacy", "--remoting.compression=zstd"):
+        cluster.settled()
         assert f"{cluster.id(1)} does not respond to remoting" in first.ctl("cluster", "check", code=11)
 
 
@@ -72,9 +71,7 @@ def test_one_endpoint_reaches_all_nodes(folder):
     cluster = Cluster(folder, 3)
     ids = [cluster.id(number) for number in range(3)]
     with cluster.start(0) as first, cluster.start(1) as second, cluster.start(2) as third:
-        for node in (first, second, third):
-            node.ready()
-            wait_for_members(node, ids)
+        cluster.settled()
         second.ctl("spawn", "till", "--kind", "demo.counter")
         third.ctl("spawn", "shop", "--kind", "demo.counter")
 
@@ -122,9 +119,7 @@ def test_the_events_of_an_actor_are_those_of_all_nodes(folder):
     cluster = Cluster(folder, 2)
     ids = [cluster.id(number) for number in range(2)]
     with cluster.start(0) as first, cluster.start(1) as second:
-        for node in (first, second):
-            node.ready()
-            wait_for_members(node, ids)
+        cluster.settled()
         second.ctl("spawn", "sum", "--kind", "demo.counter")
         for words in (("events", "--actor", "sum"), ("events", "--actor", "sum"),
                       ("events", "--actor", "sum")):
@@ -154,9 +149,7 @@ def test_an_actor_is_changed_through_another_member(folder, trusts):
     ids = [cluster.id(number) for number in range(2)]
     with cluster.start(0, f"--remoting.trust-loopback={trusts[0]}") as first, \
             cluster.start(1, f"--remoting.trust-loopback={trusts[1]}") as second:
-        for node in (first, second):
-            node.ready()
-            wait_for_members(node, ids)
+        cluster.settled()
         first.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
         first.ctl("spawn", "shop", "--kind", "demo.counter", "--node", ids[1])
         first.ctl("spawn", "till", "--kind", "demo.counter", "--parent", "shop")
@@ -180,9 +173,7 @@ def test_commands_find_the_actors_of_other_nodes(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags, "--demo.kinds=true")
     with cluster.start(0, f"--plugin={build.plugin('cli_plugin')}") as first, cluster.start(1) as second:
         ids = [cluster.id(0), cluster.id(1)]
-        for node in (first, second):
-            node.ready()
-            wait_for_members(node, ids)
+        cluster.settled()
         second.ctl("spawn", "sum", "--kind", "demo.counter")
         first.ctl("spawn", "part", "--kind", "demo.echo", "--parent", "sum")
         children, _ = rows(first, "ls", "--parent", "sum")

@@ -10,7 +10,7 @@ import time
 
 from support import build
 from support.admin import get
-from support.cluster import Cluster, rows, three_nodes, wait_for_members
+from support.cluster import Cluster, rows, three_nodes
 from support.network import Network
 from support.waiting import DEADLINE, eventually
 
@@ -117,7 +117,7 @@ def test_a_silent_member_delays_neither_the_own_part_of_a_request_nor_the_result
     cluster = Cluster(folder, 2)
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0).ready() as first, cluster.start(1).ready() as second, concurrent.futures.ThreadPoolExecutor() as pool:
-        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
 
         def own_clock(nodes):
             own = json.loads(get(first, f"/livez?verbose&nodes={nodes}")[1])["items"][-1]

@@ -6,7 +6,7 @@ import socket
 from support import build
 from support.admin import request
 from support.api import Api
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster
 from support.node import run_goaktd
 from support.ports import free_ports
 from support.tokens import Issuer
@@ -150,8 +150,7 @@ def test_calls_are_validated_and_their_costs_are_bounded(folder):
     cluster.seeds = cluster.gossip[:1]
     with contextlib.ExitStack() as running:
         nodes = [running.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{ports[number]}")).ready() for number in range(2)]
-        for node in nodes:
-            wait_for_members(node, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         setting = Setting(nodes[0], ports, issuer, Api(ports[0], token))
         for check in (check_validation, check_unknown_fields_are_not_applied, check_sizes, check_reads, check_retries_in_another_encoding,
                       check_budgets):

@@ -11,13 +11,13 @@ from support import build
 from support.actors import actors_of, places, wait_until_relocated
 from support.admin import create_actor, metric
 from support.certificates import make_certificate, tls_flags
-from support.cluster import CRASH_DETECTION, NO_DRAIN, events, rows, three_nodes, wait_for_members, wait_for_partitions
+from support.cluster import CRASH_DETECTION, NO_DRAIN, events, rows, three_nodes, wait_for_members
 from support.columns import column_paths
 from support.crashes import cluster_that_crashes, crash_environment, is_up, no_core, verdicts
 from support.etcd import SHORT_LEASE
 from support.findings import check_says
 from support.node import Node
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 PLUGIN = f"--plugin={build.plugin('cli_plugin')}"
 
@@ -110,7 +110,7 @@ def test_an_actor_that_crashes_two_nodes_is_quarantined_and_the_others_run_on(fo
         [survivor] = filter(is_up, others)
         for node in set(others) - {survivor}:
             node.ends(-signal.SIGSEGV)
-            assert [line["actor"] for line in node.lines("goaktd crashed")] == ["poison"]
+            becomes(lambda: [line["actor"] for line in node.lines("goaktd crashed")], ["poison"])
         wait_until_relocated(leader, innocent, [cluster.id(number) for number in (0, 1, 1 + others.index(survivor))])
         assert quarantined(survivor)["poison"]["cause"].startswith("SIGSEGV while handling ")
         for column in column_paths("QuarantinedActor"):
@@ -139,9 +139,9 @@ def test_a_quarantine_outlasts_restarts_until_the_actor_is_removed(folder, etcd)
             node.ends(-signal.SIGSEGV)
     with cluster.start(0, '--actors={"name": "hooked", "kind": "ping.crasher"}') as node:
         node.ready()
-        assert len(node.lines("goaktd crashed")) == 2
-        assert node.lines("a start hook has ended at a quarantined actor")
-        assert [line["reason"] for line in node.lines("actor not started")] == ["it is quarantined"]
+        becomes(lambda: len(node.lines("goaktd crashed")), 2)
+        node.said("a start hook has ended at a quarantined actor")
+        becomes(lambda: [line["reason"] for line in node.lines("actor not started")], ["it is quarantined"])
         assert "would remove hooked" in node.ctl("stop", "hooked", "--dry-run")
         assert node.ctl("quarantine", "list", "-o", "name").split() == ["actor/hooked"]
         node.ctl("stop", "hooked", "-y")
@@ -171,9 +171,7 @@ def test_an_actor_that_ends_each_process_without_a_signal_waits_for_the_node_tha
     with contextlib.ExitStack() as stack:
         leader = stack.enter_context(cluster.start(0)).ready()
         others = [stack.enter_context(cluster.start(number, "--cluster.roles=work")) for number in (1, 2, 3)]
-        for node in others:
-            wait_for_members(node.ready(), [cluster.id(each) for each in range(4)])
-        wait_for_partitions(leader, *others)
+        cluster.settled()
         create_actor(others[0], {"name": "poison", "kind": "ping.crasher", "role": "work"})
         others[0].ctl("ask", "poison", "--type", "cliping.Ping", "--json", "{}")
         (folder / "poison.exit").touch()

@@ -12,7 +12,7 @@ from support.crashes import COUNTER, call_counter, cluster_of_counters, crash_en
 from support.etcd import SHORT_LEASE
 from support.findings import check_says
 from support.node import Node
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 BAD = f"grain/{COUNTER}/bad"
 ADD = f"message/{COUNTER}/durable.Add"
@@ -60,7 +60,7 @@ def test_a_request_that_crashes_its_grain_and_is_retried_everywhere_never_takes_
                 eventually("the quarantine", lambda node=node: poison(node) == QUARANTINED)
                 eventually("the other grain", lambda node=node: call_counter(node, "good", "Add", amount=1)[0] == 200, CRASH_DETECTION)
                 eventually("the event", lambda node=node: events(node, "actor.quarantined") == [BAD])
-                assert metric(node, "goakt_actors_quarantined") == 1
+                becomes(lambda: metric(node, "goakt_actors_quarantined"), 1)
             assert sum(map(is_up, nodes)) == 2
 
             assert f"released {BAD}" in survivors[0].ctl("quarantine", "release", BAD)
@@ -101,7 +101,7 @@ def test_a_type_that_crashes_two_grains_is_refused_until_it_is_released(folder):
         # Each activation begins with a fetch, and a durable message goes before the second call.
         assert [call_counter(node, "d", "Get")[0] for _ in range(2)] == [200, 200]
         assert [one["attempts"] for one in request(node, "GET", "/v1/state/messages")[1]["items"]] == [0]
-        assert metric(node, "goakt_message_types_held_off") == 1
+        becomes(lambda: metric(node, "goakt_message_types_held_off"), 1)
         node.ctl("quarantine", "release", ADD)
         assert call_counter(node, "c", "Add", amount=1)[0] == 200
         eventually("the durable message arrives", lambda: request(node, "GET", "/v1/state/messages")[1]["items"] == [])

@@ -7,7 +7,7 @@ import threading
 
 from support.admin import admin_of
 from support.node import Node
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually
 
 
 def lost_lines(admin, log, reason):
@@ -31,7 +31,7 @@ def test_the_log_level_applies_to_events_of_actors(folder):
         node.ctl("config", "reload")
         node.ctl("spawn", "again", "--kind", "demo.echo")
         assert node.said("actor started", 2)[1]["actor"] == "again"
-        assert len(node.lines("actor started")) == 2
+        becomes(lambda: len(node.lines("actor started")), 2)
         node.stop()
 
 

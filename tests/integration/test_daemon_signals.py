@@ -76,7 +76,7 @@ def test_an_actor_that_does_not_end_makes_an_unclean_stop(folder):
         stick(node)
         node.send(signal.SIGTERM)
         node.ends(80)
-        assert node.lines("goaktd stopped uncleanly")[0]["actorsLeft"] == 1, "actors left"
+        assert node.said("goaktd stopped uncleanly")[0]["actorsLeft"] == 1, "actors left"
 
 
 def test_a_blocking_call_does_not_outlast_the_shutdown_timeout(folder):
@@ -86,7 +86,7 @@ def test_a_blocking_call_does_not_outlast_the_shutdown_timeout(folder):
         eventually("the call has begun", lambda: node.ctl("ask", "blocker", "--int", "0").strip() == '"1"')
         node.send(signal.SIGTERM)
         node.ends(80)
-        assert "a blocking call has not returned" in node.lines("goaktd stopped uncleanly")[0]["error"]
+        assert "a blocking call has not returned" in node.said("goaktd stopped uncleanly")[0]["error"]
 
 
 def test_a_stopping_node_refuses_calls_to_grains_so_that_they_can_be_retried(folder):
@@ -138,7 +138,7 @@ def test_a_second_signal_ends_the_wait_for_actors(folder):
         node.said("stacks written")
         node.send(signal.SIGINT)
         node.ends(80)
-        assert "second signal" in node.lines("goaktd stopped uncleanly")[0]["error"]
+        assert "second signal" in node.said("goaktd stopped uncleanly")[0]["error"]
 
 
 def test_a_third_signal_ends_the_process_at_once(folder):
@@ -175,7 +175,7 @@ def test_a_failed_actor_system_ends_the_process(folder):
         failed = node.said("goaktd failed")[0]
         assert failed["level"] == "error"
         assert "the actor system failed" in failed["error"]
-        assert node.lines("a system actor failed: stopping the actor system")[0]["reason"] == "broken within", \
+        assert node.said("a system actor failed: stopping the actor system")[0]["reason"] == "broken within", \
             "reason in the log of the runtime"
         admin = UnixConnection(node)
         for path in ("/livez", "/readyz"):

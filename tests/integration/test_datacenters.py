@@ -14,7 +14,7 @@ from support.cluster import members
 from support.datacenters import LONG_LEASES, EtcdPlane, NatsPlane, Site, crash, view, wait_for, wait_for_state
 from support.findings import check_says, check_says_healthy, wait_until_announced
 from support.node import run_goaktd
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 WAREHOUSE = "--datacenter.labels=warehouse=yes"
 SHORT_LEASES = ("--datacenter.ttl=2s", "--datacenter.heartbeat=400ms")
@@ -63,7 +63,7 @@ def check_what_operators_see(node):
     assert json.loads(node.ctl("dc", "get", "nyc", "-o", "json"))["labels"] == {"warehouse": "yes"}
     assert " in fra\n" in node.ctl("tree")
     assert [one["dc"] for one in members(node).values()] == ["fra", "fra"]
-    assert metric(node, 'goakt_dc_nodes{dc="busnyc",state="active"}') == 2
+    becomes(lambda: metric(node, 'goakt_dc_nodes{dc="busnyc",state="active"}'), 2)
     node.ctl("wait", "dc/nyc", "--for", "active")
 
 

@@ -21,7 +21,7 @@ from support.findings import check_says_healthy
 from support.nats import Nats
 from support.node import run_goaktd
 from support.ports import free_ports, listens
-from support.waiting import eventually
+from support.waiting import becomes, eventually, invariant
 
 
 @pytest.mark.slow
@@ -200,7 +200,7 @@ def test_nodes_write_their_records_again_after_etcd_has_lost_them(folder, etcd):
             [provider] = providers(first)
             return [provider["name"], provider["state"], sorted(provider["addresses"])]
         eventually("both nodes", lambda: found() == ["etcd", "active", gossip])
-        assert [metric(first, f'goakt_discovery_{name}{{provider="etcd"}}') for name in ("up", "addresses")] == [1, 2]
+        becomes(lambda: [metric(first, f'goakt_discovery_{name}{{provider="etcd"}}') for name in ("up", "addresses")], [1, 2])
         check_says_healthy(first)
         etcd.lose_data()
         eventually("new records", lambda: len(etcd.records("Orders/")) == 4)
@@ -276,7 +276,7 @@ def test_the_status_says_what_is_wrong_with_each_server_and_a_reload_corrects_it
 
         def problems(node):
             failing = [each for each in providers(node) if each["state"] == "failing"]
-            assert all("failingSince" in each for each in failing)
+            invariant(all("failingSince" in each for each in failing), failing)
             return {each["name"]: each["lastError"] for each in failing}
 
         with cluster.start(0) as node:

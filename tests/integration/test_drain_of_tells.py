@@ -9,8 +9,8 @@ import pytest
 from support import build
 from support.actors import actors_of
 from support.admin import metric
-from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster, wait_for_members, wait_for_partitions
-from support.waiting import eventually
+from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster
+from support.waiting import becomes, eventually
 
 # More than the one frame that the receiver's node parks, so that a part stays on the sender's node.
 TELLS = 3000
@@ -25,9 +25,7 @@ def congested(folder, *flags_of_second, sink_on=1):
     cluster.environment = {"LOAD_VALVE": str(valve)}
     with cluster.start(0).ready() as first, cluster.start(1, *flags_of_second).ready() as second:
         nodes = first, second
-        for node in nodes:
-            wait_for_members(node, [cluster.id(0), cluster.id(1)])
-        wait_for_partitions(*nodes)
+        cluster.settled()
         sender = nodes[1 - sink_on]
         nodes[sink_on].ctl("spawn", "sink", "--kind", "load.sink")
         sender.ctl("spawn", "source", "--kind", "load.source")
@@ -82,7 +80,7 @@ def test_a_shutdown_says_how_many_tells_its_timeout_has_left(folder):
         second.stop(81)
         [line] = second.lines("the node stops before all tells were delivered; they may be lost")
         assert TELLS // 2 < line["tells"] <= TELLS
-        assert {one["reason"] for one in second.lines("dead letter")} == {"remote send failed: actor system is shutting down"}
+        becomes(lambda: {one["reason"] for one in second.lines("dead letter")}, {"remote send failed: actor system is shutting down"})
 
 
 def test_nodes_that_stop_together_say_how_many_tells_they_have_given_up(folder):

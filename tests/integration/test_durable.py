@@ -14,7 +14,7 @@ from support import build
 from support.admin import metric, request, status_of
 from support.backlogs import multiply_reminder
 from support.certificates import make_certificate, tls_flags
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, start_node, three_nodes, wait_for_members
+from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, start_node, three_nodes
 from support.crashes import is_up, verdicts
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy, findings
@@ -22,7 +22,7 @@ from support.network import PORTS, closed_port
 from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.sanitizers import OPTIONS
-from support.waiting import eventually
+from support.waiting import becomes, eventually, invariant
 
 PLUGIN = f"--plugin={build.plugin('durable_plugin')}"
 KIND = "durable.counter"
@@ -78,7 +78,7 @@ def call(node, actor, kind, /, **message):
 
 def ask(node, actor, kind="Get", /, **message):
     status, document = call(node, actor, kind, **message)
-    assert status == 200, document
+    invariant(status == 200, document)
     return document["message"].get("value", 0)
 
 
@@ -127,8 +127,8 @@ def test_a_restart_and_a_deactivation_keep_the_state(folder):
         assert request(node, "GET", f"/v1/grains/{KIND}/a")[1]["metrics"]["restarts"] == 1
         deactivate(node, "a")
         assert ask(node, "a") == 2
-        assert metric(node, "goakt_state_batch_size_count") == metric(node, 'goakt_state_batch_size_bucket{le="1"}') == 2
-        assert metric(node, "goakt_state_pending_bytes") == metric(node, "goakt_state_conflicts_total") == 0
+        becomes(lambda: (metric(node, "goakt_state_batch_size_count"), metric(node, 'goakt_state_batch_size_bucket{le="1"}')), (2, 2))
+        becomes(lambda: (metric(node, "goakt_state_pending_bytes"), metric(node, "goakt_state_conflicts_total")), (0, 0))
 
 
 def test_a_reminder_that_becomes_due_during_an_outage_fires_afterwards(folder):
@@ -195,7 +195,7 @@ def test_a_member_without_the_kind_wakes_its_grains_and_cannot_have_one_spawned(
     cluster = Cluster(folder, 2, shared(folder), "--state.engine=sqlite", "--remoting.insecure=true")
     cluster.seeds = cluster.gossip[:1]
     with running(cluster.start(0, PLUGIN)) as first, running(cluster.start(1)) as second:
-        wait_for_members(second, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         refused = second.try_ctl("spawn", "a", "--kind", KIND, "--placement", "rr")
         assert refused.returncode != 0 and "is a kind of grain, which cannot be spawned" in refused.stderr, refused.stderr
 
@@ -238,7 +238,7 @@ def test_a_good_durable_message_passes_those_that_throw(folder):
         ask(node, "c", "Transfer", to="b", amount=7)
         eventually("the good message is handled", lambda: waiting(folder, "b") == 100)
         assert ask(node, "b") == 7
-        assert metric(node, f'goakt_grain_activations_total{{kind="{KIND}"}}') == 3
+        becomes(lambda: metric(node, f'goakt_grain_activations_total{{kind="{KIND}"}}'), 3)
 
 
 def test_messages_for_a_kind_that_no_member_has_are_reported_and_cause_no_writes(folder):
@@ -264,7 +264,7 @@ def test_reminders_of_a_kind_that_only_one_member_has_are_left_to_that_member(fo
         for number in range(20):
             ask(third, f"a{number}", "Remind", name="r", delayMs=50 * number, amount=1)
         eventually("the reminders fire", lambda: waiting(folder, "a%") == 0)
-        assert [metric(node, "goakt_state_wake_ups_total") > 0 for node in (first, second, third)] == [False, False, True]
+        becomes(lambda: [metric(node, "goakt_state_wake_ups_total") > 0 for node in (first, second, third)], [False, False, True])
         check_says_healthy(first)
 
 
@@ -370,7 +370,7 @@ def test_a_message_of_an_operator_succeeds_only_after_its_commit(folder):
     (folder / "lines").write_text(f"{json.dumps(line)}\n" * 300)
     cluster = cluster_of(folder, 2, "--state.timeout=10m")
     with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
-        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         for name in "ab":
             activate(first, name)
         for node in (first, second):
@@ -413,7 +413,7 @@ def test_a_dead_letter_is_kept_until_its_replay_is_committed(folder, key):
 def test_findings_and_health_report_the_database_and_its_messages(folder):
     cluster = cluster_of(folder, 2, "--state.timeout=1s")
     with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
-        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         ask(first, "a", "Transfer", to="a", amount=1, then="reject")
         ask(first, "a", "Transfer", to="nobody", amount=1)
         sql(folder, "UPDATE messages SET due = 1 WHERE id = ?", "durable.missing/nobody")
@@ -493,7 +493,7 @@ def test_a_key_is_recognized_through_other_nodes_and_after_a_kill(folder):
 
     cluster = cluster_of(folder, 2)
     with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
-        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         activate(second, "a")
         assert [add(first, "k1", 1), add(second, "k1", 1)] == [1, 1]
         assert add_in_batch(first, "k1", 1, ask=30_000)["message"] == {"value": 1}

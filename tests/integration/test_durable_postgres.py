@@ -22,7 +22,7 @@ from support.node import Node, run_goaktd
 from support.pgbouncer import PgBouncer
 from support.postgres import PASSWORD, USER, Postgres, url_of
 from support.postgres_proxy import PostgresProxy
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually
 
 # For tests that wait until the database counts as unavailable. On a busy machine, any ask can then fail with state-unavailable.
 SHORT_TIMEOUT = "--state.timeout=2s"
@@ -166,7 +166,10 @@ def test_a_locked_row_stops_no_other_actor(folder, database, bank):
 
 @contextlib.contextmanager
 def bystanders(node, bank, count):
-    """Each writes to its own account and activates a new one, in turn. None of their calls may fail."""
+    """Each writes to its own account and activates a new one, in turn. None of their calls may fail.
+
+    A machine that stands still for about state.timeout makes the database count as down, so the test needs the mark `timing`.
+    """
     has_ended = threading.Event()
 
     def call(number):
@@ -184,9 +187,7 @@ def bystanders(node, bank, count):
         finally:
             has_ended.set()
     calls = [call for task in tasks for call in task.result()]
-    # A machine that stands still for about state.timeout makes the database count as down.
-    if max(call.end - call.begin for call in calls) < 4:
-        assert [call for call in calls if call.outcome != Outcome.DONE] == []
+    assert [call for call in calls if call.outcome != Outcome.DONE] == []
 
 
 def has_database(node):
@@ -267,9 +268,9 @@ def test_a_lasting_lock_is_reported_until_it_ends(folder, database, bank):
         with database.holding("LOCK goakt.actors"):
             told = bank.tell(node, 1)
             assert "lock timeout" in check_says(node, {"state-blocked": f"{KIND}/"})["state-blocked"]["detail"]
-            assert metric(node, "goakt_state_blocked_requests") >= 1
+            eventually(lambda: metric(node, "goakt_state_blocked_requests") >= 1)
         check_says_healthy(node)
-        assert metric(node, "goakt_state_blocked_requests") == 0
+        becomes(lambda: metric(node, "goakt_state_blocked_requests"), 0)
         assert told < bank.audit(node, database)
 
 
@@ -359,7 +360,7 @@ def test_an_owner_that_was_frozen_neither_replies_nor_writes_after_another_has_l
             bank.pay(second)
             first.send(signal.SIGCONT)
             assert bank.ask(first, "a", transfer).problem == "state-conflict"
-            assert metric(first, "goakt_state_conflicts_total") == conflicts + 1
+            becomes(lambda: metric(first, "goakt_state_conflicts_total"), conflicts + 1)
         bank.pay(first)
         first.kill()
         bank.audit(second, database)
@@ -446,7 +447,7 @@ def test_a_failing_poll_is_reported_and_stops_no_calls(folder, database, bank, f
                      "CREATE TRIGGER t BEFORE UPDATE ON goakt.events FOR EACH ROW EXECUTE FUNCTION fail()")
         bank.pay(node)
         check_says(node, {"state-poll": "the poll fails"}, only=True)
-        assert metric(node, "goakt_state_poll_up") == 0
+        becomes(lambda: metric(node, "goakt_state_poll_up"), 0)
         node.said("a background request to the state store keeps failing")
         bank.pay(node)
         database.sql("DROP TRIGGER t ON goakt.events")
@@ -506,7 +507,7 @@ def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, 
             status, problem = request(node, "POST", f"/v1/grains/{KIND}/a/ask", message(None))
             assert status == 503 and "has lost committed changes" in problem["detail"], problem
             assert bank.ask(node, "b", bank.new_transfer("nobody")).outcome != Outcome.DONE
-            assert (metric(node, "goakt_state_losses_total"), metric(node, "goakt_state_conflicts_total")) == (2, 0)
+            becomes(lambda: (metric(node, "goakt_state_losses_total"), metric(node, "goakt_state_conflicts_total")), (2, 0))
             node.said("data loss: the database lacks a version that it has committed")
             check_says(node, {"data-loss": f"{KIND}/a"})
             assert bank.ask(node, "a").balance == (1, -1)
@@ -515,6 +516,6 @@ def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, 
         standby.sql("DELETE FROM goakt.messages", "DELETE FROM goakt.wake_ups")
         with member_with("", folder / "second", url, LONG_TIMEOUT) as node:
             check_says(node, {"data-loss": f"{KIND}/a and 1 more"})
-            assert metric(node, "goakt_state_lost_actors") == 2
+            becomes(lambda: metric(node, "goakt_state_lost_actors"), 2)
             node.ctl("state", "acknowledge-loss", "-y")
             check_says_healthy(node)

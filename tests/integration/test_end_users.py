@@ -20,7 +20,7 @@ from support.findings import check_says, findings
 from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.tokens import AUDIENCE, Issuer, Key, KeyServer, issuer_flags
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually, invariant
 
 PLUGIN = f"--plugin={build.plugin('api_plugin')}"
 ROOM = "room/lobby"
@@ -128,7 +128,7 @@ def test_tokens_of_each_algorithm_are_accepted_and_bad_ones_activate_nothing(fol
         # A known token does not queue behind forged ones.
         checks = metric(node, "goakt_api_token_checks_total")
         assert [status_with(port, token) for token in (good[0], bad["with other claims"], good[1])] == [200, 401, 200]
-        assert metric(node, "goakt_api_token_checks_total") == checks + 1
+        becomes(lambda: metric(node, "goakt_api_token_checks_total"), checks + 1)
         node.stop()
 
 
@@ -152,7 +152,7 @@ def test_keys_from_a_url_rotate_and_outlast_its_outages(folder):
             server.response = response
             check_says(node, {"jwks": error})
             assert status_with(port, old.token()) == 200
-        assert metric(node, "goakt_api_jwks_keys") == 1
+        becomes(lambda: metric(node, "goakt_api_jwks_keys"), 1)
 
         server.publish()
         eventually("the last key is withdrawn", lambda: status_with(port, old.token()) == 503)
@@ -282,7 +282,7 @@ def test_one_user_cannot_take_the_streams_of_all(folder):
             connection = alice.send("POST", f"/v1/grains/fountain/f/ask/api.List?maxAge={next(ages)}s", {"count": 2**31 - 1, "padding": 4096})
             unread.enter_context(contextlib.closing(connection))
             response = unread.enter_context(connection.getresponse())
-            assert response.status == 200 and response.readline()
+            invariant(response.status == 200 and response.readline(), response.status)
             eventually("the stream has ended", lambda: open_sources() == 0)
             return metric(node, "goakt_api_followers") == 2 and alice.ask(ROOM, "api.Add").status == 429
 

@@ -9,7 +9,7 @@ import pytest
 from support.actors import actors_of, spawned
 from support.admin import admin_of
 from support.certificates import make_loopback_certificate
-from support.cluster import Cluster, wait_for_members
+from support.cluster import Cluster
 from support.etcd import SHORT_LEASE, Etcd, start_etcd_members
 from support.node import run_goaktd
 from support.waiting import DEADLINE, eventually
@@ -109,9 +109,7 @@ def test_actors_continue_when_the_password_and_the_certificate_of_etcd_are_repla
         cluster = Cluster(folder, 2, "-c", str(config), "--demo.kinds=true", "--system.name=Orders", "--cluster.store=etcd",
                           "--discovery.providers=etcd", *flags)
         with cluster.start(0) as first, cluster.start(1) as second:
-            for node in (first, second):
-                node.ready()
-                wait_for_members(node, [cluster.id(number) for number in range(2)])
+            cluster.settled()
             first.ctl("spawn", "sum", "--kind", "demo.counter")
             assert second.ctl("ask", "sum", "--int", "50").strip() == '"50"'
 

@@ -4,7 +4,7 @@ import re
 import pytest
 
 from support.actors import places, spawned
-from support.cluster import NO_DRAIN, Cluster, start_node, three_nodes, wait_for_members
+from support.cluster import NO_DRAIN, Cluster, start_node, three_nodes
 from support.etcd import ACTORS, SESSIONS, SHORT_LEASE, Etcd
 from support.findings import check_says, check_says_healthy
 from support.waiting import eventually
@@ -88,8 +88,7 @@ def test_a_node_whose_session_is_deleted_in_etcd_begins_another_one(folder, etcd
     cluster = Cluster(folder, 2, *etcd.store_flags)
     address = f"127.0.0.1:{cluster.remoting[1]}"
     with cluster.start(0) as first, cluster.start(1) as second:
-        first.ready(), second.ready()
-        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         spawn_with_state(second, "sum")
         record = etcd.value(ACTORS + "sum")
         [session] = etcd.sessions(address)

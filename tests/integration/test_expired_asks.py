@@ -46,5 +46,5 @@ def test_calls_that_have_timed_out_are_not_handled(folder, caller):
 
         assert response_on(busy).status == 200
         assert count(api) == 0
-        assert metric(owner, "goakt_expired_asks_total") >= CALLS
+        eventually(lambda: metric(owner, "goakt_expired_asks_total") >= CALLS)
         assert owner.log().count("late reply") <= 1

@@ -8,7 +8,7 @@ from support.admin import metric
 from support.cluster import CRASH_DETECTION, Cluster, events, failed_members, rows, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy
-from support.waiting import eventually, until_it_passes
+from support.waiting import becomes, eventually
 
 
 class Members(contextlib.ExitStack):
@@ -64,7 +64,7 @@ def test_a_failed_member_outlasts_its_witnesses_until_it_is_forgotten(folder, st
         since = failed_members(first)["n2"]["since"]
         check_says(first, {"failed": "n2"})
         # The survivors are not ready for a moment after a crash.
-        until_it_passes(lambda: check_commands_name_the_failed_member(first, "n2"))
+        eventually(lambda: check_commands_name_the_failed_member(first, "n2"))
         assert [one["node"] for one in rows(first, "version", "--nodes", "all", code=10)[0] if "problem" in one] == ["n2"]
         assert f"failed at {since}" in first.ctl("members")
         assert "2 active, 1 failed" in first.ctl("cluster", "status")
@@ -74,14 +74,14 @@ def test_a_failed_member_outlasts_its_witnesses_until_it_is_forgotten(folder, st
             nodes.stop(old)
             node = nodes.start(new)
             eventually("the list is passed on", lambda node=node: failed_members(node).get("n2", {}).get("since") == since)
-            assert metric(node, 'goakt_cluster_members{state="failed"}') == 1
+            becomes(lambda: metric(node, 'goakt_cluster_members{state="failed"}'), 1)
         third, fourth = nodes.running.values()
 
         assert "n4 has not failed" in third.ctl("node", "forget", "n4", code=4)
         assert "would forget n2" in third.ctl("node", "forget", "n2", "--dry-run")
         assert list(failed_members(third)) == ["n2"]
         assert json.loads(third.ctl("node", "forget", "n2", "-o", "json"))["state"] == "forgotten"
-        assert events(third, "node.forgotten") == ["n2"]
+        becomes(lambda: events(third, "node.forgotten"), ["n2"])
         eventually("the audit log", lambda: [line for line in third.lines("request") if line["path"] == "/v1/nodes/n2/forget"])
         eventually("it is forgotten everywhere", lambda: not failed_members(fourth))
         third.ctl("node", "forget", "n2", code=3)

@@ -10,14 +10,14 @@ from support.cluster import CRASH_DETECTION, Cluster, start_node, three_nodes, w
 from support.etcd import Etcd
 from support.findings import check_says, check_says_healthy, check_says_one, findings, flattened, report, wait_until_announced
 from support.network import PORTS, closed_port
-from support.waiting import eventually, until_it_passes
+from support.waiting import eventually, invariant
 
 
 def test_a_suspended_singleton_is_announced_without_a_check(folder):
     cluster = Cluster(folder, 2, "--remoting.trust-loopback=true")
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0).ready() as first, cluster.start(1).ready() as second:
-        wait_for_members(second, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         for name, *flags in (("billing", "--singleton"), ("plain",)):
             second.ctl("spawn", name, "--kind", "demo.crasher", "--supervisor",
                        '{"directives": [{"error": "*", "directive": "escalate"}]}', *flags)
@@ -31,7 +31,7 @@ def test_a_suspended_singleton_is_announced_without_a_check(folder):
             assert (found["subject"], found["nodes"]) == ("billing", [place])
             assert other.ctl("cluster", "check", "-o", "table", code=11) == \
                 f"UNHEALTHY\n  critical  singleton: {found['detail']} (seen by {place})\n            remedy: {found['remedy']}\n"
-        until_it_passes(check_both_formats)
+        eventually(check_both_formats)
         other.ctl("restart", "billing")
         check_says_healthy(other)
         wait_until_announced(host, "singleton", 0)
@@ -48,8 +48,8 @@ def test_a_killed_member_is_one_finding_from_the_first_second(folder):
         def has_failed():
             # On a busy machine, a probe of another member can time out as well.
             top = [one for one in report(first) if any(killed in part["subject"] for part in flattened([one]))]
-            assert [(one["subject"], one["severity"]) for one in top] == [(killed, "critical")], top
-            assert top[0]["check"] == "failed" or "port" in [one["check"] for one in top[0]["consequences"]], top
+            invariant([(one["subject"], one["severity"]) for one in top] == [(killed, "critical")], top)
+            invariant(top[0]["check"] == "failed" or "port" in [one["check"] for one in top[0]["consequences"]], top)
             return top[0]["check"] == "failed"
         eventually("the failure is declared", has_failed, CRASH_DETECTION)
         assert check_says_one(first, "failed", killed)["resource"] == {"type": "member", "name": killed}
@@ -62,12 +62,12 @@ def test_a_full_etcd_is_found_while_no_actor_is_spawned(folder):
         check_says_healthy(node.ready())
         errors = 'goakt_store_errors_total{operation="write"}'
         assert metric(node, errors) == 0
-        assert metric(node, 'goakt_store_request_seconds_count{operation="write"}') > 0
-        assert metric(node, 'goakt_store_request_seconds_sum{operation="write"}') > 0
+        eventually(lambda: metric(node, 'goakt_store_request_seconds_count{operation="write"}') > 0)
+        eventually(lambda: metric(node, 'goakt_store_request_seconds_sum{operation="write"}') > 0)
         assert not etcd.succeeds("put", "large", stdin="x" * 1_200_000)
         assert "quota-backend-bytes" in check_says(node, {"store": "database space exceeded"}, only=True)["store"]["detail"]
         wait_until_announced(node, "store", 1)
-        assert metric(node, errors) > 0
+        eventually(lambda: metric(node, errors) > 0)
         assert etcd.succeeds("alarm", "disarm")
         check_says_healthy(node)
         wait_until_announced(node, "store", 0)
@@ -122,7 +122,7 @@ def test_messages_between_nodes_are_counted(folder, etcd):
     cluster.seeds = cluster.gossip[:1]
     # In turn: with this ttl, the founding of the store by two nodes at once is repeated only every 15 s.
     with cluster.start(0).ready() as first, cluster.start(1).ready() as second:
-        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         second.ctl("spawn", "sum", "--kind", "demo.counter")
 
         def counted(name):
@@ -134,7 +134,7 @@ def test_messages_between_nodes_are_counted(folder, etcd):
         eventually("the tells", lambda: first.ctl("ask", "sum", "--int", "0").strip() == '"3"' and counted("tells_pending") == 0)
         assert (counted("tells_total"), counted("tells_failed_total")) == (tells + 3, 0)
         assert counted("requests_total") > requests
-        assert metric(second, "goakt_remoting_inbound_connections") > 0
+        eventually(lambda: metric(second, "goakt_remoting_inbound_connections") > 0)
 
         failed = counted("requests_failed_total")
         second.send(signal.SIGSTOP)

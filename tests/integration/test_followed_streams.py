@@ -9,6 +9,7 @@ import pytest
 from support import build
 from support.admin import UnixConnection, admin_of, metric, post
 from support.node import Node
+from support.waiting import becomes
 
 TEXT = "google.protobuf.StringValue"
 
@@ -79,5 +80,5 @@ def test_followers_have_no_threads_of_their_own(node):
     with contextlib.ExitStack() as stack:
         for path in 25 * ["/v1/events?follow", "/v1/logs?follow", "/v1/deadletters?follow", "/v1/topics/news/stream"]:
             follow(stack, node, path)
-        assert metric(node, "goakt_admin_streams") == 100
+        becomes(lambda: metric(node, "goakt_admin_streams"), 100)
         assert threads() - before < 25

@@ -2,12 +2,12 @@
 import json
 
 import jsonschema
-import yaml
 
 from support import build
-from support.cluster import PATIENT_MAP, Cluster, members, rows, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster, members, rows
 from support.columns import column_paths
 from support.waiting import eventually
+from support.admin import admin_openapi
 
 PLAIN, DURABLE = "grains.counter/ada@example.com/cart 1", "grains.durable/ada@example.com/cart 1"
 
@@ -22,7 +22,7 @@ def add(node, grain, *flags):
 
 
 def check_schema(name, value):
-    api = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))
+    api = admin_openapi()
     jsonschema.validate(value, {"$ref": f"#/components/schemas/{name}", "components": api["components"]})
 
 
@@ -32,8 +32,7 @@ def test_any_member_serves_the_grains_of_all(folder):
     cluster.environment = {"GRAINS_DURABLE": "1"}
     ids = [cluster.id(0), cluster.id(1)]
     with cluster.start(0) as first, cluster.start(1) as second:
-        for node in (first, second):
-            wait_for_members(node.ready(), ids)
+        cluster.settled()
         assert add(first, PLAIN) == 1
         second.ctl("send", PLAIN, "--json", '{"amount": 1}')
         assert add(second, PLAIN) == 3

@@ -13,7 +13,7 @@ from support.admin import create_actor, metric, request
 from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE, Etcd
 from support.map_client import MapClient
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, invariant
 
 PLUGIN = f"--plugin={build.plugin('grain_plugin')}"
 BACKEND = "--cluster.roles=backend"
@@ -133,7 +133,7 @@ def test_a_grain_that_is_called_rarely_costs_no_lookup(folder):
         def reads_of_late_calls(tells):
             time.sleep(CONFIRMATION_SECONDS)
             before = reads()
-            assert {caller.ask(grain, tells=tells)["node"] for grain in grains} == {f"127.0.0.1:{cluster.remoting[0]}"}
+            invariant({caller.ask(grain, tells=tells)["node"] for grain in grains} == {f"127.0.0.1:{cluster.remoting[0]}"}, "a grain has moved")
             return reads() - before
         # The node also reads sessions and its own records. After a slow response, it looks the grains up once more.
         for tells in (0, 1):
@@ -198,8 +198,7 @@ def test_a_node_that_stops_fails_no_call(folder):
 def test_a_node_without_the_kind_passes_calls_on_and_activations_wait_for_the_quorum(folder):
     cluster = Cluster(folder, 2, *FLAGS, "--cluster.minimum-peers-quorum=2")
     with cluster.start(0) as owner, cluster.start(1, environment={"GRAINS_NONE": "1"}) as gateway:
-        for node in (owner, gateway):
-            wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         here, there = Caller(owner), Caller(gateway)
         assert there.ask("counter/1", 0, tells=10)["value"] == 55
         for verb in ("ask", "send"):  # Only the owner can tell that the grain would ignore a key.

@@ -16,7 +16,7 @@ from support.helm import CHART, Helm, Pod
 from support.kubernetes import PODS, KubeServer
 from support.node import run_goaktd
 from support.postgres import Postgres
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, invariant
 
 PAGE = (build.SOURCE / "docs/kubernetes/README.md").read_text(encoding="utf-8")
 BANK = "--values=bank.yaml"
@@ -144,7 +144,7 @@ class Release:
 
         def call():
             response = api.ask(f"bank.account/{account}", f"bank.{message}", headers, **fields)
-            assert response.status in (200, 503, 504), response.body
+            invariant(response.status in (200, 503, 504), response.body)
             return response.status == 200 and response.json()
         return int(eventually(f"{account} replies", call)["message"]["amount"])
 

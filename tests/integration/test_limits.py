@@ -7,10 +7,10 @@ import sqlite3
 from support import build
 from support.admin import create_actor, get, metric, post, request, status_of
 from support.certificates import make_loopback_certificate, tls_flags
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members, wait_for_partitions
+from support.cluster import PATIENT_MAP, Cluster, wait_for_members
 from support.findings import check_says, check_says_healthy, flattened
 from support.node import run_goaktd
-from support.waiting import eventually
+from support.waiting import eventually, invariant
 
 NEIGHBOURS = f"--plugin={build.plugin('neighbour_plugin')}"
 GRAINS = f"--plugin={build.plugin('grain_plugin')}"
@@ -20,9 +20,7 @@ GRAINS = f"--plugin={build.plugin('grain_plugin')}"
 def two_nodes(folder, first_flags, second_flags):
     cluster = Cluster(folder, 2, GRAINS, f"--state.sqlite.path={folder}/state.db", *PATIENT_MAP)
     with cluster.start(0, *first_flags).ready() as first, cluster.start(1, *second_flags).ready() as second:
-        for node in (first, second):
-            wait_for_members(node, [cluster.id(0), cluster.id(1)])
-        wait_for_partitions(first, second)
+        cluster.settled()
         yield cluster, first, second
 
 
@@ -67,7 +65,7 @@ def test_a_full_map_refuses_new_names_until_actors_stop(folder):
             assert "cluster.max-map-size" in node.ctl("spawn", "late", "--kind", "demo.counter", "--placement", "rr", code=6)
         assert "cluster.max-map-size" in node.ctl("ask", "grains.counter/a", "--type", "grains.Add", "--json", "{}", code=6)
         assert check_says(other, {"limit": "map_size"})["limit"]["subject"] == "map_size"
-        assert any(metric(one, 'goakt_limit_reached_total{limit="map_size",effect="refused"}') for one in (node, other))
+        eventually(lambda: any(metric(one, 'goakt_limit_reached_total{limit="map_size",effect="refused"}') for one in (node, other)))
         node.ctl("ask", "first", "--int", "1")
         node.ctl("health")
         for number in range(5):
@@ -94,7 +92,7 @@ def test_connections_without_a_certificate_do_not_keep_members_out(folder):
         newcomer.ctl("ask", "bystander", "--int", "1")
         # The flood ends by itself when the handshakes time out, which must not be what let the member in.
         assert "Too many open files" not in node.log()
-        assert metric(node, 'goakt_limit_reached_total{limit="inbound_connections",effect="refused"}') >= files
+        eventually(lambda: metric(node, 'goakt_limit_reached_total{limit="inbound_connections",effect="refused"}') >= files)
 
 
 def test_a_message_that_the_kind_does_not_handle_creates_neither_a_grain_nor_a_row(folder):
@@ -134,7 +132,7 @@ def test_a_node_without_memory_deactivates_idle_grains_and_takes_no_new_ones_unt
 
         def is_refused():
             status, problem = call(first, "grains/grains.counter/refused", "grains.Add", {})
-            assert status == 503, problem
+            invariant(status == 503, problem)
             return problem["code"] == "overloaded"
         eventually("the refusal", is_refused)
         assert port_of_new(second, "grains.counter/kept") == cluster.remoting[0]

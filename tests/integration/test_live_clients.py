@@ -7,7 +7,7 @@ import sqlite3
 from support import build
 from support.admin import metric
 from support.api import Api, grain_path
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster
 from support.followers import Crowd, Follower
 from support.node import Node
 from support.ports import free_ports
@@ -41,8 +41,7 @@ def test_followers_on_any_node_get_each_event_once_and_in_order(folder):
     with cluster.start(0, f"--api.listen=127.0.0.1:{here.port}") as first:
         first.ready()
         with cluster.start(1, f"--api.listen=127.0.0.1:{there.port}") as second:
-            for node in (first, second):
-                wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+            cluster.settled()
             with Follower(here, ROOM) as near, Follower(there, ROOM) as far:
                 say(there, "other", "neighbour.ledger/other")
                 say(there, "one")

@@ -11,7 +11,7 @@ from support.certificates import make_certificate, tls_flags
 from support.cluster import CRASH_DETECTION, Cluster, events, failed_members, members, wait_for_members
 from support.etcd import Etcd
 from support.findings import check_says, check_says_healthy
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually
 
 
 @pytest.mark.slow
@@ -44,9 +44,9 @@ def test_three_nodes_join_and_leave(folder):
             first.ctl("node", "ping", ids[1])
             assert "node-not-found" in first.ctl("ls", "-n", "nobody", code=3), "actors of an unknown node"
             assert "the role viewer only" in first.ctl("drain", ids[1], "-y", code=5), "drain without TLS"
-            assert metric(first, 'goakt_cluster_members{state="active"}') == 3
-            assert metric(first, 'goakt_peers{impl="cpp"}') == 2
-            assert [metric(node, "goakt_cluster_leader") for node in (first, second)] == [1, 0], "leader metric"
+            becomes(lambda: metric(first, 'goakt_cluster_members{state="active"}'), 3)
+            becomes(lambda: metric(first, 'goakt_peers{impl="cpp"}'), 2)
+            becomes(lambda: [metric(node, "goakt_cluster_leader") for node in (first, second)], [1, 0], "leader metric")
             eventually("packets", lambda: metric(third, 'goakt_gossip_packets_total{direction="in"}') > 0)
 
             third.stop()

@@ -35,7 +35,7 @@ def test_two_clusters_merge_their_rules_and_report_a_conflict(folder):
                 wait_for_roles(node, {"older": "older", "newer": "newer", "both": "newer"})
             check_says(bridge, {"rule-conflict": "kind/both; kept: strategy rr, role newer; discarded: strategy rr, role older"})
             eventually("the event", lambda: "kind/both" in events(older, "finding.raised"))
-            assert "rule-conflict" in [line["check"] for line in older.lines("finding raised")]
+            eventually(lambda: "rule-conflict" in [line["check"] for line in older.lines("finding raised")])
 
             set_role(bridge, "both", "older")
             eventually("the conflict is resolved", lambda: all(one["check"] != "rule-conflict" for one in findings(newer)))

@@ -8,9 +8,9 @@ import time
 import pytest
 
 from support.admin import create_actor, post, request
-from support.cluster import PATIENT_MAP, Cluster, rows, wait_for_members, wait_for_partitions
+from support.cluster import PATIENT_MAP, Cluster, rows
 from support.etcd import Etcd
-from support.waiting import eventually
+from support.waiting import eventually, invariant
 
 HOUR = 3_600_000
 
@@ -63,7 +63,7 @@ class Seconds:
 
         def is_exact():
             counted, made = count(), runs()
-            assert counted <= made, "a run was repeated"
+            invariant(counted <= made, "a run was repeated")
             return counted == made
 
         eventually("no run is missing", is_exact)
@@ -81,9 +81,7 @@ def test_schedules_survive_a_drain_and_a_rolling_restart(folder, store):
             return stack.enter_context(cluster.start(number)).ready()
 
         def settle():
-            for node in nodes:
-                wait_for_members(node, ids)
-            wait_for_partitions(*nodes)
+            cluster.settled()
             for node in nodes:
                 node.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
 

@@ -9,7 +9,7 @@ import pytest
 from support import build
 from support.actors import spawn_with_barrier, spawned
 from support.admin import admin_of
-from support.cluster import CRASH_DETECTION, Cluster, events, members, rows, wait_for_members
+from support.cluster import CRASH_DETECTION, Cluster, events, members, rows
 from support.etcd import SHORT_LEASE, Etcd
 from support.findings import check_says, check_says_healthy
 from support.ports import free_ports
@@ -184,9 +184,7 @@ def test_new_actors_are_placed_on_nodes(folder, etcd):
     cluster = Cluster(folder, 3, *etcd.store_flags)
     ids = [cluster.id(number) for number in range(3)]
     with cluster.start(0) as first, cluster.start(1) as second, cluster.start(2, "--cluster.roles=batch") as third:
-        for node in (first, second, third):
-            node.ready()
-            wait_for_members(node, ids)
+        cluster.settled()
         check_says_healthy(first)  # A member is skipped until gossip reports that it has a session.
 
         def spawn(node, name, *flags, code=0):
@@ -264,7 +262,7 @@ def test_actors_pause_while_the_actor_registry_does_not_respond(folder, etcd):
         node.said("the actor registry does not respond; actors wait until it does")
         assert "the actor registry does not respond" in node.ctl("health", code=11)
         assert "\nready:    NO, names: the actor registry does not respond" in node.ctl("cluster", "status", "-o", "table")
-        check_says(other, {"paused": f"{cluster.id(0)}: the actor registry does not respond", "store": "accepts no writes"})
+        check_says(other, {"paused": cluster.id(0), "store": "accepts no writes"})
         assert "goakt_actors_paused 1" in admin.ask("GET", "/metrics")[1]
         assert len(members(node)) == 2, "other requests work"
         assert admin.ask("GET", "/livez")[0] == 200, "the node is alive"

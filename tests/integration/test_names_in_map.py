@@ -11,7 +11,7 @@ from support.admin import metric
 from support.certificates import make_certificate, tls_flags
 from support.cluster import CRASH_DETECTION, Cluster, events, rows, three_nodes, wait_for_members
 from support.findings import check_says_healthy
-from support.waiting import DEADLINE, eventually, until_it_passes
+from support.waiting import DEADLINE, becomes, eventually
 
 
 def spawn(node, name, *flags, code=0):
@@ -38,7 +38,7 @@ def wait_for_entries(nodes, count):
         check_says_healthy(nodes[-1])
         assert sum(one["entries"] for one in partitions(nodes[-1])) == count + 1 + 271
         assert sum(metric(node, 'goakt_map_entries{copy="primary"}') for node in nodes) == count + 1 + 271
-    until_it_passes(look)
+    eventually(look)
 
 
 def test_actors_are_found_by_name_on_every_node(folder):
@@ -46,9 +46,7 @@ def test_actors_are_found_by_name_on_every_node(folder):
     ids = [cluster.id(number) for number in range(3)]
     with cluster.start(0) as first, cluster.start(1) as second, cluster.start(2) as third:
         nodes = [first, second, third]
-        for node in nodes:
-            node.ready()
-            wait_for_members(node, ids)
+        cluster.settled()
         for number in range(30):
             spawn(nodes[number % 3], f"n{number}")
         for number in range(30):
@@ -69,15 +67,14 @@ def test_actors_are_found_by_name_on_every_node(folder):
         assert place["entries"] > 0, "the partition of a name"
         assert partitions(third, "--actor", "n1") == [place], "the same for all members"
         assert "MOVING FROM" in first.ctl("cluster", "partitions")
-        assert sum(metric(node, "goakt_map_partitions_owned") for node in nodes) == 271
-        assert len({metric(node, "goakt_map_epoch") for node in nodes}) == 1
+        becomes(lambda: sum(metric(node, "goakt_map_partitions_owned") for node in nodes), 271)
+        becomes(lambda: len({metric(node, "goakt_map_epoch") for node in nodes}), 1)
 
 
 def test_a_failed_ask_through_another_node_does_not_call_the_actor_paused(folder):
     cluster = Cluster(folder, 2)
     with cluster.start(0) as first, cluster.start(1) as second:
-        first.ready(), second.ready()
-        wait_for_members(second, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         spawn(first, "sum")
         result = second.try_ctl("ask", "sum", "--string", "no number", "--ask-timeout", "1s")
         assert result.returncode != 0 and "paused" not in result.stderr, result.stderr
@@ -106,9 +103,8 @@ def test_names_with_the_same_hash_are_different_actors(folder):
 
 def test_the_names_of_the_counters_of_goakt_are_refused(folder):
     cluster = Cluster(folder, 2)
-    with cluster.start(0) as first, cluster.start(1) as second:
-        for node in (first, second):
-            wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+    with cluster.start(0) as first, cluster.start(1):
+        cluster.settled()
         for name in ("actors_rr_index", "grains_rr_index"):
             for flags in ([], ["--dry-run"], ["--placement", "rr"], ["--node", cluster.id(1)], ["--singleton"]):
                 refusal = spawn(first, name, *flags, code=2)
@@ -134,8 +130,7 @@ def test_of_two_nodes_that_spawn_a_name_at_once_one_succeeds(folder):
     cluster = Cluster(folder, 2)
     with cluster.start(0) as first, cluster.start(1) as second:
         nodes = [node.ready() for node in (first, second)]
-        for node in nodes:
-            wait_for_members(node, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         names = [f"n{number}" for number in range(200)]
         barrier, statuses = threading.Barrier(2), ([], [])
         threads = [threading.Thread(target=spawn_with_barrier, args=(node, names, barrier, each))
@@ -157,9 +152,7 @@ def test_names_survive_joins_and_leaves(folder):
         for name in names:
             spawn(last, name)
         with cluster.start(0) as first, cluster.start(1) as second:
-            for node in (first, second):
-                node.ready()
-                wait_for_members(node, ids)
+            cluster.settled()
             for name in names:
                 assert ask(first, name)[0] == '"', "after the joins"
             eventually("the partitions are distributed", lambda: settled(last, ids))
@@ -182,9 +175,7 @@ def test_a_crash_frees_the_names_of_that_node_only(folder):
     ids = [cluster.id(number) for number in range(3)]
     names = [f"n{number}" for number in range(30)]
     with cluster.start(0) as first, cluster.start(1) as second, cluster.start(2) as third:
-        for node in (first, second, third):
-            node.ready()
-            wait_for_members(node, ids)
+        cluster.settled()
         eventually("the partitions are distributed", lambda: settled(first, ids))
         for name in names:
             spawn(second, name)

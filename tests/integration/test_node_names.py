@@ -10,14 +10,14 @@ from support.findings import check_says
 from support.network import CLONE_NEWUTS, Network
 from support.node import Node, run_goaktd
 from support.processes import LIBC, call
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 NAMES = ["n1", "n2", "n3"]
 
 
 def check_shown(cluster, first):
     assert {id: one["name"] for id, one in members(first).items()} == {cluster.id(number): NAMES[number] for number in range(3)}
-    assert set(events(first, "node.joined")) == {"n2", "n3"}
+    becomes(lambda: set(events(first, "node.joined")), {"n2", "n3"})
     assert {line["node"]: line["id"] for line in first.said("member joined", 2)} == {"n2": cluster.id(1), "n3": cluster.id(2)}
     assert request(first, "GET", "/v1/cluster")[1]["leader"] == "n1"
     assert f'node="n1",id="{cluster.id(0)}"' in get(first, "/metrics?names=goakt_node_info")[1]
@@ -78,7 +78,7 @@ def test_the_default_name_is_the_host_name_except_on_loopback(folder):
         for address, name in ((host.address, "web-1"), ("127.0.0.1", "127.0.0.1:50052")):
             with Node(folder / address, f"--remoting.bind={address}", "--remoting.insecure=true", preexec_fn=enter) as node:
                 assert json.loads(node.ready().ctl("members", "-o", "json"))["items"][0]["name"] == name
-                assert node.lines("goaktd ready")[0]["node"] == name
+                assert node.said("goaktd ready")[0]["node"] == name
                 node.ctl("ls", "--node", name)
 
 

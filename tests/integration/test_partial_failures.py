@@ -14,7 +14,7 @@ from support.cluster import start_node, wait_for_members, wait_for_partitions
 from support.findings import check_says, check_says_healthy
 from support.history import overlap
 from support.network import PORTS, closed_port
-from support.waiting import DEADLINE, eventually, until_it_passes
+from support.waiting import DEADLINE, eventually
 
 ISOLATED = "this node has isolated itself, because links to other members are broken"
 RETURNED = "this node has ended its isolation"
@@ -78,11 +78,11 @@ class Members(contextlib.ExitStack):
 
     def wait_until_all_work_on(self, nodes):
         """Each actor runs on one of these nodes and answers through all of them, and all of them can spawn."""
-        until_it_passes(lambda: self.assert_each_answers_once(nodes))
+        eventually(lambda: self.assert_each_answers_once(nodes))
         for node in nodes:
             name = f"actor-{next(self.numbers)}"
-            until_it_passes(lambda node=node, name=name: self.spawn(node, name, placement="rr", ifAbsent=True))
-        until_it_passes(lambda: self.assert_each_answers_once(nodes))
+            eventually(lambda node=node, name=name: self.spawn(node, name, placement="rr", ifAbsent=True))
+        eventually(lambda: self.assert_each_answers_once(nodes))
         self.assert_no_duplicates()
 
     def assert_no_duplicates(self):
@@ -93,7 +93,7 @@ class Members(contextlib.ExitStack):
 
     def wait_until_reported(self, node, broken):
         assert_names_one(broken, str(node.said(ISOLATED)[0]["links"]))
-        until_it_passes(lambda: assert_names_one(broken, node.try_ctl("health", "--retries", "0").stdout))
+        eventually(lambda: assert_names_one(broken, node.try_ctl("health", "--retries", "0").stdout))
         assert status_of(node, "/readyz") == 503
         other = next(each for each in self.nodes if each is not node)
         assert_names_one(broken, check_says(other, {"port": "has isolated itself"})["port"]["detail"])
@@ -183,4 +183,4 @@ def test_a_firewall_that_rejects_all_ports_leaves_no_duplicates_after_the_heal(f
         for host in (rejected, *others):
             host.heal()
         members.wait_until_whole()
-        until_it_passes(lambda: members.assert_each_answers_once(members.nodes))
+        eventually(lambda: members.assert_each_answers_once(members.nodes))

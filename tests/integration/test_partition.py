@@ -21,7 +21,7 @@ from support.etcd import SESSIONS, Etcd
 from support.findings import check_says, check_says_healthy
 from support.history import FREE, NEVER, Call, conflict, overlap
 from support.node import Node
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually
 
 NAMES = [f"n{i}" for i in range(5)]
 # How long a lookup may miss an actor, and how long the name of a stopped actor may remain taken: a node with a broken
@@ -235,8 +235,8 @@ def test_after_a_partition_the_distributed_map_has_one_owner_of_each_name(folder
             line["actor"] for node in nodes
             for line in node.lines("another node has taken over the name of an actor; it is stopped")])
         assert lost == ["both"], "stopped actors"
-        assert [name for node in nodes for name in events(node, "actor.duplicate")] == ["both"]
-        assert sum(metric(node, "goakt_duplicates_stopped_total") for node in nodes) == 1
+        becomes(lambda: [name for node in nodes for name in events(node, "actor.duplicate")], ["both"])
+        becomes(lambda: sum(metric(node, "goakt_duplicates_stopped_total") for node in nodes), 1)
         check_says_healthy(first)
 
 

@@ -13,7 +13,7 @@ from support.cluster import rows, start_node, wait_for_members, wait_for_partiti
 from support.etcd import SHORT_LEASE, Etcd
 from support.findings import check_says, check_says_healthy
 from support.network import PORTS
-from support.waiting import eventually, until_it_passes
+from support.waiting import eventually
 
 HAS_LOST = "this side of the split has lost; actors stop"
 
@@ -116,7 +116,7 @@ def test_the_majority_keeps_its_actors_when_a_firewall_stops_rejecting_one_node(
 
         def assert_each_runs_once():
             assert sorted(name for node in nodes for name in actors_of(node)) == ["bound-0", "bound-1", "free-0", "free-1", "free-2"]
-        until_it_passes(assert_each_runs_once)
+        eventually(assert_each_runs_once)
         check_says_healthy(*nodes)
 
 

@@ -12,7 +12,7 @@ from support.findings import check_says
 from support.node import Node
 from support.postgres import Postgres
 from support.projections import NAME, NEWER, plugin_flag, record, record_ones, status, total, wait_for_position
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 
 @pytest.fixture(params=["sqlite", "postgres"])
@@ -68,9 +68,9 @@ def test_a_projection_stops_at_an_event_until_an_operator_skips_it_and_a_reset_r
         assert failure["eventType"] == "google.protobuf.Int32Value" and "a negative number" in failure["error"]
         eventually("a retry", lambda: status(node)["failure"]["attempts"] > 1)
         check_says(node, {"projection-stopped": f"{NAME} has stopped at position 3 (google.protobuf.Int32Value)"})
-        assert metric(node, "goakt_projections_stopped") == 1
+        becomes(lambda: metric(node, "goakt_projections_stopped"), 1)
         eventually("the lag", lambda: metric(node, f'goakt_projection_lag_events{{projection="{NAME}"}}') == 2)
-        assert node.lines("a projection has stopped, and will retry")
+        node.said("a projection has stopped, and will retry")
         assert total(node) == 5
 
         # No caller can pass a message off as an event.

@@ -3,10 +3,9 @@ import contextlib
 
 import jsonschema
 import pytest
-import yaml
 
 from support import build
-from support.admin import metric, request
+from support.admin import admin_openapi, metric, request
 from support.api import Api, response_on
 from support.node import Node, run_goaktd
 from support.ports import free_ports
@@ -113,7 +112,7 @@ def check_documents(node, api):
         if name.endswith(".unset"):
             assert on_api(api, f"{name}=true")[0] == 200, name
 
-    admin = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))
+    admin = admin_openapi()
     for parameters in ("limit=1", "states", "count"):
         for described, path, (_, body) in ((document, "/v1/grains/parcel", on_api(api, parameters)),
                                            (admin, "/v1/state/actors", on_admin(node, parameters))):

@@ -12,7 +12,7 @@ from support.certificates import issue_certificate, make_authority, tls_flags
 from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, members, three_nodes, wait_for_members, wait_for_partitions
 from support.findings import check_says, findings
 from support.postgres import Postgres
-from support.waiting import DEADLINE, eventually, until_it_passes
+from support.waiting import DEADLINE, becomes, eventually
 
 
 def cluster_of(folder, size, *flags):
@@ -81,7 +81,7 @@ def check_back_pressure(here, there):
     produce(here, "pressed", 100)
     wait_for_metric(here, "unconfirmed", "pressed", 7)
     eventually("the first message is repeated", lambda: flow_metric(there, "failed_attempts_total", "pressed-sink") >= 2)
-    assert flow_metric(here, "unconfirmed", "pressed") == 7
+    becomes(lambda: flow_metric(here, "unconfirmed", "pressed"), 7)
     ask(here, "pressed-sink", "Hold", on=False)
     wait_for_metric(here, "confirmed_total", "pressed", 100)
     assert received(here, "pressed-sink") == numbers(100)
@@ -103,7 +103,7 @@ def worker_with_messages(here, there, name):
         # A worker that has moved may have taken some of them.
         moved = try_ask(here, f"{name}-held", "Get") or {}
         assert sorted({*received(here, f"{name}-free"), *moved.get("received", [])}) == numbers(200)
-    until_it_passes(look)
+    eventually(look)
 
 
 @pytest.mark.slow

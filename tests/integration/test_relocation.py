@@ -13,7 +13,7 @@ from support.admin import create_actor, metric
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_markers, wait_for_members
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy, findings, wait_until_announced
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 
 def relocation_event(node, kind):
@@ -41,8 +41,8 @@ def check_relocation_after_a_leave(cluster):
         second.ctl("get", "bound", code=3)
         assert relocation_event(first, "relocation.started")[0] == ids[2]
         assert relocation_event(first, "relocation.finished") == (ids[2], "20 actors relocated, 0 failed")
-        assert sorted(events(first, "actor.relocated")) == sorted(names)
-        assert metric(first, "goakt_relocated_total") == len(names)
+        becomes(lambda: sorted(events(first, "actor.relocated")), sorted(names))
+        becomes(lambda: metric(first, "goakt_relocated_total"), len(names))
 
         # The leader leaves, and the last node has all actors.
         first.stop()
@@ -62,8 +62,7 @@ def test_actors_of_a_node_that_leaves_continue_on_others_with_etcd(folder, etcd)
 def test_listed_actors_are_relocated_like_others(folder):
     cluster = Cluster(folder, 2, NO_DRAIN, "--demo.kinds=true")
     with cluster.start(0) as first, cluster.start(1, '--actors={"name": "listed", "kind": "demo.counter"}') as second:
-        first.ready(), second.ready()
-        wait_for_members(first, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         second.stop()
         wait_until_relocated(first, ["listed"], [cluster.id(0)])
 
@@ -113,8 +112,7 @@ def check_a_crash_frees_the_names(cluster, waits_for_lease):
             again.said("goaktd ready", times=2)
             wait_until_relocated(first, names, ids)
             second.ctl("spawn", "bound", "--kind", "demo.counter")
-            for node in (first, second, again):
-                wait_for_members(node, ids)
+            cluster.settled()
             again.ctl("spawn", "new", "--kind", "demo.counter")
             assert places(first, ["new"]) == [("new", ids[2])], "place of a new actor"
             assert bool(first.lines(ended)) != waits_for_lease, "the leader has ended the session"
@@ -180,7 +178,7 @@ def test_actors_continue_only_where_their_kind_and_role_exist(folder):
             again.said("goaktd ready", 2)  # The log of the first process continues.
             eventually("the actor runs again", lambda: places(first, ["job"]) == [("job", ids[2])])
             check_says_healthy(second)
-            assert metric(first, "goakt_actors_waiting") == 0
+            becomes(lambda: metric(first, "goakt_actors_waiting"), 0)
             wait_until_announced(first, "waiting", 0)
 
 
@@ -210,8 +208,7 @@ def five_nodes_after_crashes(folder, count):
     ids = [cluster.id(number) for number in range(5)]
     with contextlib.ExitStack() as started:
         nodes = [started.enter_context(cluster.start(number)).ready() for number in range(5)]
-        for node in nodes:
-            wait_for_members(node, ids)
+        cluster.settled()
         wait_for_markers(nodes[0])
         for node in nodes:
             node.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
@@ -244,7 +241,7 @@ def test_lost_partitions_are_reported_and_their_singletons_return(folder):
         # Starts fail for a while if sessions were lost, too, which leads to further summaries.
         eventually("the summary", lambda: any(
             text.endswith(f"an unknown number lost with {len(lost)} partitions") for text in texts(leader, "relocation.finished")))
-        assert metric(leader, "goakt_map_partitions_lost_total") == len(lost)
+        becomes(lambda: metric(leader, "goakt_map_partitions_lost_total"), len(lost))
         leader.said("partitions of the map have lost all copies; actors of failed nodes may not restart")
         check_says(leader, {"partitions": "have lost all copies"})
         assert not set(others) <= set(running(leader)), "the loss is real"

@@ -210,7 +210,7 @@ def test_hostile_messages_change_nothing_and_unknown_elements_are_passed_on(fold
         converge(nodes, {VISITS: 7})
         assert set(keys(nodes[0])) == {VISITS, "foreign"}
         assert [one["type"] for one in request(nodes[1], "GET", "/v1/data/foreign")[1]["value"]] == ["main.point"]
-        assert metric(nodes[0], "goakt_replication_refused_total") >= 7
+        eventually(lambda: metric(nodes[0], "goakt_replication_refused_total") >= 7)
         assert rows(nodes[0], "events", "--type", "actor.restarted")[0] == []
 
 

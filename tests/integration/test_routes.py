@@ -142,6 +142,6 @@ def test_the_endpoints_of_replaced_nodes_are_freed(folder):
                 spawn(passing, f"echo{number}")
                 # The first node keeps a handle and a cached address, which both refer to the endpoint.
                 eventually("the actor replies", lambda number=number: call([staying], 0, f"ask echo{number}") == "re:hi")
-                assert metric(staying, "goakt_remoting_endpoints") >= 1
+                eventually(lambda: metric(staying, "goakt_remoting_endpoints") >= 1)
                 passing.stop()
         eventually("no endpoint is left", lambda: metric(staying, "goakt_remoting_endpoints") == 0)

@@ -18,7 +18,7 @@ from support.discovery import finds, one_node
 from support.mounts import replacing
 from support.nats import Nats
 from support.node import Node
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, invariant
 
 
 @pytest.fixture
@@ -58,7 +58,7 @@ def test_a_followed_stream_is_resumed_after_it_was_silent_for_longer_than_the_ti
                         return False
                     time.sleep(1.2)  # the silence
                 second = next_request(listener, follower)
-                assert second, "goaktctl has given up"
+                invariant(second, "goaktctl has given up")
                 second[0].close()
                 return True
             finally:

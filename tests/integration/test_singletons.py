@@ -8,7 +8,7 @@ import pytest
 from support.actors import places
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 
 def check_singletons(cluster):
@@ -17,8 +17,7 @@ def check_singletons(cluster):
         # One after the other, so that the order of their ages is known.
         first, second, third = [started.enter_context(cluster.start(number, f"--cluster.roles={role}")).ready()
                                 for number, role in enumerate(("api", "api", "batch"))]
-        for node in (third, second, first):
-            wait_for_members(node, ids)
+        cluster.settled()
         for node in (third, second, first):
             made = json.loads(node.ctl("spawn", "billing", "--kind", "demo.counter", "--singleton", "-o", "json"))
             assert (made["name"], made["node"]) == ("billing", ids[0])
@@ -32,8 +31,8 @@ def check_singletons(cluster):
 
         # Before a node stops, its singletons continue on the next one.
         first.stop()
-        assert sorted((line["actor"], line["node"]) for line in first.lines("a singleton continues on another node")) == \
-            [("billing", ids[1]), ("reports", ids[1])], "handed over"
+        becomes(lambda: sorted((line["actor"], line["node"]) for line in first.lines("a singleton continues on another node")),
+                [("billing", ids[1]), ("reports", ids[1])], "handed over")
         assert third.ctl("ask", "billing", "--int", "5").strip() == '"5"'
         assert places(third, ["billing", "nightly", "reports"]) == [("billing", ids[1]), ("nightly", ids[2]), ("reports", ids[1])]
 

@@ -16,7 +16,7 @@ from support.api import Api
 from support.cluster import PATIENT_MAP, Cluster, events, three_nodes, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE
 from support.ports import free_ports
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually
 
 
 @contextlib.contextmanager
@@ -25,9 +25,7 @@ def two_nodes(cluster, **environment):
     with cluster.start(0, environment=environment) as first:
         first.ready()
         with cluster.start(1) as second:
-            for node in (first, second):
-                wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
-            wait_for_partitions(first, second)
+            cluster.settled()
             yield first, second
 
 
@@ -104,7 +102,7 @@ def test_failover_moves_and_spawns_do_not_need_the_blocking_pool(folder):
         assert "remote" in actors_of(second)
         first.ctl("move", "remote", "--to", cluster.id(0))
         assert "remote" in actors_of(first)
-        assert metric(first, 'goakt_pool_threads{pool="blocking"}') == 64
+        becomes(lambda: metric(first, 'goakt_pool_threads{pool="blocking"}'), 64)
 
 
 # On a busy machine, any member can be suspected for a moment, so only the run with the optimized build forbids that.

@@ -6,15 +6,14 @@ import subprocess
 import threading
 
 import jsonschema
-import yaml
 
 from support import build
-from support.admin import metric, request
-from support.cluster import Cluster, rows, wait_for_members
+from support.admin import admin_openapi, metric, request
+from support.cluster import Cluster, rows
 from support.columns import column_paths
 from support.findings import check_says, check_says_one
 from support.node import Node
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually
 
 A, B = "durable.counter/a", "durable.counter/b"
 
@@ -47,8 +46,7 @@ def wait_for_restart(node, name):
 def test_repairs_through_another_member_reach_the_running_actor(folder):
     cluster = Cluster(folder, 2, *durable_flags(folder), "--remoting.insecure=true")
     with cluster.start(0) as first, cluster.start(1) as second:
-        for node in (first, second):
-            wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         for name in "ab":
             ask(first, name, "Add", amount=5)
         second.ctl("state", "put", A, '{"value": 70}', "--if-version", str(stored(second, A)["version"]), "-y")
@@ -129,7 +127,7 @@ def test_refused_transfers_are_shown_and_pass_a_deployment_gate(folder):
         node.ctl("wait", "cluster", "--for", "ready")
         node.ctl("cluster", "check", "--fail-on", "warning", code=11)
         node.ctl("cluster", "check", "--fail-on", "error", code=2)
-        assert metric(node, 'goakt_findings{check="messages-dead",severity="warning"}') == 1
+        becomes(lambda: metric(node, 'goakt_findings{check="messages-dead",severity="warning"}'), 1)
 
 
 def test_a_repair_of_a_busy_actor_loses_no_acknowledged_change(folder):
@@ -223,7 +221,7 @@ def test_state_of_an_unknown_type_is_shown_as_base64(folder):
 
 
 def test_the_objects_have_their_documented_schemas_and_fill_all_columns(folder):
-    components = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))["components"]
+    components = admin_openapi()["components"]
     with started(folder) as node:
         ask(node, "a", "Add", amount=1, then="record")
         ask(node, "a", "Remind", name="later", cron="0 0 0 1 1 ? 2099")

@@ -3,7 +3,7 @@ import concurrent.futures
 
 from support import build
 from support.certificates import issue_certificate, make_authority, tls_flags
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster
 from support.streams import ENDLESS, LONG, Streamer, streamer
 from support.waiting import eventually
 
@@ -32,8 +32,7 @@ def test_a_drain_fails_the_streams_of_its_node_with_a_temporary_error(folder):
     cluster = Cluster(folder, 2, f"--plugins.load={build.plugin('interop_plugin')}", "--remoting.insecure=true", *PATIENT_MAP)
     cluster.seeds = cluster.gossip[:1]
     with concurrent.futures.ThreadPoolExecutor(1) as pool, cluster.start(0) as first, cluster.start(1) as second:
-        for node in (first.ready(), second.ready()):
-            wait_for_members(node, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
         reader, writer = Streamer(first, pool, "reader"), Streamer(second, pool, "writer")
         read = reader.read(writer.offer(1, "idle"))
         reader.await_progress(1)

@@ -9,7 +9,7 @@ from support.actors import actors_of, places
 from support.admin import create_actor, metric
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, three_nodes
 from support.findings import check_says, check_says_healthy
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 # Shorter than the timeout of the leader's request, after which a start would no longer hold back others anyway.
 SOON = 20
@@ -73,7 +73,7 @@ def test_a_relocated_actor_that_cannot_start_is_reported_and_tried_again(folder,
             # The singleton stops before its node leaves, so it may be reported by an earlier relocation than the other actor.
             reasons = reported(leader, len(names))
             assert sorted(reasons) == names
-            assert metric(leader, "goakt_relocation_failed_total") == len(names)
+            becomes(lambda: metric(leader, "goakt_relocation_failed_total"), len(names))
             assert all("the database is down" in reason for reason in reasons.values()), reasons
             for text in ("2 actors have no node: plain", "the database is down"):
                 check_says(third, {"waiting": text})

@@ -4,14 +4,12 @@ import contextlib
 import http.client
 import itertools
 
-import yaml
-
 from support import build
-from support.admin import UnixConnection, create_actor, request
+from support.admin import UnixConnection, admin_openapi, create_actor, request
 from support.api import Api, response_on
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster
 from support.ports import free_ports
-from support.waiting import eventually
+from support.waiting import eventually, invariant
 
 # It repeats after three bytes, so its base64 has a known part at any offset.
 MARKER = "zq7" * 6
@@ -37,7 +35,7 @@ def has_marker(text):
 
 def read_routes():
     """Returns the method, the path and the parameters of each route that only reads, or that is open to viewers."""
-    api = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))
+    api = admin_openapi()
 
     def parameters(route):
         found = (api["components"]["parameters"][one["$ref"].split("/")[-1]] if "$ref" in one else one for one in route.get("parameters", []))
@@ -71,7 +69,7 @@ def search(connect, routes, names, scope=""):
     for method, route, parameters in routes:
         for path, query in itertools.product(paths_of(route, names), queries_of(parameters)):
             response = response_on(send(connect, method, f"{path}?{query}{scope}"))
-            assert response.status not in (401, 429), (path, response.body)
+            invariant(response.status not in (401, 429), (path, response.body))
             if has_marker(response.body + bytes(response.headers)):
                 found.add(route)
     return found
@@ -122,8 +120,7 @@ def test_a_viewer_finds_no_payload_through_any_node(folder):
     cluster.seeds = cluster.gossip[:1]
     with contextlib.ExitStack() as running:
         nodes = [running.enter_context(cluster.start(number, f"--admin.listen=127.0.0.1:{ports[number]}")).ready() for number in range(2)]
-        for node in nodes:
-            wait_for_members(node, [cluster.id(0), cluster.id(1)])
+        cluster.settled()
 
         def as_operator():
             return UnixConnection(nodes[0])

@@ -16,7 +16,7 @@ from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of
 from support.map_client import MapClient
 from support.node import Node
 from support.ports import free_ports
-from support.waiting import DEADLINE, eventually, until_it_passes
+from support.waiting import DEADLINE, eventually
 
 pytestmark = pytest.mark.go
 
@@ -98,14 +98,14 @@ def test_a_goaktd_stops_its_duplicate_of_a_go_actor_and_the_check_reports_those_
         eventually("all have joined", lambda: len(members(node)) == 3)
         for name in ("ours", "theirs"):
             # GoAkt 4.2.13 writes the record in the background.
-            until_it_passes(lambda name=name: go.finds(name) or go.asks("spawn", name))
+            eventually(lambda name=name: go.finds(name) or go.asks("spawn", name))
             eventually("the record", lambda name=name: other.finds(name))
-        until_it_passes(lambda: spawn_again("ours", lambda: node.ctl("spawn", "ours", "--kind", "main.echo")))
-        until_it_passes(lambda: spawn_again("theirs", lambda: other.asks("spawn", "theirs")))
+        eventually(lambda: spawn_again("ours", lambda: node.ctl("spawn", "ours", "--kind", "main.echo")))
+        eventually(lambda: spawn_again("theirs", lambda: other.asks("spawn", "theirs")))
         # The records are compared at least once a minute.
         eventually("the goaktd stops its actor", lambda: events(node, "actor.duplicate") == ["ours"], 2 * DEADLINE)
         assert f"@{go.place}/" in other.finds("ours"), "the name belongs to the actor that remains"
-        assert until_it_passes(lambda: string(node, "ours", "hi")) == "re:hi"
+        assert eventually(lambda: string(node, "ours", "hi")) == "re:hi"
         check_says(node, {"duplicate": "the actor theirs runs on"})
         assert [one["subject"] for one in findings(node) if one["check"] == "duplicate"] == ["theirs"]
 
@@ -114,7 +114,7 @@ def test_the_check_reports_go_actors_without_a_record_until_their_node_is_shut_d
     with mixed_cluster(folder, "goaktd") as (node, go):
         names = [f"a{i:02}" for i in range(12)]
         for name in names:
-            until_it_passes(lambda name=name: go.finds(name) or go.asks("spawn", name))
+            eventually(lambda name=name: go.finds(name) or go.asks("spawn", name))
         check_says_healthy(node)
 
         def reports_after_removing(removed, expected):
@@ -122,11 +122,11 @@ def test_the_check_reports_go_actors_without_a_record_until_their_node_is_shut_d
             for name in removed:
                 remove_record(node, name)
             assert [(one["check"], one["subject"]) for one in findings(node)] == [("unregistered", subject) for subject in expected]
-        until_it_passes(lambda: reports_after_removing(names[:1], names[:1]))
-        until_it_passes(lambda: reports_after_removing(names, ["", *names[:10]]))
+        eventually(lambda: reports_after_removing(names[:1], names[:1]))
+        eventually(lambda: reports_after_removing(names, ["", *names[:10]]))
         go.asks("leave", "all")
         for name in names:
-            assert until_it_passes(lambda name=name: string(node, name, "hi")) == "re:hi"
+            assert eventually(lambda name=name: string(node, name, "hi")) == "re:hi"
 
 
 def names_stored_by(node):
@@ -197,7 +197,7 @@ def test_actors_of_a_go_node_continue_on_both_kinds_of_nodes(folder):
             # Until this node has another one, it refuses its share.
             assert set(actors_of(node)) & set(names) or node.lines("the actor registry does not respond; actors wait until it does")
             assert {other.asks("ask", name, "hi", event="answer")["text"] for name in names} == {"re:hi"}
-        until_it_passes(check)
+        eventually(check)
 
 
 def test_actors_of_the_last_goaktd_continue_on_a_go_node(folder):

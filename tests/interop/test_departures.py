@@ -18,7 +18,7 @@ from support import build
 from support.go_peers import GoMember, news_of, report, string
 from support.node import Node
 from support.ports import free_ports
-from support.waiting import eventually, until_it_passes
+from support.waiting import eventually
 
 pytestmark = [pytest.mark.go, pytest.mark.skipif(
     not os.environ.get("GOAKT_PEER"),
@@ -176,7 +176,7 @@ def check_messages(members, phase):
     def check_news():
         for member in members:
             assert sorted(text for text in member.news() if text in published) == published
-    until_it_passes(check_news)
+    eventually(check_news)
 
 
 def check_each_runs_once(members, names):
@@ -211,12 +211,12 @@ def test_the_actors_of_a_departing_member_run_again(folder, kinds, number, is_ki
             departing.process.kill()
         else:
             departing.leave()
-        until_it_passes(lambda: check_each_runs_once(members, echoes + foreign), RELOCATION)
+        eventually(lambda: check_each_runs_once(members, echoes + foreign), deadline=RELOCATION)
         print(f"     all actors run again after {time.monotonic() - begin:.1f} s")
         for member, name in itertools.product(members, echoes):
-            assert until_it_passes(functools.partial(member.ask, name, "hi")) == "re:hi"
+            assert eventually(functools.partial(member.ask, name, "hi")) == "re:hi"
         for go, name in itertools.product(only(Go, members), foreign):
-            until_it_passes(functools.partial(go.asks, "grain", name, "hi"))
+            eventually(functools.partial(go.asks, "grain", name, "hi"))
         assert [member.is_singleton("single") for member in members if member.running(["single"])] == [True], "still a singleton"
         check_messages(members, "after")
         check_each_runs_once(members, echoes + foreign)
@@ -246,10 +246,10 @@ def test_the_eager_grains_of_a_departing_member_are_activated_without_a_message(
 
         def check_activations():
             assert sorted(remaining.activated) == eager, f"{len(remaining.activated)} of {len(eager)} are activated"
-        until_it_passes(check_activations, RELOCATION)
+        eventually(check_activations, deadline=RELOCATION)
         print(f"     all eager grains are active again after {time.monotonic() - begin:.1f} s")
         for name in (*eager, "lazy"):
-            until_it_passes(functools.partial(remaining.asks, "grain", name, "hi"))
+            eventually(functools.partial(remaining.asks, "grain", name, "hi"))
         assert sorted(remaining.activated) == [*eager, "lazy"], "each is activated once"
 
 

@@ -7,7 +7,7 @@ import pytest
 from support.cluster import PATIENT_MAP, Cluster, members, rows
 from support.go_peers import GO_REPLICAS, GoMember
 from support.ports import free_ports
-from support.waiting import eventually, until_it_passes
+from support.waiting import eventually
 
 pytestmark = pytest.mark.go
 
@@ -21,7 +21,7 @@ def test_the_grains_of_a_go_member_are_listed_from_their_records(folder):
         node.ctl("wait", "cluster", "--for", "settled", "--stable", "1s", "--wait-timeout", "60s")
         go_id = next(iter(set(members(node)) - {cluster.id(0)}))
         for name in "abc":
-            until_it_passes(lambda name=name: go.asks("grain", name, "hi"))
+            eventually(lambda name=name: go.asks("grain", name, "hi"))
         # A list can omit the entries that the map is moving.
         grains = eventually("all are listed", lambda: len(listed := rows(node, "ls", "--grains")[0]) == 3 and listed)
         assert [(one["name"], one["node"], one["impl"]) for one in grains] == [(name, go_id, "go") for name in "abc"]

@@ -12,7 +12,7 @@ from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, members, wait
 from support.go_peers import GO_REPLICAS, GoMember, Peer, report, string
 from support.node import Node
 from support.ports import free_ports
-from support.waiting import eventually, until_it_passes
+from support.waiting import eventually
 
 pytestmark = pytest.mark.go
 PLUGIN = f"--plugins.load={build.plugin('interop_plugin')}"
@@ -123,7 +123,7 @@ def test_grains_of_killed_members_are_activated_by_their_next_call(folder):
         def check_activations():
             for caller, _, grain in calls:
                 assert caller.ask(grain) == f"{caller.place} 0", grain
-        until_it_passes(check_activations, CRASH_DETECTION)
+        eventually(check_activations, deadline=CRASH_DETECTION)
 
 
 def test_the_client_of_goakt_calls_a_cluster_of_goaktd_nodes(folder):

@@ -13,7 +13,7 @@ from support import build
 from support.go_peers import GoMember, Peer, string
 from support.map_client import MapClient
 from support.node import Node
-from support.waiting import eventually, until_it_passes
+from support.waiting import eventually
 
 
 class GoFlows:
@@ -160,13 +160,13 @@ def test_flows_continue_in_both_directions_when_a_member_departs(folder, kinds, 
         for producer, _, sender, _ in flows:
             if sender is other:
                 sender.produce(producer, 101, 300)
-        until_it_passes(lambda: test_departures.check_each_runs_once(staying, moving), RELOCATION)
+        eventually(lambda: test_departures.check_each_runs_once(staying, moving), deadline=RELOCATION)
         for producer, _, sender, _ in flows:
             if sender is departing:
-                until_it_passes(lambda producer=producer: node.produce(producer, 101, 300))
+                eventually(lambda producer=producer: node.produce(producer, 101, 300))
 
         def check():
             for flow in flows:
                 assert [number for number in node.received(flow[1]) if int(number) > 100] == numbers(101, 300), flow[1]
             assert controllers_with_records(node, controllers) == []
-        until_it_passes(check)
+        eventually(check)

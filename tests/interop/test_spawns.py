@@ -9,7 +9,7 @@ from support.actors import actors_of
 from support.frames import field, frame
 from support.go_peers import GoMember, mixed_cluster
 from support.ports import free_ports
-from support.waiting import DEADLINE, eventually, until_it_passes
+from support.waiting import DEADLINE, eventually
 
 pytestmark = pytest.mark.go
 
@@ -47,7 +47,7 @@ def test_a_singleton_runs_on_the_oldest_member_that_has_its_kind(folder):
                 made = json.loads(node.ctl("spawn", name, "--kind", "main.watcher", "--singleton", "-o", "json"))
                 assert made["address"] == f"goakt://mixed@{go.place}/{name}"
         # GoAkt 4.2.13 can notice a join late, and then writes its records again, without the mark of a singleton.
-        until_it_passes(spawn_twice)
+        eventually(spawn_twice)
 
         go.asks("spawn", "echo")
         eventually("its record", lambda: younger.finds("echo"))

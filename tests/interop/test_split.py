@@ -11,7 +11,7 @@ from support.findings import findings
 from support.go_peers import GoMember, Peer, string
 from support.network import PORTS
 from support.node import Node
-from support.waiting import eventually, until_it_passes
+from support.waiting import eventually
 
 pytestmark = [pytest.mark.go, pytest.mark.slow(minutes=3), pytest.mark.skipif(
     not os.environ.get("GOAKT_PEER"),
@@ -111,8 +111,8 @@ def test_only_go_nodes_keep_duplicates_after_a_split_and_the_check_reports_them(
             for name in set(names) - nameless:
                 assert string(ours[0], name, "hi") == "re:hi"
             return state
-        until_it_passes(look, HEAL)
+        eventually(look, deadline=HEAL)
         resolved = time.monotonic() - begin
         time.sleep(STABLE)
-        print(f"     {resolved:.0f} s after the heal: {until_it_passes(look)}")
+        print(f"     {resolved:.0f} s after the heal: {eventually(look)}")
         assert stopped == [node in nodes[2:] for node in ours], "the goaktd nodes of the losing side stop"

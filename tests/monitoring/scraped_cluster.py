@@ -12,7 +12,7 @@ from support.cluster import PATIENT_MAP, start_node, wait_for_members
 from support.network import PORTS
 from support.node import run_goaktd
 from support.server import Server, requires
-from support.waiting import DEADLINE, until_it_passes
+from support.waiting import DEADLINE, eventually
 
 ADMIN_PORT = 4258
 API_PORT = 8080
@@ -67,7 +67,7 @@ class Prometheus(Server):
                      for one in self.query(f'count_over_time(ALERTS{{alertstate="firing"}}[{seconds}s])')}
             assert expected <= fired
             return fired
-        for name, instance in sorted(until_it_passes(look, deadline), key=str):
+        for name, instance in sorted(eventually(look, deadline=deadline), key=str):
             print(f"fired: {name} {instance or ''}")
 
 
@@ -94,7 +94,7 @@ class ScrapedCluster:
         for node in self.nodes:
             wait_for_members(node.ready(), [f"{host.address}:{PORTS['map']}" for host in self.hosts])
         self.prometheus.wait_until_ready()
-        until_it_passes(self.check_scraped)
+        eventually(self.check_scraped)
 
     def check_scraped(self):
         members = self.prometheus.query(f'max_over_time(goakt_cluster_members{{state="active"}}[1h]) == {len(self.nodes)}')

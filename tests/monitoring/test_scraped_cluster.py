@@ -14,7 +14,7 @@ from monitoring.scraped_cluster import ScrapedCluster
 from support import build, ledger, projections
 from support.cluster import CRASH_DETECTION
 from support.postgres import Postgres
-from support.waiting import DEADLINE, eventually, until_it_passes
+from support.waiting import DEADLINE, eventually
 
 pytestmark = [pytest.mark.monitoring, pytest.mark.slow]
 
@@ -117,6 +117,6 @@ def test_all_queries_of_the_dashboard_and_all_operands_of_the_rules_return_data(
         assert call_and_query() == set()
 
     # A rate needs several calls and scrapes, and each call may wait for the map.
-    until_it_passes(check_healthy, 3 * DEADLINE)
+    eventually(check_healthy, deadline=3 * DEADLINE)
     database.stop()
-    until_it_passes(check_outage, 3 * DEADLINE)
+    eventually(check_outage, deadline=3 * DEADLINE)

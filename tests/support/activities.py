@@ -2,7 +2,7 @@
 import pathlib
 
 from support.admin import request
-from support.waiting import eventually
+from support.waiting import eventually, invariant
 
 CALLER = "neighbour.caller"
 
@@ -18,7 +18,7 @@ def ask(node, name, message_type, message, headers=None, metadata=None):
         status, document = request(node, "POST", f"/v1/grains/{CALLER}/{name}/ask", headers=headers,
                                    body={"type": f"google.protobuf.{message_type}", "message": message, "timeoutMs": 30_000,
                                          "meta": metadata or {}})
-        assert status in (200, 502, 503, 504), document
+        invariant(status in (200, 502, 503, 504), document)
         return status == 200 and document
     return eventually(f"{name} replies", attempt).get("message")
 

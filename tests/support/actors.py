@@ -5,7 +5,7 @@ from support import build
 from support.admin import admin_of
 from support.cluster import CRASH_DETECTION, rows
 from support.node import Node
-from support.waiting import DEADLINE, eventually, until_it_passes
+from support.waiting import DEADLINE, eventually
 
 # The keys of these names have the same hash in the distributed map. XXH3 adds up a term for each word of a long input,
 # and the changes of two words cancel out.
@@ -45,7 +45,7 @@ def places(node, names):
 
     Waits until all members respond. One that starts can receive actors before it lists them.
     """
-    listed, _ = until_it_passes(lambda: rows(node, "ls", "--sort", "name"))
+    listed, _ = eventually(lambda: rows(node, "ls", "--sort", "name"))
     return [(one["name"], one["node"]) for one in listed if one["name"] in names]
 
 

@@ -1,12 +1,22 @@
 """Requests to the admin API of a node, through its socket."""
 import contextlib
+import functools
 import http.client
 import json
 import socket
 
-from support.waiting import DEADLINE, eventually
+import yaml
+
+from support import build
+from support.waiting import DEADLINE, eventually, invariant
 
 NOT_SENT, NO_RESPONSE = "not sent", "no response"
+
+
+@functools.cache
+def admin_openapi():
+    """Returns the description of the admin API, which callers must not change."""
+    return yaml.load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"), yaml.CSafeLoader)
 
 
 class UnixConnection(http.client.HTTPConnection):
@@ -59,7 +69,7 @@ def create_actor(node, body):
     """Returns the document of the new actor. Repeats the spawn while the store is too slow, as it can be just after a join."""
     def attempt():
         status, document = post(node, "/v1/actors", body)
-        assert status in (201, 503), f"status of {document}"
+        invariant(status in (201, 503), f"status of {document}")
         return status == 201 and document
     return eventually(f"{body['name']} is spawned", attempt)
 

@@ -30,12 +30,23 @@ class Cluster:
         self.environment = {}
         # Further arguments of subprocess.Popen for each node.
         self.process = {}
+        # The node that was started last with each number.
+        self.started = {}
 
     def start(self, number, *flags, environment=None, **more):
-        return Node(self.folder / str(number), "--cluster.enabled=true", f"--cluster.discovery-port={self.gossip[number]}",
+        node = Node(self.folder / str(number), "--cluster.enabled=true", f"--cluster.discovery-port={self.gossip[number]}",
                     f"--cluster.peers-port={self.peers[number]}", f"--remoting.port={self.remoting[number]}",
                     "--discovery.static.hosts=" + ",".join(f"127.0.0.1:{port}" for port in self.seeds),
                     *self.flags, *flags, environment={**self.environment, **(environment or {})}, **self.process, **more)
+        self.started[number] = node
+        return node
+
+    def settled(self):
+        """Waits until all running nodes are ready, see exactly each other as active members, and have their partitions."""
+        running = {self.id(number): node.ready() for number, node in self.started.items() if node.process.returncode is None}
+        for node in running.values():
+            wait_for_members(node, list(running))
+        wait_for_partitions(*running.values())
 
     def id(self, number):
         return f"{self.host}:{self.peers[number]}"
@@ -103,12 +114,8 @@ def events(node, kind):
 def three_nodes(cluster, *flags):
     """Starts three nodes, each with its own flags. The first one is the leader."""
     flags = flags or ([], [], [])
-    ids = [cluster.id(number) for number in range(3)]
     with cluster.start(0, *flags[0]) as first:
         first.ready()
         with cluster.start(1, *flags[1]) as second, cluster.start(2, *flags[2]) as third:
-            for node in (first, second, third):
-                node.ready()
-                wait_for_members(node, ids)
-            wait_for_partitions(first, second, third)
+            cluster.settled()
             yield first, second, third

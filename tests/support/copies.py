@@ -1,7 +1,7 @@
 """The nodes' copies of replicated data, as the admin API shows them. support/replicas.py changes them."""
 from support import build
 from support.admin import request
-from support.waiting import until_it_passes
+from support.waiting import eventually
 
 
 def plugin_flag():
@@ -26,4 +26,4 @@ def converge(nodes, expected):
             assert {key: value(node, key) for key in expected} == expected
         first, *others = ({key: one.get("hash") for key, one in keys(node).items()} for node in nodes)
         assert all(other == first for other in others)
-    until_it_passes(look)
+    eventually(look)

@@ -3,7 +3,7 @@ import json
 import pathlib
 
 from support.admin import get
-from support.waiting import DEADLINE, until_it_passes
+from support.waiting import DEADLINE, eventually
 
 TROUBLESHOOTING = pathlib.Path(__file__).parents[2] / "docs/operations/troubleshooting.md"
 
@@ -40,21 +40,23 @@ def check_says_one(node, kind, subject="", deadline=DEADLINE):
         top = report(node)
         assert [(one["check"], one["subject"]) for one in top] == [(kind, subject)], top
         return top[0]
-    return until_it_passes(look, deadline)
+    return eventually(look, deadline=deadline)
 
 
 def check_says(node, expected, only=False, deadline=DEADLINE):
-    """Waits until the check has, for each kind in `expected`, a finding with that text, and returns these by kind.
+    """Waits until the check has, for each kind in `expected`, a finding with that subject or text, and returns these by kind.
 
+    Name the subject if several members report the finding, because the text is that of whichever has reported first.
     With `only`, it must have no findings of other kinds.
     """
     def look():
         found = findings(node)
-        matches = {one["check"]: one for one in found if one["check"] in expected and expected[one["check"]] in one["detail"]}
+        matches = {one["check"]: one for one in found if one["check"] in expected
+                   and (expected[one["check"]] == one["subject"] or expected[one["check"]] in one["detail"])}
         assert set(matches) == set(expected), f"expected {expected}, found {found}"
         assert not only or {one["check"] for one in found} == set(expected), f"expected only {expected}, found {found}"
         return matches
-    return until_it_passes(look, deadline)
+    return eventually(look, deadline=deadline)
 
 
 def check_says_healthy(*nodes, deadline=DEADLINE):
@@ -75,4 +77,4 @@ def wait_until_announced(node, kind, count):
     """Waits for `count` findings of that kind. On a busy machine, a probe of a periodic check can add another for a while."""
     def look():
         assert announced(node, kind) == (count, "finding.raised" if count else "finding.cleared")
-    until_it_passes(look)
+    eventually(look)

@@ -5,7 +5,7 @@ import signal
 import subprocess
 
 from support import build
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, invariant
 
 
 def run_goaktd(*words, **process):
@@ -58,7 +58,7 @@ class Node:
             lines = self.lines(message)
             if len(lines) >= times:
                 return lines
-            assert code is None, f"the node ended with {code} before {message!r}"
+            invariant(code is None, f"the node ended with {code} before {message!r}")
             return None
         return eventually(message, look)
 

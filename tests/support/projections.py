@@ -3,7 +3,7 @@ import uuid
 
 from support import build
 from support.admin import request
-from support.waiting import eventually, until_it_passes
+from support.waiting import eventually
 
 NAME = "sum"
 NEWER = {"PROJECTION_IS_NEWER": "1"}
@@ -22,7 +22,7 @@ def ask(node, grain, wrapper, value):
         status, document = request(node, "POST", f"/v1/grains/{grain}/ask", body, headers=headers)
         assert status in (200, 204), document
         return (document or {}).get("message")
-    return until_it_passes(attempt)
+    return eventually(attempt)
 
 
 def record(node, value, source="a"):

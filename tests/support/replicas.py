@@ -7,7 +7,7 @@ a set, or increments a key of a map. get() returns the content as sorted words.
 import uuid
 
 from support.go_peers import string
-from support.waiting import until_it_passes
+from support.waiting import eventually
 
 
 class Replica:
@@ -54,4 +54,4 @@ def all_hold(replicas, values):
             def holds(replica=replica, key=key, value=value):
                 found = replica.get(key)
                 assert found == value, f"{key} is {found!r} instead of {value!r} on replica {replicas.index(replica)}"
-            until_it_passes(holds)
+            eventually(holds)

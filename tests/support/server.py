@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, invariant
 
 
 def requires(program, remedy):
@@ -43,7 +43,7 @@ class Server:
 
     def wait_until_ready(self):
         def look():
-            assert self.process.poll() is None, f"{self.command[0]} has ended: {self.log.read_text(errors='replace')[-2000:]}"
+            invariant(self.process.poll() is None, f"{self.command[0]} has ended: {self.log.read_text(errors='replace')[-2000:]}")
             try:
                 return self.is_ready()
             except OSError:

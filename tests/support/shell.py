@@ -10,7 +10,7 @@ import termios
 import threading
 
 from support import build, sanitizers
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, invariant
 
 
 def has_terminals():
@@ -44,7 +44,7 @@ class Shell:
                 cwd=self.folder, env={"GOAKTD_REMOTING_ENABLED": "false", **self.environment}, stdout=file, stderr=file)
 
         def address():
-            assert process.poll() is None, "the node did not start"
+            invariant(process.poll() is None, "the node did not start")
             text = log.read_text(encoding="utf-8")
             return "ready" in text and re.search(r"https?://127\.0\.0\.1:\d+", text)
         try:

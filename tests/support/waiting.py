@@ -4,25 +4,52 @@ import time
 DEADLINE = 60
 
 
-def eventually(what, condition, deadline=DEADLINE):
-    """Waits until condition() returns a true value, and returns it."""
+class Violation(AssertionError):
+    """A failure that no later attempt can make up for."""
+
+
+def invariant(holds, message):
+    """An assertion that must hold in every attempt of the surrounding eventually()."""
     __tracebackhide__ = True
+    if not holds:
+        raise Violation(message)
+
+
+def eventually(what, condition=None, deadline=DEADLINE):
+    """Repeats a function until it succeeds, and returns its result. At the deadline, reports the last failure.
+
+        eventually("the actor runs", condition)    waits for a true value
+        eventually(check)                          for a function that asserts, and need not return anything
+
+    In both forms, a failed assertion or a missing key ends only that attempt.
+    """
+    __tracebackhide__ = True
+    is_check = condition is None
+    if is_check:
+        what, condition = getattr(what, "__name__", "the check"), what
     begin = time.monotonic()
-    while (waited := time.monotonic() - begin) < deadline:
-        if found := condition():
-            return found
-        # Most conditions start a process, so long waits would otherwise take the processors from other tests.
-        time.sleep(min(0.02 + waited / 20, 0.5))
-    raise AssertionError(f"{what}: not within {deadline} s")
-
-
-def until_it_passes(check, deadline=DEADLINE):
-    """Repeats a check, and reports its last failure."""
-    end = time.monotonic() + deadline
     while True:
+        failure = None
         try:
-            return check()
-        except AssertionError:
-            if time.monotonic() > end:
-                raise
-        time.sleep(0.3)
+            result = condition()
+            if (result is not False) if is_check else result:
+                return result
+        except Violation as violation:
+            raise AssertionError(f"{what}: {violation}") from violation
+        except (AssertionError, LookupError) as error:
+            failure = error
+        if (waited := time.monotonic() - begin) >= deadline:
+            last = f"failed: {failure}" if failure else f"returned {result!r}"
+            raise AssertionError(f"{what}: not within {deadline} s; the last attempt {last}") from failure
+        # Most conditions start a process, so long waits would otherwise take the processors from other tests.
+        time.sleep(min(0.02 + waited / 10, 0.5))
+
+
+def becomes(read, expected, what="the expected value"):
+    """Waits until read() returns that value. Metrics, logs and events can lag behind the response that a test has seen."""
+    __tracebackhide__ = True
+
+    def is_equal():
+        assert read() == expected
+        return True
+    eventually(what, is_equal)
