@@ -6,12 +6,14 @@ import pytest
 
 pytest.register_assert_rewrite("support")
 
-from support import build  # noqa: E402
+from support import build, parts  # noqa: E402
 
 
 def pytest_addoption(parser):
     parser.addoption("--build", metavar="DIR", type=pathlib.Path, default=build.folder,
                      help="the build folder whose programs are tested (default: build/dev)")
+    parser.addoption("--part", action="append", default=[], choices=sorted(parts.ALL),
+                     help="only the tests of this part of scripts/test; can be repeated")
     faults = parser.getgroup("the fault suite (-m faults)")
     faults.addoption("--fault-seconds", metavar="N", type=int, default=80,
                      help="the time after which no further round of faults begins (default: 80)")
@@ -27,11 +29,26 @@ def pytest_configure(config):
     build.folder = config.getoption("build").absolute()
 
 
-def pytest_collection_modifyitems(config, items):
-    """Parallel runs start the slow tests first, and mix the others, so that tests that compute overlap with those that wait."""
-    def order(item):
-        slow = item.get_closest_marker("slow")
-        return -slow.kwargs.get("minutes", 0) if slow else 1, zlib.crc32(item.nodeid.encode())
+def pytest_itemcollected(item):
+    if "network" in item.fixturenames:
+        item.add_marker("privileged")
+    if item.path.parent.name == "console":
+        item.add_marker("console")
 
+
+def start_order(item):
+    """The longest tests start first. The others are mixed, so that tests that compute overlap with those that wait."""
+    slow = item.get_closest_marker("slow")
+    return -slow.kwargs.get("minutes", 0) if slow else 0, zlib.crc32(item.nodeid.encode())
+
+
+def pytest_collection_modifyitems(config, items):
+    chosen = config.getoption("part") or (parts.ALL if config.getoption("markexpr") else parts.ALL - parts.ON_REQUEST)
+    config.hook.pytest_deselected(items=[item for item in items if parts.part_of(item) not in chosen])
+    items[:] = [item for item in items if parts.part_of(item) in chosen]
     if hasattr(config, "workerinput"):
-        items.sort(key=order)
+        items.sort(key=start_order)
+
+
+def pytest_runtest_setup(item):
+    parts.current = parts.part_of(item)

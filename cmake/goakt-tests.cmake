@@ -2,6 +2,8 @@
 #
 # Options of all tests:
 #   CONCURRENT       also runs under ThreadSanitizer (label `concurrent`)
+#   SLOW             takes long, or needs root: runs in the part `slow-programs` (label `slow`)
+#   PEERS            needs a peer that is written in Go: runs in the part `peers` (label `peers`)
 #   LONG             runs only in `scripts/test full` (label `long`)
 #   TIMEOUT seconds  default: 300; three times as long with a sanitizer
 include_guard(GLOBAL)
@@ -29,14 +31,17 @@ target_link_libraries(goakt_test_main PRIVATE goakt_test_options)
 
 # goakt_command_test(NAME unit.docs COMMAND ... [options]): any command. Exit code 77 means skipped.
 function(goakt_command_test)
-  cmake_parse_arguments(arg "CONCURRENT;LONG" "NAME;TIMEOUT" "COMMAND" ${ARGN})
+  cmake_parse_arguments(arg "CONCURRENT;SLOW;PEERS;LONG" "NAME;TIMEOUT" "COMMAND" ${ARGN})
   string(REGEX REPLACE "[.].*" "" labels ${arg_NAME})
-  if(arg_CONCURRENT)
-    list(APPEND labels concurrent)
+  if(arg_LONG AND NOT labels MATCHES "^(sim|install)$")
+    message(FATAL_ERROR "no part of scripts/test runs the long test ${arg_NAME}; make it SLOW")
   endif()
-  if(arg_LONG)
-    list(APPEND labels long)
-  endif()
+  foreach(label concurrent slow peers long)
+    string(TOUPPER ${label} option)
+    if(arg_${option})
+      list(APPEND labels ${label})
+    endif()
+  endforeach()
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 300)
   endif()
@@ -81,14 +86,14 @@ function(goakt_test_program)
 endfunction()
 
 # goakt_doctest(NAME unit.base PROGRAM test_unit FILES base/* ... [options]): the test cases that a
-# program has from these files or patterns.
+# program has from these files or patterns. FILTER is a further option of doctest.
 function(goakt_doctest)
-  cmake_parse_arguments(arg "CONCURRENT;LONG" "NAME;PROGRAM;TIMEOUT" "FILES" ${ARGN})
+  cmake_parse_arguments(arg "CONCURRENT;SLOW;PEERS;LONG" "NAME;PROGRAM;TIMEOUT;FILTER" "FILES" ${ARGN})
   list(TRANSFORM arg_FILES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
   list(JOIN arg_FILES "," files)
-  list(FILTER ARGN INCLUDE REGEX "^(CONCURRENT|LONG)$")
+  list(FILTER ARGN INCLUDE REGEX "^(CONCURRENT|SLOW|PEERS|LONG)$")
   goakt_command_test(NAME ${arg_NAME} TIMEOUT ${arg_TIMEOUT} ${ARGN}
-                     COMMAND ${arg_PROGRAM} --source-file=${files})
+                     COMMAND ${arg_PROGRAM} --source-file=${files} ${arg_FILTER})
   # doctest succeeds if its filter matches nothing.
   set_tests_properties(${arg_NAME} PROPERTIES FAIL_REGULAR_EXPRESSION "test cases: +0 ")
 endfunction()

@@ -8,8 +8,12 @@ from support import ports, processes, sanitizers
 from support.etcd import Etcd
 from support.network import Network
 
-# These tests require Selenium or Node.js, and run only if their files are named.
-collect_ignore = ["console"]
+
+def pytest_ignore_collect(collection_path, config):
+    """The tests of the console import Selenium, so they are collected only for their parts, or if their files are named."""
+    if collection_path == pathlib.Path(__file__).with_name("console") and not {"console", "ui"} & set(config.getoption("part")):
+        return True
+    return None
 
 
 @pytest.fixture(autouse=True)

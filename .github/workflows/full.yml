@@ -20,6 +20,6 @@ jobs:
   debian-13:
     uses: ./.github/workflows/test.yml
     with:
-      command: scripts/test programs
+      command: scripts/test programs slow-programs
       image: debian:13
       timeout-minutes: 60

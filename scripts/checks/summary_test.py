@@ -1,11 +1,14 @@
 """The end of the output of scripts/test says what has failed, and why."""
 import pathlib
+import re
 import subprocess
 import sys
 
+from support import parts
+
 SUMMARY = pathlib.Path(__file__).parent.parent / "test_summary.py"
 PASSED = '<testcase name="good"/>'
-SKIPPED = '<testcase name="absent"><skipped type="pytest.skip" message="no server"/></testcase>'
+SKIPPED = '<testcase name="absent"><skipped type="pytest.skip" message="not with sanitizers"/></testcase>'
 
 
 def summarize(folder, cases, *failed_parts):
@@ -17,6 +20,19 @@ def summarize(folder, cases, *failed_parts):
 def test_the_summary_succeeds_without_failures(tmp_path):
     status, rows = summarize(tmp_path, PASSED + SKIPPED)
     assert (status, rows[-1]) == (0, "1 passed, 0 failed, 1 skipped")
+
+
+def test_an_unexpected_skip_is_a_failure(tmp_path):
+    status, rows = summarize(tmp_path, PASSED + SKIPPED.replace("not with sanitizers", "no server"))
+    assert (status, rows[-1]) == (1, "1 passed, 1 failed, 0 skipped")
+    assert "skipped unexpectedly: no server" in rows
+
+
+def test_the_full_run_has_every_part_that_a_test_can_belong_to():
+    script = SUMMARY.with_name("test").read_text()
+    assert set(re.findall(r"--part=([\w-]+)", script)) == parts.ALL
+    listed = " ".join(re.findall(r"^(?:ci|full)=\((.*)\)", script, re.M)).split()
+    assert parts.ALL <= set(re.findall(r"^(?:build|test)_([\w-]+)\(\)", script, re.M)) <= set(listed)
 
 
 def test_the_summary_ends_with_each_failure_and_its_cause(tmp_path):

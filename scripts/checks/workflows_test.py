@@ -1,8 +1,12 @@
 """The workflows of GitHub Actions."""
 import subprocess
 
+import pytest
+
 from support import build
 from support.server import requires
+
+pytestmark = pytest.mark.conda
 
 
 def test_actionlint_accepts_the_workflows():

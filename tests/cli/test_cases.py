@@ -21,8 +21,18 @@ def run_cases(shell, path, cases):
         pytest.fail("\n".join(failures), pytrace=False)
 
 
-@pytest.mark.parametrize("path", cli_cases.FILES, ids=lambda path: path.stem)
-def test_file(folder, path):
+def runs():
+    """Some containers have no pseudo-terminals, so the commands that need one are only in a second run of their file."""
+    for path in cli_cases.FILES:
+        yield pytest.param(path, False, id=path.stem)
+        if any(case.terminal is not None for case in cli_cases.parse(path)[-1]):
+            yield pytest.param(path, True, id=f"{path.stem}-terminal", marks=pytest.mark.privileged)
+
+
+@pytest.mark.parametrize("path, with_terminal", runs())
+def test_file(folder, path, with_terminal):
+    if with_terminal and not has_terminals():
+        pytest.skip("requires a pseudo-terminal; mount devpts on /dev/pts")
     flags, files, before, cases = cli_cases.parse(path)
     plugins = build.plugin("cli_plugin").parent
     shell = Shell(folder, BIN=build.goaktctl().parent, DIR=folder, PLUGINS=plugins, SOURCE=build.SOURCE)
@@ -31,7 +41,7 @@ def test_file(folder, path):
     for command in before:
         result = shell.run(command)
         assert result.returncode == 0, result.stderr
-    possible = cases if has_terminals() else [case for case in cases if case.terminal is None]
+    possible = cases if with_terminal else [case for case in cases if case.terminal is None]
     if flags == ["none"]:
         run_cases(shell, path, possible)
     else:
@@ -39,5 +49,3 @@ def test_file(folder, path):
             run_cases(shell, path, possible)
             node.terminate()
             assert node.wait(DEADLINE) == 0
-    if len(possible) < len(cases):
-        pytest.skip(f"{len(cases) - len(possible)} commands of {path.name} require a pseudo-terminal; mount devpts on /dev/pts")

@@ -115,6 +115,7 @@ def examples():
                 yield pytest.param(command, example, True, id=f"{command.path}-{number}-json")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command, example, as_json", examples())
 def test_example(folder, command, example, as_json):
     is_durable = command.path.startswith(("state ", "reminder ", "projection ", "op cancel"))

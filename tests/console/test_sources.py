@@ -13,6 +13,7 @@ def contents(folder):
     return {path.name: path.read_bytes() for path in folder.iterdir()}
 
 
+@pytest.mark.ui
 @pytest.mark.skipif(not shutil.which("npm"), reason="requires Node.js and npm")
 def test_the_committed_files_are_built_from_valid_sources(folder):
     copy = shutil.copytree(SOURCES, folder / "ui", ignore=shutil.ignore_patterns("node_modules", "dist"))

@@ -12,7 +12,6 @@ DOCUMENTS = sorted(str(path.relative_to(build.SOURCE)) for pattern in (
     "docs/guides/*.md", "docs/kubernetes/*.md", "docs/operations/*.md", "docs/reference/*.md", "docs/releases/migrating-*.md",
     "docs/tutorial")
     for path in build.SOURCE.glob(pattern))
-SLOW = ("docs/reference/goaktctl.md", "docs/operations/rolling-update.md")
 
 WRONG = r"""
 ```console
@@ -49,7 +48,8 @@ def run(document):
                           stdout=subprocess.PIPE, text=True, check=False)
 
 
-@pytest.mark.parametrize("document", [pytest.param(each, marks=[pytest.mark.slow] if each in SLOW else []) for each in DOCUMENTS])
+@pytest.mark.slow
+@pytest.mark.parametrize("document", DOCUMENTS)
 def test_document(document):
     result = run(document)
     if result.returncode != 0:

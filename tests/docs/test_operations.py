@@ -78,7 +78,7 @@ def site_of(command):
                 if re.search(pattern, command.text) or re.search(pattern, f"{command.section}: "))
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 @pytest.mark.parametrize("start", SITES.values(), ids=lambda start: start.__name__)
 def test_the_commands_succeed(folder, start):
     commands = [command for command in all_commands()

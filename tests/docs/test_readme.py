@@ -52,6 +52,7 @@ def with_any_figures(line):
     return line if line.startswith(("$", "    -", "{")) else re.sub(r"op-\S+|account-\d+|(?<=mbox ).*|\b[1-9][\w.]*", "...", line)
 
 
+@pytest.mark.privileged
 @pytest.mark.slow
 def test_the_commands_of_the_readme_and_of_the_demo_work_on_the_cluster_of_the_demo(folder):
     readme = (build.SOURCE / "README.md").read_text(encoding="utf-8")
@@ -63,6 +64,7 @@ def test_the_commands_of_the_readme_and_of_the_demo_work_on_the_cluster_of_the_d
     run_every_command(page)
 
 
+@pytest.mark.privileged
 def test_the_commands_of_the_quick_start_for_operators_work():
     run_every_command(build.SOURCE / "docs/quick-start-operators.md", "--bin", build.goaktd().parent)
 

@@ -5,7 +5,7 @@ if(NOT GOAKT_SANITIZE)
     ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 endif()
 
-goakt_command_test(NAME install.sandbox COMMAND
+goakt_command_test(NAME install.sandbox SLOW COMMAND
   ${CMAKE_CURRENT_SOURCE_DIR}/sandbox.sh ${PROJECT_SOURCE_DIR}/packaging/goaktd/goaktd.service)
 
 if(PROJECT_BINARY_DIR STREQUAL ${PROJECT_SOURCE_DIR}/build/release)

@@ -112,6 +112,7 @@ def test_hooks_and_extensions_have_a_defined_order(folder):
         assert journal(node) == ["extension", "start", "stop", "caller stopped", "clerk stopped", "after-stop", "cache closed", "database closed"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault, error", [
     ("extension-throws", "plugin app: its extension could not be created: exception: as configured"),
     ("extension-hangs", "plugin app: its extension could not be created: it has not returned within 10s"),
@@ -132,6 +133,7 @@ def test_a_signal_ends_the_wait_for_an_extension(folder):
         node.said("goaktd stopped before it was ready")
 
 
+@pytest.mark.slow
 def test_a_signal_ends_the_wait_for_a_start_hook(folder):
     with start(folder, "--app.fault=start-hangs", "--plugins.stop-timeout=10s") as node:
         eventually("the hook runs", lambda: (folder / "journal").exists() and "start" in journal(node))
@@ -139,6 +141,7 @@ def test_a_signal_ends_the_wait_for_a_start_hook(folder):
         assert node.said("goaktd stopped uncleanly")[0]["error"] == "a start hook has not returned"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault, error", [("stop-throws", "exception: as configured"), ("stop-hangs", "it has not returned within 10s")])
 def test_a_stop_hook_that_fails_does_not_prevent_the_stop(folder, fault, error):
     with start(folder, "--app.verbose=true", f"--app.fault={fault}", *(["--plugins.stop-timeout=10s"] if "hangs" in fault else [])) as node:
@@ -147,6 +150,7 @@ def test_a_stop_hook_that_fails_does_not_prevent_the_stop(folder, fault, error):
         assert journal(node)[2:] == ["stop", "caller stopped", "clerk stopped", "after-stop"]
 
 
+@pytest.mark.slow
 def test_a_readiness_check_that_fails_or_hangs_is_reported_and_messages_keep_flowing(folder):
     with front_and_back(folder, "--remoting.trust-loopback=true") as (node, other):
         create_actor(node, {"name": "clerk", "kind": "app.clerk"})
@@ -184,6 +188,7 @@ def test_structs_and_types_with_serializers_cross_nodes(folder):
         assert string(node, "clerk", "note hello") == "re:hello"
 
 
+@pytest.mark.go
 def test_one_trace_leads_from_an_http_call_through_two_nodes_to_a_commit(folder):
     (port,) = free_ports(1)
     with Collector() as collector, front_and_back(folder, f"--tracing.endpoint={collector.url}", "--tracing.headers=x-key=secret",

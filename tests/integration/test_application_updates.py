@@ -4,6 +4,8 @@ import json
 import re
 import uuid
 
+import pytest
+
 from support import build
 from support.admin import request
 from support.api import Api, grain_path
@@ -169,6 +171,7 @@ def test_an_old_node_serves_events_and_states_with_their_new_fields(folder):
         check_says(old.node, {"state-unreadable": "shop.cart/a is stored as shop.LabeledCart"})
 
 
+@pytest.mark.slow
 def test_an_update_adds_changes_and_removes_indexes(folder):
     def put(member, name, grams):
         member.ask(f"shop.parcel/{name}", "Parcel", status="sent", carrier="post", city="Oslo", grams=grams)

@@ -9,6 +9,8 @@ import itertools
 import json
 import re
 
+import pytest
+
 from support.admin import create_actor, request
 from support.cluster import wait_for_members
 from support.datacenters import LONG_LEASES, EtcdPlane, Site, wait_for
@@ -385,6 +387,7 @@ def places(folder):
                Place("local", fra[0], fra[0])]
 
 
+@pytest.mark.slow(minutes=0.5)
 def test_a_call_has_the_same_result_from_every_node(folder):
     wrong = []
     with places(folder) as everywhere:

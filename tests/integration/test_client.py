@@ -11,6 +11,8 @@ import struct
 import subprocess
 import threading
 
+import pytest
+
 from support import build
 from support.certificates import issue_certificate, make_certificate, tls_flags
 from support.cluster import PATIENT_MAP, Cluster, wait_for_members
@@ -44,6 +46,7 @@ def make_certificates(folder):
     return [*tls_flags(folder, "node"), f"--tls.client-ca={folder}/clients/ca.pem"]
 
 
+@pytest.mark.slow(minutes=0.5)
 def test_a_client_calls_a_cluster_through_any_node_while_one_is_replaced(folder):
     (folder / "tokens").write_text("".join(f"{role}:my-{role}:{hashlib.sha256(f'secret-{role}'.encode()).hexdigest()}\n"
                                            for role in ("viewer", "operator")))
@@ -253,6 +256,7 @@ def test_a_client_certificate_permits_only_the_calls_of_applications(folder):
         assert client.has_resumed and member.has_resumed
 
 
+@pytest.mark.slow
 def test_settings_that_would_let_clients_act_as_nodes_are_refused(folder):
     *flags, client_ca = make_certificates(folder)
     for more, problem in ((["--tls.client-ca=ca.pem"], "must not be an authority of the nodes"),

@@ -13,7 +13,7 @@ from support.findings import report
 from support.waiting import eventually, invariant
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_a_node_that_was_frozen_does_not_report_its_former_actors_as_missing(folder):
     with three_nodes(Cluster(folder, 3)) as (first, _, third):
         first.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
@@ -29,6 +29,7 @@ def test_a_node_that_was_frozen_does_not_report_its_former_actors_as_missing(fol
         eventually("it finds the actor", is_found_elsewhere, CRASH_DETECTION)
 
 
+@pytest.mark.slow
 def test_an_actor_that_is_stopping_after_a_lost_split_is_not_reported_as_missing(folder):
     cluster = Cluster(folder, 3, f"--plugin={build.plugin('cli_plugin')}")
     stopping = folder / "stopping"
@@ -45,6 +46,7 @@ def test_an_actor_that_is_stopping_after_a_lost_split_is_not_reported_as_missing
             assert status != 404 and "does not exist" not in body, f"{method} reports a running actor as missing: {body}"
 
 
+@pytest.mark.slow
 def test_a_singleton_that_is_stopping_for_another_node_is_not_reported_as_missing(folder):
     cluster = Cluster(folder, 3, f"--plugin={build.plugin('cli_plugin')}", "--remoting.insecure=true", NO_DRAIN)
     stopping = folder / "stopping"
@@ -66,7 +68,7 @@ def test_a_member_that_remoting_cannot_reach_fails_the_check(folder):
         assert f"{cluster.id(1)} does not respond to remoting" in first.ctl("cluster", "check", code=11)
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_one_endpoint_reaches_all_nodes(folder):
     cluster = Cluster(folder, 3)
     ids = [cluster.id(number) for number in range(3)]

@@ -8,6 +8,8 @@ import signal
 import subprocess
 import time
 
+import pytest
+
 from support import build
 from support.admin import get
 from support.cluster import Cluster, rows, three_nodes
@@ -33,6 +35,7 @@ def output_of(node, *words):
             process.wait(DEADLINE)
 
 
+@pytest.mark.slow
 def test_lists_cover_all_members_unless_a_node_is_chosen(folder):
     cluster = Cluster(folder, 3, TRUSTED)
     ids = sorted(cluster.id(number) for number in range(3))
@@ -60,6 +63,7 @@ def test_lists_cover_all_members_unless_a_node_is_chosen(folder):
         assert [line[0] for line in lines if line[header.index("LEADER")] == "yes"] == [cluster.id(0)]
 
 
+@pytest.mark.slow
 def test_a_shared_cron_schedule_is_paused_and_cancelled_on_all_members(folder):
     with three_nodes(Cluster(folder, 3, TRUSTED)) as nodes:
         first = nodes[0]
@@ -93,6 +97,7 @@ def test_a_shared_cron_schedule_is_paused_and_cancelled_on_all_members(folder):
         assert "schedule-not-found" in first.ctl("schedule", "get", "tick", code=3)
 
 
+@pytest.mark.slow
 def test_health_logs_and_reload_take_several_nodes(folder):
     cluster = Cluster(folder, 3, TRUSTED)
     ids = sorted(cluster.id(number) for number in range(3))
@@ -132,12 +137,14 @@ def test_a_silent_member_delays_neither_the_own_part_of_a_request_nor_the_result
         assert own_part.result() - before < 5000, "less than the wait for the silent member"
 
 
+@pytest.mark.slow
 def test_a_change_that_other_members_refuse_is_partial(folder):
     with three_nodes(Cluster(folder, 3)) as nodes:
         results, _ = rows(nodes[1], "config", "reload", "--nodes", "all", code=10)
         assert sorted(one.get("problem", {}).get("code", "") for one in results) == ["", "forbidden", "forbidden"]
 
 
+@pytest.mark.privileged
 def test_the_nodes_of_a_dev_cluster_are_found_and_drain_each_other(folder):
     """The ports of --dev are fixed, so the nodes get a network of their own."""
     (folder / "goaktd").mkdir(mode=0o700)

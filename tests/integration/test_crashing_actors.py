@@ -149,6 +149,7 @@ def test_a_quarantine_outlasts_restarts_until_the_actor_is_removed(folder, etcd)
         node.ctl("spawn", "hooked", "--kind", "demo.echo")
 
 
+@pytest.mark.slow
 def test_an_actor_that_waits_for_a_node_with_its_role_can_be_stopped(folder):
     cluster = crashing_cluster(folder, 3, NO_DRAIN)
     with three_nodes(cluster, [], [], ["--cluster.roles=db"]) as (first, second, third):

@@ -3,6 +3,8 @@ import os
 import signal
 import ssl
 
+import pytest
+
 from support.actors import stick, with_stuck_actor
 from support.certificates import make_certificate
 from support.node import Node, run_goaktd
@@ -111,6 +113,7 @@ def test_a_reload_serves_the_certificate_that_the_file_names_now(folder):
         node.stop()
 
 
+@pytest.mark.slow
 def test_a_reload_cannot_switch_tls_on(folder):
     make_certificate(folder, "node")
     path = folder / "node.toml"

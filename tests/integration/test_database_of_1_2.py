@@ -59,6 +59,7 @@ def database_flags(request, folder):
             yield ["--state.engine=postgres", f"--state.postgres.url={server.url}"]
 
 
+@pytest.mark.slow
 def test_grains_have_the_states_messages_reminders_keys_and_events_of_release_1_2(folder, database_flags):
     def add(grain, amount, key=None, **more):
         body = {"type": f"{grain.partition('.')[0]}.Add", "message": {"amount": amount, **more}, "timeoutMs": 30_000}

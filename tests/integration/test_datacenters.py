@@ -100,6 +100,7 @@ def check_two_datacenters(folder, kind):
         follower.stop()
 
 
+@pytest.mark.slow
 def test_a_follower_uses_another_datacenter_through_etcd(folder):
     check_two_datacenters(folder, EtcdPlane)
 
@@ -144,10 +145,12 @@ def test_work_continues_without_etcd(folder):
     check_outages(folder, EtcdPlane)
 
 
+@pytest.mark.slow
 def test_work_continues_without_nats(folder):
     check_outages(folder, NatsPlane)
 
 
+@pytest.mark.slow
 def test_a_crashed_datacenter_disappears_and_returns(folder):
     for kind in (EtcdPlane, NatsPlane):
         home = folder / kind.__name__
@@ -163,6 +166,7 @@ def test_a_crashed_datacenter_disappears_and_returns(folder):
             wait_for(node, fra=1, nyc=1)
 
 
+@pytest.mark.slow
 def test_a_silent_datacenter_delays_only_the_first_lookup(folder):
     with contextlib.ExitStack() as stack:
         plane = stack.enter_context(NatsPlane(folder))
@@ -181,6 +185,7 @@ def test_a_silent_datacenter_delays_only_the_first_lookup(folder):
         check_says_healthy(node)
 
 
+@pytest.mark.timing
 def test_a_silent_member_does_not_delay_the_answer_of_another(folder, etcd):
     with contextlib.ExitStack() as stack:
         plane = stack.enter_context(NatsPlane(folder))

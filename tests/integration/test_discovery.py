@@ -24,7 +24,7 @@ from support.ports import free_ports, listens
 from support.waiting import becomes, eventually, invariant
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_nodes_find_each_other_through_nats(folder):
     with Nats(folder, password="secret") as server:
         check_three_nodes(DiscoveringCluster(folder, 3, "--discovery.providers=nats", f"--nats.servers={server.url}",
@@ -59,6 +59,7 @@ def test_a_credentials_file_for_nats_can_be_replaced_while_the_node_runs(folder)
             assert user.seed not in first.log(), "the key in the log"
 
 
+@pytest.mark.slow
 def test_nodes_of_one_machine_find_each_other_by_broadcasts(folder):
     port = free_ports(1)[0]
     check_three_nodes(DiscoveringCluster(folder, 3, "--discovery.providers=selfmanaged", "--discovery.selfmanaged.address=127.0.0.1",
@@ -169,6 +170,7 @@ def test_nodes_find_each_other_through_kubernetes(folder):
         check_three_nodes(cluster, server)
 
 
+@pytest.mark.slow
 def test_nodes_find_each_other_through_etcd(folder, etcd):
     cluster = DiscoveringCluster(folder, 3, "--system.name=Orders", "--discovery.providers=etcd",
                                  f"--etcd.endpoints={etcd.endpoint}", "--discovery.etcd.ttl=3s")
@@ -246,6 +248,7 @@ class HangingServer:
         self.socket.close()
 
 
+@pytest.mark.slow
 def test_the_status_says_what_is_wrong_with_each_server_and_a_reload_corrects_it(folder, etcd):
     token = folder / "token"
     token.write_text("expired", encoding="ascii")
@@ -295,6 +298,7 @@ def test_the_status_says_what_is_wrong_with_each_server_and_a_reload_corrects_it
             assert [word for word in ("wrong", "right", "expired") if f'"{word}' in node.log()] == [], "secrets in the log"
 
 
+@pytest.mark.slow
 def test_two_clusters_with_one_subject_remain_separate(folder):
     with Nats(folder, password="secret") as server:
         cluster = DiscoveringCluster(folder, 3, "--discovery.providers=nats", f"--nats.servers={server.url}",

@@ -1,11 +1,15 @@
 """Tests discovery with a real Consul."""
 import signal
 
+import pytest
+
 from support.certificates import make_loopback_certificate
 from support.consul import Consul
 from support.discovery import DiscoveringCluster, check_changes_are_found_at_once, check_three_nodes, fails, finds, one_node
 from support.ports import free_ports
 from support.waiting import eventually
+
+pytestmark = pytest.mark.conda
 
 
 def test_consul_connects_three_nodes(folder):

@@ -8,13 +8,15 @@ from support.discovery import ListedCluster, check_three_nodes, fails, finds, on
 from support.dnsmasq import NameServer
 from support.waiting import eventually
 
+pytestmark = pytest.mark.privileged
+
 
 def dns_node(folder, server, domain, *flags):
     return one_node(folder, "--discovery.providers=dns", f"--discovery.dns.domain={domain}", "--cluster.bootstrap-timeout=1s",
                     *flags, preexec_fn=server.use)
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_dnsmasq_connects_three_nodes(folder):
     with NameServer(folder) as server:
         check_three_nodes(ListedCluster(server, folder, "--discovery.providers=dns", f"--discovery.dns.domain={server.SERVICE}",

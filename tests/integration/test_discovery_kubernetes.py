@@ -1,7 +1,11 @@
 """Tests discovery with a real API server of Kubernetes."""
+import pytest
+
 from support.certificates import make_loopback_certificate
 from support.discovery import ListedCluster, check_changes_are_found_at_once, check_three_nodes, fails, finds, one_node
 from support.kubernetes import PODS, KubeServer
+
+pytestmark = pytest.mark.conda
 
 
 def test_kubernetes_lists_the_endpoint_slices_of_a_service(folder, etcd):

@@ -5,6 +5,8 @@ from support.avahi import Avahi
 from support.discovery import DiscoveringCluster, check_three_nodes, finds, one_node
 from support.waiting import eventually
 
+pytestmark = pytest.mark.privileged
+
 
 def mdns_flags(avahi):
     return "--discovery.providers=mdns", f"--remoting.bind={avahi.local.address}", "--remoting.insecure=true"
@@ -35,7 +37,7 @@ def test_avahi_finds_a_node_until_it_stops(folder):
         eventually("avahi removes the node", lambda: not avahi.services())
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_avahi_publishes_nodes_of_two_systems_with_ipv4_and_ipv6(folder):
     with Avahi(folder) as avahi:
         avahi.start(avahi.remote)

@@ -7,6 +7,8 @@ import signal
 import threading
 import time
 
+import pytest
+
 from support import build
 from support.actors import actors_of, spawn_busy, spawned
 from support.admin import UnixConnection, create_actor, post
@@ -94,6 +96,7 @@ class Load:
         print(f"     {len(self.replies)} asks, none failed")
 
 
+@pytest.mark.slow
 def test_cordons_and_rules_decide_where_actors_start(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster, *[[f"--cluster.app-version={each}"] for each in ("1.10", "1.10", "1.9")]) as nodes:
@@ -184,14 +187,17 @@ def check_moves_under_load(cluster, ids):
         assert "no other member is active" in third.ctl("drain", "self", "-y", code=4), "last node"
 
 
+@pytest.mark.slow
 def test_no_ask_fails_while_nodes_are_drained_and_leave(folder):
     check_moves_under_load(*trio(folder))
 
 
+@pytest.mark.slow
 def test_no_ask_fails_while_nodes_are_drained_with_etcd(folder, etcd):
     check_moves_under_load(*trio(folder, *etcd.store_flags))
 
 
+@pytest.mark.slow
 def test_commands_reach_an_actor_whose_former_node_is_cached(folder):
     cluster, _ = trio(folder)
     with three_nodes(cluster) as (first, second, third):
@@ -257,6 +263,7 @@ def test_an_operator_takes_all_nodes_out_of_service_through_one_endpoint(folder)
         assert "exclude each other" in first.ctl("send", "-f", "/dev/null", "--rate", "1", code=2)
 
 
+@pytest.mark.slow
 def test_a_drain_that_meets_obstacles_names_every_actor(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster, [f"--plugin={build.plugin('cli_plugin')}"], [], []) as (first, second, third):
@@ -296,6 +303,7 @@ def test_a_drain_that_meets_obstacles_names_every_actor(folder):
         eventually("all others run", lambda: names <= actors(second))
 
 
+@pytest.mark.slow
 def test_drains_at_once_leave_a_member_and_a_failed_source_loses_no_actor(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster) as nodes:
@@ -325,6 +333,7 @@ def test_drains_at_once_leave_a_member_and_a_failed_source_loses_no_actor(folder
         eventually("relocation to the active node", lambda: actors(second) == names)
 
 
+@pytest.mark.slow
 def test_a_move_and_a_restarted_node_report_the_actors_of_a_failed_source(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster) as (first, second, third):
@@ -448,6 +457,7 @@ def test_an_actor_that_ends_during_a_drain_does_not_fail_it(folder):
         assert state(first, cluster.id(0)) == "drained"
 
 
+@pytest.mark.slow
 def test_a_rebalance_spares_young_and_busy_actors(folder):
     cluster, _ = trio(folder)
     with cluster.start(0) as first:

@@ -62,6 +62,7 @@ def test_a_drain_succeeds_only_when_its_node_can_stop_without_losing_tells(folde
         all_arrive_in_order(first)
 
 
+@pytest.mark.slow
 def test_a_node_stops_only_when_it_has_passed_on_the_tells_of_an_actor_that_has_moved(folder):
     with congested(folder, NO_DRAIN) as (first, second, speed_up):
         second.ctl("move", "sink", "-y")

@@ -157,6 +157,7 @@ def test_an_actor_with_unreadable_state_does_not_start_and_overwrites_nothing(fo
     assert sql(folder, "SELECT version, type, state FROM actors") == before
 
 
+@pytest.mark.slow
 def test_a_grain_whose_durable_message_crashes_a_single_node_twice_is_quarantined(folder):
     with alone(folder, **crashing()) as node:
         call(node, "a", "Transfer", to="b", amount=1, then="crash")
@@ -410,6 +411,7 @@ def test_a_dead_letter_is_kept_until_its_replay_is_committed(folder, key):
         assert (letters(), ask(node, "a")) == ([], 11)
 
 
+@pytest.mark.slow
 def test_findings_and_health_report_the_database_and_its_messages(folder):
     cluster = cluster_of(folder, 2, "--state.timeout=1s")
     with running(cluster.start(0)) as first, running(cluster.start(1)) as second:

@@ -123,6 +123,7 @@ def test_while_the_database_is_down_asks_fail_and_tells_wait(folder, database, b
         eventually("the node is healthy", lambda: node.try_ctl("health").returncode == 0)
 
 
+@pytest.mark.slow
 def test_a_slow_database_holds_back_replies_and_then_messages(folder, database, bank):
     with PostgresProxy(database) as proxy, node_with("ab", folder, proxy.url, "--state.timeout=10m") as node:
         bank.pay(node)
@@ -200,6 +201,7 @@ def wait_until_only_one_is_blocked(node, bank):
     eventually("another grain commits", lambda: ask(node, "c", bank.new_transfer("nobody", 0)).outcome == Outcome.DONE)
 
 
+@pytest.mark.timing
 def test_a_locked_row_fails_only_the_asks_of_its_grain(folder, database, bank):
     with node_with("ab", folder, database.url) as node:
         with database.holding(f"SELECT FROM goakt.actors WHERE id = '{KIND}/a' FOR UPDATE"), bystanders(node, bank, 4):
@@ -209,6 +211,7 @@ def test_a_locked_row_fails_only_the_asks_of_its_grain(folder, database, bank):
         eventually("the tells are applied", lambda: ask(node, "a").balance == (len(told), 0))
 
 
+@pytest.mark.timing
 def test_large_and_slow_transactions_are_not_combined_and_fail_no_other_grain(folder, database, bank):
     bursts, credits_each = 4, MAX_EFFECTS // 2 + 1
     with node_with("", folder, database.url) as node, concurrent.futures.ThreadPoolExecutor(bursts) as pool:
@@ -236,7 +239,7 @@ def is_active_on(node, account):
     return status == 200 and any(grain["id"] == f"{KIND}/{account}" for grain in page["items"])
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_a_node_without_its_database_hands_its_grains_over_and_takes_them_again(folder, database, bank):
     cluster = Cluster(folder, 3, *PATIENT_MAP, "--state.timeout=3s")
     with PostgresProxy(database) as proxy, three_nodes(cluster, node_flags(proxy.url), *2 * [node_flags(database.url)]) as nodes:
@@ -261,6 +264,7 @@ def test_a_node_without_its_database_hands_its_grains_over_and_takes_them_again(
             check_says_healthy(other)
 
 
+@pytest.mark.slow
 def test_a_lasting_lock_is_reported_until_it_ends(folder, database, bank):
     with member_with("ab", folder, database.url) as node:
         bank.pay(node)
@@ -274,6 +278,7 @@ def test_a_lasting_lock_is_reported_until_it_ends(folder, database, bank):
         assert told < bank.audit(node, database)
 
 
+@pytest.mark.slow
 def test_many_blocked_saves_stop_no_other_actor(folder, database, bank):
     writers = [f"w{i}" for i in range(16)]
     with member_with(["a", *writers], folder, database.url) as node, concurrent.futures.ThreadPoolExecutor(len(writers)) as pool:
@@ -284,6 +289,7 @@ def test_many_blocked_saves_stop_no_other_actor(folder, database, bank):
         eventually("all are saved", lambda: database.sql("SELECT count(*) FROM goakt.events") == str(len(writers)))
 
 
+@pytest.mark.privileged
 def test_a_save_waits_while_the_disk_is_full(folder, bank):
     """The tables are on a small file system that only the server sees. A full disk for its log would make it crash instead."""
     database = Postgres(folder)
@@ -311,6 +317,7 @@ def test_a_save_waits_while_the_disk_is_full(folder, bank):
             assert waiting.transfer.id in bank.audit(node, database)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hangs_up", [True, False], ids=["closed", "silent"])
 def test_a_save_whose_response_is_lost_is_applied_once(folder, database, bank, hangs_up):
     with PostgresProxy(database) as proxy, node_with("ab", folder, proxy.url, LONG_TIMEOUT if hangs_up else "--state.timeout=5s") as node:
@@ -320,6 +327,7 @@ def test_a_save_whose_response_is_lost_is_applied_once(folder, database, bank, h
         assert bank.audit(node, database) == {call.transfer.id}
 
 
+@pytest.mark.slow
 def test_saves_wait_while_the_synchronous_standby_is_missing(folder, database, bank):
     with node_with("ab", folder, database.url, "--state.timeout=3s") as node:
         bank.pay(node)
@@ -347,6 +355,7 @@ def test_transactions_can_be_pooled(folder, database, bank):
         bank.audit(node, database)
 
 
+@pytest.mark.slow
 def test_an_owner_that_was_frozen_neither_replies_nor_writes_after_another_has_loaded(folder, database, bank):
     """The nodes are no cluster, so only the database can tell the first that it has lost the actor."""
     with node_with("a", folder / "first", database.url, LONG_TIMEOUT) as first, \
@@ -366,6 +375,7 @@ def test_an_owner_that_was_frozen_neither_replies_nor_writes_after_another_has_l
         bank.audit(second, database)
 
 
+@pytest.mark.slow(minutes=0.5)
 @pytest.mark.parametrize("source", ["passfile", "url"])
 def test_a_password_is_rotated_without_a_restart_and_never_shown(folder, bank, source):
     passfile, settings, rotated = folder / "pgpass", folder / "node.toml", "rotated-secret"
@@ -415,6 +425,7 @@ def test_config_check_says_why_a_server_cannot_be_used(folder):
     refuses(url, "Connection refused")
 
 
+@pytest.mark.slow
 def test_a_database_that_was_wiped_or_replaced_is_refused(folder, database, bank):
     with node_with("ab", folder, database.url, SHORT_TIMEOUT, "--system.actor-init-max-retries=1") as node:
         bank.pay(node)
@@ -432,6 +443,7 @@ def test_a_database_that_was_wiped_or_replaced_is_refused(folder, database, bank
         bank.audit(node, database)
 
 
+@pytest.mark.slow
 def test_a_publication_of_all_tables_stops_nothing(folder, database, bank):
     with node_with("ab", folder, database.url, LONG_TIMEOUT) as node:
         database.sql("CREATE PUBLICATION p FOR ALL TABLES")
@@ -440,6 +452,7 @@ def test_a_publication_of_all_tables_stops_nothing(folder, database, bank):
 
 
 # The slow poll outlasts its timeout and the delay of the retry, which therefore skips its rows and succeeds.
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["RAISE object_not_in_prerequisite_state", "PERFORM pg_sleep(3.5); RAISE 'late'"], ids=["error", "timeout"])
 def test_a_failing_poll_is_reported_and_stops_no_calls(folder, database, bank, fault):
     with member_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
@@ -455,6 +468,7 @@ def test_a_failing_poll_is_reported_and_stops_no_calls(folder, database, bank, f
         bank.audit(node, database)
 
 
+@pytest.mark.slow
 def test_a_backlog_that_cannot_be_read_stops_neither_calls_nor_the_feed(folder, database, bank):
     with member_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
         database.sql("ALTER FUNCTION goakt.backlog RENAME TO hidden")
@@ -463,6 +477,7 @@ def test_a_backlog_that_cannot_be_read_stops_neither_calls_nor_the_feed(folder, 
         bank.audit(node, database)
 
 
+@pytest.mark.slow
 def test_a_second_system_needs_its_own_schema_or_a_command(folder, database, bank):
     refusal = 'belongs to the actor system "{}", not to "{}"'.format
     with node_with("ab", folder / "shop", database.url, SHORT_TIMEOUT, "--system.name=shop") as shop:
@@ -485,6 +500,7 @@ def test_a_second_system_needs_its_own_schema_or_a_command(folder, database, ban
             bank.audit(mail, database)
 
 
+@pytest.mark.slow
 def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, database, bank):
     """It has an older version of a, no row of b, and all of c."""
     with Postgres(folder, name="standby", standby_of=database) as standby:

@@ -8,6 +8,8 @@ import random
 import ssl
 import time
 
+import pytest
+
 from cryptography.hazmat.primitives import serialization
 from jwt.utils import base64url_encode
 
@@ -167,6 +169,7 @@ def test_keys_from_a_url_rotate_and_outlast_its_outages(folder):
         node.stop()
 
 
+@pytest.mark.slow
 def test_an_unknown_key_hurries_the_next_fetch_but_cannot_flood_the_issuer(folder):
     certificate, private = make_loopback_certificate(folder, "login")
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -4,6 +4,8 @@ import signal
 import socket
 import threading
 
+import pytest
+
 from support import build
 from support.actors import actors_of
 from support.cluster import CRASH_DETECTION, Cluster, rows, three_nodes
@@ -60,6 +62,7 @@ def test_an_operation_that_cannot_be_followed_has_an_unknown_outcome(folder):
         (folder / "hold-rejections").unlink()
 
 
+@pytest.mark.slow
 def test_a_write_for_another_member_is_not_applied_only_if_it_was_not_forwarded(folder):
     cluster = Cluster(folder, 3, "--demo.kinds=true", "--remoting.insecure=true")
     with three_nodes(cluster) as (first, _, third):

@@ -13,6 +13,7 @@ from support.network import PORTS, closed_port
 from support.waiting import eventually, invariant
 
 
+@pytest.mark.slow
 def test_a_suspended_singleton_is_announced_without_a_check(folder):
     cluster = Cluster(folder, 2, "--remoting.trust-loopback=true")
     cluster.seeds = cluster.gossip[:1]
@@ -37,6 +38,7 @@ def test_a_suspended_singleton_is_announced_without_a_check(folder):
         wait_until_announced(host, "singleton", 0)
 
 
+@pytest.mark.slow
 def test_a_killed_member_is_one_finding_from_the_first_second(folder):
     cluster = Cluster(folder, 3)
     killed = cluster.id(2)

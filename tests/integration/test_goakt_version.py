@@ -20,6 +20,7 @@ def events_until_an_epoch_ends(subscriber):
     return events
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("version", ["4.4", "4.6"])
 def test_a_cluster_works_with_the_formats_of_goakt(folder, version):
     cluster = Cluster(folder, 2, NO_DRAIN, f"--remoting.goakt-version={version}")

@@ -43,6 +43,7 @@ def test_idle_members_keep_their_connections(folder, network):
         eventually("probes without new connections", lambda: handshakes_during_probes(4) <= 1)
 
 
+@pytest.mark.timing
 @pytest.mark.slow
 def test_a_lost_host_is_detected_as_fast_as_without_tls_and_can_return(folder, network):
     hosts = network.hosts[:3]

@@ -1,6 +1,8 @@
 """Tests that active grains are spread over the members. tests/unit/testkit/grain_spread_test.cc has the details."""
 import json
 
+import pytest
+
 from support import build, shop
 from support.admin import request
 from support.cluster import PATIENT_MAP, Cluster, three_nodes, wait_for_members
@@ -17,6 +19,7 @@ def ask(node, grain, message_type, **message):
     return document["message"]
 
 
+@pytest.mark.slow
 def test_a_rebalance_includes_grains_but_discards_no_state_without_consent(folder):
     with Postgres(folder) as database:
         cluster = Cluster(folder, 3, *shop.node_flags(1, database), f"--plugin={build.plugin('grain_plugin')}", *PATIENT_MAP,

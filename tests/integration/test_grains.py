@@ -72,6 +72,7 @@ def cluster_with(store, folder, *etcd_flags):
                lambda grain: any(key.endswith(f"grains::grains.{grain}") for key in etcd.keys("")))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("store", ["map", "etcd"])
 def test_a_grain_has_one_activation_where_its_kind_says(folder, store):
     with cluster_with(store, folder) as (cluster, has_record), three_nodes(cluster, [], [], [BACKEND]) as nodes:
@@ -119,6 +120,7 @@ def test_a_grain_has_one_activation_where_its_kind_says(folder, store):
             eventually("an activation reads neither its record nor its session", lambda: reads_of_activations() < 20)
 
 
+@pytest.mark.slow
 def test_a_grain_that_is_called_rarely_costs_no_lookup(folder):
     with cluster_with("map", folder) as (cluster, has_record), three_nodes(cluster) as nodes:
         owner, caller = Caller(nodes[0]), Caller(nodes[1])
@@ -144,6 +146,7 @@ def test_a_grain_that_is_called_rarely_costs_no_lookup(folder):
         assert caller.port("brief/1") == cluster.remoting[1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("store", ["map", "etcd"])
 def test_the_grains_of_a_killed_node_are_activated_again(folder, store):
     with cluster_with(store, folder, SHORT_LEASE) as (cluster, has_record), three_nodes(cluster, [], [BACKEND], [BACKEND]) as nodes:
@@ -157,6 +160,7 @@ def test_the_grains_of_a_killed_node_are_activated_again(folder, store):
         assert not any(activations(node, "counter/forgotten") for node in nodes[:2])
 
 
+@pytest.mark.slow
 def test_a_frozen_owner_gives_up_its_grain(folder):
     with Etcd(folder) as etcd, three_nodes(cluster := Cluster(folder, 3, *FLAGS, *etcd.store_flags, SHORT_LEASE)) as nodes:
         first, frozen = Caller(nodes[0]), Caller(nodes[2])
@@ -195,6 +199,7 @@ def test_a_node_that_stops_fails_no_call(folder):
         eventually("the eager grain is active without a message", lambda: activations(nodes[1], "eager/1"))
 
 
+@pytest.mark.slow
 def test_a_node_without_the_kind_passes_calls_on_and_activations_wait_for_the_quorum(folder):
     cluster = Cluster(folder, 2, *FLAGS, "--cluster.minimum-peers-quorum=2")
     with cluster.start(0) as owner, cluster.start(1, environment={"GRAINS_NONE": "1"}) as gateway:

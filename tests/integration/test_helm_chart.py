@@ -18,6 +18,8 @@ from support.node import run_goaktd
 from support.postgres import Postgres
 from support.waiting import DEADLINE, eventually, invariant
 
+pytestmark = pytest.mark.conda
+
 PAGE = (build.SOURCE / "docs/kubernetes/README.md").read_text(encoding="utf-8")
 BANK = "--values=bank.yaml"
 MONITORING = "--values=monitoring.yaml"

@@ -4,6 +4,8 @@ import resource
 import socket
 import sqlite3
 
+import pytest
+
 from support import build
 from support.admin import create_actor, get, metric, post, request, status_of
 from support.certificates import make_loopback_certificate, tls_flags
@@ -74,6 +76,7 @@ def test_a_full_map_refuses_new_names_until_actors_stop(folder):
         check_says_healthy(node)
 
 
+@pytest.mark.slow
 def test_connections_without_a_certificate_do_not_keep_members_out(folder):
     files = 256
     make_loopback_certificate(folder, "nodes")
@@ -95,6 +98,7 @@ def test_connections_without_a_certificate_do_not_keep_members_out(folder):
         eventually(lambda: metric(node, 'goakt_limit_reached_total{limit="inbound_connections",effect="refused"}') >= files)
 
 
+@pytest.mark.slow
 def test_a_message_that_the_kind_does_not_handle_creates_neither_a_grain_nor_a_row(folder):
     with two_nodes(folder, [NEIGHBOURS], []) as (_, with_kind, without_kind):
         for number, node in enumerate((with_kind, without_kind)):
@@ -110,6 +114,7 @@ def test_a_message_that_the_kind_does_not_handle_creates_neither_a_grain_nor_a_r
             assert database.execute("SELECT id FROM actors").fetchall() == [("neighbour.ledger/good",)]
 
 
+@pytest.mark.slow
 def test_a_node_without_memory_deactivates_idle_grains_and_takes_no_new_ones_until_it_has_some(folder):
     def keep(number, mebibytes):
         reply_of(nodes[number], f"actors/hog-{number}", "google.protobuf.Int32Value", mebibytes)
@@ -142,6 +147,7 @@ def test_a_node_without_memory_deactivates_idle_grains_and_takes_no_new_ones_unt
         assert port_of_new(second, "grains.counter/refused") == cluster.remoting[0]
 
 
+@pytest.mark.slow
 def test_a_node_whose_workers_are_all_blocked_is_not_ready_gets_no_grains_and_names_the_handlers(folder):
     def slow_handlers():
         report = request(other, "GET", "/v1/cluster/check")[1] or {}

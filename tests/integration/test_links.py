@@ -83,6 +83,7 @@ def test_tells_keep_their_order_when_packets_are_dropped(folder, network):
         assert arrived == sorted(set(arrived))
 
 
+@pytest.mark.slow
 def test_a_flooded_mailbox_delays_no_other_actor(folder):
     cluster = Cluster(folder, 2, *FLAGS)
     with cluster.start(0) as near, cluster.start(1) as far:

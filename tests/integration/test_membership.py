@@ -136,6 +136,7 @@ def test_a_gossip_port_in_use_makes_the_start_exit_with_71(folder):
             assert str(cluster.gossip[0]) in node.stderr()
 
 
+@pytest.mark.slow
 def test_nodes_of_different_systems_do_not_join(folder):
     cluster = Cluster(folder, 2)
     with cluster.start(0, "--system.name=orders") as first, cluster.start(1, "--system.name=payments") as second:
@@ -146,6 +147,7 @@ def test_nodes_of_different_systems_do_not_join(folder):
                 "the node has another system name, or another kind of store"
 
 
+@pytest.mark.slow
 def test_nodes_with_and_without_common_names_do_not_join(folder, etcd):
     cluster = Cluster(folder, 2)
     with cluster.start(0, *etcd.store_flags) as first, cluster.start(1) as second:
@@ -156,6 +158,7 @@ def test_nodes_with_and_without_common_names_do_not_join(folder, etcd):
                 "the node has another system name, or another kind of store"
 
 
+@pytest.mark.slow
 def test_a_node_with_other_partitions_does_not_start(folder):
     cluster = Cluster(folder, 2)
     with cluster.start(0) as first:
@@ -165,7 +168,7 @@ def test_a_node_with_other_partitions_does_not_start(folder):
             assert "cluster.partition-count: the other members have 271" in second.stderr()
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_a_node_with_another_etcd_does_not_start(folder, etcd):
     with Etcd(folder, name="other") as other:
         cluster = Cluster(folder, 3, "--cluster.store=etcd")

@@ -69,6 +69,7 @@ class Seconds:
         eventually("no run is missing", is_exact)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("store", ["map", "etcd"])
 def test_schedules_survive_a_drain_and_a_rolling_restart(folder, store):
     with contextlib.ExitStack() as stack:

@@ -35,7 +35,7 @@ def test_of_two_nodes_that_spawn_a_name_at_once_one_succeeds(folder, etcd):
             first.ctl("spawn", "n" * 248, "--kind", "demo.counter", code=2), "long name"
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_a_node_waits_for_etcd_when_it_starts(folder):
     etcd = Etcd(folder)
     cluster = Cluster(folder, 2, "--cluster.store=etcd")
@@ -65,6 +65,7 @@ def test_names_survive_a_restart_of_etcd(folder, etcd):
         assert second.ctl("ask", "sum", "--int", "1").strip() == '"2"', "the same actor"
 
 
+@pytest.mark.slow
 def test_no_actor_is_lost_if_etcd_has_lost_its_data(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags)
     with cluster.start(0) as first, cluster.start(1) as second:
@@ -95,6 +96,7 @@ def test_a_name_that_was_claimed_by_a_killed_node_becomes_free(folder, etcd):
             assert again.ctl("ask", "late", "--int", "1").strip() == '"1"', "the new actor"
 
 
+@pytest.mark.slow
 def test_a_spawn_says_that_the_node_of_an_existing_actor_does_not_respond(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags)
     with cluster.start(0) as first, cluster.start(1) as second:
@@ -220,6 +222,7 @@ def test_new_actors_are_placed_on_nodes(folder, etcd):
         first.ctl("get", "new", code=3)
 
 
+@pytest.mark.slow
 def test_all_members_may_have_the_same_list_of_actors(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags, "--demo.kinds=true",
                       '--actors={"name": "sum", "kind": "demo.counter"}',
@@ -251,6 +254,7 @@ def test_children_do_not_use_names_of_the_cluster(folder, etcd):
         assert second.ctl("ask", "part", "--int", "1").strip() == '"1"', "the other actor"
 
 
+@pytest.mark.slow
 def test_actors_pause_while_the_actor_registry_does_not_respond(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags)
     with cluster.start(0) as node, cluster.start(1) as other:

@@ -41,6 +41,7 @@ def wait_for_entries(nodes, count):
     eventually(look)
 
 
+@pytest.mark.slow
 def test_actors_are_found_by_name_on_every_node(folder):
     cluster = Cluster(folder, 3)
     ids = [cluster.id(number) for number in range(3)]

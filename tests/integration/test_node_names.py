@@ -54,6 +54,7 @@ def check_shared_name(cluster, first):
     eventually("the name is unique again", lambda: members(first)[cluster.id(2)]["name"] == "n3")
 
 
+@pytest.mark.slow
 def test_members_are_shown_and_found_by_their_names(folder):
     cluster = Cluster(folder, 4, "--remoting.trust-loopback=true")
     cluster.seeds = cluster.gossip[:3]
@@ -66,6 +67,7 @@ def test_members_are_shown_and_found_by_their_names(folder):
         eventually("the event of the leave", lambda: "n2" in events(first, "node.left"))
 
 
+@pytest.mark.privileged
 def test_the_default_name_is_the_host_name_except_on_loopback(folder):
     with Network(1) as network:
         (host,) = network.hosts

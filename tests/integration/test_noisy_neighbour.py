@@ -19,6 +19,8 @@ def small(name):
     return lambda cluster, load, tally: WORKLOADS[name].run(cluster, load / 20 if name in COSTLY else load, tally)
 
 
+@pytest.mark.privileged
+@pytest.mark.slow(minutes=0.5)
 @pytest.mark.skipif(os.geteuid() != 0, reason="PostgreSQL and the clients use network namespaces; run as root")
 def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_fail_over(folder):
     with contextlib.ExitStack() as stack:

@@ -172,7 +172,7 @@ def check_history(clients, handled, cut, healed):
         assert overlap(messages) is None, f"two owners of {name}"
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_names_have_one_owner_while_a_node_is_cut_off(folder, network):
     *hosts, store = network.hosts
     with Etcd(folder, host=store) as etcd:
@@ -390,7 +390,7 @@ def test_no_actor_runs_twice_if_a_firewall_rejects_the_nodes_but_not_etcd(folder
         check_says_healthy(*nodes)
 
 
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 def test_a_second_node_with_the_same_address_does_not_start(folder, network):
     *hosts, store = network.hosts
     with Etcd(folder, host=store) as etcd:

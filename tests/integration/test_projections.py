@@ -59,6 +59,7 @@ def test_a_projection_starts_by_itself_and_counts_each_event_once_across_a_drain
             assert total(nodes[0]) == events
 
 
+@pytest.mark.slow
 def test_a_projection_stops_at_an_event_until_an_operator_skips_it_and_a_reset_replays_the_feed(folder, database_flags):
     with cluster_of(folder, 1, *database_flags).start(0) as node:
         node.ready()

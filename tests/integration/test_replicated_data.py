@@ -5,6 +5,8 @@ import re
 import signal
 import subprocess
 
+import pytest
+
 from support import build
 from support.admin import metric, request
 from support.certificates import issue_certificate, make_authority, tls_flags
@@ -91,6 +93,7 @@ def test_members_converge_through_tls_and_a_late_one_gets_everything(folder):
         check_sync_with_a_frozen_member(cluster, nodes, replicas[0])
 
 
+@pytest.mark.slow
 def test_a_rolling_restart_loses_nothing_without_snapshots_or_periodic_anti_entropy(folder):
     cluster = Cluster(folder, 2, plugin_flag(), *CLUSTER_FLAGS, "--replication.anti-entropy-interval=1h")
     cluster.seeds = cluster.gossip[:1]

@@ -34,6 +34,7 @@ def call(nodes, number, command):
     return json.loads(reply)["message"]
 
 
+@pytest.mark.slow
 def test_a_name_can_be_spawned_asked_and_stopped_in_rounds_on_different_nodes(folder):
     with callers(folder) as (_, nodes):
         for number in range(12):
@@ -70,6 +71,7 @@ def test_a_node_with_an_outdated_address_reaches_the_new_actor(folder):
                     "find": f"goakt://goakt@127.0.0.1:{cluster.remoting[1]}/d", "where": [cluster.id(1)]}
 
 
+@pytest.mark.slow
 def test_a_tell_that_finds_no_actor_corrects_the_address_for_the_next_one(folder):
     with callers(folder) as (_, nodes):
         spawn(nodes[0], "x")
@@ -125,6 +127,7 @@ def test_no_number_of_names_breaks_later_tells(folder):
         assert build.is_sanitized() or resident < 150
 
 
+@pytest.mark.slow
 def test_no_number_of_remote_actors_exhausts_the_handles(folder):
     with one_caller(folder) as (_, node):
         for number in range(FLOOD):

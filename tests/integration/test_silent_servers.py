@@ -101,6 +101,7 @@ def test_silent_endpoints_of_etcd_are_skipped(folder, etcd, silent):
         assert etcd.keys("goakt.registry/orders/actors::") == ["sum"]
 
 
+@pytest.mark.timing
 def test_silent_servers_of_nats_are_skipped(folder, silent):
     """The client library tries the servers in a random order."""
     with Nats(folder) as nats:
@@ -115,6 +116,7 @@ def test_silent_servers_of_nats_are_skipped(folder, silent):
             seconds.append(time.monotonic() - begin)
 
 
+@pytest.mark.timing
 def test_goaktctl_skips_silent_endpoints(folder, silent):
     with Node(folder) as node:
         node.ready()

@@ -45,6 +45,7 @@ def held_thread(node, name):
         ptrace(detach, thread, None, None)
 
 
+@pytest.mark.privileged
 @pytest.mark.slow
 def test_a_frozen_node_starts_no_turn_after_its_lease_even_if_its_control_thread_is_stuck(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags, SHORT_LEASE)
@@ -86,6 +87,7 @@ def test_tells_by_name_to_full_mailboxes_survive_a_failover_and_do_not_stop_the_
         first.ctl("spawn", "later", "--kind", "demo.counter")
 
 
+@pytest.mark.slow
 def test_failover_moves_and_spawns_do_not_need_the_blocking_pool(folder):
     cluster = Cluster(folder, 3, f"--plugin={build.plugin('load_plugin')}", "--demo.kinds=true")
     with three_nodes(cluster) as (first, second, third):
@@ -106,7 +108,7 @@ def test_failover_moves_and_spawns_do_not_need_the_blocking_pool(folder):
 
 
 # On a busy machine, any member can be suspected for a moment, so only the run with the optimized build forbids that.
-@pytest.mark.slow
+@pytest.mark.slow(minutes=0.5)
 @pytest.mark.parametrize("is_strict", [False, pytest.param(True, marks=pytest.mark.release)])
 def test_a_node_whose_workers_are_all_blocked_keeps_its_membership_and_lease_and_serves_the_map_and_http(folder, is_strict):
     def value_of(node, name):

@@ -6,6 +6,7 @@ import subprocess
 import threading
 
 import jsonschema
+import pytest
 
 from support import build
 from support.admin import admin_openapi, metric, request
@@ -220,6 +221,7 @@ def test_state_of_an_unknown_type_is_shown_as_base64(folder):
         assert "unknown message type" in node.ctl("state", "put", A, "{}", "--if-version", "1", "-y", code=2)
 
 
+@pytest.mark.slow
 def test_the_objects_have_their_documented_schemas_and_fill_all_columns(folder):
     components = admin_openapi()["components"]
     with started(folder) as node:

@@ -1,6 +1,8 @@
 """Tests references to streams between processes. tests/unit/testkit/stream_refs_test.cc has the faults."""
 import concurrent.futures
 
+import pytest
+
 from support import build
 from support.certificates import issue_certificate, make_authority, tls_flags
 from support.cluster import PATIENT_MAP, Cluster
@@ -8,6 +10,7 @@ from support.streams import ENDLESS, LONG, Streamer, streamer
 from support.waiting import eventually
 
 
+@pytest.mark.slow
 def test_long_streams_pass_both_kinds_of_reference_locally_and_with_tls(folder):
     make_authority(folder)
     issue_certificate(folder, "node")

@@ -6,6 +6,8 @@ import select
 import subprocess
 import time
 
+import pytest
+
 from support import build
 from support.api import Api
 from support.node import Node
@@ -79,6 +81,7 @@ def test_a_caller_cannot_supply_the_reference_that_the_port_follows(folder):
             assert response.problem() == (403, "forbidden") and "a reference to a stream" in response.json()["detail"]
 
 
+@pytest.mark.slow
 def test_a_slow_client_slows_the_source_and_its_disconnection_cancels_it(folder):
     with serving(folder) as (_, api):
         with streamed(api, {"count": 2**31 - 1, "padding": 4096}) as events:

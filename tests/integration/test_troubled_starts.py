@@ -62,6 +62,7 @@ def store_flags(request):
     return request.getfixturevalue("etcd").store_flags if request.param == "etcd" else []
 
 
+@pytest.mark.slow
 def test_a_relocated_actor_that_cannot_start_is_reported_and_tried_again(folder, store_flags):
     names = ["plain", "single"]
     with three_nodes(cluster_with_database(folder, NO_DRAIN, *store_flags)) as (first, second, third):
@@ -97,6 +98,7 @@ def test_an_actor_that_cannot_start_during_a_drain_keeps_its_state(folder):
         assert messages_of(first, "plain") == 2
 
 
+@pytest.mark.slow
 def test_an_actor_that_cannot_start_outlives_the_node_that_was_drained(folder):
     with three_nodes(cluster_with_database(folder)) as (first, _, third):
         spawn(third, ["plain"])
@@ -142,6 +144,7 @@ def test_large_records_are_relocated_after_a_crash(folder):
         wait_until_running(first, large + small)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("drain", ["true", "false"])
 def test_a_record_that_fits_no_frame_holds_back_no_other(folder, etcd, drain):
     cluster = cluster_with_database(folder, f"--shutdown.drain={drain}", "--remoting.max-frame-size=64KiB", *etcd.store_flags)

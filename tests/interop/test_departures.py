@@ -20,9 +20,7 @@ from support.node import Node
 from support.ports import free_ports
 from support.waiting import eventually
 
-pytestmark = [pytest.mark.go, pytest.mark.skipif(
-    not os.environ.get("GOAKT_PEER"),
-    reason="requires a GoAkt after 4.4.3; build a peer with it and set GOAKT_PEER, as tests/interop/goakt-peer/README.md describes")]
+pytestmark = [pytest.mark.go, pytest.mark.newer_goakt]
 
 # GoAkt can hold back the departure of a member for 30 seconds, and goaktd leaves a Go leader another minute.
 RELOCATION = 120

@@ -33,11 +33,13 @@ def test_nodes_find_each_other_through_etcd(folder, etcd):
     find_each_other(folder, etcd.endpoint, "--discovery.providers=etcd", f"--etcd.endpoints={etcd.endpoint}")
 
 
+@pytest.mark.conda
 def test_nodes_find_each_other_through_consul(folder):
     with Consul(folder) as consul:
         find_each_other(folder, f"consul://{consul.address}", *consul.flags)
 
 
+@pytest.mark.conda
 def test_nodes_find_each_other_through_kubernetes(folder, etcd):
     with KubeServer(folder, etcd) as server:
         server.allow_discovery()

@@ -3,7 +3,6 @@
 Only one Go node has a replicator, because two of them remove elements from each other's sets.
 """
 import contextlib
-import os
 
 import pytest
 
@@ -128,8 +127,7 @@ class GoOnHost(GoMember):
 
 @pytest.mark.parametrize("port", [
     pytest.param(PORTS["remoting"], id="of_remoting", marks=pytest.mark.slow),
-    pytest.param(None, id="of_the_cluster", marks=[pytest.mark.slow(minutes=1), pytest.mark.skipif(
-        not os.environ.get("GOAKT_PEER"), reason="requires a GoAkt after 4.4.3; see tests/interop/goakt-peer/README.md")])])
+    pytest.param(None, id="of_the_cluster", marks=[pytest.mark.slow(minutes=1), pytest.mark.newer_goakt])])
 def test_each_type_is_written_on_both_sides_of_a_partition(folder, network, port):
     """Packets are refused instead of dropped, so that no delta arrives late, and only anti-entropy can repair the values."""
     *our_hosts, go_host = network.hosts[:3]

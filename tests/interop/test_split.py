@@ -1,6 +1,5 @@
 """Two goaktd and two GoAkt (Go) nodes are split for 70 seconds. These tests take minutes, and require a GoAkt after 4.4.3."""
 import contextlib
-import os
 import time
 
 import pytest
@@ -13,9 +12,7 @@ from support.network import PORTS
 from support.node import Node
 from support.waiting import eventually
 
-pytestmark = [pytest.mark.go, pytest.mark.slow(minutes=3), pytest.mark.skipif(
-    not os.environ.get("GOAKT_PEER"),
-    reason="requires a GoAkt after 4.4.3; build a peer with it and set GOAKT_PEER, as tests/interop/goakt-peer/README.md describes")]
+pytestmark = [pytest.mark.go, pytest.mark.slow(minutes=3), pytest.mark.newer_goakt]
 
 # GoAkt can hold back the departure of a member for 30 seconds before it relocates the actors.
 SPLIT = 70

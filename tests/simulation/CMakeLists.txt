@@ -6,14 +6,17 @@ goakt_compile(goakt_simulation)
 target_include_directories(goakt_simulation PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
 target_link_libraries(goakt_simulation PRIVATE goakt_testkit)
 
-# A test that runs the simulation for a number of seeds, with further options. Under sanitizers it is
-# about fifteen times slower, so it takes a tenth of the seeds. The long test TEST.fresh takes other
-# seeds in each run.
+# A test that runs the simulation for a number of seeds, with further options. TEST takes a tenth of
+# the seeds, and the slow test TEST.all takes all, except under sanitizers, which make it about fifteen
+# times slower. The long test TEST.fresh takes other seeds in each run.
 function(goakt_sweep test simulation seeds)
+  math(EXPR tenth "(${seeds} + 9) / 10")
+  goakt_command_test(NAME ${test} COMMAND test_sim_${simulation} --sweep ${tenth} ${ARGN})
   if(GOAKT_SANITIZE)
-    math(EXPR seeds "(${seeds} + 9) / 10")
+    set(seeds ${tenth})
+  else()
+    goakt_command_test(NAME ${test}.all SLOW COMMAND test_sim_${simulation} --sweep ${seeds} ${ARGN})
   endif()
-  goakt_command_test(NAME ${test} COMMAND test_sim_${simulation} --sweep ${seeds} ${ARGN})
   goakt_command_test(NAME ${test}.fresh LONG COMMAND test_sim_${simulation} --sweep ${seeds} ${ARGN} --fresh)
 endfunction()
 

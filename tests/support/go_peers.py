@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from support import build
+from support import build, parts
 from support.node import Node
 from support.ports import free_ports
 from support.waiting import DEADLINE, eventually
@@ -20,11 +20,13 @@ GO_REPLICAS = "--cluster.replica-count=1"
 
 def peer_program(name, variable):
     """Returns the program that the environment variable names, or else the one beside the build folder."""
+    parts.needs("go")
     if os.environ.get(variable):
         return os.environ[variable]
     program = build.folder.parent / "peers" / name
     if not program.exists():
-        pytest.skip(f"{name} has not been built (scripts/test peers, which needs Go)")
+        part = "newer-goakt" if name.startswith("newer-") else "peers"
+        pytest.skip(f"{name} has not been built (scripts/test {part}, which needs Go)")
     return program
 
 
@@ -32,7 +34,8 @@ class Peer:
     """The Go node. A thread reads its events."""
 
     def __init__(self, *flags, environment=None, **process):
-        self.process = subprocess.Popen([peer_program("goakt-peer", "GOAKT_PEER"), *flags], stdin=subprocess.PIPE,
+        name = "newer-goakt-peer" if parts.current == "newer-goakt" else "goakt-peer"
+        self.process = subprocess.Popen([peer_program(name, "GOAKT_PEER"), *flags], stdin=subprocess.PIPE,
                                         stdout=subprocess.PIPE, text=True, env={**os.environ, **(environment or {})}, **process)
         self.events = queue.Queue()
         self.thread = threading.Thread(target=self.read)

@@ -3,6 +3,7 @@ import subprocess
 
 import pytest
 
+from support import parts
 from support.processes import LIBC, call
 
 CLONE_NEWNS, MS_BIND, MS_REC, MS_PRIVATE = 0x20000, 0x1000, 0x4000, 0x40000
@@ -10,6 +11,7 @@ CLONE_NEWNS, MS_BIND, MS_REC, MS_PRIVATE = 0x20000, 0x1000, 0x4000, 0x40000
 
 def mounting(source, path, kind=None, flags=0, options=None):
     """Returns a preexec_fn of subprocess that calls mount(2). Skips the test if that is not permitted."""
+    parts.needs("privileged")
     if subprocess.run(["unshare", "--mount", "true"], check=False, capture_output=True).returncode != 0:
         pytest.skip(f"{path} cannot be replaced for a process without a mount namespace; run as root")
 

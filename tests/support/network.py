@@ -11,6 +11,7 @@ import subprocess
 
 import pytest
 
+from support import parts
 from support.processes import LIBC, call
 from support.server import requires
 from support.waiting import DEADLINE
@@ -153,6 +154,7 @@ class Network(contextlib.ExitStack):
 
     def __init__(self, size):
         super().__init__()
+        parts.needs("privileged")
         requires("ip", "apt-get install iproute2")
         try:
             switch = self.enter_context(contextlib.closing(Switch()))

@@ -44,6 +44,7 @@ class Postgres(Server):
     tls         refuses connections without TLS; `certificate` is then the file for sslrootcert, valid for 127.0.0.1
     standby_of  makes it a copy of that server, which must be running; see require_standby() and promote()
     """
+    template = None
 
     def __init__(self, folder, *settings, name="postgres", tls=False, host=None, standby_of=None):
         self.programs = find_programs() or pytest.skip("PostgreSQL is not installed; apt-get install postgresql")
@@ -73,10 +74,18 @@ class Postgres(Server):
         if standby_of:
             self.follow(standby_of)
         else:
-            self.run("initdb", f"--pgdata={self.data}", f"--username={USER}", f"--pwfile={self.home}/password",
-                     "--auth=scram-sha-256", "--encoding=UTF8", "--no-locale", "--no-sync")
+            self.create_data()
         super().__init__([self.programs / "postgres", "-D", self.data, *(f"--{setting}" for setting in settings)],
                          folder / f"{name}.log", cwd=self.home, preexec_fn=self.enter)
+
+    def create_data(self):
+        """Only the first server of this process runs initdb. Later ones get a copy of its result, which is much cheaper."""
+        if Postgres.template:
+            subprocess.run(["tar", "-x", "-C", self.home], input=Postgres.template, check=True)
+            return
+        self.run("initdb", f"--pgdata={self.data}", f"--username={USER}", f"--pwfile={self.home}/password",
+                 "--auth=scram-sha-256", "--encoding=UTF8", "--no-locale", "--no-sync")
+        Postgres.template = subprocess.check_output(["tar", "-c", "-C", self.home, self.data.name])
 
     def enter(self):
         """Moves the calling process to the host and the user of the server: a preexec_fn of subprocess."""

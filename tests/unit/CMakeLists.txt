@@ -1,3 +1,6 @@
+# Their test cases of the suite "privileged" need root or high limits, and form a separate test.
+set(folders_with_privileged_cases remote server/admin)
+
 # unit_tests(PROGRAM FOLDERS ... [SOURCES ...] LINK ... [CONCURRENT]): one program for these folders,
 # and a test for each of them: cluster/dmap is unit.cluster.dmap.
 function(unit_tests program)
@@ -8,7 +11,12 @@ function(unit_tests program)
   foreach(folder IN LISTS arg_FOLDERS)
     file(GLOB files ${folder}/*.cc ${folder}/*.h)  # a pattern of doctest would match subfolders too
     string(REPLACE / . name ${folder})
-    goakt_doctest(NAME unit.${name} ${ARGN} PROGRAM ${program} FILES ${files})
+    set(options ${ARGN} PROGRAM ${program} FILES ${files})
+    if(folder IN_LIST folders_with_privileged_cases)
+      goakt_doctest(NAME unit.${name}.privileged SLOW ${options} FILTER --test-suite=privileged)
+      list(APPEND options FILTER --test-suite-exclude=privileged)
+    endif()
+    goakt_doctest(NAME unit.${name} ${options})
   endforeach()
 endfunction()
 
@@ -49,6 +57,9 @@ unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster/core remote/reliable clu
 unit_tests(test_unit_server CONCURRENT FOLDERS net/http server/admin server/daemon SOURCES net/raw_socket.cc
            LINK adapters server testkit admin_client PkgConfig::cpp-httplib OpenSSL::SSL)
 
+# The longest tests start first, so that none of them runs alone at the end.
+set_tests_properties(unit.durable unit.testkit unit.remote unit.cluster.core PROPERTIES COST 100)
+
 # The classes and test cases of the guides, and the classes with which the tutorial ends.
 set(compile_docs ${PROJECT_SOURCE_DIR}/scripts/checks/compile_docs.py)
 set(extracted ${CMAKE_CURRENT_BINARY_DIR}/guides)
@@ -69,9 +80,10 @@ if(NOT GOAKT_SANITIZE)
   set(docs ${PROJECT_SOURCE_DIR}/docs)
   file(GLOB pages CONFIGURE_DEPENDS ${docs}/concepts.md
        ${docs}/actors/*.md ${docs}/guides/*.md ${docs}/applications/*.md ${docs}/operations/*.md)
-  goakt_command_test(NAME unit.docs COMMAND Python3::Interpreter ${compile_docs} ${pages}
+  goakt_command_test(NAME unit.docs SLOW COMMAND Python3::Interpreter ${compile_docs} ${pages}
                      -- ${compiler} -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror)
   set(refused ${CMAKE_CURRENT_SOURCE_DIR}/actor/refused/refused)
-  goakt_command_test(NAME unit.actor.refused TIMEOUT 600
+  goakt_command_test(NAME unit.actor.refused SLOW TIMEOUT 600
                      COMMAND Python3::Interpreter ${refused}.py ${refused}.cc ${compiler})
+  set_tests_properties(unit.docs unit.actor.refused PROPERTIES COST 100)
 endif()

@@ -166,7 +166,8 @@ class Clients {
 
 }  // namespace
 
-TEST_CASE("a node serves ten thousand clients at the same time") {
+TEST_CASE("a node serves ten thousand clients at the same time" *
+          doctest::test_suite("privileged")) {
   const FileLimit limit;
   if (!limit.is_enough())
     return goakt::testing::skip_case("the case with ten thousand clients needs a limit of " +

@@ -74,7 +74,8 @@ TEST_CASE("the default list ends with the loopback port and names only sockets t
   CHECK(list.addresses.back().to_string() == "http://127.0.0.1:4258");
 }
 
-TEST_CASE("the socket of another user is used if only root can have created its directory") {
+TEST_CASE("the socket of another user is used if only root can have created its directory" *
+          doctest::test_suite("privileged")) {
   if (::geteuid() != 0)
     return goakt::testing::skip_case("the case with the socket of another user needs root");
   std::string run = "/tmp/goakt-run-XXXXXX";

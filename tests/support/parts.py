@@ -1,0 +1,24 @@
+"""Assigns each test to one part of scripts/test, according to its marks. pytest.ini explains the marks."""
+import pytest
+
+DEFAULT = "processes"
+# The first of these marks that a test has decides.
+BY_MARK = {"release": "release", "faults": "faults", "monitoring": "monitoring", "ui": "ui", "console": "console",
+           "newer_goakt": "newer-goakt", "conda": "conda", "go": "peers", "timing": "timing",
+           "privileged": "slow-processes", "slow": "slow-processes"}
+ALL = {DEFAULT, *BY_MARK.values()}
+# pytest runs these only if --part or -m asks for them.
+ON_REQUEST = {"release", "faults", "monitoring"}
+
+# The part of the test that is running.
+current = None
+
+
+def part_of(item):
+    return next((part for mark, part in BY_MARK.items() if item.get_closest_marker(mark)), DEFAULT)
+
+
+def needs(mark):
+    """Fails a test of the default part that would pass on this machine, but be skipped on others."""
+    if current == DEFAULT:
+        pytest.fail(f"this test needs @pytest.mark.{mark}")
