@@ -19,6 +19,14 @@ class Rule(NamedTuple):
 
 RULES = [
     # Threads and timers
+    Rule(r"\bstd::(?:jthread|async)\b|\bstd::thread(?: \w+)?[({]|\bthread_[({][\[&]|\b(?:pthread_create|name_thread|async_resolve)\(",
+         "use BlockingPool, TaskThread or start_thread, because the start of a thread can fail",
+         ("base/async/thread.cc", "base/thread_role.", "cmd/goaktctl/")),
+    Rule(r"\bstart_thread\(|\bstd::thread\b(?!::)", "use BlockingPool or TaskThread instead of a thread with its own queue or flag",
+         ("base/async/", "base/logging/log_output.cc", "actor/internal/", "plugin/http_client/internal/", "discovery/common/lan_provider.cc",
+          "durable/storage/postgres/internal/libpq_session.cc", "cmd/goaktctl/")),
+    Rule(r"\bstd::(?:multi)?map<(?:TimePoint|TimerId), *(?:[\w:]*(?:[Ff]unction|coroutine_handle)|Task|Action)\b", "use TimerQueue",
+         ("base/async/timer_queue.h",)),
 
     # Waiting
     Rule(r"\bkHandOverTimeout\)\s*\.", "move grains in batches with cluster::transfer_grains", ("cluster/placement/grain_plan.cc",)),

@@ -27,7 +27,7 @@ extern constinit thread_local ThreadRole thread_role __attribute__((tls_model("i
 
 // Gives the calling thread its name, of at most 15 characters, and its role. Only start_thread()
 // calls it.
-GOAKT_INTERNAL_API void name_thread(const char* name, ThreadRole role);
+void name_thread(const char* name, ThreadRole role);
 
 // Returns the signal that makes a thread record its stack for diagnostics. No thread may block it.
 GOAKT_INTERNAL_API int stack_signal();

@@ -23,7 +23,7 @@ class Store;
 }  // namespace goakt::cluster
 
 namespace goakt::wire {
-class Caller;
+class RpcClient;
 }
 
 namespace goakt::node {

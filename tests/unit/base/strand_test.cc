@@ -72,6 +72,18 @@ TEST_CASE("the thread of a result does not wait for a strand that is busy") {
   caller.check_posted();
 }
 
+TEST_CASE("a cancelled timer of a strand does not fire, although its executor runs the task") {
+  Caller caller(false);
+  std::vector<int> fired;
+  caller.strand->run([&] {
+    const TimerId first = caller.strand->set_timer({}, [&] { fired.push_back(1); });
+    caller.strand->set_timer({}, [&] { fired.push_back(2); });
+    caller.strand->cancel(first);
+  });
+  for (const auto& task : caller.posted) task();
+  CHECK(fired == std::vector{2});
+}
+
 TEST_CASE("no strand borrows the control thread") {
   Caller caller(true);
   TaskThread control("control", ThreadRole::control);

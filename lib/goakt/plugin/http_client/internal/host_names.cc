@@ -1,12 +1,10 @@
 #include "goakt/plugin/http_client/internal/host_names.h"
 
+#include "goakt/base/async/thread.h"
 #include "goakt/base/limits.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/net/host_names.h"
 
 #include <chrono>
-#include <system_error>
-#include <thread>
 #include <utility>
 
 namespace goakt::http_client {
@@ -36,14 +34,13 @@ const Addresses* HostNames::find(const std::string& name) {
 // The thread is detached, so that a silent name server does not delay the end of the node.
 void HostNames::begin_lookup(const std::string& name) {
   lookups_.insert(name);
-  try {
-    std::thread([name, on_result = on_result_] {
-      name_thread("goakt-lookup", ThreadRole::application);
-      on_result(name, net::resolve_host(name, 0));
-    }).detach();
-  } catch (const std::system_error& error) {
-    on_result_(name, fail(ErrorCode::overloaded, error.what()));
-  }
+  const auto look_up = [name, on_result = on_result_] {
+    on_result(name, net::resolve_host(name, 0));
+  };
+  if (auto thread = start_thread("goakt-resolve", ThreadRole::application, look_up))
+    thread->detach();
+  else
+    on_result_(name, unexpected(std::move(thread).error()));
 }
 
 void HostNames::finish_lookup(const std::string& name, const Result<Addresses>& addresses) {

@@ -1,8 +1,8 @@
 #include "goakt/plugin/http_client/internal/transfer_loop.h"
 
+#include "goakt/base/async/thread.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <array>
@@ -11,7 +11,6 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/resource.h>
-#include <system_error>
 #include <unistd.h>
 #include <utility>
 
@@ -55,18 +54,13 @@ class TransferLoop::Inbox {
 };
 
 Result<std::unique_ptr<TransferLoop>> TransferLoop::open() {
-  const auto cannot_start = [](const std::string& why) {
-    return fail(ErrorCode::overloaded, "the HTTP client cannot start: " + why);
-  };
   std::unique_ptr<TransferLoop> loop(new TransferLoop);
   if (loop->multi_ == nullptr || loop->epoll_ < 0 || loop->inbox_->descriptor < 0)
-    return cannot_start("the process has too many open files");
+    return fail(ErrorCode::overloaded,
+                "the HTTP client cannot start: the process has too many open files");
   watch(nullptr, loop->inbox_->descriptor, CURL_POLL_IN, loop.get(), nullptr);
-  try {
-    loop->thread_ = std::thread(&TransferLoop::run, loop.get());
-  } catch (const std::system_error& error) {
-    return cannot_start(error.what());
-  }
+  GOAKT_TRY(loop->thread_, start_thread("goakt-outbound", ThreadRole::shared,
+                                        [self = loop.get()] { self->run(); }));
   return loop;
 }
 
@@ -105,7 +99,6 @@ void TransferLoop::dispose(std::unique_ptr<Transfer> transfer) {
 }
 
 void TransferLoop::run() {
-  name_thread("goakt-outbound", ThreadRole::shared);
   while (!is_stopped_) {
     wait_and_transfer();
     report_finished();

@@ -1,7 +1,7 @@
 #include "goakt/server/admin/client/http_connection.h"
 
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/net/host_names.h"
 
 #include <httplib.h>
@@ -12,8 +12,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
+#include <optional>
 #include <sys/socket.h>
-#include <thread>
 #include <unistd.h>
 
 namespace goakt::admin {
@@ -60,35 +60,22 @@ class ResponseTimeout {
  public:
   ResponseTimeout(httplib::ClientImpl& client, std::chrono::milliseconds time) {
     if (time.count() == 0) return;
-    thread_ = std::thread([this, &client, time] {
-      name_thread("goakt-timeout", ThreadRole::application);
-      MutexLock lock(mutex_);
-      is_expired_ =
-          !changed_.wait_for(lock, time, [this]() GOAKT_REQUIRES(mutex_) { return is_cancelled_; });
-      if (is_expired_) client.stop();
+    thread_.emplace("goaktctl-timer").executor()(time, [this, &client] {
+      is_expired_ = true;
+      client.stop();
     });
   }
 
   // Call when the response has begun or the request has failed. Returns true if the timeout had
   // elapsed before.
   bool cancel() {
-    MutexLock lock(mutex_);
-    is_cancelled_ = true;
-    changed_.notify_one();
+    thread_.reset();
     return is_expired_;
   }
 
-  ~ResponseTimeout() {
-    cancel();
-    if (thread_.joinable()) thread_.join();
-  }
-
  private:
-  Mutex mutex_;
-  bool is_cancelled_ GOAKT_GUARDED_BY(mutex_) = false;
-  bool is_expired_ GOAKT_GUARDED_BY(mutex_) = false;
-  CondVar changed_;
-  std::thread thread_;
+  bool is_expired_ = false;
+  std::optional<TaskThread> thread_;
 };
 
 tl::unexpected<Error> unreachable(const http::Address& address, std::string_view why) {
