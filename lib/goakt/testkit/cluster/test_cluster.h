@@ -111,8 +111,8 @@ class GOAKT_API TestCluster {
   void drain(std::size_t number, TestLine at = TestLine::current());
   // Lets a drained node take actors again.
   void uncordon(std::size_t number, TestLine at = TestLine::current());
-  // Spreads actors and grains as `goaktctl rebalance --min-age 0s` does, and returns when that has
-  // succeeded.
+  // Spreads actors and grains as `goaktctl placement rebalance --min-age 0s` does, and returns when
+  // that has succeeded.
   void rebalance(TestLine at = TestLine::current());
   // Stops a node as SIGTERM does, with its stop hooks and the drain of the settings shutdown.*.
   // Actors that the drain cannot move are relocated without their state.
