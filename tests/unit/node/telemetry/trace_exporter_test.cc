@@ -8,8 +8,8 @@ TEST_CASE("the URL of a collector gets the path of traces") {
   CHECK(parse_collector_url("http://127.0.0.1:4318")->path == "/v1/traces");
   CHECK(parse_collector_url("https://example.org:443/otlp/")->path == "/otlp/v1/traces");
   CHECK(parse_collector_url("http://[::1]:4318/v1/traces")->path == "/v1/traces");
-  CHECK(parse_collector_url("https://example.org").value().port == 443);
-  CHECK(parse_collector_url("http://a:1?token=a/b").value().target() == "/v1/traces?token=a/b");
+  CHECK(parse_collector_url("https://example.org")->port == 443);
+  CHECK(parse_collector_url("http://a:1?token=a/b")->target() == "/v1/traces?token=a/b");
   for (const char* wrong : {"", "127.0.0.1:4318", "grpc://a:4317", "http://", "http:///v1"})
     CHECK_MESSAGE(!parse_collector_url(wrong), wrong);
 }

@@ -54,7 +54,9 @@ TEST_CASE("endpoints are unix paths or http addresses") {
 }
 
 TEST_CASE("an endpoint may omit its port, and have a path and a query") {
-  const auto parse = [](const char* url) { return http::Address::parse(url).value(); };
+  const auto parse = [](const char* url) {
+    return http::Address::parse(url).value_or(http::Address());
+  };
   CHECK(parse("http://[::1]").port == 80);
   CHECK(parse("http://[::1]").authority() == "[::1]");
   CHECK(parse("https://h:80").authority() == "h:80");
