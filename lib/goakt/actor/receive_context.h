@@ -351,7 +351,7 @@ class GOAKT_API ReceiveContext {
     return produce_message(internal::to_message(std::forward<M>(message)), std::string(id));
   }
 
-  // -- Queries (queries/query.h)
+  // -- Queries (actor/query.h)
 
   // For coroutine handlers: auto page = co_await ctx.query<Booking>(goakt::where("status", s)).
   // Errors: those of ActorSystem::query, and request_canceled if this actor stops.

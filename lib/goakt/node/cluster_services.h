@@ -55,13 +55,15 @@ enum class ClusterMode : std::uint8_t {
 ClusterMode cluster_mode(const config::Settings& settings);
 
 // Returns the ports that the actor system of a ClusterServices must have.
-ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds);
+GOAKT_INTERNAL_API ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds);
 
 // Publishes the event on the system's stream. Watchers of a departed node's actors get Terminated.
-void report_membership(ActorSystem& system, const cluster::MembershipEvent& event);
+GOAKT_INTERNAL_API void report_membership(ActorSystem& system,
+                                          const cluster::MembershipEvent& event);
 // Lets the topics of the client's system reach these members, and no others.
-void report_peers(remote::Client& client, const std::vector<cluster::NodeMeta>& peers,
-                  const Logger& log);
+GOAKT_INTERNAL_API void report_peers(remote::Client& client,
+                                     const std::vector<cluster::NodeMeta>& peers,
+                                     const Logger& log);
 
 // Creates, connects and stops the parts that give the actors of a node their names and places in
 // the cluster: registry, directory, placers, mover, relocator and the balancer of grains.

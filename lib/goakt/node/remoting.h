@@ -41,7 +41,7 @@ namespace goakt::node {
 struct PeerTls;
 
 // Reads the keys remoting.*. The result has no serializers.
-remote::ClientOptions client_options(const config::Settings& settings);
+GOAKT_INTERNAL_API remote::ClientOptions client_options(const config::Settings& settings);
 
 // Remoting of one node: the server that answers other nodes, and the client through which this
 // node's actors reach theirs. The port is bound before the actor system exists, because the

@@ -15,7 +15,8 @@ namespace goakt::node {
 
 // The options of a node's actor system, from the keys system.* and state.*, without an engine.
 // Error: invalid_argument for an eviction limit that is out of range.
-[[nodiscard]] Result<SystemOptions> system_options(const config::Settings& settings);
+[[nodiscard]] GOAKT_INTERNAL_API Result<SystemOptions> system_options(
+    const config::Settings& settings);
 
 // Reads system.dispatchers. Error: invalid_argument for a number of threads.
 [[nodiscard]] Result<std::map<std::string, std::size_t>> dispatchers_of(

@@ -12,10 +12,10 @@
 namespace goakt::plugin {
 
 // Makes the dependency types and the names of kinds known to a system that has not started.
-void register_types(ActorSystem& system, const Kinds& kinds);
+GOAKT_INTERNAL_API void register_types(ActorSystem& system, const Kinds& kinds);
 // Also registers the activities that grains may start. Requires a running system. Errors: those of
 // ActorSystem::register_grain.
-[[nodiscard]] Status register_grains(ActorSystem& system, const Kinds& kinds);
+[[nodiscard]] GOAKT_INTERNAL_API Status register_grains(ActorSystem& system, const Kinds& kinds);
 
 // Error: type_not_registered, with the nearest kind.
 [[nodiscard]] Result<const Kind*> find_kind(const Kinds& kinds, const std::string& name);

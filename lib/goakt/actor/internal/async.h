@@ -46,7 +46,7 @@ struct AsyncReceive {
   std::unique_ptr<std::function<void()>> after_start;
   AsyncReceive* previous = nullptr;  // list of the actor's handlers
   AsyncReceive* next = nullptr;
-  // For the streams that it reads (actor/streaming/).
+  // For the streams that it reads (stream/runtime/).
   std::int64_t slice_end = 0;          // see pacer.cc; 0 if their slice has not begun
   StreamCounters* counters = nullptr;  // set if they belong to a named stream
 };

@@ -85,7 +85,7 @@ struct IndexRange {
 };
 
 // Selects actors that have a state. It sees one moment of the database, and all earlier commits.
-struct IndexQuery {
+struct GOAKT_INTERNAL_API IndexQuery {
   // What a query returns.
   enum class Output : std::uint8_t {
     ids,     // a page

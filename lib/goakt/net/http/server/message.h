@@ -11,7 +11,7 @@
 namespace goakt::http::server {
 
 // A request as the client sent it.
-struct Request {
+struct GOAKT_INTERNAL_API Request {
   std::string method;
   std::string target;     // the path with the query, not decoded
   std::string fields;     // a line "name:value\n" for each header, with the name in lower case
@@ -42,7 +42,7 @@ struct InvalidRequest {
 
 // The server adds the headers Date, Connection, and Content-Length or Transfer-Encoding, and omits
 // the body if the method is HEAD.
-struct Response {
+struct GOAKT_INTERNAL_API Response {
   // The size in bytes that no head exceeds. A proxy has a small buffer for the head, and takes a
   // server that overflows it out of service for all clients.
   static constexpr std::size_t kMaxHead = 2048;
