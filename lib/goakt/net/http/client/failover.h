@@ -27,7 +27,9 @@ class Failover {
   // last one.
   bool next(bool is_unreachable) {
     const auto now = std::chrono::steady_clock::now();
-    if (is_unreachable && timeout_ < full_ && now - began_ >= timeout_) is_cut_short_ = true;
+    // libcurl gives up before the timeout has passed: it rounds to milliseconds, and leaves half of
+    // the time to the other addresses of a name. A refusal comes much sooner still.
+    if (is_unreachable && timeout_ < full_ && now - began_ >= timeout_ / 3) is_cut_short_ = true;
     began_ = now;
     if (--left_ > 0) return true;
     if (!is_cut_short_ || timeout_ == full_) return false;
