@@ -71,7 +71,7 @@ class Balancer {
   bool is_requested_ = false;
   // In the current run, a new owner was still collecting a partition of this member.
   bool waits_for_owner_ = false;
-  // The delay after the last run if that has waited, too; otherwise zero.
+  // The number of consecutive runs that have waited for an owner.
   unsigned owner_polls_ = 0;
   TimePoint next_{};
 };
