@@ -16,16 +16,11 @@ constexpr std::chrono::milliseconds kMaxConnectTime{5'000};
 }  // namespace
 
 Result<http::Response> HttpCalls::send(const http::Request& request, Duration timeout) {
-  return run(request, timeout, nullptr);
+  return stream(request, timeout, nullptr);
 }
 
 Result<http::Response> HttpCalls::stream(const http::Request& request, Duration timeout,
                                          const http::Receiver& receive) {
-  return run(request, timeout, &receive);
-}
-
-Result<http::Response> HttpCalls::run(const http::Request& request, Duration timeout,
-                                      const http::Receiver* receive) {
   const auto time = std::chrono::ceil<std::chrono::milliseconds>(timeout);
   const http::Timeouts timeouts{.connect = std::min(time / std::ssize(servers_), kMaxConnectTime),
                                 .request = time};
@@ -45,7 +40,7 @@ Result<http::Response> HttpCalls::run(const http::Request& request, Duration tim
 
 Result<http::Response> HttpCalls::attempt(const http::Request& request, http::Timeouts timeouts,
                                           std::chrono::milliseconds connect_timeout,
-                                          const http::Receiver* receive) {
+                                          const http::Receiver& receive) {
   http::Client client(servers_.front(), timeouts, tls_);
   client.set_connect_timeout(connect_timeout);
   {
@@ -53,7 +48,7 @@ Result<http::Response> HttpCalls::attempt(const http::Request& request, http::Ti
     if (is_cancelled_) return fail(ErrorCode::request_canceled);
     client_ = &client;
   }
-  auto response = receive ? client.stream(request, *receive) : client.send(request);
+  auto response = client.stream(request, receive);
   MutexLock lock(mutex_);
   client_ = nullptr;
   return response;

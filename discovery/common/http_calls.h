@@ -38,12 +38,10 @@ class HttpCalls {
   void cancel();
 
  private:
-  [[nodiscard]] Result<http::Response> run(const http::Request& request, Duration timeout,
-                                           const http::Receiver* receive);
   [[nodiscard]] Result<http::Response> attempt(const http::Request& request,
                                                http::Timeouts timeouts,
                                                std::chrono::milliseconds connect_timeout,
-                                               const http::Receiver* receive);
+                                               const http::Receiver& receive);
 
   std::vector<http::Address> servers_;
   const http::Tls tls_;
