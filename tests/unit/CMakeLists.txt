@@ -54,7 +54,7 @@ unit_tests(test_unit_client CONCURRENT FOLDERS remote/client LINK node)
 
 unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster/core remote/reliable cluster LINK testkit)
 
-unit_tests(test_unit_server CONCURRENT FOLDERS net/http server/admin server/daemon SOURCES net/raw_socket.cc
+unit_tests(test_unit_server CONCURRENT FOLDERS net/http server/admin server/api server/daemon SOURCES net/raw_socket.cc
            LINK adapters server testkit admin_client PkgConfig::cpp-httplib OpenSSL::SSL)
 
 # The longest tests start first, so that none of them runs alone at the end.

@@ -4,6 +4,7 @@
 #include "goakt/net/loop.h"
 
 #include <coroutine>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -66,16 +67,25 @@ class [[nodiscard]] ResultOn {
     // completion releases the other reference with its result.
     const std::shared_ptr<void> resume(
         nullptr, [loop = loop_, waiting](void*) { LoopCoroutine::resume_on(loop, waiting); });
-    begin_(std::make_shared<Completion<T>>(
-        [this, resume](Result<T> result) { result_.emplace(std::move(result)); }));
+    try {
+      begin_(std::make_shared<Completion<T>>(
+          [this, resume](Result<T> result) { result_.emplace(std::move(result)); }));
+    } catch (...) {
+      // If it left this function, the coroutine would continue twice.
+      thrown_ = std::current_exception();
+    }
   }
 
-  Result<T> await_resume() { return *std::move(result_); }
+  Result<T> await_resume() {
+    if (thrown_) std::rethrow_exception(thrown_);
+    return *std::move(result_);
+  }
 
  private:
   net::Loop loop_;
   Begin begin_;
   std::optional<Result<T>> result_;
+  std::exception_ptr thrown_;
 };
 
 }  // namespace goakt::api
