@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/admission.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace goakt {
@@ -46,6 +47,11 @@ bool Reservation::withdraw() {
   internal::SpinLockGuard lock(mailbox_->queue_lock);
   dropped.swap(wake_);
   if (state_ == State::waiting) mailbox_->waiting.erase(position_);
+  if (state_ == State::reserved) {
+    auto& grants = mailbox_->grants;
+    const auto own = std::ranges::find(grants, this, &internal::Admission::Grant::sender);
+    if (own != grants.end()) grants.erase(own);
+  }
   return std::exchange(state_, State::idle) == State::reserved;
 }
 

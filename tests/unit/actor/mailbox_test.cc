@@ -400,6 +400,26 @@ TEST_CASE("each free place wakes the oldest waiting sender, and an unused one is
   CHECK(q.box.journal.read() == "1 2 3");
 }
 
+TEST_CASE("senders that never use their places do not block the others") {
+  Queue q;
+  q.fill(1, 2);
+  const RemoteAccess runtime(*q.box.system);
+  Message message = Message::of(Item{9});
+  std::array<Reservation, 100> stalled;
+  for (Reservation& place : stalled) {
+    REQUIRE(!runtime.tell_if_room(q.box.pid, message, {}, place));
+    place.request([] {});
+  }
+  q.fill(3, 6);
+  q.open();
+  q.box.system.advance(20ms);
+  CHECK(q.box.journal.read() == "1 2 3 4 5 6");
+  // An expired place is not a third one.
+  for (Reservation& place : stalled) place.cancel();
+  CHECK(runtime.tell_if_room(q.box.pid, message, {}, stalled[0]));
+  CHECK(q.box.pid.mailbox_depth() == 1);
+}
+
 TEST_CASE("coroutines and a thread that compete for one place all get their messages through") {
   constexpr int kEach = 500;
   std::atomic<int> handled{0};

@@ -6,6 +6,7 @@
 #include "goakt/base/limits.h"
 #include "goakt/base/thread_role.h"
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -16,6 +17,13 @@
 namespace goakt::internal {
 
 namespace {
+
+constexpr std::chrono::milliseconds kPlaceReservedFor{10};
+
+void expire_grants_later(System& system, const std::shared_ptr<Admission>& mailbox) {
+  system.timers.at(system.clock.now() + kPlaceReservedFor,
+                   [&system, mailbox] { Admission::expire_grants(system, mailbox); });
+}
 
 // Overflow::drop_old: adds a message to the shared queue; if that is full, drops its oldest one.
 Status replace_oldest(Cell& cell, CellExtension& x, std::uint32_t generation, Envelope* message) {
@@ -77,16 +85,45 @@ void keep_notice(Cell& cell, Envelope* notice) {
 void Admission::grant_places() {
   for (;;) {
     std::function<void()> wake;
+    System* system = nullptr;
+    std::shared_ptr<Admission> needs_timer;
     {
       SpinLockGuard lock(queue_lock);
       if (waiting.empty()) return has_waiting.store(false);
       if (room.load() <= 0 || !take_place(*this)) return;
-      waiting.front()->state_ = Reservation::State::reserved;
-      wake.swap(waiting.front()->wake_);
+      Reservation& sender = *waiting.front();
       waiting.pop_front();
+      sender.state_ = Reservation::State::reserved;
+      wake.swap(sender.wake_);
+      // A blocked thread names no owner. It has nothing else to do, so its place need not expire.
+      if (const Cell* const owner = PidAccess::cell(sender.owner_); owner != nullptr && !closed) {
+        system = owner->system;
+        grants.push_back({&sender, system->clock.now() + kPlaceReservedFor});
+        if (!std::exchange(has_expiry_timer, true)) needs_timer = sender.mailbox_;
+      }
     }
+    if (needs_timer) expire_grants_later(*system, needs_timer);
     wake();
   }
+}
+
+void Admission::expire_grants(System& system, const std::shared_ptr<Admission>& mailbox) {
+  const TimePoint now = system.clock.now();
+  bool has_freed = false;
+  bool has_more = false;
+  {
+    SpinLockGuard lock(mailbox->queue_lock);
+    std::list<Grant>& open = mailbox->grants;
+    for (; !open.empty() && open.front().expiry <= now; open.pop_front()) {
+      open.front().sender->state_ = Reservation::State::idle;
+      mailbox->room.fetch_add(1);
+      has_freed = true;
+    }
+    has_more = mailbox->has_expiry_timer = !open.empty();
+  }
+  if (has_more) expire_grants_later(system, mailbox);
+  // The next senders in line may be just as slow, so the places go to those that run first.
+  if (has_freed) mailbox->wake_all();
 }
 
 void Admission::wake_all() {

@@ -5,12 +5,14 @@
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/reservation.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <list>
+#include <memory>
 
 // Bounded mailboxes.
 //
@@ -41,15 +43,27 @@ struct Admission {
   std::int64_t owed = 0;
   const std::int64_t max_owed = shares_queue() ? 1 : std::clamp<std::int64_t>(capacity / 8, 1, 64);
   // Guards the actor's queue if its policy is Overflow::drop_old: then senders add to the queue
-  // themselves, because they have to drop its head. Also guards `waiting`.
+  // themselves, because they have to drop its head. Also guards the next three members.
   SpinLock queue_lock;
   // The senders that wait for a place, oldest first. Only Overflow::block has any.
   std::list<Reservation*> waiting;
+
+  struct Grant {
+    Reservation* sender;
+    TimePoint expiry;
+  };
+
+  // The reserved places that expire, oldest first. A sender may be suspended or busy for any time,
+  // and must not block the others.
+  std::list<Grant> grants;
+  bool has_expiry_timer = false;
 
   // Reserves the free places for waiting senders, and wakes those. Thread-safe.
   void grant_places();
   // Wakes all waiting senders without a place, so that they see the actor's state. Thread-safe.
   void wake_all();
+  // Frees the places whose grants have expired. Runs on the timer thread.
+  static void expire_grants(System& system, const std::shared_ptr<Admission>& mailbox);
 
   // Number of occupied places. During a turn it may include some that are owed. Thread-safe.
   std::uint64_t taken() const {
