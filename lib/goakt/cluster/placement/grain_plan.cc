@@ -180,6 +180,10 @@ coro::Task<Status> transfer_grains(wire::RpcClient& peers, const GrainTransfer& 
         batches.stop, peers.call(transfer.from.remoting, batch, kHandOverTimeout).on(strand));
     Result<std::uint64_t> reported = co_await response;
     if (strand.now() < next) co_await strand.sleep(next - strand.now());
+    // Callers take request_canceled for their own cancellation, which ends all transfers.
+    if (!reported && reported.error().is(ErrorCode::request_canceled) &&
+        !batches.stop.stop_requested())
+      co_return fail(ErrorCode::system_shutting_down);
     if (!reported) co_return unexpected(std::move(reported).error());
     const std::uint64_t moved = std::min(*reported, batch.count);
     batches.on_moved(moved);

@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <exception>
 #include <string>
 #include <utility>
 
@@ -102,6 +103,16 @@ coro::Task<Status> deliver_tells(Operation& operation, const Dependencies& deps,
       Error(ErrorCode::request_timeout, "the actors have moved, but " + std::to_string(left) +
                                             " tells would be lost if the node stopped now")
           .with_hint("drain the node again; goaktctl cluster check names full mailboxes"));
+}
+
+// The function is the application's, and an exception in a coroutine would end the process.
+Status call_on_leave(const Dependencies& deps) {
+  try {
+    if (deps.on_leave) deps.on_leave();
+    return {};
+  } catch (const std::exception& error) {
+    return fail(ErrorCode::internal, error.what());
+  }
 }
 
 }  // namespace
@@ -347,7 +358,7 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
   } else {
     co_await enter(NodeState::leaving, request.cause);
     has_decided_to_leave_ = true;
-    if (deps_.on_leave && !shutdown_began_) deps_.on_leave();
+    if (!shutdown_began_) GOAKT_CO_CHECK(call_on_leave(deps_));
   }
   co_return std::move(ended);
 }

@@ -57,7 +57,7 @@ OrProblem<OperationPtr> Maintenance::start_moves(OperationRequest request, Evacu
   const auto work = [this, moves = MoveWork{plan, limits}](Operation& operation) {
     return run_moves(operation, placement(), moves);
   };
-  return runner_.strand().access([&] { return runner_.start(std::move(request), work); });
+  return runner_.strand().access([&] { return runner_.queue_move(std::move(request), work); });
 }
 
 OrProblem<OperationPtr> Maintenance::recover_moves(const std::string& id) {
@@ -72,10 +72,11 @@ OrProblem<OperationPtr> Maintenance::recover_moves(const std::string& id) {
   const auto work = [this, contents = std::move(**journal)](Operation& operation) {
     return report_interrupted(operation, placement(), contents);
   };
-  return runner_.strand().access([&] { return runner_.start(request, work); });
+  return runner_.strand().access([&] { return runner_.queue_move(request, work); });
 }
 
 void Maintenance::shut_down() {
+  runner_.strand().run([this] { runner_.cancel_moves(); });
   placement().abandon_delegated_moves();
   runner_.block_on(rebalancer_.stop());
   runner_.block_on(drainer_.shut_down());

@@ -41,7 +41,7 @@ class GOAKT_INTERNAL_API Maintenance {
   // Returns null if there is no such operation. Blocks. Errors: those of the store.
   [[nodiscard]] OrProblem<OperationPtr> recover_moves(const std::string& id);
 
-  // The first step of a stop. Ends the rebalance, and blocks for Drainer::shut_down().
+  // The first step of a stop. Ends moves and the rebalance, and blocks for Drainer::shut_down().
   void shut_down();
   // The last step before the actors stop. Blocks for Drainer::finish_forwarding(), and closes.
   void finish_forwarding();

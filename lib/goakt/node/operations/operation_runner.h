@@ -6,7 +6,6 @@
 #include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/operations.h"
 
-#include <cstddef>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -19,8 +18,6 @@ namespace goakt::operations {
 // time.
 class GOAKT_INTERNAL_API OperationRunner {
  public:
-  static constexpr std::size_t kMaxRunning = Operations::kAtOnce + Operations::kMaxQueued;
-
   // The body of an operation, as Operations::Work. It exists until its coroutine has ended.
   using Work = std::function<coro::Task<Status>(Operation&)>;
 
@@ -32,9 +29,14 @@ class GOAKT_INTERNAL_API OperationRunner {
 
   // -- On the strand.
 
-  // Begins the operation. If one with `request.id` exists, returns that instead. Errors:
-  // mailbox_full if too many are running, system_shutting_down.
+  // Begins a drain or a rebalance. There is at most one of each, so they need no limit, and moves
+  // cannot delay them. Error: system_shutting_down.
   [[nodiscard]] OrProblem<OperationPtr> start(OperationRequest request, Work work);
+  // Begins a move as soon as fewer than Operations::kAtOnce are running. If an operation with
+  // `request.id` exists, returns that instead. Errors: mailbox_full, system_shutting_down.
+  [[nodiscard]] OrProblem<OperationPtr> queue_move(OperationRequest request, Work work);
+  // Cancels the running and the queued moves, without waiting for them.
+  void cancel_moves();
   // Waits until an operation of start() has finished.
   coro::Task<> join(OperationPtr operation);
 
@@ -61,11 +63,14 @@ class GOAKT_INTERNAL_API OperationRunner {
   }
 
   coro::Task<> run(OperationPtr operation, Work work);
+  coro::Task<> run_in_turn(OperationPtr move, Work work);
+  void finish(const OperationPtr& operation, const Status& outcome);
 
   const Dependencies& deps_;
   const std::shared_ptr<coro::Strand> strand_;
   // These belong to the strand.
-  std::vector<OperationPtr> running_;
+  std::vector<OperationPtr> unfinished_;
+  std::vector<OperationPtr> moves_;  // those of queue_move() among them, oldest first
   coro::Signal finished_;
 };
 

@@ -54,12 +54,9 @@ OperationStatus::OperationStatus(const OperationStatus& other)
 
 template <class Change>
 void Operation::update(Change change) {
-  {
-    MutexLock lock(mutex_);
-    change(state_);
-    ++state_.status.version;
-  }
-  changed_.notify_all();
+  MutexLock lock(mutex_);
+  change(state_);
+  ++state_.status.version;
 }
 
 bool Operation::commit() {
@@ -158,13 +155,15 @@ OperationPtr Operations::make_operation(OperationRequest request) const {
   return operation;
 }
 
+OperationPtr Operations::add(OperationRequest request) {
+  OperationPtr operation = make_operation(std::move(request));
+  MutexLock lock(mutex_);
+  forget_old();
+  return kept_.emplace_back(std::move(operation));
+}
+
 OperationPtr Operations::begin(OperationRequest request) {
-  const OperationPtr operation = make_operation(std::move(request));
-  {
-    MutexLock lock(mutex_);
-    forget_old();
-    kept_.push_back(operation);
-  }
+  const OperationPtr operation = add(std::move(request));
   mark_running(*operation);
   return operation;
 }

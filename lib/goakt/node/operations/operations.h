@@ -75,8 +75,7 @@ struct OperationStatus {
 
 class Operations;
 
-// One operation. Its work reports progress, while others inspect it, wait for
-// it and cancel it. Thread-safe.
+// One operation. Its work reports progress, while others inspect and cancel it. Thread-safe.
 class GOAKT_INTERNAL_API Operation {
  public:
   const std::string& id() const { return id_; }
@@ -128,14 +127,13 @@ class GOAKT_INTERNAL_API Operation {
     bool is_committed = false;
   };
 
-  // Calls `change(state)` with the mutex held, and wakes those who wait for a change.
+  // Calls `change(state)` with the mutex held.
   template <class Change>
   void update(Change change);
 
   std::string id_;
   std::stop_source cancelled_;
   mutable Mutex mutex_;
-  mutable CondVar changed_;
   State state_ GOAKT_GUARDED_BY(mutex_);
 };
 
@@ -187,6 +185,9 @@ class GOAKT_INTERNAL_API Operations {
   // Begins an operation whose work runs elsewhere, and so takes no thread and waits for none. Its
   // owner must call finish() before this object is destroyed.
   OperationPtr begin(OperationRequest request);
+  // The two steps of begin(), for an operation that is pending in between.
+  OperationPtr add(OperationRequest request);
+  void mark_running(Operation& operation);
   void finish(Operation& operation, const Status& outcome);
   // Null if there is no such operation, or no longer.
   OperationPtr find(std::string_view id) const;
@@ -213,7 +214,6 @@ class GOAKT_INTERNAL_API Operations {
 
  private:
   OperationPtr make_operation(OperationRequest request) const;
-  void mark_running(Operation& operation);
   void execute(Operation& operation, const Work& work);
   void forget_old() GOAKT_REQUIRES(mutex_);
 
