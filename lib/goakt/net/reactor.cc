@@ -70,6 +70,9 @@ void ReactorCore::stop() {
   thread_changed_.notify_all();
   lock.unlock();
   interrupt();
+  // The thread may not have begun its task yet. If the operating system has refused the thread,
+  // finish() would enlist the caller instead.
+  if (thread_.threads() != 0) thread_.finish();
   thread_.stop();
 }
 
