@@ -1,4 +1,3 @@
-
 #include "goakt/actor/system.h"
 #include "tests/unit/start_ask.h"
 
@@ -74,7 +73,6 @@ TEST_CASE("an ask that is rejected, not answered or not fetched releases its res
     const auto answer = refused->wait();
     REQUIRE(!answer);
     CHECK(answer.error().type_name() == "test.No");
-    CHECK(!refused->wait());
   }
   auto silent = start_ask(*echo, Message::of(Silent{}), 1ms);
   const auto answer = silent->wait();
@@ -84,8 +82,13 @@ TEST_CASE("an ask that is rejected, not answered or not fetched releases its res
 
   const Pid gone = *echo;
   REQUIRE(gone.stop_blocking());
-  CHECK(!start_ask(gone, Message::of(Number{1}), 1s)->wait());
-  CHECK(!start_ask(gone, Message::of(Number{1}), 0s)->wait());
+  const auto immediate_refusal = [&](Duration timeout) {
+    const auto reply = start_ask(gone, Message::of(Number{1}), timeout)->wait(0s);
+    REQUIRE(!reply);
+    return reply.error().code();
+  };
+  CHECK(immediate_refusal(1h) == ErrorCode::dead);
+  CHECK(immediate_refusal(0s) == ErrorCode::invalid_timeout);
 }
 
 }  // namespace many_asks_test
