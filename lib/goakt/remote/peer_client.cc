@@ -26,12 +26,6 @@ ClientOptions complete(ClientOptions options) {
 
 using CallOutcome = Completion<duplex::Message>;
 
-ClientConnection::ResponseHandler report_to(std::shared_ptr<CallOutcome> outcome) {
-  return [outcome = std::move(outcome)](Result<duplex::Message> response) {
-    outcome->finish(std::move(response));
-  };
-}
-
 Result<net::Bytes> request_frame(const google::protobuf::MessageLite& request,
                                  std::vector<wire::Header> headers, Duration timeout,
                                  const ClientOptions& options) {
@@ -86,12 +80,12 @@ void Client::begin(const HostPort& node, std::shared_ptr<wire::AnyCall> call, Du
   const TimePoint deadline = time_after(runtime_.clock().now(), timeout);
   const auto endpoint = endpoints_->find_or_add(node.host, node.port);
   if (!messages->follows_tells)
-    return endpoint->call(*std::move(frame), deadline, report_to(pending));
+    return endpoint->call(*std::move(frame), deadline, CallOutcome::callback_of(pending));
   // A shorter deadline on that connection would close it.
   runtime_.tasks().at(deadline, [weak = std::weak_ptr(pending)] {
     if (const auto late = weak.lock()) late->finish(fail(ErrorCode::request_timeout));
   });
-  endpoint->call_with_tells(*std::move(frame), report_to(pending));
+  endpoint->call_with_tells(*std::move(frame), CallOutcome::callback_of(pending));
 }
 
 bool Client::prepare_wait(const std::function<bool()>& is_ready, Duration timeout) {
@@ -105,7 +99,7 @@ void Client::send(const std::string& host, std::uint16_t port,
   if (!frame) return done(unexpected(std::move(frame).error()));
   endpoints_->find_or_add(host, port)
       ->call(*std::move(frame), time_after(runtime_.clock().now(), timeout),
-             report_to(std::make_shared<CallOutcome>(std::move(done))));
+             CallOutcome::callback_of(std::make_shared<CallOutcome>(std::move(done))));
 }
 
 std::uint64_t Client::lost_connections(const std::string& host, std::uint16_t port) {

@@ -57,9 +57,7 @@ void HookExecution::execute() {
   } catch (...) {
     status_ = unexpected(current_exception_error());
   }
-  MutexLock lock(mutex_);
-  done_ = true;
-  changed_.notify_all();
+  done_.finish({});
 }
 
 Status HookExecution::begin(const std::shared_ptr<HookExecution>& run) {
@@ -69,12 +67,7 @@ Status HookExecution::begin(const std::shared_ptr<HookExecution>& run) {
 }
 
 bool HookExecution::wait(Duration timeout) {
-  {
-    MutexLock lock(mutex_);
-    if (!changed_.wait_until(lock, time_after(SystemClock::instance().now(), timeout),
-                             [this]() GOAKT_REQUIRES(mutex_) { return done_; }))
-      return false;
-  }
+  if (!done_.wait_for(timeout)) return false;
   thread_.join();
   return true;
 }

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/system_options.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
-#include "goakt/base/mutex.h"
 
 #include <atomic>
 #include <memory>
@@ -51,10 +51,8 @@ class HookExecution {
   Clock& clock_;
   std::thread thread_;
   std::atomic<bool> no_more_retries_{false};
-  Mutex mutex_;
-  CondVar changed_;
-  bool done_ GOAKT_GUARDED_BY(mutex_) = false;
-  // Written by the hook's thread before it sets done_.
+  Completion<> done_;
+  // Written by the hook's thread before it finishes done_.
   Status status_;
   bool allows_next_ = false;
 };

@@ -49,7 +49,7 @@ void Datacenters::start(Hooks hooks) {
 void Datacenters::stop() {
   is_leaving_ = true;
   thread_.wake();
-  if (is_started_) has_left_.wait();
+  if (is_started_) static_cast<void>(has_left_.wait());
   thread_.stop();
   watch_.reset();
 }
@@ -91,7 +91,7 @@ Duration Datacenters::step(const Hooks& hooks) {
   if (is_leaving) controller_.leave();
   if (controller_.has_left()) {
     thread_.request_stop();
-    has_left_.count_down();
+    has_left_.finish({});
     return {};
   }
   const auto request = controller_.next_request();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/spawn_options.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -14,7 +15,6 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <latch>
 #include <memory>
 #include <optional>
 #include <string>
@@ -97,7 +97,7 @@ class GOAKT_INTERNAL_API Datacenters {
   std::shared_ptr<controlplane::ControlPlane> plane_ GOAKT_GUARDED_BY(mutex_);
   bool is_started_ = false;
   std::atomic<bool> is_leaving_ = false;
-  std::latch has_left_{1};
+  Completion<> has_left_;
 
   // These belong to the thread.
   std::shared_ptr<controlplane::ControlPlane> watched_;

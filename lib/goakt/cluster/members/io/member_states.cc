@@ -172,22 +172,18 @@ void MemberStates::begin_announcing(const std::vector<MemberInfo>& members, remo
 
 std::vector<std::string> MemberStates::announce(const std::vector<MemberInfo>& members,
                                                 remote::Client& client) {
-  const MemberStatus ours = outgoing();
-  const std::vector<const MemberInfo*> uninformed = find_uninformed(members, ours.sequence);
+  const std::uint64_t sequence = own().sequence;
+  const auto answered = std::make_shared<Completion<>>();
+  begin_announcing(members, client, [answered] { answered->finish({}); });
   // The timeouts of the client are timers of the actor system, which never fire after it has
   // stopped.
-  const auto deadline = std::chrono::steady_clock::now() + kStatusExchangeTimeout;
-  std::vector<std::shared_ptr<Completion<std::string>>> responses;
-  for (const MemberInfo* member : uninformed)
-    responses.push_back(Completion<std::string>::of(
-        [&](auto done) { exchange_with(*member, ours, client).then(std::move(done)); }));
+  answered->wait_for(kStatusExchangeTimeout);
   std::vector<std::string> silent;
-  for (std::size_t i = 0; i < uninformed.size(); ++i) {
-    const auto response = responses[i]->wait(deadline - std::chrono::steady_clock::now());
-    if (const auto theirs = read_status(response.value_or("")))
-      remember(*theirs, ours.sequence);
-    else
-      silent.push_back(uninformed[i]->id);
+  MutexLock lock(mutex_);
+  for (const MemberInfo& member : members) {
+    const Other* const other = find(member);
+    if (member.is_other_goaktd() && (!other || other->acknowledged < sequence))
+      silent.push_back(member.id);
   }
   return silent;
 }

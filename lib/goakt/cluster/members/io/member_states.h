@@ -53,7 +53,7 @@ class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<Memb
   // and forgets those that are absent. Blocks for a second at most.
   // Returns the ids of the members that have not responded.
   std::vector<std::string> announce(const std::vector<MemberInfo>& members, remote::Client& client);
-  // The same without waiting. Call it periodically. Requires that a shared_ptr owns this object.
+  // The same without waiting. Call it periodically. For both, a shared_ptr must own this object.
   // Calls `done`, on any thread, when all requests have ended.
   void begin_announcing(
       const std::vector<MemberInfo>& members, remote::Client& client,
