@@ -58,8 +58,6 @@ GOAKT_KEY(kSystemMetrics, "system.metrics", flag, .default_value = "false",
 GOAKT_KEY(kSystemDeadLetters, "system.dead-letters", number, .default_value = "1000", .min = 0,
           .max = 1'000'000,
           .doc = "number of recent dead letters to keep")
-GOAKT_KEY(kSystemMessageRetention, "system.message-retention", duration, .default_value = "2m",
-          .doc = "how long messages published with an id are remembered, to drop duplicates")
 GOAKT_KEY(kSystemRelocation, "system.relocation", flag, .default_value = "true",
           .cluster_only = true,
           .doc = "start the actors of this node on other members when it leaves or fails")
@@ -105,6 +103,8 @@ GOAKT_KEY(kRemotingPort, "remoting.port", number, .default_value = "50052", .min
 GOAKT_KEY(kRemotingMaxFrameSize, "remoting.max-frame-size", size, .default_value = "16MiB",
           .min = 16'384, .max = 16'777'216,
           .doc = "maximum size of a remoting frame, and so of a message")
+GOAKT_KEY(kRemotingIdleTimeout, "remoting.idle-timeout", duration, .default_value = "20m",
+          .doc = "close unused connections after this time")
 GOAKT_KEY(kRemotingCompression, "remoting.compression", text, .default_value = "none",
           .choices = "none|gzip|zstd|brotli",
           .doc = "compression of connections between nodes; must be the same on all nodes")
@@ -564,7 +564,7 @@ GOAKT_KEY(kLogKeep, "log.keep", number, .default_value = "5", .min = 0, .max = 1
           .doc = "number of rotated log files to keep; 0: truncate the log file instead")
 
 // [tracing]
-GOAKT_KEY(kTracingEndpoint, "tracing.endpoint", text,
+GOAKT_KEY(kTracingEndpoint, "tracing.endpoint", text, .secret = true,
           .doc = "URL of a collector that accepts OTLP over HTTP, such as http://127.0.0.1:4318; "
                  "empty: no spans are recorded")
 GOAKT_KEY(kTracingSampleRatio, "tracing.sample-ratio", real, .default_value = "0.01", .min = 0,

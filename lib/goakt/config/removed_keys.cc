@@ -38,7 +38,6 @@ constexpr std::pair<std::string_view, std::string_view> kRemovedKeys[] = {
     {"discovery.nats.username", "use nats.username instead"},
     {"remoting.coalesce-max", "its value is now always 256"},
     {"remoting.dial-timeout", "its value is now always 5s"},
-    {"remoting.idle-timeout", "its value is now always 20m"},
     {"remoting.keep-alive", "its value is now always 15s"},
     {"remoting.max-idle-conns", "its value is now always 32"},
     {"remoting.read-idle-timeout", "its value is now always 10s"},
@@ -46,6 +45,7 @@ constexpr std::pair<std::string_view, std::string_view> kRemovedKeys[] = {
     {"system.eviction.interval", "its value is now always 1m"},
     {"system.eviction.percentage", "its value is now always 10"},
     {"system.inline-ask", "its value is now always true"},
+    {"system.message-retention", "its value is now always 2m"},
     {"system.system-threads", "its value is now always 1"},
     {"system.throughput-budget", "its value is now always 32"},
 };

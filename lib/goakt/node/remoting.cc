@@ -42,6 +42,7 @@ remote::ServerOptions server_options(const config::Settings& settings, const Pee
                                      const net::Endpoint& endpoint, const Logger& log) {
   remote::ServerOptions options;
   options.endpoint = endpoint;
+  options.idle_timeout = settings.get(config::kRemotingIdleTimeout);
   options.write_timeout = std::chrono::seconds(10);
   options.compression = compression_of(settings);
   options.tls = tls.remoting_server;
@@ -73,6 +74,7 @@ remote::ClientOptions client_options(const config::Settings& settings) {
   remote::ClientOptions options;
   options.max_frame_size = static_cast<std::uint32_t>(settings.get(config::kRemotingMaxFrameSize));
   options.protocols = protocols_of(settings);
+  options.idle_timeout = settings.get(config::kRemotingIdleTimeout);
   options.watch_timeout = settings.get(config::kSystemRemoteWatchTimeout);
   return options;
 }

@@ -79,7 +79,6 @@ Result<SystemOptions> system_options(const config::Settings& settings) {
   }
   options.dead_letters_kept = static_cast<std::size_t>(settings.get(config::kSystemDeadLetters));
   options.metrics = settings.get(config::kSystemMetrics);
-  options.message_retention = settings.get(config::kSystemMessageRetention);
   options.state.connections = static_cast<std::size_t>(settings.get(config::kStateConnections));
   options.state.timeout = settings.get(config::kStateTimeout);
   options.state.max_size = static_cast<std::size_t>(settings.get(config::kStateMaxSize));

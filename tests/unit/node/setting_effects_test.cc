@@ -133,7 +133,10 @@ TEST_CASE("a published message is a duplicate only within the retention") {
     return node.ask(tally, Count()).value() - 1;
   };
   CHECK(with({}, delivered) == 1);
-  CHECK(with({{"system.message-retention", "5s"}}, delivered) == 2);
+  SystemOptions options;
+  options.message_retention = 5s;
+  TestKit forgetful(options);
+  CHECK(delivered(forgetful) == 2);
 }
 
 TEST_CASE("a failing start is retried until its timeout or its number of attempts is reached") {
