@@ -75,7 +75,7 @@ def test_the_log_has_the_configured_levels_and_rotation(folder):
 def test_a_plugin_by_name_the_names_of_the_admin_port_and_the_bodies_of_end_users(folder):
     admin, api = free_ports(2)
     issuer, plugin = Issuer(folder), pathlib.Path(build.plugin("api_plugin"))
-    with Node(folder, f"--plugins.dir={plugin.parent}", f"--plugins.load={plugin.stem}", "--state.engine=memory",
+    with Node(folder, f"--plugins.dir={plugin.parent}", f"--plugins.load={plugin.stem}",
               f"--admin.listen=127.0.0.1:{admin}", "--admin.names=ops.example",
               f"--api.listen=127.0.0.1:{api}", *issuer.flags, "--api.jwt.max-body=2KiB") as node:
         node.ready()
