@@ -133,9 +133,9 @@ TEST_CASE("a published message is a duplicate only within the retention") {
     return node.ask(tally, Count()).value() - 1;
   };
   CHECK(with({}, delivered) == 1);
-  SystemOptions options;
+  goakt::SystemOptions options;
   options.message_retention = 5s;
-  TestKit forgetful(options);
+  TestKit forgetful(1, options);
   CHECK(delivered(forgetful) == 2);
 }
 
