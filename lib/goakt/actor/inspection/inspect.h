@@ -92,7 +92,7 @@ GOAKT_INTERNAL_API void replay_dead_letters_if(
 
 // The load of a ThreadPool.
 struct ThreadPoolStats {
-  std::string_view name;
+  std::string name;
   std::size_t threads = 0;
   std::size_t queued = 0;     // tasks and actors that are waiting for a thread now
   bool is_saturated = false;  // some have done so for SystemOptions::stall_timeout
