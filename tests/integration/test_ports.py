@@ -82,7 +82,7 @@ def test_strangers_cannot_fill_the_audit_log(folder):
 
 def test_streams_ask_proxies_not_to_buffer(folder):
     with both_ports(folder) as (_, admin, api):
-        for client, path in ((api, "/v1/state/events?follow"), (admin, "/v1/events?follow"), (admin, "/v1/actors?watch")):
+        for client, path in ((api, "/v1/state/events?follow"), (admin, "/v1/events?follow"), (admin, "/v1/deadletters?follow")):
             with contextlib.closing(client.send("GET", path)) as connection:
                 headers = connection.getresponse().headers
                 assert (headers.get_all("X-Accel-Buffering"), headers.get_all("Cache-Control")) == (["no"], ["no-store"])
