@@ -188,7 +188,9 @@ def test_an_update_adds_changes_and_removes_indexes(folder):
         assert eventually("the backfill", lambda: names(member, conditions)) == expected
 
     def backfills(member):
-        return [one["state"] for one in member.get("/v1/operations?type=index.backfill")["items"]]
+        operations = member.get("/v1/operations?type=index.backfill")["items"]
+        assert all(one["phase"] for one in operations if one["state"] == "succeeded")
+        return [one["state"] for one in operations]
 
     def before_update(old):
         for grams, name in enumerate("abc"):

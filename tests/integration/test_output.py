@@ -50,6 +50,7 @@ DURABLE = {"StateStore", "StoredState", "StoredMessage", "StoredEvent", "Project
 OF_GRAINS = {"Grain"}
 # Columns that this node cannot fill.
 NOT_HERE = {("Node", "problem"),          # of a member with invalid metadata
+            ("Operation", "phase"),       # of a backfill; test_application_updates.py checks it
             ("Partition", "backups"),     # of several members
             ("Partition", "movingFrom"),  # while a member joins or leaves
             ("DiscoveryProvider", "publishedSince"),  # a static list publishes nothing
