@@ -13,6 +13,8 @@ namespace memberlist_core_test {
 using namespace goakt;
 using namespace goakt::gossip;
 using namespace golden;
+using golden::Json;
+using gossip::Context;
 using namespace std::chrono_literals;
 
 namespace {

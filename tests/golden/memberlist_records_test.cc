@@ -8,6 +8,7 @@ namespace memberlist_records_test {
 
 using namespace goakt;
 using namespace golden;
+using golden::Json;
 
 TEST_CASE("records of GoAkt's nodes are decoded, and encoded with the same bytes") {
   judge_each("memberlist", "olricmeta.jsonl", [](const Json& vector) {

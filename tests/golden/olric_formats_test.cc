@@ -17,6 +17,7 @@ namespace olric_formats_test {
 using namespace goakt;
 using namespace goakt::dmap;
 using namespace golden;
+using golden::Json;
 
 namespace {
 

@@ -12,6 +12,7 @@ namespace olric_messages_test {
 using namespace goakt;
 using namespace goakt::dmap;
 using namespace golden;
+using golden::Json;
 
 namespace {
 

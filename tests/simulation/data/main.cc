@@ -279,5 +279,5 @@ std::optional<std::uint64_t> run_seed(std::uint64_t seed) {
 
 int main(int argc, char** argv) {
   sim::Sweep sweep;
-  return sweep.parse(argc, argv) ? sweep.run(sim::crdt::run_seed) : 2;
+  return sweep.parse(argc, argv) ? sweep.run(sim::data::run_seed) : 2;
 }

@@ -139,5 +139,5 @@ std::optional<std::uint64_t> run_seed(std::uint64_t seed) {
 
 int main(int argc, char** argv) {
   sim::Sweep sweep;
-  return sweep.parse(argc, argv) ? sweep.run(sim::reliable::run_seed) : 2;
+  return sweep.parse(argc, argv) ? sweep.run(sim::delivery::run_seed) : 2;
 }

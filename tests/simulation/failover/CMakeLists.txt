@@ -2,8 +2,7 @@
 #   build/release/tests/test_sim_failover --sweep 5000 [--moves]
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
-     ../moves/ledger.cc ../moves/messages.cc ../moves/runtime.cc ../moves/workload.cc
-     ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/store/io/map_store.cc)
+     ../moves/ledger.cc ../moves/messages.cc ../moves/runtime.cc ../moves/workload.cc)
 goakt_simulation(failover 14)
 goakt_sweep(sim.failover.moves failover 12 --moves)
 # The two members that see a crash know different incarnations of the node.

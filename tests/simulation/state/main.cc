@@ -22,9 +22,9 @@ constexpr std::uint64_t kRunsForAllRaces = 200;
 
 // Returns false if a race has not occurred.
 bool report_races() {
-  using sim::storage::race_counts;
+  using sim::state::race_counts;
   for (std::size_t i = 0; i < race_counts.size(); ++i)
-    std::cout << race_counts[i] << " times " << sim::storage::kRaceNames[i] << "\n";
+    std::cout << race_counts[i] << " times " << sim::state::kRaceNames[i] << "\n";
   return std::ranges::count(race_counts, 0U) == 0;
 }
 
@@ -40,7 +40,7 @@ int main(int argc, char** argv) {
   std::uint64_t runs = 0;
   const int status = sweep.run([&](std::uint64_t seed) -> std::optional<std::uint64_t> {
     ++runs;
-    sim::storage::Cluster cluster(seed);
+    sim::state::Cluster cluster(seed);
     cluster.run();
     if (prints_history) cluster.scene.ledger.print_history(std::cout);
     const auto& violation = cluster.scene.ledger.violation();

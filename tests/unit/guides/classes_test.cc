@@ -481,6 +481,7 @@ SCENARIO_OF(testing_4::Checkout) {}
 SCENARIO_OF(testing_5::Parser) {}
 SCENARIO_OF(testing_6::Seats) {}
 SCENARIO_OF(testing_6::Agency) {}
+SCENARIO_OF(testing_8::HighScore) {}
 
 // clang-format on
 

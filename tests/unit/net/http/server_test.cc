@@ -23,6 +23,7 @@ namespace httpd_server_test {
 using namespace goakt;
 using namespace goakt::http::server;
 using namespace std::chrono_literals;
+using http::server::Stream;
 using net::RawSocket;
 
 namespace {

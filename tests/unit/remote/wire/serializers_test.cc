@@ -15,6 +15,8 @@ namespace serializers_test {
 using namespace goakt;
 using namespace goakt::wire;
 using namespace std::string_literals;
+using wire::PoisonPill;
+using wire::Terminated;
 
 namespace {
 
