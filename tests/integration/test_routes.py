@@ -134,6 +134,7 @@ def test_no_number_of_remote_actors_exhausts_the_handles(folder):
             assert call([node], 0, f"address-many goakt://far@127.0.0.1:9/n{number}-") == "address-many"
 
 
+@pytest.mark.slow
 def test_the_endpoints_of_replaced_nodes_are_freed(folder):
     cluster = Cluster(folder, 3, f"--plugin={build.plugin('interop_plugin')}", "--system.relocation=false", NO_DRAIN, *PATIENT_MAP)
     cluster.seeds = cluster.gossip[:1]
