@@ -48,15 +48,15 @@ def test_a_single_member_runs_only_with_a_static_quorum_of_one(folder, quorum, o
         node.said(outcome)
 
 
-def test_the_percentages_say_when_memory_is_short(folder):
-    # Every node uses more than 1 % of this limit, and far less than the default percentages.
-    flags = f"--plugin={build.plugin('neighbour_plugin')}", "--system.memory.limit=768MiB", "--system.memory.evict-percent=1"
-    with Node(folder / "evicts", *flags, "--system.memory.refuse-percent=0") as node:
-        node.ready().ctl("ask", "neighbour.visitor/idle", "--type", "google.protobuf.Int32Value", "--json", "1")
+@pytest.mark.parametrize("refuse, exhausted", [(0, 0), (10, 1)])
+def test_the_percentages_say_when_memory_is_short(folder, refuse, exhausted):
+    with Node(folder, f"--plugin={build.plugin('neighbour_plugin')}", "--system.memory.limit=1GiB",
+              "--system.memory.evict-percent=10", f"--system.memory.refuse-percent={refuse}") as node:
+        node.ready().ctl("spawn", "hog", "--kind", "neighbour.hog")
+        node.ctl("ask", "neighbour.visitor/idle", "--type", "google.protobuf.Int32Value", "--json", "1")
+        node.ctl("ask", "hog", "--type", "google.protobuf.Int32Value", "--json", "128")  # MiB, far below the default percentages
         eventually("an eviction", lambda: metric(node, 'goakt_limit_reached_total{limit="grain_memory",effect="evicted"}') > 0)
-        assert metric(node, "goakt_memory_exhausted") == 0
-    with Node(folder / "refuses", *flags, "--system.memory.refuse-percent=1") as node:
-        eventually("the memory is exhausted", lambda: metric(node, "goakt_memory_exhausted") == 1)
+        eventually("the state of the memory", lambda: metric(node, "goakt_memory_exhausted") == exhausted)
 
 
 def test_the_log_has_the_configured_levels_and_rotation(folder):

@@ -49,9 +49,11 @@ class Idle final : public goakt::Actor {
 };
 
 class Unstartable final : public goakt::Actor {
+  Count echo(const Count& count) { return count; }
+
  public:
   static constexpr auto kind = "unstartable";
-  static constexpr auto handles = goakt::handlers();
+  static constexpr auto handles = goakt::handlers(&Unstartable::echo);
 
   explicit Unstartable(int* attempts) : attempts_(attempts) {}
 
