@@ -15,6 +15,7 @@ using namespace goakt::gossip;
 using namespace golden;
 using golden::Json;
 using gossip::Context;
+using gossip::Kind;
 using namespace std::chrono_literals;
 
 namespace {

@@ -21,6 +21,7 @@ namespace control_plane_test {
 using namespace goakt;
 using namespace goakt::controlplane;
 using namespace std::chrono_literals;
+using controlplane::Event;
 using nats::eventually;
 
 template <class T>
