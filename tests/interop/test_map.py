@@ -117,12 +117,14 @@ def entries_of(port):
 
 
 def is_settled(*ports):
-    """Returns whether each entry has an owner and a backup, and the routing table lists no former ones. Our nodes have
+    """Asserts that each entry has an owner and a backup, and the routing table lists no former ones. Our nodes have
     some entries of their own."""
     owned, backups = [sum(counts) for counts in zip(*map(entries_of, ports))]
     with Client(ports[0]) as client:
         table = client.ask("cluster.routingtable")
-    return owned == backups >= len(KEYS) and all(len(owners) == len(backups) == 1 for _, owners, backups in table)
+    assert owned == backups >= len(KEYS), list(map(entries_of, ports))
+    assert [row for row in table if not len(row[1]) == len(row[2]) == 1] == []
+    return True
 
 
 def wait_for_copies(*ports):
