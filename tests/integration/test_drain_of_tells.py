@@ -95,3 +95,13 @@ def test_nodes_that_stop_together_say_how_many_tells_they_have_given_up(folder):
         totals = [line["messages"] for node in (first, second) for line in node.lines("messages have become dead letters during the stop")]
         assert sum(totals) > TELLS // 2
         assert "remoting is not enabled" not in first.log()
+
+
+def test_the_drain_of_a_shutdown_cannot_be_cancelled(folder):
+    with congested(folder) as (first, second, speed_up):
+        second.send(signal.SIGTERM)
+        second.said("node state changed")
+        assert "cannot be cancelled" in second.ctl("drain", "self", "--cancel", "-y", code=4)
+        second.ctl("uncordon", "self", code=4)
+        speed_up()
+        all_arrive_in_order(first)

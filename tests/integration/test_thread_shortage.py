@@ -6,6 +6,8 @@ import shlex
 import signal
 import subprocess
 
+import pytest
+
 from support import build
 from support.admin import UnixConnection, metric
 from support.cluster import Cluster
@@ -18,11 +20,11 @@ UNPRIVILEGED = ["setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-gr
                 "--inh-caps=+dac_override", "--ambient-caps=+dac_override"] if os.geteuid() == 0 else []
 
 
-def unprivileged_goaktd(folder):
+def unprivileged_goaktd(folder, *wrapper):
     """Returns a script that runs goaktd as a user to whom the limit applies, and who owns the folder."""
     hand_over = f"chown -R {NOBODY} {shlex.quote(str(folder))}\n" if UNPRIVILEGED else ""
     program = folder / "goaktd"
-    program.write_text(f'#!/bin/sh\n{hand_over}exec {shlex.join([*UNPRIVILEGED, str(build.goaktd())])} "$@"\n', encoding="utf-8")
+    program.write_text(f'#!/bin/sh\n{hand_over}exec {shlex.join([*UNPRIVILEGED, *wrapper, str(build.goaktd())])} "$@"\n', encoding="utf-8")
     program.chmod(0o755)
     return program
 
@@ -64,3 +66,10 @@ def test_a_member_of_a_cluster_stops_without_new_threads(folder):
         node.ready().ctl("spawn", "counter", "--kind", "demo.counter")
         limit_threads(node, 1)
         node.stop()
+
+
+@pytest.mark.parametrize("limit", [1, 3, 5])
+def test_a_node_that_gets_no_thread_before_it_is_ready_exits(folder, limit):
+    with Cluster(folder, 1).start(0, program=unprivileged_goaktd(folder, "prlimit", f"--nproc={limit}:")) as node:
+        node.ends(71)
+        assert "cannot start the thread" in node.stderr()

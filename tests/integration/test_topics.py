@@ -5,7 +5,8 @@ import subprocess
 
 from support import build
 from support.cluster import Cluster, events
-from support.waiting import eventually
+from support.node import Node
+from support.waiting import DEADLINE, eventually
 
 
 class Tail:
@@ -79,3 +80,12 @@ def test_messages_are_published_to_all_nodes(folder):
                 eventually("the old members", lambda: {*ids[:2]} <= set(events(late, "node.joined")))
                 with Tail(late) as four:
                     publish_and_check([first, second, late], [one, two, four], "late")
+
+
+def test_a_tail_fails_when_its_node_stops(folder):
+    with Node(folder) as node, Tail(node.ready()) as tail:
+        node.ctl("topic", "publish", "news", "--string", "hi")
+        eventually("the message", tail.texts)
+        node.stop()
+        assert tail.process.wait(DEADLINE) == 6
+        assert tail.errors.read_text(encoding="utf-8")

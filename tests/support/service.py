@@ -40,7 +40,7 @@ ENDLESS = {"endless-body": (b"HTTP/1.1 200 X\r\n\r\n", b" " * 10_000),
 class Service:
     """Serves on a thread of its own. Besides the paths above, it has these, which may be followed by further segments:
 
-    /ok, /echo, /not-json, /status/CODE, /empty/CODE, /number/CODE,
+    /ok, /echo, /not-json, /status/CODE, /empty/CODE, /number/CODE, /end/REASON (the last object of a stream),
     /flaky (503 for the first two requests with a key), /slow/SECONDS, /held (until release())
     """
 
@@ -113,6 +113,8 @@ class Service:
             writer.write(response(argument, b"7" if what == "number" else b""))
         elif what == "flaky" and sum(each.key == request.key for each in self.requests) <= 2:
             writer.write(response(503, b""))
+        elif what == "end":
+            writer.write(response(200, b'{"type":"end","reason":"%s"}\n' % argument.encode()))
         elif what == "echo":
             writer.write(response(418, request.body, f"X-Method:  {request.method} "))
         else:

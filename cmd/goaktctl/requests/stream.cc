@@ -54,6 +54,19 @@ std::string stream_line(const std::vector<Field>& fields, const Json& object) {
   return line + "\n";
 }
 
+// Returns the exit code for a stream that is not resumed. `reason` is empty if the node gave none.
+int report_stream_end(Session& session, std::string_view reason) {
+  if (reason == "unauthenticated")
+    return session.fail(Exit::denied, reason,
+                        "the stream has ended, because the credentials are no longer valid");
+  if (reason == "node-leaving")
+    return session.fail(Exit::not_applied, "stopping",
+                        "the stream has ended, because the node stops");
+  if (reason.empty())
+    return session.fail(Exit::not_applied, "connection-lost", "the stream has ended unexpectedly");
+  return Exit::ok;
+}
+
 }  // namespace
 
 goakt::http::Receiver split_objects(ReceiveObject receive) {
@@ -79,7 +92,7 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
   const auto timeout = session.settings().duration("timeout");
   std::string last_id;
   bool is_done = false;    // `receive` has ended the stream
-  bool has_ended = false;  // the node has ended the stream
+  std::string end_reason;  // why the node has ended the stream
   Clock::time_point broken_at;
   call.headers.push_back({"Accept", "application/x-ndjson"});
   call.target = session.with_node(call.target);
@@ -97,7 +110,7 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
         if (resumes)
           session.info("-- the node closed the stream: " + printable(object.text("reason")) +
                        " --");
-        has_ended = true;
+        end_reason = object.text("reason");
         return false;
       }
       if (type == "gap") {
@@ -108,7 +121,8 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
       return !is_done;
     };
     const auto result = session.client().stream(attempt, split_objects(receive_object));
-    if (is_done || (!resumes && (result || has_ended))) return Exit::ok;
+    if (is_done) return Exit::ok;
+    if (!resumes && (result || !end_reason.empty())) return report_stream_end(session, end_reason);
     const bool is_temporary = result || result.error().exit == Exit::not_applied;
     // A healthy stream may be silent for longer than the timeout, so that counts from the break.
     if (poll.is_first() || result) broken_at = Clock::now();

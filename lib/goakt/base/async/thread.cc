@@ -1,6 +1,7 @@
 #include "goakt/base/async/thread.h"
 
 #include "goakt/base/async/task_queue.h"
+#include "goakt/base/async/thread_refusal.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 
@@ -20,6 +21,8 @@ namespace goakt {
 
 namespace {
 
+constinit std::atomic<void (*)(const Error&)> thread_refusal_handler = nullptr;
+
 Result<std::thread> launch_thread(std::string_view name, ThreadRole role,
                                   std::function<void()> body) {
   constexpr std::size_t kMaxName = 15;  // Linux ignores a longer one.
@@ -30,10 +33,12 @@ Result<std::thread> launch_thread(std::string_view name, ThreadRole role,
     });
   } catch (const std::system_error& error) {
     count_limit(Limit::threads);
-    return unexpected(
+    Error refusal =
         Error(ErrorCode::overloaded,
               "cannot start the thread " + std::string(name) + ": " + error.what())
-            .with_hint("raise ulimit -u, TasksMax, or the limit of processes of the container"));
+            .with_hint("raise ulimit -u, TasksMax, or the limit of processes of the container");
+    if (const auto handler = thread_refusal_handler.load()) handler(refusal);
+    return unexpected(std::move(refusal));
   }
 }
 
@@ -84,6 +89,10 @@ Result<std::thread> start_thread(std::string_view name, ThreadRole role,
                                  std::function<void()> body) {
   GOAKT_TRY(auto starter, ThreadStarter::get());
   return launch_thread(name, role, [starter, run = std::move(body)] { run(); });
+}
+
+void set_thread_refusal_handler(void (*handler)(const Error&)) {
+  thread_refusal_handler = handler;
 }
 
 void retry_thread_start(std::function<void()> retry) {

@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/task_thread.h"
+#include "goakt/base/async/thread_refusal.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
@@ -335,6 +336,9 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
              const std::vector<operations::SpawnRequest>& actors,
              std::shared_ptr<const schema::MessageTypes> types, Clock::time_point begin) {
   raise_open_file_limit();
+  // A limit that is too low for the start would make it wait for ever. An orderly stop and the log
+  // need threads too, so the process ends without them.
+  set_thread_refusal_handler([](const Error& error) { ::_exit(report_error(kOsRefusal, error)); });
   const Signals signals;
   const auto log = NodeLog::open(settings);
   if (!log) return report_error(kIo, log.error(), &settings);
@@ -388,6 +392,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   if (const auto exit = start_actors(running, actors)) return *exit;
   (*admin)->open();
   if (*api) (*api)->open();
+  set_thread_refusal_handler(nullptr);
   announce(**node, **admin, api->get(), settings.get(config::kSystemName), log->logger, begin);
   manager.ready("running");
   (*node)->crashes().note_ready();

@@ -160,7 +160,7 @@ TEST_CASE("a server's problem keeps code, detail and exit code; a foreign page i
   CHECK(result.error().exit == 4);
   result = client.get("/page");
   REQUIRE(!result);
-  CHECK(result.error().exit == 3);
+  CHECK(result.error().exit == 1);
   CHECK(result.error().detail.find("<html>") != std::string::npos);
 }
 

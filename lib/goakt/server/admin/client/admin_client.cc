@@ -3,6 +3,7 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/uuid.h"
 #include "goakt/net/http/client/failover.h"
 
@@ -119,6 +120,26 @@ milliseconds retry_after(const http::Response& response) {
   unsigned seconds = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
   return error == std::errc() ? std::chrono::seconds(std::min(seconds, 5U)) : milliseconds(0);
+}
+
+// A proxy that removes the path of an endpoint may also decode slashes, merge them and resolve
+// dots. That would turn the names "x/../a" and "a/" into "a".
+std::optional<CallFailure> refuse_ambiguous_path(const Endpoints& endpoints,
+                                                 std::string_view target) {
+  const auto has_path = [](const http::Address& address) { return address.path.size() > 1; };
+  if (std::ranges::none_of(endpoints.addresses, has_path)) return std::nullopt;
+  const std::string path = std::string(target.substr(0, target.find('?'))) + "/";
+  std::string decoded;
+  if (!percent_decode(path, decoded)) return std::nullopt;  // The server refuses it.
+  constexpr auto kNone = std::string::npos;
+  if (decoded.find("/../") == kNone && decoded.find("/./") == kNone && path.find("/%2F") == kNone &&
+      path.find("%2F/") == kNone)
+    return std::nullopt;
+  return CallFailure::from_error(
+      Error(ErrorCode::invalid_argument,
+            "a proxy could take this name for another one, because of its dots or slashes")
+          .with_hint("use an endpoint without a path"),
+      {});
 }
 
 }  // namespace
@@ -238,6 +259,8 @@ CallFailure Client::failure_of(const http::Request& request, const Result<http::
 }
 
 CallResult Client::call(Call call) {
+  if (auto refusal = refuse_ambiguous_path(endpoints_, call.target))
+    return tl::unexpected<CallFailure>(*std::move(refusal));
   std::string id;
   http::Request request = prepare(std::move(call), id);
   const auto begin = std::chrono::steady_clock::now();
@@ -274,6 +297,8 @@ CallResult Client::call(Call call) {
 }
 
 CallResult Client::stream(Call call, const http::Receiver& receive, milliseconds idle) {
+  if (auto refusal = refuse_ambiguous_path(endpoints_, call.target))
+    return tl::unexpected<CallFailure>(*std::move(refusal));
   std::string id;
   const http::Request request = prepare(std::move(call), id);
   std::optional<CallFailure> failure;

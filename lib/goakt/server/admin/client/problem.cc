@@ -15,7 +15,7 @@ int exit_of_status(int status) {
       return 5;
     case 404:
     case 410:
-      return 3;
+      return 1;  // Only a known code proves that the object does not exist.
     case 409:
     case 412:
     case 422:
@@ -64,6 +64,15 @@ CallFailure CallFailure::from_answer(int status, std::string_view body) {
     document["detail"] = failure.detail;
   }
   failure.exit = exit_of_problem_code(failure.code, status);
+  // The router uses the code of missing objects, although it has not looked for one.
+  if (failure.code == "not-found" && failure.detail.starts_with("no resource ")) {
+    failure.code = "unknown-route";
+    failure.exit = 13;
+    if (failure.hint.empty())
+      failure.hint = "check the endpoint, and that no proxy changes the path";
+    document["code"] = failure.code;
+    document["hint"] = failure.hint;
+  }
   failure.document = document.dump();
   failure.body = body;
   return failure;

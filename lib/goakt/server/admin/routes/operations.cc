@@ -54,6 +54,12 @@ Json failure_json(const operations::OperationFailure& failure, Role role) {
   return json;
 }
 
+// The node stops even without this drain, and its actors would then lose their state. Unlike the
+// operations of callers, it has no request.
+bool is_drain_of_shutdown(const OperationStatus& status) {
+  return status.by == "shutdown" && status.request_id.empty();
+}
+
 Json operation_json(const OperationStatus& status, Role role) {
   Json json;
   json.set("kind", "Operation").set("id", status.id).set("type", status.type);
@@ -64,7 +70,8 @@ Json operation_json(const OperationStatus& status, Role role) {
   if (status.started) json.set("startedAt", time_text(*status.started));
   if (status.finished) json.set("finishedAt", time_text(*status.finished));
   if (status.deadline) json.set("deadline", time_text(*status.deadline));
-  json.set("cancellable", !is_finished(status.state)).set("progress", progress_json(status));
+  json.set("cancellable", !is_finished(status.state) && !is_drain_of_shutdown(status));
+  json.set("progress", progress_json(status));
   Json failures = Json::array();
   for (const auto& failure : status.failures) failures.push_back(failure_json(failure, role));
   json.set("failures", std::move(failures));
@@ -137,6 +144,9 @@ Prepared cancel(operations::Operations& operations, const OperationPtr& operatio
     return problem(Problem::wrong_state, "the operation has finished");
   };
   if (is_finished(operation->status().state)) return already_finished();
+  if (is_drain_of_shutdown(operation->status()))
+    return problem(Problem::wrong_state, "the node is stopping, so its drain cannot be cancelled",
+                   "a second SIGTERM ends the drain, but the remaining actors lose their state");
   return PlannedChange{"operation.cancel", operation->id(), "would cancel " + operation->id(),
                        [operation, already_finished, &operations]() -> HandlerResult {
                          if (!operations.cancel(*operation)) return already_finished();
