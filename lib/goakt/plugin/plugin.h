@@ -93,8 +93,14 @@ class GOAKT_API Plugin {
   // Registers the class A as a kind of activity (<goakt/activities.h>), under its member `kind`.
   // Each attempt constructs an A from copies of `args`, such as the result of settings().
   template <class A, class... Args>
-  void activity(const ActivityOptions& options = {}, const Args&... args) {
+  void activity(const ActivityOptions& options, const Args&... args) {
     check(kinds_.add_activity(internal::activity_factory_of<A>(options, args...)));
+  }
+
+  // Registers the class A with the default options.
+  template <class A>
+  void activity() {
+    activity<A>({});
   }
 
   // Registers a type of dependency, so that operators and other nodes can pass it when they spawn
