@@ -3,23 +3,33 @@ import contextlib
 import json
 import os
 import pathlib
+import re
+import select
+import signal
 import socket
 import ssl
+import subprocess
+import time
 
 import pytest
 
 from support import build
-from support.admin import metric, post, request
+from support.admin import NO_RESPONSE, create_actor, metric, post, request
 from support.api import Api
 from support.certificates import make_loopback_certificate, tls_flags
-from support.cluster import Cluster
+from support.cluster import PATIENT_MAP, Cluster, rows
 from support.collector import Collector
 from support.datacenters import EtcdPlane, Site
+from support.discovery import DiscoveringCluster
+from support.etcd import Etcd
 from support.frames import frame
+from support.go_peers import report, string
 from support.map_client import MapClient
 from support.nats import Nats
 from support.node import Node, run_goaktd
 from support.ports import free_ports, listens
+from support.server import requires
+from support.service import Service
 from support.tls_proxy import TlsProxy
 from support.tokens import Issuer
 from support.waiting import DEADLINE, eventually
@@ -144,3 +154,140 @@ def test_a_removed_setting_is_refused_with_advice_wherever_it_is_set(folder):
             ([], {"GOAKTD_DATACENTER_NATS_PASSWORD_FILE": "old.toml"}, 78, "use nats.password instead")):
         result = run_goaktd(*words, cwd=folder, env={**os.environ, **variables})
         assert (result.returncode, message in result.stderr, "hunter2" in result.stderr) == (code, True, False), result.stderr
+
+
+@contextlib.contextmanager
+def two_members(folder, *flags):
+    cluster = Cluster(folder, 2, "--cluster.split-brain.strategy=off", *flags)
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0) as first:
+        first.ready()
+        with cluster.start(1) as second:
+            cluster.settled()
+            yield cluster, first, second
+
+
+@pytest.mark.parametrize("flags, call", [
+    (["--cluster.read-timeout=1h"], lambda name: ("GET", f"/v1/actors/{name}")),
+    # A spawn sometimes reads before it writes.
+    (["--cluster.read-timeout=1h", "--cluster.write-timeout=1h"],
+     lambda name: ("POST", "/v1/actors", {"name": name, "kind": "demo.echo"})),
+], ids=["read", "write"])
+def test_with_a_long_timeout_the_map_waits_for_a_frozen_member(folder, flags, call):
+    """With the default of one second, the node would report a failure before the client gives up."""
+    with two_members(folder, *flags, "--cluster.replica-count=1") as (_, first, second):
+        create_actor(first, {"name": "warm-up", "kind": "demo.echo"})
+        second.send(signal.SIGSTOP)
+        outcomes = (request(first, *call(f"echo-{number}"), timeout=1.8)[0] for number in range(100))
+        # The names in the partitions of the first member need no other.
+        assert next(one for one in outcomes if one not in (201, 404)) == NO_RESPONSE
+
+
+@pytest.mark.slow
+def test_the_leader_resends_the_partition_table_at_the_interval(folder):
+    """A table has about 130 kB. With the default interval, a member receives about 1 MB until the deadline."""
+    def received():
+        sockets = subprocess.check_output(["ss", "-Htin", f"sport = :{cluster.peers[1]}"], text=True)
+        return sum(map(int, re.findall(r"bytes_received:(\d+)", sockets)))
+
+    requires("ss", "apt-get install iproute2")
+    with two_members(folder, "--cluster.state-sync-interval=500ms") as (cluster, _, _):
+        before = received()
+        eventually("far more traffic than an idle member gets", lambda: received() > before + 3_000_000)
+
+
+@pytest.mark.slow
+def test_broadcasts_have_the_configured_address_port_and_interval(folder):
+    def received():
+        while select.select([listener], [], [], 0)[0]:
+            broadcasts.append(listener.recv(4096))
+        return broadcasts
+
+    broadcasts = []
+    (port,) = free_ports(1)
+    with socket.socket(type=socket.SOCK_DGRAM) as listener:
+        listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        listener.bind(("127.255.255.255", port))
+        with DiscoveringCluster(folder, 1, "--discovery.providers=selfmanaged", "--discovery.selfmanaged.address=127.255.255.255",
+                                f"--discovery.selfmanaged.port={port}", "--discovery.selfmanaged.interval=10ms").start(0):
+            eventually("more broadcasts than the default allows", lambda: len(received()) >= 20)
+
+
+def test_discovery_publishes_on_the_configured_subject_of_nats(folder):
+    with Nats(folder, "--trace") as nats, DiscoveringCluster(
+            folder, 1, "--discovery.providers=nats", f"--nats.servers={nats.url}", "--discovery.nats.subject=ours").start(0):
+        eventually("the announcement", lambda: b"PUB ours " in nats.log.read_bytes())
+
+
+def test_the_record_of_discovery_in_etcd_has_the_configured_lease(folder):
+    with Etcd(folder) as etcd, DiscoveringCluster(
+            folder, 1, "--discovery.providers=etcd", f"--etcd.endpoints={etcd.endpoint}", "--discovery.etcd.ttl=777s").start(0):
+        lease = eventually("the lease", lambda: etcd.ctl("lease", "list").stdout.splitlines()[1])
+        assert "TTL(777s)" in etcd.ctl("lease", "timetolive", lease).stdout
+
+
+def test_the_errors_of_an_ask_and_of_a_stop_hook_name_their_timeouts(folder):
+    with Node(folder / "ask", "--system.ask-timeout=123ms") as node:
+        create_actor(node.ready(), {"name": "slow", "kind": "demo.sleeper"})
+        assert "123 ms" in str(post(node, "/v1/actors/slow/ask", {"type": "google.protobuf.Duration", "message": "3600s"}))
+    with Node(folder / "hook", f"--plugin={build.plugin('application_plugin')}", "--app.dsn=db", "--app.fault=stop-hangs",
+              "--plugins.stop-timeout=123ms") as node:
+        node.ready().stop(80)
+        assert "123ms" in node.said("goaktd stopped uncleanly")[0]["error"]
+
+
+def test_consul_is_asked_for_stale_answers(folder):
+    with Service() as consul, DiscoveringCluster(folder, 1, "--discovery.providers=consul", f"--discovery.consul.address={consul.url}",
+                                                 "--discovery.consul.allow-stale=true").start(0):
+        eventually("the search", lambda: any("&stale" in each.path for each in consul.requests[:]))
+
+
+def test_with_one_replica_no_partition_has_a_backup(folder):
+    with two_members(folder, *PATIENT_MAP, "--cluster.replica-count=1") as (_, first, _):
+        assert {len(one["backups"]) for one in rows(first, "cluster", "partitions")[0]} == {0}
+
+
+def test_members_notice_that_their_split_brain_timeouts_differ(folder):
+    cluster = Cluster(folder, 2)
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0) as first:
+        first.ready()
+        with cluster.start(1, "--cluster.split-brain.timeout=5s"):
+            eventually("the finding", lambda: "cluster.split-brain" in first.try_ctl("cluster", "check").stdout)
+
+
+def can_end_within(seconds, action):
+    """For an action that takes longer with the default of a setting. A busy machine gets several attempts."""
+    def attempt():
+        begin = time.monotonic()
+        action()
+        return time.monotonic() - begin < seconds
+    eventually(f"an attempt ends within {seconds} s", attempt)
+
+
+@pytest.mark.parametrize("flags", [
+    ("--discovery.providers=consul", "--discovery.consul.timeout=50ms"),
+    ("--discovery.providers=etcd", "--discovery.etcd.timeout=50ms"),
+    ("--datacenter.enabled=true", "--datacenter.name=fra", "--datacenter.control-plane=etcd", "--datacenter.request-timeout=50ms"),
+], ids=["consul", "etcd", "control-plane"])
+def test_a_short_timeout_ends_the_wait_for_a_silent_server(folder, flags):
+    def check():
+        assert run_goaktd("config", "check", "--connect", "--cluster", f"--data.dir={folder}/data", f"--etcd.endpoints={url}",
+                          f"--discovery.consul.address={url}", *flags, cwd=folder).returncode == 69
+
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        url = f"http://127.0.0.1:{silent.getsockname()[1]}"
+        can_end_within(4, check)
+
+
+def test_a_short_timeout_ends_the_watch_of_an_actor_on_a_silent_node(folder):
+    def watch():
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            address = f"goakt://goakt@127.0.0.1:{silent.getsockname()[1]}/ghost"
+            string(node, "watcher", f"watch {address}")
+            eventually("the watch ends", lambda: address in report(node, "watcher"))
+
+    with Node(folder, f"--plugin={build.plugin('interop_plugin')}", "--remoting.port=0", "--remoting.protocol=legacy",
+              "--system.remote-watch-timeout=50ms") as node:
+        create_actor(node.ready(), {"name": "watcher", "kind": "interop.watcher"})
+        can_end_within(4, watch)
