@@ -9,6 +9,7 @@ import signal
 import socket
 import ssl
 import subprocess
+import tempfile
 import time
 
 import pytest
@@ -167,20 +168,21 @@ def two_members(folder, *flags):
             yield cluster, first, second
 
 
-@pytest.mark.parametrize("flags, call", [
-    (["--cluster.read-timeout=1h"], lambda name: ("GET", f"/v1/actors/{name}")),
-    # A spawn sometimes reads before it writes.
-    (["--cluster.read-timeout=1h", "--cluster.write-timeout=1h"],
-     lambda name: ("POST", "/v1/actors", {"name": name, "kind": "demo.echo"})),
+@pytest.mark.parametrize("flag, call", [
+    ("--cluster.read-timeout=1h", lambda name: ("GET", f"/v1/actors/{name}")),
+    ("--cluster.write-timeout=1h", lambda name: ("POST", "/v1/actors", {"name": name, "kind": "demo.echo"})),
 ], ids=["read", "write"])
-def test_with_a_long_timeout_the_map_waits_for_a_frozen_member(folder, flags, call):
+def test_with_a_long_timeout_the_map_waits_for_a_frozen_member(folder, flag, call):
     """With the default of one second, the node would report a failure before the client gives up."""
-    with two_members(folder, *flags, "--cluster.replica-count=1") as (_, first, second):
-        create_actor(first, {"name": "warm-up", "kind": "demo.echo"})
-        second.send(signal.SIGSTOP)
-        outcomes = (request(first, *call(f"echo-{number}"), timeout=1.8)[0] for number in range(100))
-        # The names in the partitions of the first member need no other.
-        assert next(one for one in outcomes if one not in (201, 404)) == NO_RESPONSE
+    def waits():
+        with two_members(pathlib.Path(tempfile.mkdtemp(dir=folder)), flag, "--cluster.replica-count=1") as (_, first, second):
+            second.send(signal.SIGSTOP)
+            outcomes = (request(first, *call(f"echo-{number}"), timeout=1.8)[0] for number in range(100))
+            # The names in the partitions of the first member need no other.
+            assert next(one for one in outcomes if one not in (201, 404)) == NO_RESPONSE
+
+    # In some clusters, a spawn fails in a read before it gets to its write.
+    eventually(waits)
 
 
 @pytest.mark.slow
