@@ -14,13 +14,14 @@ import time
 
 import pytest
 
-from support import build
+from support import build, shop
 from support.admin import NO_RESPONSE, create_actor, metric, post, request
 from support.api import Api
 from support.certificates import make_loopback_certificate, tls_flags
 from support.cluster import PATIENT_MAP, Cluster, rows
 from support.collector import Collector
-from support.datacenters import EtcdPlane, Site
+from support.copies import plugin_flag, value
+from support.datacenters import LONG_LEASES, EtcdPlane, NatsPlane, Site, view, wait_for
 from support.discovery import DiscoveringCluster
 from support.etcd import Etcd
 from support.frames import frame
@@ -29,11 +30,13 @@ from support.map_client import MapClient
 from support.nats import Nats
 from support.node import Node, run_goaktd
 from support.ports import free_ports, listens
+from support.postgres import Postgres
+from support.replicas import Replica
 from support.server import requires
 from support.service import Service
 from support.tls_proxy import TlsProxy
 from support.tokens import Issuer
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, eventually, invariant
 
 
 @pytest.mark.parametrize("flag, command, refusal, success", [
@@ -168,6 +171,7 @@ def two_members(folder, *flags):
             yield cluster, first, second
 
 
+@pytest.mark.timing
 @pytest.mark.parametrize("flag, call", [
     ("--cluster.read-timeout=1h", lambda name: ("GET", f"/v1/actors/{name}")),
     ("--cluster.write-timeout=1h", lambda name: ("POST", "/v1/actors", {"name": name, "kind": "demo.echo"})),
@@ -258,38 +262,149 @@ def test_members_notice_that_their_split_brain_timeouts_differ(folder):
             eventually("the finding", lambda: "cluster.split-brain" in first.try_ctl("cluster", "check").stdout)
 
 
-def can_end_within(seconds, action):
-    """For an action that takes longer with the default of a setting. A busy machine gets several attempts."""
-    def attempt():
-        begin = time.monotonic()
-        action()
-        return time.monotonic() - begin < seconds
-    eventually(f"an attempt ends within {seconds} s", attempt)
+@contextlib.contextmanager
+def takes_at_least(seconds):
+    """For a block that ends sooner with the default of a setting. A slow machine only makes it longer."""
+    begin = time.monotonic()
+    yield
+    assert time.monotonic() - begin >= seconds
 
 
-@pytest.mark.parametrize("flags", [
-    ("--discovery.providers=consul", "--discovery.consul.timeout=50ms"),
-    ("--discovery.providers=etcd", "--discovery.etcd.timeout=50ms"),
-    ("--datacenter.enabled=true", "--datacenter.name=fra", "--datacenter.control-plane=etcd", "--datacenter.request-timeout=50ms"),
-], ids=["consul", "etcd", "control-plane"])
-def test_a_short_timeout_ends_the_wait_for_a_silent_server(folder, flags):
-    def check():
-        assert run_goaktd("config", "check", "--connect", "--cluster", f"--data.dir={folder}/data", f"--etcd.endpoints={url}",
-                          f"--discovery.consul.address={url}", *flags, cwd=folder).returncode == 69
+def holds_for(seconds, what, condition):
+    """For a condition that the default of a setting would end within that time."""
+    def look():
+        invariant(condition(), "no longer true")
+        return time.monotonic() >= end
 
-    with socket.create_server(("127.0.0.1", 0)) as silent:
+    end = time.monotonic() + seconds
+    eventually(what, look, seconds + DEADLINE)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("setting, seconds, flags", [
+    ("discovery.etcd.timeout", 7, ["--discovery.providers=etcd"]),
+    ("datacenter.request-timeout", 7, ["--datacenter.enabled=true", "--datacenter.name=fra", "--datacenter.control-plane=etcd"]),
+], ids=["etcd", "control-plane"])
+def test_the_wait_for_a_silent_server_lasts_until_the_timeout(folder, setting, seconds, flags):
+    with socket.create_server(("127.0.0.1", 0)) as silent, takes_at_least(seconds - 0.1):
         url = f"http://127.0.0.1:{silent.getsockname()[1]}"
-        can_end_within(4, check)
+        assert run_goaktd("config", "check", "--connect", "--cluster", f"--data.dir={folder}/data", f"--etcd.endpoints={url}",
+                          f"--{setting}={seconds}s", *flags, cwd=folder).returncode == 69
 
 
-def test_a_short_timeout_ends_the_watch_of_an_actor_on_a_silent_node(folder):
-    def watch():
-        with socket.create_server(("127.0.0.1", 0)) as silent:
+@pytest.mark.timing
+def test_a_short_timeout_ends_the_wait_for_a_silent_consul(folder):
+    """The check ends after the default of ten seconds even with a longer timeout, so only a shorter one shows."""
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        begin = time.monotonic()
+        assert run_goaktd("config", "check", "--connect", "--cluster", f"--data.dir={folder}/data", "--discovery.providers=consul",
+                          f"--discovery.consul.address=http://127.0.0.1:{silent.getsockname()[1]}", "--discovery.consul.timeout=50ms",
+                          cwd=folder).returncode == 69
+        assert time.monotonic() - begin < 9
+
+
+@pytest.mark.slow
+def test_the_watch_of_an_actor_on_a_silent_node_lasts_until_the_timeout(folder):
+    with Node(folder, f"--plugin={build.plugin('interop_plugin')}", "--remoting.port=0", "--remoting.protocol=legacy",
+              "--system.remote-watch-timeout=8s") as node:
+        create_actor(node.ready(), {"name": "watcher", "kind": "interop.watcher"})
+        with socket.create_server(("127.0.0.1", 0)) as silent, takes_at_least(7.9):
             address = f"goakt://goakt@127.0.0.1:{silent.getsockname()[1]}/ghost"
             string(node, "watcher", f"watch {address}")
             eventually("the watch ends", lambda: address in report(node, "watcher"))
 
-    with Node(folder, f"--plugin={build.plugin('interop_plugin')}", "--remoting.port=0", "--remoting.protocol=legacy",
-              "--system.remote-watch-timeout=50ms") as node:
-        create_actor(node.ready(), {"name": "watcher", "kind": "interop.watcher"})
-        can_end_within(4, watch)
+
+def test_the_report_of_a_waiting_handler_names_the_limit(folder):
+    with Node(folder, f"--plugin={build.plugin('neighbour_plugin')}", "--system.wait-warning=123ms") as node:
+        create_actor(node.ready(), {"name": "waiter", "kind": "neighbour.staller"})
+        post(node, "/v1/actors/waiter/messages", {"type": "google.protobuf.Struct", "message": {"path": f"{folder}/gate"}})
+        eventually("the event", lambda: "for more than 123 ms" in str(request(node, "GET", "/v1/events")))
+
+
+@pytest.mark.slow
+def test_a_worker_counts_as_stalled_only_after_the_timeout(folder):
+    with Node(folder, f"--plugin={build.plugin('neighbour_plugin')}", "--system.stall-timeout=14s") as node:
+        create_actor(node.ready(), {"name": "staller", "kind": "neighbour.staller"})
+        with takes_at_least(13.9):
+            post(node, "/v1/actors/staller/messages", {"type": "google.protobuf.StringValue", "message": f"{folder}/gate"})
+            eventually("the stall", lambda: metric(node, "goakt_dispatcher_stalled_workers") == 1, 5 * DEADLINE)
+
+
+@pytest.mark.slow
+def test_a_node_opens_the_configured_connections_to_a_busy_database(folder):
+    def connections_after_more_load():
+        for _ in range(4):
+            post(node, f"/v1/grains/{shop.CART}/{time.monotonic_ns()}/ask", {"type": "shop.Get", "message": {}, "timeoutMs": 50})
+        return int(database.sql("SELECT count(client_addr) FROM pg_stat_activity"))
+
+    with Postgres(folder) as database, Node(folder / "node", *shop.node_flags(1, database), "--state.connections=10",
+                                            "--state.timeout=5m", "--admin.rate=0") as node:
+        node.ready()
+        eventually("the tables", lambda: post(node, f"/v1/grains/{shop.CART}/0/ask", {"type": "shop.Get", "message": {}})[0] == 200)
+        with database.holding("LOCK goakt.actors"):
+            eventually("ten connections", lambda: connections_after_more_load() >= 10)
+
+
+@pytest.mark.slow
+def test_no_grain_is_rebalanced_before_the_delay(folder):
+    with Postgres(folder) as database:
+        cluster = Cluster(folder, 2, *shop.node_flags(1, database), *PATIENT_MAP, "--cluster.split-brain.strategy=off",
+                          "--cluster.grain-rebalance-delay=1h")
+        cluster.seeds = cluster.gossip[:1]
+        with cluster.start(0) as first:
+            first.ready()
+            for number in range(30):
+                path = f"/v1/grains/{shop.CART}/{number}/ask"
+                eventually("the cart", lambda path=path: post(first, path, {"type": "shop.Add", "message": {"amount": 1}})[0] == 200)
+            with cluster.start(1) as second:
+                cluster.settled()
+                holds_for(20, "the new member has no cart", lambda: shop.grain_counts([second], shop.CART) == [0])
+
+
+@pytest.mark.slow
+def test_the_losing_side_keeps_its_actors_until_the_split_is_stable(folder):
+    cluster = Cluster(folder, 2, *PATIENT_MAP, "--cluster.split-brain.strategy=static-quorum", "--cluster.split-brain.quorum=2",
+                      "--cluster.split-brain.stable-after=1h")
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0) as first:
+        first.said("waiting for the split-brain resolver")
+        with cluster.start(1) as second:
+            cluster.settled()
+            second.send(signal.SIGSTOP)
+            first.said("the cluster is split; actors are paused")
+            holds_for(22, "the actors remain", lambda: not first.lines("this side of the split has lost; actors stop"))
+
+
+@pytest.mark.slow
+def test_changes_for_another_datacenter_wait_for_the_interval(folder):
+    """Only the first batch and the first digest of each side can bring a value. By default, one arrives every five seconds."""
+    def values_that_arrived():
+        replica.write("counter-visits", 1)
+        seen.add(value(nyc, "counter-visits"))
+        return seen - {None}
+
+    seen = set()
+    flags = (plugin_flag(), *PATIENT_MAP, *LONG_LEASES, "--replication.datacenters=true", "--replication.anti-entropy-interval=1h",
+             "--replication.datacenter-interval=1h")
+    with NatsPlane(folder) as plane, contextlib.ExitStack() as stack:
+        nyc, fra = (Site(folder, stack, plane, name, 1, *flags).start(0) for name in ("nyc", "fra"))
+        wait_for(fra, fra=1, nyc=1)
+        replica = Replica(fra)
+        holds_for(28, "few values arrive", lambda: len(values_that_arrived()) <= 3)
+
+
+@pytest.mark.slow
+def test_records_of_datacenters_stay_fresh_until_the_configured_age(folder):
+    with NatsPlane(folder) as plane, contextlib.ExitStack() as stack:
+        node = Site(folder, stack, plane, "fra", 1, *LONG_LEASES, "--datacenter.max-staleness=1h").start(0)
+        wait_for(node, fra=1)
+        plane.stop()
+        holds_for(31, "no record is stale", lambda: not any(one["stale"] for one in view(node).values()))
+
+
+@pytest.mark.slow
+def test_a_drained_node_lingers(folder):
+    with two_members(folder, *PATIENT_MAP, "--shutdown.linger=1h") as (_, _, second):
+        create_actor(second, {"name": "echo", "kind": "demo.echo", "placement": "local", "ifAbsent": True})
+        second.send(signal.SIGTERM)
+        holds_for(6, "the node runs", lambda: second.process.poll() is None)
