@@ -53,6 +53,7 @@ unit_tests(test_unit_network CONCURRENT
 unit_tests(test_unit_client CONCURRENT FOLDERS remote/client LINK node)
 
 unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster/core remote/reliable cluster LINK testkit)
+set_tests_properties(unit.cluster.core unit.remote.reliable PROPERTIES LABELS unit)  # These start no threads.
 
 unit_tests(test_unit_server CONCURRENT FOLDERS net/http server/admin server/api server/daemon SOURCES net/raw_socket.cc
            LINK adapters server testkit admin_client PkgConfig::cpp-httplib OpenSSL::SSL)

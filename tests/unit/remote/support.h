@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/system.h"
+#include "goakt/base/sanitizers.h"
 #include "goakt/remote/legacy_session.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/service.h"
@@ -27,7 +28,7 @@ namespace goakt::remote {
 
 using google::protobuf::StringValue;
 
-inline constexpr auto kTimeout = std::chrono::seconds(30);
+inline constexpr auto kTimeout = std::chrono::seconds(GOAKT_TSAN ? 120 : 30);
 
 inline bool eventually(const std::function<bool()>& condition) {
   const auto deadline = std::chrono::steady_clock::now() + kTimeout;
