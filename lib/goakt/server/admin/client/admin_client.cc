@@ -128,7 +128,10 @@ std::optional<CallFailure> refuse_ambiguous_path(const Endpoints& endpoints,
                                                  std::string_view target) {
   const auto has_path = [](const http::Address& address) { return address.path.size() > 1; };
   if (std::ranges::none_of(endpoints.addresses, has_path)) return std::nullopt;
-  const std::string path = std::string(target.substr(0, target.find('?'))) + "/";
+  // This slash is no part of the name. It asks for the actor with exactly that path.
+  constexpr std::string_view kExactActor = "/v1/actors/%2F";
+  if (target.starts_with(kExactActor)) target.remove_prefix(kExactActor.size());
+  const std::string path = '/' + std::string(target.substr(0, target.find('?'))) + '/';
   std::string decoded;
   if (!percent_decode(path, decoded)) return std::nullopt;  // The server refuses it.
   constexpr auto kNone = std::string::npos;
