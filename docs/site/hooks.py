@@ -44,7 +44,8 @@ def source(page):
     name = page.removesuffix(".md")
     path = ROOT / name
     if path.is_dir():
-        return f"# {name}/\n\n" + "".join(f"- [{each.name}]({path.name}/{each.name})\n" for each in sorted(path.iterdir()))
+        entries = sorted(each for each in path.iterdir() if each.name != "__pycache__")
+        return f"# {name}/\n\n" + "".join(f"- [{each.name}]({path.name}/{each.name})\n" for each in entries)
     if path.is_file():
         lexer = find_lexer_class_for_filename(re.sub(r"\.h$", ".cc", path.name))
         return f"# {name}\n\n`````{lexer.aliases[0] if lexer else 'text'}\n{path.read_text(encoding='utf-8')}\n`````\n"
