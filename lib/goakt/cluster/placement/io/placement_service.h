@@ -77,6 +77,9 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // Asks the active members for their kinds and loads, and returns those that respond, the oldest
   // first. Takes two seconds at most.
   coro::Task<std::vector<Host>> query_loads() const;
+  // The same for all members that are present, whatever their state, and without their loads. One
+  // that does not respond has only the kinds of grains that it has reported.
+  coro::Task<Result<std::vector<Host>>> query_members() const;
   // Returns the actors of all present members according to the store; with a name, only that one.
   // Errors: those of the store.
   coro::Task<Result<std::vector<PlacedActor>>> find_actors(std::string name = {}) const;

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/problem/problem_details.h"
+#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/placement_rules.h"
+
+#include <string>
+#include <vector>
+
+// Checks a new rule against the members, so that a typing error does not go unnoticed. Operators
+// can override each refusal with --force, for example to prepare for a node that is yet to start.
+// `hosts` are those of PlacementService::query_members(). Pure.
+
+namespace goakt::cluster {
+
+// Refusals: kind_not_registered; no_eligible_node if no member that has the kind satisfies it.
+[[nodiscard]] GOAKT_INTERNAL_API OrProblem<void> check_policy(const std::string& kind,
+                                                              const PlacementPolicy& policy,
+                                                              const std::vector<Host>& hosts);
+
+// `target` is a key of PlacementRules::pins: the name of an actor, or GrainId::text(). `kind` and
+// `role` are those of the actor, if it runs. Refusals: node_not_found, kind_not_registered,
+// no_eligible_node.
+[[nodiscard]] GOAKT_INTERNAL_API OrProblem<void> check_pin(const std::string& target,
+                                                           const std::string& node,
+                                                           const std::vector<Host>& hosts,
+                                                           const std::string& kind = {},
+                                                           const std::string& role = {});
+
+}  // namespace goakt::cluster
