@@ -14,8 +14,9 @@ bool Host::can_run(const std::string& kind, const std::string& role) const {
 
 bool Host::is_allowed_by(const PlacementPolicy* policy) const {
   if (status.weight == 0) return false;
+  const auto is_this = [this](const std::string& node) { return is_named(node); };
   return policy == nullptr ||
-         (has_role(roles, policy->role) && std::ranges::count(policy->exclude, id()) == 0);
+         (has_role(roles, policy->role) && std::ranges::none_of(policy->exclude, is_this));
 }
 
 double Host::load_with(std::uint64_t count) const {

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::cluster {
@@ -21,11 +22,18 @@ struct GOAKT_INTERNAL_API Host {
   bool is_goaktd = true;
   // See name().
   std::string known_name = {};
+  // Its node.name. Unlike name(), it also holds while its previous process is still a member.
+  std::string configured_name = {};
 
   const std::string& id() const { return status.id; }
 
   // Returns what people see of the member (NodeNames).
   const std::string& name() const { return known_name.empty() ? id() : known_name; }
+
+  // Returns true if a rule that names `node` means this member.
+  bool is_named(std::string_view node) const {
+    return !node.empty() && (node == id() || node == known_name || node == configured_name);
+  }
 
   bool is_active() const { return status.state == NodeState::active; }
 

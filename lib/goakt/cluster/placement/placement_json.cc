@@ -96,6 +96,22 @@ static void json_fields(json_struct::Is<PlacementPolicy> auto& policy, auto fiel
   field("version", policy.version);
 }
 
+static void json_fields(json_struct::Is<Cordon> auto& cordon, auto field) {
+  field("reason", cordon.reason);
+  field("by", cordon.by);
+}
+
+static void json_fields(json_struct::Is<ScheduleRule> auto& schedule, auto field) {
+  field("target", schedule.target);
+  field("at_ms", schedule.at_ms);
+  field("every_ms", schedule.every_ms);
+  field("cron", schedule.cron);
+  field("zone", schedule.zone);
+  field("is_paused", schedule.is_paused);
+  field("type", schedule.type);
+  field("raw", schedule.raw);
+}
+
 static void json_fields(json_struct::Is<RebalanceOptions> auto& options, auto field) {
   field("kind", options.kind);
   field("max_moves", options.max_moves);
@@ -115,6 +131,7 @@ static void json_fields(json_struct::Is<RuleStamp> auto& stamp, auto field) {
   field("time", stamp.time);
   field("writer", stamp.writer);
   field("discarded", stamp.discarded);
+  field("revision", stamp.revision);
 }
 
 static void json_fields(json_struct::Is<RuleWriter> auto& writer, auto field) {
@@ -125,6 +142,9 @@ static void json_fields(json_struct::Is<RuleWriter> auto& writer, auto field) {
 static void json_fields(json_struct::Is<PlacementRules> auto& rules, auto field) {
   field("policies", rules.policies);
   field("pins", rules.pins);
+  field("weights", rules.weights);
+  field("cordons", rules.cordons);
+  field("schedules", rules.schedules);
   field("rebalance", rules.rebalance);
   field("revision", rules.revision);
   field("stamps", rules.stamps);

@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/placement_rules.h"
 
 #include "goakt/base/formats/type_names.h"
+#include "goakt/base/hash.h"
 
 #include <algorithm>
 #include <array>
@@ -18,11 +19,21 @@ constexpr std::array<std::string_view, 6> kStrategyWords = {"rr",         "rando
 
 const std::string kPolicyScope = "kind/";
 const std::string kPinScope = "actor/";
+const std::string kWeightScope = "weight/";
+
+// Calls `visit` with each map of rules, and the prefix of its keys in PlacementRules::stamps.
+void for_each_rule_table(auto visit) {
+  visit(&PlacementRules::policies, kPolicyScope);
+  visit(&PlacementRules::pins, kPinScope);
+  visit(&PlacementRules::weights, kWeightScope);
+  visit(&PlacementRules::cordons, "cordon/");
+  visit(&PlacementRules::schedules, "schedule/");
+}
 
 std::string rule_text(const PlacementPolicy& policy) {
   std::string text = "strategy " + std::string(to_string(policy.strategy));
   if (!policy.role.empty()) text += ", role " + policy.role;
-  for (const std::string& id : policy.exclude) text += ", without " + id;
+  for (const std::string& node : policy.exclude) text += ", without " + node;
   return text;
 }
 
@@ -30,12 +41,31 @@ std::string rule_text(const std::string& pin) {
   return "pin to " + pin;
 }
 
+std::string rule_text(int weight) {
+  return "weight " + std::to_string(weight);
+}
+
+std::string rule_text(const Cordon& cordon) {
+  return cordon.reason.empty() ? "cordon" : "cordon (" + cordon.reason + ")";
+}
+
+// Viewers see this text, so it only has a digest of the message.
+std::string rule_text(const ScheduleRule& schedule) {
+  std::string text =
+      schedule.type + " #" + stable_hash_text(schedule.raw, 6) + " to " + schedule.target;
+  if (schedule.at_ms != 0) text += ", at " + std::to_string(schedule.at_ms);
+  if (schedule.every_ms != 0) text += ", every " + std::to_string(schedule.every_ms) + " ms";
+  if (!schedule.cron.empty()) text += ", cron " + schedule.cron;
+  if (!schedule.zone.empty()) text += ", zone " + schedule.zone;
+  return schedule.is_paused ? text + ", paused" : text;
+}
+
 bool knows_change(const PlacementRules& rules, const RuleStamp& stamp) {
   const auto writer = rules.writers.find(stamp.writer);
   return writer != rules.writers.end() && writer->second.changed >= stamp.time;
 }
 
-// Merges the policies or the pins of `other`, and their stamps. The writers must not be merged yet.
+// Merges one map of `other`, and its stamps. The writers must not be merged yet.
 template <class Rule>
 void merge_rules(PlacementRules& own, const PlacementRules& other,
                  std::map<std::string, Rule> PlacementRules::*table, const std::string& scope) {
@@ -59,8 +89,8 @@ void merge_rules(PlacementRules& own, const PlacementRules& other,
     const bool is_concurrent = !knows_change(own, theirs) && !knows_change(other, ours);
     Rule& kept = (own.*table)[name];
     std::string discarded = rule_text(rule);
-    if (std::tie(ours.time, ours.writer, ours.discarded) <
-        std::tie(theirs.time, theirs.writer, theirs.discarded)) {
+    if (std::tie(ours.revision, ours.time, ours.writer, ours.discarded) <
+        std::tie(theirs.revision, theirs.time, theirs.writer, theirs.discarded)) {
       discarded = rule_text(std::exchange(kept, rule));
       ours = theirs;
     }
@@ -108,48 +138,76 @@ void PlacementRules::set_policy(const std::string& kind, PlacementPolicy policy)
   stamps.erase(kPolicyScope + kind);
 }
 
-void PlacementRules::set_pin(const std::string& actor, std::string id) {
-  pins[actor] = std::move(id);
+void PlacementRules::set_pin(const std::string& actor, std::string node) {
+  pins[actor] = std::move(node);
   stamps.erase(kPinScope + actor);
 }
 
-void PlacementRules::stamp(const std::string& writer, std::uint64_t now) {
+void PlacementRules::set_weight(const std::string& node, int weight) {
+  weights[node] = weight;
+  stamps.erase(kWeightScope + node);
+}
+
+void PlacementRules::stamp(const PlacementRules& before, const std::string& writer,
+                           std::uint64_t now) {
+  for (const Difference& change : changes_since(before))
+    if (!change.after.empty()) stamps.erase(change.rule);
   for (const auto& [id, known] : writers) now = std::max(now, known.changed + 1);
   auto earlier = std::exchange(stamps, {});
   const auto stamp_rule = [&](const std::string& key) {
     if (auto unchanged = earlier.extract(key)) {
       stamps.insert(std::move(unchanged));
     } else {
-      stamps[key] = {now, writer};
+      stamps[key] = {.time = now, .writer = writer, .revision = before.revision + 1};
       writers[writer].changed = now;
     }
   };
-  for (const auto& [kind, policy] : policies) stamp_rule(kPolicyScope + kind);
-  for (const auto& [actor, id] : pins) stamp_rule(kPinScope + actor);
+  for_each_rule_table([&](auto table, const std::string& scope) {
+    for (const auto& [name, rule] : this->*table) stamp_rule(scope + name);
+  });
+  revision = before.revision + (stamps == before.stamps ? 0 : 1);
   for (const auto& [key, removed] : earlier) writers[removed.writer].removed = now;
   forget_idle_writers(*this);
 }
 
 void PlacementRules::merge(const PlacementRules& other) {
-  merge_rules(*this, other, &PlacementRules::policies, kPolicyScope);
-  merge_rules(*this, other, &PlacementRules::pins, kPinScope);
+  const auto own_stamps = stamps;
+  for_each_rule_table(
+      [&](auto table, const std::string& scope) { merge_rules(*this, other, table, scope); });
   for (const auto& [id, theirs] : other.writers) {
     RuleWriter& ours = writers[id];
     ours = {std::max(ours.changed, theirs.changed), std::max(ours.removed, theirs.removed)};
   }
-  revision = std::max(revision, other.revision);
+  // A document that was read from either copy is stale if the merge has changed that copy.
+  revision = std::max(revision + (stamps == own_stamps ? 0 : 1),
+                      other.revision + (stamps == other.stamps ? 0 : 1));
   forget_idle_writers(*this);
 }
 
 std::vector<PlacementRules::Conflict> PlacementRules::conflicts() const {
   std::vector<Conflict> found;
-  const auto collect = [&](const auto& table, const std::string& scope) {
-    for (const auto& [name, rule] : table)
+  for_each_rule_table([&](auto table, const std::string& scope) {
+    for (const auto& [name, rule] : this->*table)
       if (const RuleStamp& set = stamps.at(scope + name); !set.discarded.empty())
         found.push_back({scope + name, rule_text(rule), set.discarded});
-  };
-  collect(policies, kPolicyScope);
-  collect(pins, kPinScope);
+  });
+  return found;
+}
+
+std::vector<PlacementRules::Difference> PlacementRules::changes_since(
+    const PlacementRules& before) const {
+  std::vector<Difference> found;
+  for_each_rule_table([&](auto table, const std::string& scope) {
+    for (const auto& [name, rule] : before.*table)
+      if (!(this->*table).contains(name)) found.push_back({scope + name, rule_text(rule), ""});
+    for (const auto& [name, rule] : this->*table) {
+      const auto old = (before.*table).find(name);
+      if (old == (before.*table).end())
+        found.push_back({scope + name, "", rule_text(rule)});
+      else if (old->second != rule)
+        found.push_back({scope + name, rule_text(old->second), rule_text(rule)});
+    }
+  });
   return found;
 }
 

@@ -20,18 +20,44 @@ enum class Strategy : std::uint8_t { round_robin, random, local, least_load, wei
 GOAKT_INTERNAL_API std::string_view to_string(Strategy strategy);
 GOAKT_INTERNAL_API std::optional<Strategy> parse_strategy(std::string_view word);
 
-// Where the actors of a kind run.
+// Where the actors or grains of a kind run.
 struct PlacementPolicy {
   // For spawns that name no placement.
   Strategy strategy = Strategy::round_robin;
   // If it is set, only members with this role are chosen.
   std::string role = {};
-  // The ids of members that are never chosen.
+  // The names of nodes that are not chosen.
   std::vector<std::string> exclude = {};
   // PlacementRules::revision at the time of the last change.
   std::uint64_t version = 0;
 
   bool operator==(const PlacementPolicy&) const = default;
+};
+
+// Keeps new work away from a node, also after it has restarted.
+struct Cordon {
+  std::string reason = {};
+  std::string by = {};
+
+  bool operator==(const Cordon&) const = default;
+};
+
+// A message that an operator has scheduled. Without `every_ms` and `cron`, it is sent once.
+struct ScheduleRule {
+  // The name or the address of an actor, or a grain as KIND/NAME.
+  std::string target = {};
+  // When the only message, or the first one of an interval, is due, in milliseconds since 1970.
+  std::int64_t at_ms = 0;
+  std::int64_t every_ms = 0;
+  std::string cron = {};
+  // The time zone of `cron`: "utc", "local", or empty for the default.
+  std::string zone = {};
+  bool is_paused = false;
+  // The full name of the message's type, and its serialized form in base64.
+  std::string type = {};
+  std::string raw = {};
+
+  bool operator==(const ScheduleRule&) const = default;
 };
 
 struct RebalanceOptions {
@@ -63,7 +89,7 @@ struct RebalanceClaim {
   bool operator==(const RebalanceClaim&) const = default;
 };
 
-// Identifies the change that has set a policy or a pin.
+// Identifies the change that has set a rule.
 struct RuleStamp {
   // In milliseconds since 1970, but later than all changes that its writer knew.
   std::uint64_t time = 0;
@@ -71,6 +97,8 @@ struct RuleStamp {
   std::string writer = {};
   // Describes the concurrent change that a merge has discarded for this one, if there was one.
   std::string discarded = {};
+  // The revision that the change has created.
+  std::uint64_t revision = 0;
 
   bool operator==(const RuleStamp&) const = default;
 };
@@ -85,8 +113,11 @@ struct RuleWriter {
   bool operator==(const RuleWriter&) const = default;
 };
 
-// What operators have decided about the places of actors. It is one entry of the cluster's store.
-// Plain value.
+// What operators have decided: policies, pins, weights, cordons and schedules. It is one entry of
+// the cluster's store. Plain value.
+//
+// Rules refer to a node by its name, so that they outlast its address, or by its id if it has no
+// name of its own. Compare them with Host::is_named().
 //
 // Copies can be merged: the rules are an observed-remove map, whose version vector is `writers`. A
 // copy that lacks a rule although it knows the change that has set it has removed that rule, so
@@ -99,23 +130,32 @@ struct GOAKT_INTERNAL_API PlacementRules {
 
   // By kind, in lower case.
   std::map<std::string, PlacementPolicy> policies = {};
-  // The id of a member by the name of an actor.
+  // The name of a node by the name of an actor, or by GrainId::to_string().
   std::map<std::string, std::string> pins = {};
   RebalanceClaim rebalance = {};
-  // Counts the changes.
+  // Rises with each change of a rule. `rebalance` is not a rule.
   std::uint64_t revision = 0;
-  // By "kind/KIND" for policies, and "actor/NAME" for pins.
+  // Both are by the name of a node, which shows them to the others in its MemberStatus.
+  std::map<std::string, int> weights = {};
+  std::map<std::string, Cordon> cordons = {};
+  // By reference.
+  std::map<std::string, ScheduleRule> schedules = {};
+  // By the key of a rule: "kind/KIND", "actor/NAME", "weight/NODE", "cordon/NODE" or
+  // "schedule/REFERENCE".
   std::map<std::string, RuleStamp> stamps = {};
   std::map<std::string, RuleWriter> writers = {};
 
-  // To remove a rule, erase it from `policies` or `pins`. Call stamp() after any change.
+  // Rules are changed by editing the maps. These count as a change even if the rule stays as it
+  // is, which settles its conflict.
   void set_policy(const std::string& kind, PlacementPolicy policy);
-  void set_pin(const std::string& actor, std::string id);
-  // Records that `writer` has made the changes since the last call. It must know all its earlier
-  // changes.
-  void stamp(const std::string& writer, std::uint64_t now);
-  // Adds the changes that only `other` knows. Of two concurrent changes of one rule, the later one
-  // wins, and any other change wins over a removal. Leaves `rebalance` as it is.
+  void set_pin(const std::string& actor, std::string node);
+  void set_weight(const std::string& node, int weight);
+  // Records that `writer` has turned `before` into these rules, and sets the revision. The writer
+  // must know all its earlier changes.
+  void stamp(const PlacementRules& before, const std::string& writer, std::uint64_t now);
+  // Adds the changes that only `other` knows. Of two concurrent changes of one rule, that with the
+  // higher revision wins, or else the later one; any other change wins over a removal. Rules that
+  // differ from the copy with the higher revision get a new one. Leaves `rebalance` as it is.
   void merge(const PlacementRules& other);
 
   struct Conflict {
@@ -127,9 +167,17 @@ struct GOAKT_INTERNAL_API PlacementRules {
   // Returns the rules for which a merge had to choose, and that have not been set since.
   std::vector<Conflict> conflicts() const;
 
+  struct Difference {
+    std::string rule;    // a key of `stamps`
+    std::string before;  // empty if the rule is new
+    std::string after;   // empty if it has been removed
+  };
+
+  std::vector<Difference> changes_since(const PlacementRules& before) const;
+
   // Returns null if no policy applies.
   const PlacementPolicy* policy_of(std::string_view kind) const;
-  // Returns an empty text if the actor is not pinned.
+  // Returns the name of a node, or an empty text if the actor or grain is not pinned.
   std::string_view pin_of(const std::string& actor) const;
 
   std::string encode() const;

@@ -26,7 +26,7 @@ PlacementRules rules_in(const StoreEntry& entry) {
   if (entry.version == 0) return {};
   PlacementRules rules = PlacementRules::decode(entry.value).value_or(PlacementRules());
   // Merges require that each rule has a stamp, and those that release 1.2 has written have none.
-  rules.stamp({}, 1);
+  rules.stamp(PlacementRules(rules), {}, 1);
   return rules;
 }
 
@@ -124,16 +124,16 @@ coro::Task<Result<bool>> SharedRules::apply(Change change) {
   if (!stored) co_return unexpected(std::move(stored).error());
   StoreEntry entry = stored->value_or(StoreEntry());
   for (int attempt = 0; attempt < kUpdateAttempts; ++attempt) {
-    PlacementRules rules = merged_with(entry);
+    const PlacementRules before = merged_with(entry);
+    PlacementRules rules = before;
     ++rules.revision;
-    const std::size_t count = rules.policies.size() + rules.pins.size();
     const std::size_t limit = std::max(kMaxRulesBytes, rules.encode().size());
     if (!change(rules)) co_return false;
-    rules.stamp(writer_, wall_milliseconds());
+    rules.stamp(before, writer_, wall_milliseconds());
     const std::string value = rules.encode();
     // A merge may exceed the limit. It must still be possible to store it, and to remove rules.
     if (at_limit(Limit::placement_rules,
-                 value.size() > limit && rules.policies.size() + rules.pins.size() >= count))
+                 value.size() > limit && rules.stamps.size() >= before.stamps.size()))
       co_return unexpected(Error(ErrorCode::invalid_argument,
                                  "the placement rules would have " + std::to_string(value.size()) +
                                      " bytes; the limit is " + std::to_string(kMaxRulesBytes))
