@@ -25,6 +25,16 @@ using internal::Cell;
 using internal::HookExecution;
 using internal::System;
 
+namespace {
+
+// Finds the user actor that has exactly that name, on any node of this cluster.
+Result<Pid> find_in_own_cluster(const System& system, std::string_view name) {
+  if (system.hooks.names) return system.hooks.names->find(name, internal::NameUse::command);
+  return find_actor(*system.facade, name, NameMatch::exact, ActorScope::user);
+}
+
+}  // namespace
+
 ActorSystem::ActorSystem(std::unique_ptr<System> system) : system_(std::move(system)) {
   system_->facade = this;
 }
@@ -103,8 +113,10 @@ Result<Pid> ActorSystem::actor_of(std::string_view name) const {
 }
 
 bool ActorSystem::actor_exists(std::string_view name) const {
-  const auto found = find_actor(*this, name, NameMatch::unambiguous);
-  return found || found.error().is(ErrorCode::ambiguous_name);
+  const auto here = find_actor(*this, name, NameMatch::unambiguous);
+  if (here || here.error().is(ErrorCode::ambiguous_name)) return true;
+  const auto found = find_in_own_cluster(*system_, name);
+  return found || found.error().is(ErrorCode::relocation_in_progress);
 }
 
 std::vector<Pid> ActorSystem::actors() const {
@@ -126,12 +138,12 @@ ActorSystem::Page ActorSystem::scan_actors(std::uint64_t cursor, std::size_t lim
 }
 
 Status ActorSystem::kill(std::string_view name) {
-  GOAKT_TRY(Pid pid, find_actor(*this, name, NameMatch::exact, ActorScope::user));
+  GOAKT_TRY(Pid pid, find_in_own_cluster(*system_, name));
   return pid.stop_blocking(system_->options.shutdown_timeout);
 }
 
 Result<Pid> ActorSystem::respawn(std::string_view name) {
-  GOAKT_TRY(Pid pid, find_actor(*this, name, NameMatch::exact, ActorScope::user));
+  GOAKT_TRY(Pid pid, find_in_own_cluster(*system_, name));
   GOAKT_CHECK(pid.restart_blocking());
   return pid;
 }

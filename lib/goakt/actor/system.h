@@ -172,9 +172,11 @@ class GOAKT_API ActorSystem {
   // other datacenters are searched; NAME@DATACENTER searches only that one. Further errors: those
   // of the actor registry.
   Result<Pid> actor_of(std::string_view name) const;
-  // Returns true if an actor of that name exists, system actors included.
+  // Returns true if an actor of that name exists, system actors included. In a cluster, it also
+  // finds the top-level actors of other nodes, and may block as actor_of does. The result is false
+  // if the actor registry fails; use actor_of to tell that from a missing actor.
   bool actor_exists(std::string_view name) const;
-  // Returns all user actors. To read them in pages, use scan_actors.
+  // Returns all user actors of this node. To read them in pages, use scan_actors.
   std::vector<Pid> actors() const;
 
   // A page of actors.
@@ -187,11 +189,11 @@ class GOAKT_API ActorSystem {
   // with the cursor 0. Actors that exist during the whole iteration appear at least once.
   Page scan_actors(std::uint64_t cursor, std::size_t limit, bool with_system_actors = false) const;
 
-  // Stops an actor and waits until it has ended. Unlike actor_of, kill and respawn need the exact
-  // name: a retry must not reach another actor. Errors: actor_not_found, ambiguous_name,
-  // request_timeout.
+  // Stops an actor and waits until it has ended. A top-level actor may run on any node of the
+  // cluster. Unlike actor_of, kill and respawn need the exact name and search no other datacenter:
+  // a retry must not reach another actor. Errors: those of actor_of, request_timeout.
   Status kill(std::string_view name);
-  // Restarts an actor and waits until it has started. Errors: actor_not_found, ambiguous_name,
+  // Restarts an actor on its node, and waits until it has started. Errors: those of kill,
   // init_failure.
   Result<Pid> respawn(std::string_view name);
 

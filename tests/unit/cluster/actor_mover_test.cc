@@ -1,5 +1,6 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
@@ -245,7 +246,9 @@ struct Member {
     return *pid;
   }
 
-  bool runs(const std::string& name) const { return system->actor_exists(name); }
+  bool runs(const std::string& name) const {
+    return goakt::find_actor(*system, name, goakt::NameMatch::unambiguous).has_value();
+  }
 
   // Asks as forwarders and the source of an uncertain move do.
   Result<bool> finds_actor_on(const Member& other) const {

@@ -256,10 +256,11 @@ class RemoteHooks : public Feature {
 
 // What the handle for a name is needed for.
 enum class NameUse : std::uint8_t {
-  lookup,  // The actor's node confirms it. May block.
-  tell,    // A cached address will do. May block.
-  ask,     // As tell, but the name is resolved again if that address is outdated.
-  route,   // Never blocks: messages wait, in order with those of deliver(), for the address.
+  lookup,   // The actor's node confirms it. May block.
+  command,  // As lookup, but other datacenters are not searched.
+  tell,     // A cached address will do. May block.
+  ask,      // As tell, but the name is resolved again if that address is outdated.
+  route,    // Never blocks: messages wait, in order with those of deliver(), for the address.
 };
 
 // The interface through which the core resolves and registers the names of actors in a cluster.

@@ -29,9 +29,10 @@ Result<Pid> ClusterNames::find_here(std::string_view name) const {
   return find_actor(*system_.facade, name, NameMatch::exact, ActorScope::user);
 }
 
-Result<Pid> ClusterNames::discover(std::string_view name) {
+Result<Pid> ClusterNames::find_elsewhere(std::string_view name, NameUse use) {
   const auto resolved = Completion<Pid>::of([&](Callback<Pid> done) {
     const StoreSendingScope sending;
+    if (use == NameUse::command) return directory_.resolve(name, std::move(done));
     directory_.discover(name, std::move(done));
   });
   return await_completion(system_, *resolved, system_.options.ask_timeout);
@@ -45,8 +46,9 @@ Result<Pid> ClusterNames::find(std::string_view name, NameUse use) {
     return directory_.handle_of(name);
   }
   if (actor || !actor.error().is(ErrorCode::actor_not_found)) return actor;
-  const Pid cached = use == NameUse::lookup ? Pid() : directory_.cached(name);
-  actor = cached ? Result<Pid>(cached) : discover(name);
+  if (use == NameUse::lookup || use == NameUse::command) return find_elsewhere(name, use);
+  const Pid cached = directory_.cached(name);
+  actor = cached ? Result<Pid>(cached) : find_elsewhere(name, use);
   if (use == NameUse::ask && actor && !actor->is_local()) return directory_.handle_of(name);
   return actor;
 }

@@ -28,7 +28,7 @@ class ClusterNames final : public NameHooks {
  private:
   Result<Pid> find_here(std::string_view name) const;
   // Blocks.
-  Result<Pid> discover(std::string_view name);
+  Result<Pid> find_elsewhere(std::string_view name, NameUse use);
 
   System& system_;
   Directory& directory_;

@@ -50,7 +50,9 @@ struct GOAKT_INTERNAL_API MemberStatus {
 
   // The kinds of grains for which it has the class and the role, in lower case.
   std::vector<std::string> grain_kinds = {};
-  // Which types those kinds handle: sorted results of digest_of_handler().
+  // Those of them that declare no `authorize`, so that any member can serve their events.
+  std::vector<std::string> unguarded_kinds = {};
+  // Which types its kinds handle: sorted results of digest_of_handler().
   std::vector<std::uint32_t> grain_handlers = {};
   // None of its requests to the database succeeds.
   bool lacks_database = false;

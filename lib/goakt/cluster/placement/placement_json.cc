@@ -83,6 +83,7 @@ static void json_fields(json_struct::Is<MemberStatus> auto& status, auto field) 
   field("since", status.since);
   field("database", status.database);
   field("grain_kinds", status.grain_kinds);
+  field("unguarded_kinds", status.unguarded_kinds);
   field("grain_handlers", status.grain_handlers);
   field("lacks_database", status.lacks_database);
   field("is_overloaded", status.is_overloaded);
@@ -110,6 +111,7 @@ static void json_fields(json_struct::Is<ScheduleRule> auto& schedule, auto field
   field("is_paused", schedule.is_paused);
   field("type", schedule.type);
   field("raw", schedule.raw);
+  field("meta", schedule.meta);
 }
 
 static void json_fields(json_struct::Is<RebalanceOptions> auto& options, auto field) {

@@ -44,18 +44,20 @@ struct Cordon {
 
 // A message that an operator has scheduled. Without `every_ms` and `cron`, it is sent once.
 struct ScheduleRule {
-  // The name or the address of an actor, or a grain as KIND/NAME.
+  // The name of a top-level actor, or a grain as KIND/NAME or grain/KIND/NAME.
   std::string target = {};
   // When the only message, or the first one of an interval, is due, in milliseconds since 1970.
   std::int64_t at_ms = 0;
   std::int64_t every_ms = 0;
   std::string cron = {};
-  // The time zone of `cron`: "utc", "local", or empty for the default.
+  // The time zone of `cron`: "utc", "local", or empty for UTC.
   std::string zone = {};
   bool is_paused = false;
   // The full name of the message's type, and its serialized form in base64.
   std::string type = {};
   std::string raw = {};
+  // The metadata of the message, which includes its idempotency key.
+  std::map<std::string, std::string> meta = {};
 
   bool operator==(const ScheduleRule&) const = default;
 };
