@@ -37,6 +37,6 @@ goakt_planted_fault(renewal-ignores-key cluster/store/io/etcd_store.cc
 goakt_planted_fault(watch-continues-after-restore net/etcd/watch_cursor.cc
   "next_ > response.revision + 1" "false")
 goakt_planted_fault(actors-not-relocated cluster/placement/relocation.cc
-  "sessions.contains(owner)" "true" --relocation)
+  "!needs_successor(state)" "true" --relocation)
 
 goakt_fault_tests(names)

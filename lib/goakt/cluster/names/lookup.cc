@@ -1,6 +1,7 @@
 #include "goakt/cluster/names/lookup.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/wire/grain_message.h"
@@ -222,10 +223,11 @@ coro::Task<> Lookup::follow(NodeSession session, std::shared_ptr<Owner> owner) {
     if (owner.use_count() == 2) break;
     if (!session.is_goaktd()) continue;
     const TimePoint read_at = strand_.now();
-    const auto entry = co_await store_.get(session_key(session));
+    const Result<bool> has_ended = co_await has_session_ended(store_, session);
     if (owner->is_forgotten) co_return;
-    if (entry && !*entry) co_return forget_session(session.to_string());
-    if (entry) owner->trusted_until = read_at + cache_time();
+    if (!has_ended) continue;
+    if (*has_ended) co_return forget_session(session.to_string());
+    owner->trusted_until = read_at + cache_time();
   }
   owners_.erase(session.to_string());
 }

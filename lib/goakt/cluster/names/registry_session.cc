@@ -2,6 +2,7 @@
 
 #include "goakt/base/assert.h"
 #include "goakt/base/limits.h"
+#include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/store/keys.h"
 
 #include <algorithm>
@@ -106,8 +107,8 @@ coro::Task<> Session::until_retry() {
 
 coro::Task<Result<bool>> Session::has_ended(NodeSession other) {
   if (other.number == NodeSession::kNone || ended_.contains(other.to_string())) co_return true;
-  GOAKT_CO_TRY(const auto entry, co_await store_.get(session_key(other)));
-  if (entry) co_return false;
+  GOAKT_CO_TRY(const bool is_over, co_await has_session_ended(store_, other));
+  if (!is_over) co_return false;
   constexpr std::size_t kMaxEnded = 4'096;
   if (at_limit(Limit::ended_sessions, ended_.size() >= kMaxEnded)) ended_.clear();
   if (ended_.insert(other.to_string()).second && !has_watch_)

@@ -17,11 +17,14 @@ OrphanedGrains::OrphanedGrains(Store& store, std::function<void(const GrainId&)>
 
 void OrphanedGrains::update(std::vector<NodeSession> sessions, std::vector<NodeAddress> present,
                             bool has_go_nodes) {
-  set_sessions(std::move(sessions));
   present_ = std::move(present);
   has_go_nodes_ = has_go_nodes;
-  if (std::erase_if(watched_, std::bind_front(&OrphanedGrains::has_failed, this)) != 0)
-    is_due_ = true;
+  set_sessions(std::move(sessions));
+  for (Watched& one : watched_) {
+    const OwnerState before = std::exchange(one.state, state_of(one.owner));
+    if (one.state != before && needs_successor(one.state)) is_due_ = true;
+  }
+  std::erase_if(watched_, [](const Watched& one) { return one.state == OwnerState::gone; });
   coro::Strand& strand = coro::Strand::current();
   if (is_running_) return;
   if (strand.now() >= next_) is_due_ = true;
@@ -30,21 +33,21 @@ void OrphanedGrains::update(std::vector<NodeSession> sessions, std::vector<NodeA
 
 void OrphanedGrains::set_sessions(std::vector<NodeSession> sessions) {
   sessions_ = std::move(sessions);
+  owners_.update(sessions_, present_, coro::Strand::current().now());
   for (const NodeSession& session : sessions_) watch(session);
 }
 
-bool OrphanedGrains::has_failed(const NodeSession& owner) const {
-  const bool is_present = std::ranges::count(present_, owner.node) != 0;
-  if (!owner.is_goaktd()) return !is_present && !has_go_nodes_;
-  // A member without a session has only lost the store, and will register its grains again.
-  if (std::ranges::count(sessions_, owner.node, &NodeSession::node) == 0) return !is_present;
-  return std::ranges::none_of(sessions_,
-                              [&](const NodeSession& one) { return one.is_same_process(owner); });
+bool OrphanedGrains::is_in_grace_period() const {
+  return std::ranges::count(watched_, OwnerState::in_grace, &Watched::state) != 0;
+}
+
+OwnerState OrphanedGrains::state_of(const NodeSession& owner) {
+  return !owner.is_goaktd() && has_go_nodes_ ? OwnerState::alive : owners_.state_of(owner);
 }
 
 void OrphanedGrains::watch(const NodeSession& owner) {
-  const auto is_owner = [&](const NodeSession& one) { return one.is_same_process(owner); };
-  if (std::ranges::none_of(watched_, is_owner)) watched_.push_back(owner);
+  const auto is_owner = [&](const Watched& one) { return one.owner.is_same_process(owner); };
+  if (std::ranges::none_of(watched_, is_owner)) watched_.push_back({owner, state_of(owner)});
 }
 
 coro::Task<> OrphanedGrains::run() {
@@ -97,16 +100,18 @@ coro::Task<Status> OrphanedGrains::examine(const StorePage& page, Sweep& found) 
     const OwnerLabel label = label_of_record(entry.key, entry.value);
     std::optional<ActorRecord> record;
     if (!std::ranges::binary_search(found.live, label)) record = ActorRecord::decode(entry.value);
-    if (record && record->is_grain() && !found.have_failed.contains(label)) {
+    if (record && record->is_grain() && !found.states.contains(label)) {
       // After the page, because the owner's session may have begun just before.
       if (!std::exchange(are_sessions_read, true)) {
         GOAKT_CO_TRY(const auto sessions, co_await store_.list(kSessionPrefix));
         set_sessions(sessions_in(sessions));
       }
-      found.have_failed[label] = has_failed(record->owner);
-      if (!found.have_failed[label]) watch(record->owner);
+      found.states[label] = state_of(record->owner);
+      if (found.states[label] != OwnerState::gone) watch(record->owner);
     }
-    if (!record || !record->is_grain() || !found.have_failed.at(label)) {
+    const OwnerState state =
+        record && record->is_grain() ? found.states.at(label) : OwnerState::alive;
+    if (!needs_successor(state) || (state == OwnerState::cut_off && !record->is_eager)) {
       ++found.in_vain;
     } else if (!record->is_eager) {
       found.removals.push_back({.key = entry.key, .version = entry.version});

@@ -4,6 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
+#include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/node_address.h"
 #include "goakt/cluster/store/store.h"
@@ -15,7 +16,7 @@
 
 namespace goakt::cluster {
 
-// Removes the records that grains of failed nodes have left, and activates the eager ones. Other
+// Removes the records that grains of failed nodes have left, and reports the eager ones. Other
 // grains need neither, because their next message replaces the record, but it may never come. The
 // grains of GoAkt (Go) nodes are left to DepartedGoNodes while one of these is present.
 //
@@ -36,6 +37,9 @@ class OrphanedGrains {
   // Makes a sweep due, because failures may have been missed.
   void suspect_all() { is_due_ = true; }
 
+  // Returns true if an update() will soon find that a member is cut off, unless it returns.
+  bool is_in_grace_period() const;
+
  private:
   using Removals = std::vector<DepartedGoNodes::Change>;
 
@@ -43,15 +47,20 @@ class OrphanedGrains {
   struct Sweep {
     // Sorted.
     std::vector<OwnerLabel> live;
-    // Whether the other owners have failed.
-    std::unordered_map<OwnerLabel, bool> have_failed = {};
+    // The states of the other owners.
+    std::unordered_map<OwnerLabel, OwnerState> states = {};
     Removals removals = {};
     // The records that were read although their nodes live.
     std::size_t in_vain = 0;
   };
 
+  struct Watched {
+    NodeSession owner;
+    OwnerState state;
+  };
+
   void set_sessions(std::vector<NodeSession> sessions);
-  bool has_failed(const NodeSession& owner) const;
+  OwnerState state_of(const NodeSession& owner);
   void watch(const NodeSession& owner);
   coro::Task<> run();
   // Returns Sweep::in_vain.
@@ -65,9 +74,10 @@ class OrphanedGrains {
 
   std::vector<NodeSession> sessions_;
   std::vector<NodeAddress> present_;
+  Owners owners_;
   bool has_go_nodes_ = false;
-  // The processes that may have records, and had not failed at the last update.
-  std::vector<NodeSession> watched_;
+  // The processes that may have records, and were not gone at the last update.
+  std::vector<Watched> watched_;
   bool is_due_ = true;
   bool is_running_ = false;
   // When a sweep is due without a failure.

@@ -1,78 +1,36 @@
 #include "goakt/cluster/placement/relocation.h"
 
-#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/owner_label.h"
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <iterator>
 #include <set>
-#include <string_view>
-#include <unordered_set>
 #include <utility>
 
 namespace goakt::cluster {
 
-namespace {
-
-// The sessions that have not ended.
-class Sessions {
- public:
-  explicit Sessions(const std::vector<StoreEntry>& entries) {
-    for (const StoreEntry& entry : entries) {
-      const std::string_view session = std::string_view(entry.key).substr(kSessionPrefix.size());
-      all_.emplace(session);
-      // NODE/BIRTHDATE/NUMBER
-      const std::string_view process = session.substr(0, session.rfind('/'));
-      processes_.emplace(process);
-      nodes_.emplace(process.substr(0, process.rfind('/')));
-    }
-  }
-
-  const std::unordered_set<NodeAddress>& nodes() const { return nodes_; }
-
-  bool contains(const NodeSession& session) const { return all_.contains(session.to_string()); }
-
-  // The process has lost its session, and registers its actors for another one.
-  bool has_process_of(const NodeSession& session) const {
-    const std::string text = session.to_string();
-    return processes_.contains(text.substr(0, text.rfind('/')));
-  }
-
- private:
-  std::unordered_set<std::string> all_;
-  std::unordered_set<std::string> processes_;
-  std::unordered_set<NodeAddress> nodes_;
-};
-
-}  // namespace
-
 std::map<NodeAddress, std::size_t> Relocation::update(
     const std::vector<StoreEntry>& records, const std::vector<StoreEntry>& session_entries,
     const std::vector<NodeAddress>& present, TimePoint now, const RestartCheck& check_restart) {
-  const Sessions sessions(session_entries);
-  const std::unordered_set<NodeAddress> members(present.begin(), present.end());
+  owners_.update(sessions_in(session_entries), present, now);
+  is_in_grace_period_ = false;
   std::map<NodeAddress, std::size_t> departed;
   std::unordered_map<std::string, Missing> missing;
-  std::unordered_map<std::string, TimePoint> ended;
   // What has not been sent is planned again, and so is what a member that has left was to start.
   due_.clear();
   backlog_.clear();
-  std::erase_if(requests_, [&](const auto& item) { return !members.contains(item.second.target); });
+  std::erase_if(requests_,
+                [&](const auto& item) { return !owners_.is_member(item.second.target); });
   for (const StoreEntry& entry : records) {
     auto record = ActorRecord::decode(entry.value);
     // The nodes of GoAkt have no sessions.
     if (!record || record->owner.birthdate == 0) continue;
     if (!record->relocatable) continue;
     const NodeSession& owner = record->owner;
-    const bool is_offered = owner.number == NodeSession::kNone;
-    if (!is_offered && (sessions.contains(owner) || sessions.has_process_of(owner))) continue;
-    if (!is_offered && members.contains(owner.node) && !sessions.nodes().contains(owner.node)) {
-      const std::string session = owner.to_string();
-      const auto known = ended_.find(session);
-      const TimePoint since = known == ended_.end() ? now : known->second;
-      ended.emplace(session, since);
-      if (now - since < kLostSessionGrace) continue;
-    }
+    const OwnerState state = owners_.state_of(owner);
+    if (state == OwnerState::in_grace || state == OwnerState::cut_off) is_in_grace_period_ = true;
+    if (!needs_successor(state)) continue;
     const std::string name(record->address.name());
     if (const auto known = missing_.find(name); known != missing_.end()) {
       missing.insert(missing_.extract(known));
@@ -110,11 +68,9 @@ std::map<NodeAddress, std::size_t> Relocation::update(
   }
   missing_ = std::move(missing);
   for (auto& [name, actor] : missing_) actor.has_just_failed = false;
-  ended_ = std::move(ended);
   const auto is_pending = [](const auto& item) { return item.second.pending != 0; };
-  const auto is_absent = [&](const NodeAddress& node) { return !members.contains(node); };
-  is_busy_ = !ended_.empty() || std::ranges::any_of(progress_, is_pending) ||
-             std::ranges::any_of(sessions.nodes(), is_absent);
+  is_busy_ =
+      is_in_grace_period_ || std::ranges::any_of(progress_, is_pending) || owners_.has_absent();
   return departed;
 }
 

@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
@@ -82,7 +83,10 @@ class GOAKT_INTERNAL_API Relocation {
   bool is_busy() const { return is_busy_; }
 
   // Returns true while a member without a session has its grace period.
-  bool is_in_grace_period() const { return !ended_.empty(); }
+  bool is_in_grace_period() const { return is_in_grace_period_; }
+
+  // Judges an owner by the sessions and members of the last update().
+  OwnerState state_of(const NodeSession& owner) { return owners_.state_of(owner); }
 
   // Returns true if actors are missing, including those whose failure has been reported.
   bool has_missing() const { return !missing_.empty(); }
@@ -166,8 +170,8 @@ class GOAKT_INTERNAL_API Relocation {
   std::uint64_t last_batch_ = 0;
   // By node that has left.
   std::map<NodeAddress, Progress> progress_;
-  // Sessions that have ended while their node was present, and since when.
-  std::unordered_map<std::string, TimePoint> ended_;
+  Owners owners_;
+  bool is_in_grace_period_ = false;
   bool is_busy_ = false;
 };
 

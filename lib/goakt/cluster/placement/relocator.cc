@@ -155,7 +155,8 @@ TimePoint Relocator::next_read() const {
   const auto doubling_up_to = [&](Duration longest) {
     return *read_at_ + std::clamp(unchanged_for, kMinReadInterval, longest);
   };
-  if (relocation_.is_in_grace_period() || options_.departed_go_nodes->is_waiting())
+  if (relocation_.is_in_grace_period() || (is_coordinator() && grains_.is_in_grace_period()) ||
+      options_.departed_go_nodes->is_waiting())
     return doubling_up_to(kGraceReadInterval);
   if (relocation_.has_missing()) return doubling_up_to(kRetryReadInterval);
   const Duration cost = kIdleTimePerRecord * (record_count_ + grain_count_);
@@ -246,14 +247,12 @@ coro::Task<Status> Relocator::read_records() {
 }
 
 coro::Task<> Relocator::remove_ended_controllers(const std::vector<StoreEntry>& records) {
-  const std::vector<NodeSession> sessions = sessions_in(sessions_);
   std::vector<DepartedGoNodes::Change> removals;
   for (const StoreEntry& entry : records) {
     if (!names::is_controller(std::string_view(entry.key).substr(kActorPrefix.size()))) continue;
     const auto record = ActorRecord::decode(entry.value);
     if (record && record->owner.is_goaktd() &&
-        std::ranges::none_of(sessions,
-                             std::bind_front(&NodeSession::is_same_process, record->owner)))
+        relocation_.state_of(record->owner) == OwnerState::gone)
       removals.push_back({.key = entry.key, .version = entry.version});
   }
   // After an error, the next read finds them again.

@@ -83,6 +83,9 @@ struct ActorRecord {
 
   bool is_grain() const { return address.parent_name().starts_with(GrainId::kPathPrefix); }
 
+  // Returns true if the cluster starts the actor or grain again without being asked.
+  bool must_run() const { return relocatable || is_eager; }
+
   // Returns the name in the Registry.
   std::string name() const {
     return std::string(is_grain() ? address.qualified_name() : address.name());

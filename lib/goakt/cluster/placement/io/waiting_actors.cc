@@ -1,8 +1,10 @@
 #include "goakt/cluster/placement/io/waiting_actors.h"
 
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/cluster/names/io/name_resolver.h"
+#include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
 
@@ -30,7 +32,7 @@ Result<std::optional<WaitingActor>> WaitingActors::find(const std::string& name)
   GOAKT_TRY(const auto entry, get(actor_key(name)));
   const auto record = entry ? ActorRecord::decode(entry->value) : std::nullopt;
   if (!record || !record->owner.is_goaktd()) return std::nullopt;
-  if (!record->relocatable) return std::nullopt;
+  if (!record->must_run()) return std::nullopt;
   GOAKT_TRY(const bool is_waiting, has_ended(record->owner));
   if (!is_waiting) return std::nullopt;
   return WaitingActor{*record, *entry};
@@ -47,8 +49,8 @@ Result<std::optional<StoreEntry>> WaitingActors::get(const std::string& key) con
 }
 
 Result<bool> WaitingActors::has_ended(const NodeSession& session) const {
-  GOAKT_TRY(const auto entry, get(session_key(session)));
-  return !entry.has_value();
+  return coro::block_on([&] { return has_session_ended(*store_, session); })
+      .map_error(explain_store_error);
 }
 
 }  // namespace goakt::cluster
