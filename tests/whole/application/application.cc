@@ -65,7 +65,7 @@ Outcome probe_counter(const Probe& probe, ReceiveContext& ctx, goakt::Ref counte
   require(reading, now.born() >= last.born(), "an instance has replied after its successor");
   if (now.born() == last.born())
     require(reading, now.steps() > last.steps(), "it has continued from an old state");
-  else if (last.born() != 0 && counter.name() != nullptr)
+  else if (last.born() != 0 && probe.feature() == ACTOR)
     require(reading, !probe.keeps_memory(), "it has lost its state without a failure");
   co_return reading;
 }
