@@ -4,8 +4,10 @@ Leases are short only where their end is awaited.
 """
 import contextlib
 import json
+import re
 import signal
 import time
+import urllib.request
 
 import pytest
 
@@ -225,6 +227,19 @@ def test_a_reload_applies_a_new_password_of_the_control_plane(folder, kind):
         wait_for(fra, fra=1, nyc=1)
         eventually("a spawn in the other datacenter", lambda: fra.try_ctl(
             "spawn", "a@nyc", "--kind", "orders.shipment", "--if-absent").returncode == 0)
+
+
+def test_the_records_are_read_at_the_configured_interval(folder):
+    def reads():
+        with urllib.request.urlopen(f"{plane.url}/metrics") as response:
+            return int(re.search(rb"^etcd_mvcc_range_total (\d+)", response.read(), re.MULTILINE)[1])
+
+    with contextlib.ExitStack() as stack:
+        plane = stack.enter_context(EtcdPlane(folder))
+        [node] = Site(folder, stack, plane, "fra", 1, *LONG_LEASES, "--datacenter.cache-refresh=100ms").start_all()
+        wait_for(node, fra=1)
+        before = reads()
+        eventually("more reads than the default causes until the deadline", lambda: reads() > before + 20)
 
 
 def test_a_bucket_with_a_shorter_time_than_the_lease_is_reported(folder):

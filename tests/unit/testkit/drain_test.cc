@@ -143,6 +143,19 @@ TEST_CASE("drain: a busy actor delays a stop until shutdown.drain-timeout") {
   CHECK(taken < 1min);
 }
 
+TEST_CASE("drain: a stop waits for a busy actor only for shutdown.actor-grace") {
+  const auto time_to_stop = [](const char* grace) {
+    TestCluster cluster(
+        1, {.settings = {{"shutdown.drain-timeout", "50s"}, {"shutdown.actor-grace", grace}}},
+        sums());
+    REQUIRE(cluster.node(1).spawn_on("busy", "sum", {.node = cluster.address(1)}).tell(Nap()));
+    const goakt::TimePoint began = cluster.node(0).clock().now();
+    cluster.stop(1);
+    return cluster.node(0).clock().now() - began;
+  };
+  CHECK(time_to_stop("1s") + 3s < time_to_stop("5s"));
+}
+
 TEST_CASE("drain: it fails if the new version cannot read a snapshot, and the actors stay") {
   TestCluster cluster(1, {.nodes = 2, .node_versions = {{1, {"2", sums(false)}}}}, sums());
   spawn_sums(cluster, 0);
