@@ -251,7 +251,13 @@ Command actor_spawn_command() {
           if (sign == std::string::npos) return session.usage("--dc-label must be KEY=VALUE");
           body["dcLabels"][label.substr(0, sign)] = label.substr(sign + 1);
         }
-        if (o->singleton) body["singleton"] = true;
+        if (o->singleton) {
+          body["singleton"] = true;
+          // The node retries until the spawn's timeout, and then reports the cause.
+          using std::chrono::seconds;
+          const auto retries = o->spawn_timeout.count() > 0 ? o->spawn_timeout : seconds(30);
+          session.client().set_timeout(retries + session.settings().duration("timeout"));
+        }
         if (o->spawn_timeout.count() > 0) body["spawnTimeoutMs"] = o->spawn_timeout.count();
         if (o->wait_interval.count() > 0) body["waitIntervalMs"] = o->wait_interval.count();
         if (o->max_retries > 0) body["maxRetries"] = o->max_retries;

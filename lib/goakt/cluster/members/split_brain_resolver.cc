@@ -478,8 +478,21 @@ void SplitBrainResolver::send_heartbeats() {
       // A connection also shows whether the process has ended.
       request(voter, true);
     }
-    if (!is_round && voter.is_member() && !voter.is_present() && voter.contact >= last_round_)
-      strand_->output([this, address = voter.process.address] { transport_.join(address); });
+  }
+  if (!is_round) repair_gossip();
+}
+
+// Gossip reaches a member only with high probability, and repairs a miss after up to 30 seconds.
+// Joins and singletons would wait for that, because they need a common view.
+void SplitBrainResolver::repair_gossip() {
+  // While a member is absent, views differ for that reason. Otherwise, one exchange suffices.
+  bool compares_views = voters_.all_members(&Voter::is_present);
+  for (const Voter& voter : voters_) {
+    if (!voter.is_member() || voter.contact < last_round_) continue;
+    const bool disagrees = compares_views && voter.has_resolver && voter.latest.view != view_;
+    if (voter.is_present() && !disagrees) continue;
+    compares_views = false;
+    strand_->output([this, address = voter.process.address] { transport_.join(address); });
   }
 }
 

@@ -84,7 +84,7 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
     std::function<void(const MemberProcess& to, std::string bytes,
                        std::function<void()> on_refused)>
         send_reliably;
-    // Lets gossip contact a member that it has missed or lost.
+    // Lets gossip exchange its list of members with the one at that address.
     std::function<void(const std::string& address)> join;
     // Opens and closes a connection, which is the heartbeat of a member that has no resolver. Also
     // gets the id of that member, which is the address of its map.
@@ -196,6 +196,7 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   void request(const Voter& voter, bool is_reliable, const Admission* question = nullptr);
   void probe(const Voter& voter, bool is_repeated);
   void send_heartbeats();
+  void repair_gossip();
   void take_state(Voter& voter, const Heartbeat& message);
   void on_request(Voter& voter, const Heartbeat& message);
   void on_response(Voter& voter, const Heartbeat& message);

@@ -62,7 +62,9 @@ class Members {
                          [send](const auto& to, const auto& bytes, const auto& on_refused) {
                            send(to.address, bytes, on_refused);
                          },
-                         [](const auto&) {},
+                         [this, id](const auto& to) {
+                           exchanges.insert({id, std::stoul(to)});
+                         },
                          [this, id](const auto& address, const auto& on_connected) {
                            const std::size_t to = std::stoul(address);
                            if (!is_cut(id, to) && !killed.contains(to))
@@ -78,12 +80,20 @@ class Members {
                           .on_deadline = [this, id](TimePoint time) { deadlines_[id] = time; }});
   }
 
-  // Starts a member for each letter. A "g" is a GoAkt (Go) node, which ignores heartbeats.
+  // The same for a GoAkt (Go) node, which ignores heartbeats.
+  void add_go(const Ids& others) {
+    go_.insert(resolvers_.size());
+    add({Kind::off}, others);
+  }
+
+  // Starts a member for each letter. A "g" is a GoAkt (Go) node.
   explicit Members(std::string_view kinds) {
     Ids all;
     for (const char kind : kinds) {
-      if (kind == 'g') go_.insert(all.size());
-      add({kind == 'g' ? Kind::off : Kind::keep_majority}, all);
+      if (kind == 'g')
+        add_go(all);
+      else
+        add({Kind::keep_majority}, all);
       all.push_back(all.size());
     }
     run_for(3s);
@@ -147,6 +157,8 @@ class Members {
   SplitBrainResolver& operator[](std::size_t id) { return resolvers_[id]; }
 
   std::set<std::pair<std::size_t, std::size_t>> cuts;
+  // The members that have asked gossip for an exchange, each with its partner.
+  std::set<std::pair<std::size_t, std::size_t>> exchanges;
   std::set<std::size_t> killed;
   bool drops_packets = false;
   // The cuts are firewalls that reject.
@@ -194,6 +206,22 @@ TEST_CASE("each strategy decides splits of 2 and 3 and of 2 and 2 members, which
   CHECK(outcome(Kind::keep_oldest, {0}, {1, 2}) == "daa");
   CHECK(outcome(Kind::lease, {0, 1}, {2, 3, 4}) == "ddaaa");
   CHECK(outcome(Kind::lease, {0, 3}, {1, 2}) == "adda");
+}
+
+TEST_CASE("a member that gossip has not told of a join asks another one for its members") {
+  Members members(3);
+  members.add_go({0, 1});
+  members.run_for(2s);
+  CHECK(members.exchanges.contains({2, 0}));
+  CHECK_FALSE(members.exchanges.contains({2, 1}));
+
+  members.report({2}, {3}, Presence::present);
+  members.run_for(2s);
+  members.exchanges.clear();
+  const auto admitted = members.admit(0, "singleton", true);
+  members.run_for(5s);
+  CHECK(admitted->value().has_value());
+  CHECK(members.exchanges.empty());
 }
 
 TEST_CASE("members that are connected only indirectly take no names from each other") {
