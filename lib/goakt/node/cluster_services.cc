@@ -8,6 +8,7 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/hash.h"
+#include "goakt/base/host_port.h"
 #include "goakt/cluster/crdt/io/replication.h"
 #include "goakt/cluster/events/event_relay.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
@@ -20,6 +21,7 @@
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
+#include "goakt/cluster/placement/io/evacuator.h"
 #include "goakt/cluster/placement/io/grain_balancer.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/grain_placer.h"
@@ -36,6 +38,7 @@
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/hosting.h"
+#include "goakt/remote/client_remote_nodes.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -85,6 +88,15 @@ void give_up_name(ActorSystem& system, const std::string& name) {
   // In the order in which an actor passes these states.
   const Pid starting = local_actors.find_starting(name);
   if (const Pid actor = starting ? starting : local_actors.find({}, name)) stop_on_this_node(actor);
+}
+
+// A machine that fails resets no connection, so its callers would wait for their timeouts.
+void fail_calls_to(ActorSystem& system, const cluster::MembershipEvent& failed) {
+  const auto client = remote::ClientRemoteNodes::client_of(system);
+  const auto node = parse_host_port(failed.remoting.text());
+  if (!client || !node) return;
+  client->fail_open_calls(
+      *node, Error(ErrorCode::connection_lost, "the member " + failed.name + " has failed"));
 }
 
 NodeMeta describe_system(ActorSystem& system, const config::Settings& settings) {
@@ -142,6 +154,7 @@ void report_membership(ActorSystem& system, const cluster::MembershipEvent& even
   const RemoteAccess runtime(system);
   if (event.kind == Kind::left || event.kind == Kind::failed)
     runtime.handles().node_left(event.remoting.text());
+  if (event.kind == Kind::failed) fail_calls_to(system, event);
   const WallTime now = runtime.clock().wall();
   switch (event.kind) {
     case Kind::joined:
@@ -454,8 +467,8 @@ void ClusterServices::start_placement_by_registry() {
       parts(), environment_.bulk,
       cluster::GrainBalancer::Options{
           .rate = static_cast<std::uint64_t>(settings_.get(config::kClusterGrainRebalanceRate)),
-          .delay = settings_.get(config::kClusterGrainRebalanceDelay),
-          .database_grace = settings_.get(config::kStateTimeout)});
+          .delay = settings_.get(config::kClusterGrainRebalanceDelay)});
+  evacuator_ = std::make_unique<cluster::Evacuator>(parts(), *mover_, environment_.bulk);
 }
 
 // -- The status of this node
@@ -467,7 +480,7 @@ void ClusterServices::update_status() {
     if (cluster::has_role(self_.roles, grains.options_of(kind.kind)->actor.role))
       kinds.push_back(std::move(kind.kind));
   const storage::Client* const database = state_client(system_);
-  const bool lacks_database = database != nullptr && !database->is_available();
+  const bool lacks_database = database != nullptr && !database->write_health();
   states_->change_own([&](cluster::MemberStatus& status) {
     // The handlers of a kind never change.
     if (kinds != status.grain_kinds) status.grain_handlers = digests_of_handlers(grains, kinds);
@@ -483,7 +496,10 @@ void ClusterServices::report_status() {
   const std::vector<cluster::MemberInfo> members = environment_.members->members();
   states_->begin_announcing(members, *environment_.client);
   watch_->publish(system_);
-  if (balancer_) balancer_->observe(cluster::known_members(members, states_.get()));
+  if (!balancer_) return;
+  std::vector<cluster::KnownMember> known = cluster::known_members(members, states_.get());
+  evacuator_->observe(known);
+  balancer_->observe(std::move(known));
 }
 
 // -- Stop
@@ -495,6 +511,7 @@ void ClusterServices::halt() {
 
 void ClusterServices::hand_over() {
   if (!relocator_) return;
+  evacuator_->close();
   balancer_->close();
   placement_->close();
   relocator_->stop();
@@ -518,6 +535,7 @@ void ClusterServices::close() {
   placement_->close();
   if (relocator_) relocator_->stop();
   if (balancer_) balancer_->close();
+  if (evacuator_) evacuator_->close();
   grains_->close();
   const auto released = Completion<>::of([this](auto done) { registry_->stop(std::move(done)); });
   const TimePoint begun = clock_.now();

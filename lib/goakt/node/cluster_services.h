@@ -27,6 +27,7 @@ namespace goakt::cluster {
 class ActorMover;
 class ActorPlacer;
 class ClusterWatch;
+class Evacuator;
 class GrainBalancer;
 class GrainHandOver;
 class GrainPlacer;
@@ -57,7 +58,8 @@ ClusterMode cluster_mode(const config::Settings& settings);
 // Returns the ports that the actor system of a ClusterServices must have.
 GOAKT_INTERNAL_API ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds);
 
-// Publishes the event on the system's stream. Watchers of a departed node's actors get Terminated.
+// Publishes the event on the system's stream. Watchers of a departed node's actors get Terminated,
+// and open calls to a failed one fail.
 GOAKT_INTERNAL_API void report_membership(ActorSystem& system,
                                           const cluster::MembershipEvent& event);
 // Lets the topics of the client's system reach these members, and no others.
@@ -198,6 +200,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   std::unique_ptr<cluster::ActorMover> mover_;
   std::unique_ptr<cluster::RelocationService> relocator_;
   std::unique_ptr<cluster::GrainBalancer> balancer_;
+  std::unique_ptr<cluster::Evacuator> evacuator_;
 };
 
 }  // namespace goakt::node

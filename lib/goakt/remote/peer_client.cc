@@ -106,6 +106,10 @@ std::uint64_t Client::lost_connections(const std::string& host, std::uint16_t po
   return endpoints_->find_or_add(host, port)->lost_connections();
 }
 
+void Client::fail_open_calls(const HostPort& node, const Error& why) {
+  endpoints_->find_or_add(node.host, node.port)->fail_open_calls(why);
+}
+
 ClientStats Client::stats() {
   return endpoints_->stats();
 }

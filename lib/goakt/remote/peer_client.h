@@ -112,6 +112,10 @@ class GOAKT_INTERNAL_API Client final : public wire::RpcClient {
   // node's process ends, if its machine and the network still work.
   std::uint64_t lost_connections(const std::string& host, std::uint16_t port);
 
+  // Lets the asks and requests that have been sent to that node fail with that error, because no
+  // response is expected any more. Tells have a timeout of their own. Does not block.
+  void fail_open_calls(const HostPort& node, const Error& why);
+
   // Returns the sums for all nodes.
   ClientStats stats();
   // Returns the addresses of the actors for whose full mailboxes tells have waited at least so

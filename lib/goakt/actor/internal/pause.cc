@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/base/names.h"
 
 #include <chrono>
 #include <cstdint>
@@ -26,7 +27,10 @@ void Pause::begin_at(TimePoint time) {
 }
 
 void Pause::hold(Cell& cell) {
-  if (cell.has(kSystemActor | kInternal | kMoved) || (cell.masked & kMaskPaused) != 0) return;
+  if (cell.has(kInternal | kMoved) || (cell.masked & kMaskPaused) != 0) return;
+  // A controller pauses with its endpoint. As long as it answers, the other end of the flow does
+  // not look for the endpoint's successor.
+  if (cell.has(kSystemActor) && !names::is_controller(cell.name())) return;
   MutexLock lock(mutex_);
   if (!has_begun()) return;
   cell.masked |= kMaskPaused;

@@ -54,7 +54,7 @@ struct GOAKT_INTERNAL_API MemberStatus {
   std::vector<std::string> unguarded_kinds = {};
   // Which types its kinds handle: sorted results of digest_of_handler().
   std::vector<std::uint32_t> grain_handlers = {};
-  // None of its requests to the database succeeds.
+  // It cannot reach the database, or cannot write to it.
   bool lacks_database = false;
   // It is short of memory, or all its workers are stalled.
   bool is_overloaded = false;

@@ -1,4 +1,5 @@
 #include "goakt/base/assert.h"
+#include "goakt/base/names.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/scan.h"
@@ -292,6 +293,9 @@ coro::Task<Result<std::optional<Expected>>> Claims::contest(const std::string& n
   const auto record = ActorRecord::decode(other.value);
   if (is_own(record) || is_reserved_here(record) || (!record && !claim.is_disputed))
     co_return unchanged(other);
+  // No other node claims the name of a flow's controller, so its record has only been cleaned up.
+  // The controller ends if its endpoint loses its own name.
+  if (!record && names::is_controller(name)) co_return unchanged(other);
   // While a store is being founded, no claim succeeds. Its records are those of failing claims, or
   // of nodes that have lost the name without knowing it.
   if (!session_.is_store_open() && (!record || session_.is_safe())) co_return unchanged(other);

@@ -67,11 +67,11 @@ Repair skip_failure(const ProjectionStatus& stopped) {
 
 std::string ProjectionMonitor::Observed::problem() const {
   // A failover takes less time.
-  constexpr auto kToleratedStandstill = std::chrono::minutes(1);
+  constexpr auto kToleratedStandstill = std::chrono::seconds(20);
   if (status.failure() != nullptr) return status.describe_failure();
   if (standstill <= kToleratedStandstill) return {};
   return "the projection " + std::string(status.kind()) + " has been at position " +
-         std::to_string(status.next()) + " for more than a minute";
+         std::to_string(status.next()) + " for more than 20 seconds";
 }
 
 void ProjectionMonitor::add(std::string id) {

@@ -123,6 +123,7 @@ void Client::free_connection() {
 }
 
 void Client::record_success() {
+  if (!is_available()) write_check_.reset();
   batcher_.on_success(host_.clock.now());
   silent_since_ = TimePoint::max();
 }
@@ -131,6 +132,7 @@ void Client::record(const Batch& batch, Duration duration) {
   metrics_.request_ns.record(static_cast<std::uint64_t>(duration.count()));
   if (std::holds_alternative<Save>(batch.calls.front()->request))
     metrics_.batch_size.record(batch.calls.size());
+  write_check_.record(batch, host_.clock.now());
   if (batch.results) {
     record_success();
     for (std::size_t i = 0; i < batch.calls.size(); ++i) {
@@ -305,7 +307,23 @@ void Client::reindex(std::vector<Reindex> rows, Callback<std::int64_t> done) {
   index_requests_.reindex(std::move(rows), std::move(done));
 }
 
+void Client::suspect_writes() {
+  MutexLock lock(mutex_);
+  write_check_.suspect();
+}
+
+void Client::try_write_if_due() {
+  MutexLock lock(mutex_);
+  if (!write_check_.begin_trial(host_.clock.now())) return;
+  lock.unlock();
+  send_background<void>(trial_write_, &WriteCheck::try_write, [this](const Status& outcome) {
+    MutexLock finishing(mutex_);
+    write_check_.end_trial(outcome);
+  });
+}
+
 void Client::probe_if_silent() {
+  try_write_if_due();
   const auto again_after = [this](Duration delay) {
     host_.timers(delay, [this] { probe_if_silent(); });
   };
@@ -336,8 +354,15 @@ Status Client::health(const CallPtr& call) const {
   return error == nullptr ? Status() : unavailable(*error);
 }
 
-Status Client::readiness() const {
+Status Client::write_health() const {
   GOAKT_CHECK(health());
+  MutexLock lock(mutex_);
+  const std::string* const refusal = write_check_.refusal();
+  return refusal == nullptr ? Status() : unavailable("writes fail: " + *refusal);
+}
+
+Status Client::readiness() const {
+  GOAKT_CHECK(write_health());
   MutexLock lock(mutex_);
   if (batcher_.last_success() != TimePoint::min() || last_error_.empty()) return {};
   return unavailable(last_error_);

@@ -15,6 +15,7 @@
 #include "goakt/durable/storage/index_requests.h"
 #include "goakt/durable/storage/pool.h"
 #include "goakt/durable/storage/projections.h"
+#include "goakt/durable/storage/write_check.h"
 
 #include <atomic>
 #include <cstddef>
@@ -105,7 +106,11 @@ class GOAKT_INTERNAL_API Client {
   // The health as one actor sees it, whose open call this is: also fails if the call has failed,
   // and has had no result for Options::timeout. `call` may be null.
   Status health(const CallPtr& call) const;
-  // Like health(), but reports at once a database that has failed and never served this node.
+  // Like health(), but also fails while the database refuses this node's writes.
+  Status write_health() const;
+  // Brings write_health() up to date soon, even if no actor writes.
+  void suspect_writes();
+  // Like write_health(), but reports at once a database that has failed and never served this node.
   // Otherwise a rolling update would take a node with wrong settings for ready.
   Status readiness() const;
   // Error: state_unavailable, if a background request has kept failing for Options::timeout while
@@ -147,6 +152,7 @@ class GOAKT_INTERNAL_API Client {
   void read_backlog();
   void send_next_read();
   void probe_if_silent();
+  void try_write_if_due();
 
   const Options options_;
   const Host host_;
@@ -163,6 +169,7 @@ class GOAKT_INTERNAL_API Client {
 
   mutable Mutex mutex_;
   Batcher batcher_ GOAKT_GUARDED_BY(mutex_);
+  WriteCheck write_check_ GOAKT_GUARDED_BY(mutex_){options_.timeout};
   std::size_t free_connections_ GOAKT_GUARDED_BY(mutex_);
   // Each takes the next free connection.
   std::deque<std::function<void()>> due_background_ GOAKT_GUARDED_BY(mutex_);
@@ -170,6 +177,7 @@ class GOAKT_INTERNAL_API Client {
   std::deque<std::pair<EventQuery, Callback<EventPage>>> reads_ GOAKT_GUARDED_BY(mutex_);
   // The mutex guards their members.
   BackgroundRequest event_reading_{"events cannot be read"};
+  BackgroundRequest trial_write_{"this node cannot write"};
   BackgroundRequest poll_{
       "the poll fails, so reminders, retries of durable messages and the feed stall"};
   BackgroundRequest backlog_reading_{

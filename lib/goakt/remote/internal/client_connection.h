@@ -41,6 +41,9 @@ class ClientConnection : public net::LinkConnection,
   // The same for an ask, which the connection ends.
   virtual void ask(OutgoingAsk ask, TimePoint deadline) = 0;
 
+  // Ends the connection as if it had broken. The requests in flight fail with that error.
+  virtual void end(const Error& why) = 0;
+
   // Sets a function that is called whenever a request or an ask ends without a response, before its
   // caller learns that.
   void on_failure(net::Function<void(const Error&)> callback) { on_failure_ = std::move(callback); }

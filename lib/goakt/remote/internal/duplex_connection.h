@@ -57,6 +57,7 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
   bool post(net::Function<void()> task) override { return transport_->post(std::move(task)); }
 
   void close() override;
+  void end(const Error& why) override;
 
   void enqueue(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) override;
   void ask(OutgoingAsk ask, TimePoint deadline) override;
@@ -93,7 +94,6 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
   void tick();
   // Reports a peer that does not speak duplex, unless the handshake has ended.
   void fall_back();
-  void end(const Error& why);
 
   const RemoteAccess runtime_;
   const std::unique_ptr<Transport> transport_;

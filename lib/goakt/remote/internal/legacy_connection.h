@@ -40,6 +40,7 @@ class LegacyConnection final : public ClientConnection {
   bool post(net::Function<void()> task) override { return transport_->post(std::move(task)); }
 
   void close() override;
+  void end(const Error& why) override;
   void retire() override;
 
   std::size_t on_data(std::string_view bytes) override;
@@ -52,7 +53,6 @@ class LegacyConnection final : public ClientConnection {
   };
 
   void respond(ResponseHandler& on_response, Result<duplex::Message> response);
-  void end(const Error& why);
   void schedule_timeout();
   void check_deadline();
 

@@ -64,14 +64,31 @@ void Link::dial(TimePoint /*deadline*/, Dialed done) {
   if (traffic_ == Traffic::tells) return connector_->connect(traffic_, std::move(done));
   Dialed observed = [weak = weak_from_this(),
                      done = std::move(done)](Result<ConnectionPtr> made) mutable {
-    if (made && *made)
-      (*made)->on_failure([weak](const Error& why) {
-        if (const auto self = weak.lock()) static_cast<Link&>(*self).count_failure(why);
-      });
+    if (const auto self = weak.lock(); self && made && *made)
+      static_cast<Link&>(*self).observe_calls(*made);
     done(std::move(made));
   };
   if (legacy_) return connector_->connect_duplex(traffic_, std::move(observed));
   connector_->connect_legacy(traffic_, std::move(observed));
+}
+
+void Link::observe_calls(const ConnectionPtr& connection) {
+  connection->on_failure([weak = weak_from_this()](const Error& why) {
+    if (const auto self = weak.lock()) static_cast<Link&>(*self).count_failure(why);
+  });
+  MutexLock lock(dialed_mutex_);
+  if (dialed_.size() == dialed_.capacity())
+    std::erase_if(dialed_, [](const auto& earlier) { return earlier.expired(); });
+  dialed_.push_back(connection);
+}
+
+void Link::break_off(const Error& why) {
+  MutexLock lock(dialed_mutex_);
+  const auto dialed = std::exchange(dialed_, {});
+  lock.unlock();
+  for (const auto& weak : dialed)
+    if (const ConnectionPtr connection = weak.lock())
+      connection->post([connection, error = why.clone()] { connection->end(error); });
 }
 
 void Link::send(ClientConnection* connection, LinkWork& work) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/mutex.h"
 #include "goakt/net/function.h"
 #include "goakt/net/link.h"
 #include "goakt/remote/internal/client_connection.h"
@@ -14,6 +15,7 @@
 #include <functional>
 #include <memory>
 #include <variant>
+#include <vector>
 
 namespace goakt::remote {
 
@@ -65,6 +67,10 @@ class Link final : public net::Link<ClientConnection, LinkWork, net::Threads::an
   // Counts a call that has failed before it has reached a connection.
   void count_unsent(const Error& why);
 
+  // Ends the connections, and with them the calls in flight. Later calls dial again. Has no effect
+  // on the link of tells.
+  void break_off(const Error& why);
+
   // Calls the task once, possibly before it returns. Only for the link of tells.
   void run(LinkWork::Task task) { submit({TimePoint::max(), std::move(task)}); }
 
@@ -84,6 +90,7 @@ class Link final : public net::Link<ClientConnection, LinkWork, net::Threads::an
   void wake_at(TimePoint time, std::function<void()> task) override;
   bool has_timers() const override;
 
+  void observe_calls(const ConnectionPtr& connection);
   void begin(LinkWork work);
   void call_legacy(LinkWork work);
   void count_failure(const Error& why);
@@ -96,6 +103,10 @@ class Link final : public net::Link<ClientConnection, LinkWork, net::Threads::an
   std::atomic<std::uint64_t> failed_requests_{0};
   std::atomic<std::uint64_t> lost_connections_{0};
   std::atomic<bool> is_lost_{false};  // nothing has been sent since a connection was lost
+
+  Mutex dialed_mutex_;
+  // This includes the connections that were replaced after a silence, and still await responses.
+  std::vector<std::weak_ptr<ClientConnection>> dialed_ GOAKT_GUARDED_BY(dialed_mutex_);
 };
 
 }  // namespace goakt::remote

@@ -48,6 +48,11 @@ class RemoteEndpoint final : public RemoteRoute {
   // The same on the connection of tells, with their timeout. The peer must respond at once.
   void call_with_tells(net::Bytes frame, ClientConnection::ResponseHandler on_response);
 
+  // See Client::fail_open_calls.
+  void fail_open_calls(const Error& why) {
+    for (const auto& link : {legacy_calls_, asks_, requests_}) link->break_off(why);
+  }
+
   // See Client::lost_connections.
   std::uint64_t lost_connections() const { return tell_link_->lost_connections(); }
 

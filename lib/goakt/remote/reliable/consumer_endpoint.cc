@@ -54,6 +54,7 @@ void ConsumerEndpoint::begin_session() {
   Consumer::Output& output = *this;
   core_.emplace(Uuid::random().to_string(), delivery().options.window, output);
   current_.reset();
+  status_.attempt_error.clear();
 }
 
 void ConsumerEndpoint::on_phase() {
@@ -165,6 +166,7 @@ void ConsumerEndpoint::on_result(ReceiveContext& ctx, Result<Message> result) {
   if (is_success(result, is_stored)) return confirm();
   const Error& error = result.error();
   ++status_.repeated;
+  status_.attempt_error = error.message();
   if (is_from_handler(error)) ++current_->attempts;
   const int limit = delivery().options.max_attempts;
   // A durable actor would give the same answer for ever.
@@ -191,6 +193,7 @@ void ConsumerEndpoint::give_up(const Error& reason) {
 void ConsumerEndpoint::confirm() {
   current_.reset();
   ++status_.confirmed;
+  status_.attempt_error.clear();
   core_->confirm();
   if (phase_ != Phase::running) core_->flush();
 }

@@ -18,6 +18,8 @@ constexpr std::size_t kMaxSearches = 1024;
 constexpr Backoff kPublishBackoff{std::chrono::milliseconds(100), std::chrono::seconds(5)};
 // Even an idle flow has traffic at each tick of its consumer.
 constexpr Duration kSilence = std::chrono::seconds(10);
+// A failover takes less time.
+constexpr Duration kToleratedWait = std::chrono::seconds(20);
 
 struct FlowTick {};
 
@@ -46,7 +48,10 @@ class Endpoint::Controller final : public Actor {
   }
 
   void on_tick(const FlowTick&, ReceiveContext& ctx) {
-    step(ctx, [&] { self_->on_tick(ctx); });
+    step(ctx, [&] {
+      self_->note_progress();
+      self_->on_tick(ctx);
+    });
   }
 
   void on_proceed(const Proceed&, ReceiveContext& ctx) {
@@ -153,7 +158,41 @@ FlowStatus Endpoint::status() const {
   status.unconfirmed = unconfirmed();
   if (peers_.empty() || (now() - heard_at_) / 3 > std::max(kSilence / 3, tick_of(delivery())))
     status.alone_since = heard_at_;
+  status.standstill = describe_standstill(status);
   return status;
+}
+
+void Endpoint::require_database() {
+  MutexLock lock(mutex_);
+  status_.needs_database = true;
+}
+
+void Endpoint::note_progress() {
+  const bool has_advanced =
+      std::exchange(confirmed_at_tick_, status_.confirmed) != status_.confirmed;
+  if (unconfirmed() == 0)
+    holding_since_.reset();
+  else if (has_advanced || !holding_since_)
+    holding_since_ = now();
+}
+
+std::string Endpoint::describe_standstill(const FlowStatus& status) const {
+  using Role = Delivery::Role;
+  const auto is_long = [this](std::optional<TimePoint> since) {
+    return since && now() - *since > kToleratedWait;
+  };
+  const auto waits_for = [this](const std::string& what) {
+    return name() + " has waited for " + what + " for more than 20 seconds";
+  };
+  if (is_long(status.alone_since))
+    return waits_for(status.role == Role::work_producer ? "a worker"
+                     : status.role == Role::producer    ? "its consumer " + status.peer
+                                                        : "its producer " + status.peer) +
+           (status.lookup_error.empty() ? "" : ": " + status.lookup_error);
+  if (!is_long(holding_since_) || status.confirmed != confirmed_at_tick_) return {};
+  if (status.role == Role::producer) return waits_for("a confirmation from " + status.peer);
+  // The job of a worker may take any time, as long as it does not fail.
+  return status.attempt_error.empty() ? "" : waits_for("its handler to accept a message");
 }
 
 const wire::Serializers& Endpoint::serializers() const {

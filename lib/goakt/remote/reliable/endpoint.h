@@ -66,6 +66,8 @@ class Endpoint : public internal::FlowEndpoint, public std::enable_shared_from_t
 
   void enter(Phase phase, const Pid& actor) final;
   FlowStatus status() const;
+  // Sets FlowStatus::needs_database.
+  void require_database();
 
  protected:
   explicit Endpoint(Place place);
@@ -112,6 +114,8 @@ class Endpoint : public internal::FlowEndpoint, public std::enable_shared_from_t
 
   void start_controller(const Pid& actor);
   const Peer& add_peer(ReceiveContext& ctx, Peer peer);
+  void note_progress();
+  std::string describe_standstill(const FlowStatus& status) const;
 
   const Place place_;
   const RemoteAccess runtime_;
@@ -123,6 +127,9 @@ class Endpoint : public internal::FlowEndpoint, public std::enable_shared_from_t
   std::map<std::string, Pid, std::less<>> controllers_;  // of the peers, by address
   std::unordered_set<Pid> searches_;                     // the candidates of the open ones
   TimePoint heard_at_;                                   // from any peer
+  // Since which tick it has held messages while `status_.confirmed` has had that value.
+  std::optional<TimePoint> holding_since_;
+  std::uint64_t confirmed_at_tick_ = 0;
 };
 
 }  // namespace goakt::reliable

@@ -30,7 +30,10 @@ struct FlowStatus {
   std::optional<TimePoint> alone_since = {};  // set while none of them answers
   std::string lookup_error = {};              // why the last search for one has failed
   std::string failure = {};                   // empty unless the flow has failed for good
-  std::uint64_t unconfirmed = 0;              // the messages that it holds
+  std::string standstill = {};     // a sentence, if it has waited for longer than a failover takes
+  std::string attempt_error = {};  // why a consumer has not handled its current message
+  bool needs_database = false;     // It is an Outbox.
+  std::uint64_t unconfirmed = 0;   // the messages that it holds
   // Since the spawn.
   std::uint64_t confirmed = 0;
   std::uint64_t repeated = 0;  // the failed attempts of a consumer

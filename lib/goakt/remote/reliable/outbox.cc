@@ -4,18 +4,22 @@
 #include "goakt/actor/ports/move.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/limits.h"
+#include "goakt/base/mutex.h"
 #include "goakt/durable/durable.h"
 #include "goakt/durable/storage/failed_attempt.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/storage_client.h"
-#include "goakt/durable/transactions/pending_request.h"
 #include "goakt/durable/transactions/state_access.h"
+#include "goakt/remote/reliable/endpoint.h"
+#include "goakt/stream/runtime/wakeup.h"
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -23,6 +27,50 @@
 #include <vector>
 
 namespace goakt {
+
+namespace {
+
+// A request to the database that its caller may stop waiting for.
+class OutboxCall {
+ public:
+  OutboxCall(storage::Client& database, storage::Request request)
+      : database_(database),
+        call_(database.submit(std::move(request), std::bind_front(&Outcome::set, outcome_))) {}
+
+  // A late load would fence the next outbox.
+  ~OutboxCall() { call_->is_abandoned = true; }
+
+  // If there is no result yet, its arrival wakes `waker`.
+  std::optional<Result<storage::Response>> take_result(Waker waker) const {
+    Outcome& outcome = *outcome_;
+    MutexLock lock(outcome.mutex);
+    outcome.waker = waker;
+    return std::move(outcome.result);
+  }
+
+  Status health() const { return database_.health(call_); }
+
+ private:
+  struct Outcome {
+    void set(Result<storage::Response> given) {
+      MutexLock lock(mutex);
+      result = std::move(given);
+      const Waker waiting = waker;
+      lock.unlock();
+      waiting.wake();
+    }
+
+    Mutex mutex;
+    std::optional<Result<storage::Response>> result GOAKT_GUARDED_BY(mutex);
+    Waker waker GOAKT_GUARDED_BY(mutex);
+  };
+
+  const storage::Client& database_;
+  const std::shared_ptr<Outcome> outcome_ = std::make_shared<Outcome>();
+  const storage::CallPtr call_;
+};
+
+}  // namespace
 
 // Passes the messages of one receiver in the database to the flow. It loads the receiver's row as a
 // durable grain does, so the token fences any earlier outbox of that name.
@@ -55,6 +103,7 @@ class Outbox::Relay {
   }
 
   Task<Status> synchronize(ReceiveContext& ctx);
+  Task<Result<storage::Response>> submit(ReceiveContext& ctx, storage::Request request);
   Task<Status> load(ReceiveContext& ctx);
   Task<Status> save(ReceiveContext& ctx);
   Task<Status> fetch(ReceiveContext& ctx);
@@ -117,9 +166,25 @@ Task<Status> Outbox::Relay::synchronize(ReceiveContext& ctx) {
   co_return co_await ctx.sleep(kRetryDelay);
 }
 
+// The client retries a request until it has a result. That must not keep the outbox from leaving a
+// node that has lost the database.
+Task<Result<storage::Response>> Outbox::Relay::submit(ReceiveContext& ctx,
+                                                      storage::Request request) {
+  const OutboxCall call(database_, std::move(request));
+  const Clock& clock = RemoteAccess(ctx.system()).clock();
+  for (;;) {
+    Wakeup wakeup(ctx, clock.now() + kRetryDelay);
+    if (auto result = call.take_result(wakeup.waker())) co_return *std::move(result);
+    if (is_moving(ctx.self())) {
+      GOAKT_CO_CHECK(call.health());
+    }
+    GOAKT_CO_CHECK(co_await wakeup);
+  }
+}
+
 Task<Status> Outbox::Relay::load(ReceiveContext& ctx) {
-  GOAKT_CO_CHECK(database_.health());
-  internal::PendingRequest pending(ctx, database_, storage::Load{id_});
+  GOAKT_CO_CHECK(database_.write_health());
+  const auto pending = submit(ctx, storage::Load{id_});
   GOAKT_CO_TRY(storage::Response response, co_await pending);
   row_ = std::move(response.row);
   co_return Status();
@@ -128,9 +193,8 @@ Task<Status> Outbox::Relay::load(ReceiveContext& ctx) {
 // After an error, the next save repeats the effects, which does no harm.
 Task<Status> Outbox::Relay::save(ReceiveContext& ctx) {
   const std::size_t count = settled_.size();
-  internal::PendingRequest pending(
-      ctx, database_,
-      storage::Save{id_, row_->token, ++row_->version, std::nullopt, settled_, row_->created});
+  const auto pending = submit(
+      ctx, storage::Save{id_, row_->token, ++row_->version, std::nullopt, settled_, row_->created});
   GOAKT_CO_CHECK(co_await pending);
   for (std::size_t i = 0; i < count; ++i) taken_.erase(std::to_string(settled_[i].number));
   settled_.erase(settled_.begin(), settled_.begin() + static_cast<std::ptrdiff_t>(count));
@@ -141,8 +205,8 @@ Task<Status> Outbox::Relay::save(ReceiveContext& ctx) {
 Task<Status> Outbox::Relay::fetch(ReceiveContext& ctx) {
   const std::size_t limit = std::min(taken_.size() + kFetched, kMaxTaken);
   may_have_messages_ = false;
-  internal::PendingRequest pending(
-      ctx, database_, storage::Verify{id_, row_->token, row_->version, limit, row_->created});
+  const auto pending =
+      submit(ctx, storage::Verify{id_, row_->token, row_->version, limit, row_->created});
   GOAKT_CO_TRY(storage::Response response, co_await pending);
   std::size_t bytes = 0;
   for (storage::DueMessage& message : response.messages) {
@@ -196,10 +260,11 @@ Status Outbox::pre_start(Context& context) {
   storage::Client* const database = state_client(context.system());
   if (database == nullptr)
     return fail(ErrorCode::invalid_argument, "an outbox needs an engine in SystemOptions::state");
-  const internal::FlowEndpoint* const flow = internal::flow_endpoint_of(context.self());
+  internal::FlowEndpoint* const flow = internal::flow_endpoint_of(context.self());
   if (flow == nullptr || flow->delivery().role == Delivery::Role::consumer)
     return fail(ErrorCode::invalid_argument,
                 "an outbox needs the option Delivery::to or Delivery::to_workers");
+  static_cast<reliable::Endpoint&>(*flow).require_database();
   database->poller().add_kind(std::string(internal::kOutboxKind));
   relay_ = std::make_unique<Relay>(*database, context.actor_name());
   return {};

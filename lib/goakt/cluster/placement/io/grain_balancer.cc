@@ -1,10 +1,6 @@
 #include "goakt/cluster/placement/io/grain_balancer.h"
 
-#include "goakt/actor/grains/grain_access.h"
-#include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
-#include "goakt/cluster/placement/choose_node.h"
-#include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
@@ -39,12 +35,9 @@ GrainBalancer::~GrainBalancer() {
 void GrainBalancer::observe(std::vector<KnownMember> members) {
   strand_->run([&] {
     members_ = std::move(members);
-    consider_evacuating();
     consider_spreading();
   });
 }
-
-// -- Spreading
 
 void GrainBalancer::consider_spreading() {
   std::vector<Participant> current;
@@ -108,44 +101,6 @@ coro::Task<std::uint64_t> GrainBalancer::carry_out(const GrainPlan& plan) {
 coro::Task<Status> GrainBalancer::admit_batch() const {
   if (may_continue()) co_return Status();
   co_return fail(ErrorCode::request_canceled);
-}
-
-// -- Evacuating
-
-void GrainBalancer::consider_evacuating() {
-  if (stranded_kinds().empty()) return stranded_since_.reset();
-  if (!stranded_since_) stranded_since_ = strand_->now();
-  if (!is_evacuating_ && strand_->now() - *stranded_since_ >= options_.database_grace)
-    strand_->start(evacuate());
-}
-
-std::vector<std::string> GrainBalancer::stranded_kinds() const {
-  std::vector<std::string> kinds;
-  const auto self = std::ranges::find_if(members_, &KnownMember::is_self);
-  if (self == members_.end() || !self->host.status.lacks_database) return kinds;
-  const GrainAccess grains(cluster_.client->runtime().system());
-  for (const GrainKindMetric& kind : grains.metrics()) {
-    if (kind.active == 0 || !grains.is_durable(kind.kind)) continue;
-    std::vector<Host> hosts;
-    for (const KnownMember& member : members_)
-      if (shares_grains(member) && !member.host.status.is_impaired(/*for_durable=*/true))
-        hosts.emplace_back(member.host).kinds = member.host.status.grain_kinds;
-    const PlacedActor grain{.kind = kind.kind, .is_grain = true, .is_durable = true};
-    if (!choose_node(grain, hosts, *cluster_.rules->cached()).eligible.empty())
-      kinds.push_back(kind.kind);
-  }
-  return kinds;
-}
-
-coro::Task<> GrainBalancer::evacuate() {
-  is_evacuating_ = true;
-  cluster_.log.warn("this node hands its durable grains over, because it has lost the database");
-  const Duration grace = cluster_.client->runtime().options().ask_timeout;
-  for (auto kinds = stranded_kinds(); !kinds.empty(); kinds = stranded_kinds()) {
-    for (const std::string& kind : kinds) cluster_.hand_over->evacuate_some(kind, grace);
-    co_await strand_->sleep(kEvacuationInterval);
-  }
-  is_evacuating_ = false;
 }
 
 }  // namespace goakt::cluster

@@ -17,13 +17,9 @@
 
 namespace goakt::cluster {
 
-// Decides when grains change their member without a request of an operator
-// (docs/design/040-spreading-grains.md). There are two occasions:
-//
-// - The members that can take grains have changed, and have then stayed the same for a while. The
-//   coordinator spreads the grains of the whole cluster evenly, and does nothing afterwards.
-// - This node has lost its database, and another member has not. It evacuates its durable grains.
-//
+// Spreads grains without a request of an operator (docs/design/040-spreading-grains.md). When the
+// members that can take grains have changed, and have then stayed the same for a while, the
+// coordinator spreads the grains of the whole cluster evenly. It does nothing afterwards.
 // Thread-safe.
 class GOAKT_INTERNAL_API GrainBalancer {
  public:
@@ -32,9 +28,6 @@ class GOAKT_INTERNAL_API GrainBalancer {
     std::uint64_t rate = 0;
     // For how long the members must have stayed the same.
     Duration delay{};
-    // For how long only this node must have lacked its database. Members notice an outage of the
-    // database itself at different times.
-    Duration database_grace{};
   };
 
   // `executor` must run until close().
@@ -61,11 +54,6 @@ class GOAKT_INTERNAL_API GrainBalancer {
   coro::Task<std::uint64_t> carry_out(const GrainPlan& plan);
   coro::Task<Status> admit_batch() const;
 
-  void consider_evacuating();
-  // Returns the kinds of active grains that would have a database on another member only.
-  std::vector<std::string> stranded_kinds() const;
-  coro::Task<> evacuate();
-
   const PlacementDependencies cluster_;
   const Options options_;
   const std::shared_ptr<coro::Strand> strand_;
@@ -76,8 +64,6 @@ class GOAKT_INTERNAL_API GrainBalancer {
   // Set from a change of the participants until spread() begins.
   std::optional<TimePoint> spread_at_;
   bool is_spreading_ = false;
-  std::optional<TimePoint> stranded_since_;
-  bool is_evacuating_ = false;
 };
 
 }  // namespace goakt::cluster

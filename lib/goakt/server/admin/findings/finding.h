@@ -75,7 +75,7 @@ constexpr std::string_view severity_word(Severity severity) {
   X(kind_missing, "kind-missing", warning, "start a node with that kind, or drop the messages")    \
   X(flow_failed, "flow-failed", warning, "remove the cause, then run goaktctl restart NAME")       \
   X(flow_waiting, "flow-waiting", warning,                                                         \
-    "start the other endpoint, and check that the two name each other")                            \
+    "check that both endpoints run and name each other, and that the consumer succeeds")           \
   X(messages_failed, "messages-failed", warning,                                                   \
     "goaktctl state messages --failed shows the errors")                                           \
   X(messages_dead, "messages-dead", warning,                                                       \

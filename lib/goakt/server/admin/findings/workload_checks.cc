@@ -73,10 +73,9 @@ void inspect_database(Inspection& in) {
            "the database has lost committed changes of " +
                first_of(backlog.first_lost, backlog.lost_actors))
         .links_to("grain", backlog.first_lost);
-  if (const Status health = database->health(); !health) {
+  if (const Status health = database->write_health(); !health)
     in.add(FindingKind::state_store, {}, health.error().message()).links_to("database");
-    return;
-  }
+  if (!database->is_available()) return;
   if (const storage::Blockage& blocked = seen.blockage; blocked.calls > 0)
     in.add(FindingKind::state_blocked, {},
            "the database blocks the requests of " + first_of(blocked.id, blocked.calls))
@@ -133,17 +132,7 @@ void inspect_indexes(Inspection& in) {
           .links_to("kind", index.kind);
 }
 
-std::string describe_wait(const reliable::FlowStatus& flow) {
-  const std::string peer = flow.role == Delivery::Role::work_producer ? "a worker"
-                           : flow.role == Delivery::Role::producer    ? "its consumer " + flow.peer
-                                                                      : "its producer " + flow.peer;
-  return flow.endpoint + " has waited for " + peer + " for more than a minute" +
-         (flow.lookup_error.empty() ? "" : ": " + flow.lookup_error);
-}
-
 void inspect_flows(Inspection& in) {
-  // A failover takes less time.
-  const TimePoint long_ago = SystemClock::instance().now() - std::chrono::minutes(1);
   std::size_t failed = 0, waiting = 0;
   for (const reliable::FlowStatus& flow : reliable::Flows::of(in.node.system()).status()) {
     if (!flow.failure.empty()) {
@@ -152,8 +141,9 @@ void inspect_flows(Inspection& in) {
                "the flow of " + flow.endpoint + " has failed")
             .with_error(flow.failure)
             .links_to("actor", flow.endpoint);
-    } else if (flow.alone_since && *flow.alone_since < long_ago && ++waiting <= kNamedActors) {
-      in.add(FindingKind::flow_waiting, flow.endpoint, describe_wait(flow))
+    } else if (!flow.standstill.empty() && ++waiting <= kNamedActors) {
+      in.add(FindingKind::flow_waiting, flow.endpoint, flow.standstill)
+          .with_error(flow.attempt_error)
           .caused_by(FindingKind::flow_failed, flow.peer)
           .links_to("actor", flow.endpoint);
     }

@@ -27,7 +27,7 @@ metrics::Buckets coarse(const Histogram& histogram, double unit,
 void add_projection_metrics(Exposition& out,
                             const std::vector<storage::ProjectionMonitor::Observed>& all) {
   out.gauge("goakt_projections_stopped",
-            "Projections that have stopped at an event, or have not advanced for a minute.",
+            "Projections that have stopped at an event, or have not advanced for 20 seconds.",
             static_cast<double>(std::ranges::count_if(
                 all, [](const auto& projection) { return !projection.problem().empty(); })));
   if (all.empty()) return;

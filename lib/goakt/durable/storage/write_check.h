@@ -1,0 +1,59 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+
+#include <array>
+#include <string>
+
+namespace goakt::storage {
+
+class Connection;
+struct Batch;
+
+// Finds out whether a database that responds also accepts this node's writes. It may not, if its
+// disk is full or the node has lost a privilege. Does no I/O itself, and is not thread-safe.
+//
+// The failures of actors only raise a suspicion, and a trial write decides. One actor therefore
+// cannot take its node out of service, and a node that has given its actors away still recovers.
+class WriteCheck {
+ public:
+  // Loads or saves that have been refused for `timeout` cause a trial.
+  explicit WriteCheck(Duration timeout) : timeout_(timeout) {}
+
+  // Creates and removes the row of an actor that does not exist. Blocks.
+  static Status try_write(Connection& connection);
+
+  // Takes each batch that has been executed.
+  void record(const Batch& batch, TimePoint now);
+
+  // Makes a trial due.
+  void suspect() { is_suspected_ = true; }
+
+  // Forgets all failures, because a write has succeeded or an outage explains them.
+  void reset();
+
+  // Returns true if a trial is due. The caller then passes the result of try_write() to
+  // end_trial().
+  bool begin_trial(TimePoint now);
+  void end_trial(const Status& outcome);
+
+  // Returns why the database refuses writes, or null if it is not known to.
+  const std::string* refusal() const {
+    return failed_trials_ == kConclusiveTrials ? &error_ : nullptr;
+  }
+
+ private:
+  // A single failure may be that of a broken connection.
+  static constexpr int kConclusiveTrials = 2;
+
+  const Duration timeout_;
+  // For loads and for saves, because a full disk may still have room for one of the two.
+  std::array<TimePoint, 2> refused_since_{TimePoint::max(), TimePoint::max()};
+  bool is_suspected_ = false;
+  bool is_trying_ = false;
+  int failed_trials_ = 0;
+  std::string error_;  // of the last of them
+};
+
+}  // namespace goakt::storage
