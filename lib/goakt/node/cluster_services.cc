@@ -196,7 +196,6 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
   crdt::configure_store(system, settings_);
   if (directory_) {
     departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
-    grain_hand_over_ = std::make_shared<cluster::GrainHandOver>(system);
     placement_ = std::make_shared<cluster::PlacementService>();
   }
   states_ = placement_ ? placement_->states() : std::make_shared<cluster::MemberStates>();
@@ -250,6 +249,9 @@ void ClusterServices::prepare_join(const std::shared_ptr<remote::Client>& client
 
 Status ClusterServices::open(Environment environment) {
   environment_ = std::move(environment);
+  if (directory_)
+    grain_hand_over_ = std::make_shared<cluster::GrainHandOver>(
+        system_, environment_.bulk, *environment_.store, self_.remoting_address());
   crdt::replicate_with(system_, environment_.members);
   watch_->follow(environment_.members, states_);
   if (!directory_) return {};

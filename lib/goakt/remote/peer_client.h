@@ -93,6 +93,8 @@ class GOAKT_INTERNAL_API Client final : public wire::RpcClient {
 
   void begin(const HostPort& node, std::shared_ptr<wire::AnyCall> call, Duration timeout) override;
 
+  std::size_t max_frame_size() const { return options_.max_frame_size; }
+
   std::size_t max_batch_bytes() const override { return options_.max_frame_size / 2; }
 
   bool prepare_wait(const std::function<bool()>& is_ready, Duration timeout) override;

@@ -424,7 +424,7 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
     done(fail(ErrorCode::internal));
   }
 
-  void release(const GrainId& id) override { seen.write("released:" + id.name()); }
+  void release(const GrainId& id, goakt::GrainEnd) override { seen.write("released:" + id.name()); }
 
   Status deliver(const Address&, Envelope* envelope) override {
     const Message message(envelope);

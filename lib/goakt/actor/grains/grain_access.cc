@@ -113,7 +113,7 @@ void GrainAccess::give_up(const GrainId& id) const {
 void GrainAccess::give_up_all() const {
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
     for (const Pid& grain : kind->parent.children())
-      internal::request_deactivation(grain, Duration::zero());
+      internal::displace_grain(grain, Duration::zero());
 }
 
 void GrainAccess::evacuate_some(std::string_view name, Duration grace) const {
@@ -122,7 +122,7 @@ void GrainAccess::evacuate_some(std::string_view name, Duration grace) const {
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
     if (name.empty() || name == kind->factory.kind)
       for (const Pid& grain : internal::some_grains(*kind, kAtOnce))
-        internal::request_deactivation(grain, grace, kind->factory.options.eager);
+        internal::displace_grain(grain, grace);
 }
 
 void GrainAccess::offer(std::string_view kind, std::size_t count,

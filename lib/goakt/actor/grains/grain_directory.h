@@ -5,6 +5,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -21,6 +22,15 @@ struct ActivationCause {
   bool needs_newer = false;
 
   bool operator==(const ActivationCause&) const = default;
+};
+
+// Why an activation has ended. It determines whether an eager grain is activated again.
+enum class GrainEnd : std::uint8_t {
+  // It was idle or evicted, or was stopped by itself, its supervisor, a message or an operator.
+  deactivated,
+  // It had to leave this node, for example because the node is drained or stops.
+  displaced,
+  start_failed,
 };
 
 // Knows which node of a cluster has a grain, and chooses one for a grain that is not active.
@@ -74,7 +84,7 @@ class GrainDirectory {
   virtual void activate_here(const GrainId& id, const ActivationCause& cause,
                              std::function<void(Result<Pid>)> done) = 0;
   // Releases the name of a grain that has been deactivated.
-  virtual void release(const GrainId& id) = 0;
+  virtual void release(const GrainId& id, GrainEnd end) = 0;
 };
 
 }  // namespace goakt

@@ -53,7 +53,10 @@ void begin_deactivation(Cell& cell, Duration grace, bool activates_again) {
   if (cell.has(kStopping)) return;
   cell.masked |= kMaskDeparting;
   const bool is_first = (cell.flags.fetch_or(kPassivating) & kPassivating) == 0;
-  if (is_first && activates_again) add_to_mailbox(cell, Message::make<ActivateGrain>().release());
+  if (is_first && activates_again) {
+    cell.flags.fetch_or(kDisplaced);
+    add_to_mailbox(cell, Message::make<ActivateGrain>().release());
+  }
   stop_after_handlers(cell, time_after(cell.system->clock.now(), grace));
 }
 
@@ -97,6 +100,17 @@ bool may_be_rebalanced(Cell& cell) {
          !has_attachments(cell);
 }
 
+GrainEnd end_of_grain(const Cell& cell) {
+  if (cell.has(kDisplaced)) return GrainEnd::displaced;
+  if (cell.has(kPassivating)) return GrainEnd::deactivated;
+  if (!cell.system->running()) return GrainEnd::displaced;
+  if (has_ended_in_vain(cell)) return GrainEnd::start_failed;
+  const CellExtension* const x = extension_or_null(cell);
+  const bool lacks_database =
+      x != nullptr && x->stop_error && x->stop_error->is(ErrorCode::state_unavailable);
+  return lacks_database ? GrainEnd::displaced : GrainEnd::deactivated;
+}
+
 }  // namespace
 
 const GrainKind& grain_kind_of(const Cell& cell) {
@@ -120,9 +134,14 @@ bool has_ended_in_vain(const Cell& cell) {
   return cell.processed.load(std::memory_order_relaxed) == 0 && !cell.has(kPassivating);
 }
 
-void request_deactivation(const Pid& grain, Duration grace, bool activates_again) {
-  post(grain,
-       [grace, activates_again](Cell& cell) { begin_deactivation(cell, grace, activates_again); });
+void request_deactivation(const Pid& grain, Duration grace) {
+  post(grain, [grace](Cell& cell) { begin_deactivation(cell, grace, /*activates_again=*/false); });
+}
+
+void displace_grain(const Pid& grain, Duration grace) {
+  post(grain, [grace](Cell& cell) {
+    begin_deactivation(cell, grace, grain_kind_of(cell).factory.options.eager);
+  });
 }
 
 std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit) {
@@ -187,7 +206,7 @@ void Grains::release(Cell& cell) {
   System& system = *cell.system;
   const GrainId id = grain_id_of(cell);
   // In this order, because the name is claimed again only when the table no longer has the cell.
-  if (system.ports.grains) system.ports.grains->release(id);
+  if (system.ports.grains) system.ports.grains->release(id, end_of_grain(cell));
   system.names.erase(cell);
   --grain_kind_of(cell).active;
   resume(id);

@@ -26,8 +26,11 @@ Result<Pid> create_grain(const GrainKind& kind, const GrainId& id);
 bool has_ended_in_vain(const Cell& cell);
 
 // Lets a grain take no more messages, and stops it when its running handlers have ended, or after
-// `grace`. With `activates_again`, an ActivateGrain follows its mailbox. Thread-safe.
-void request_deactivation(const Pid& grain, Duration grace, bool activates_again = false);
+// `grace`. Thread-safe.
+void request_deactivation(const Pid& grain, Duration grace);
+// The same for a grain that must leave this node. If it is eager, an ActivateGrain follows its
+// mailbox.
+void displace_grain(const Pid& grain, Duration grace);
 // Returns at most `limit` of the latest grains that are not being deactivated. Thread-safe.
 std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit);
 // See GrainAccess::offer. Thread-safe.

@@ -95,7 +95,7 @@ void leave_for_newer_member(Cell& grain, std::string_view type) {
   grains_of(system).set_next_cause(id, {.message_type = std::string(type), .needs_newer = true});
   // The request takes effect only after this turn's code, which may end the activation itself.
   grain.masked |= kMaskDeparting;
-  grain.flags.fetch_or(kPassivating);
+  grain.flags.fetch_or(kPassivating | kDisplaced);
   // Stored messages are not in the mailbox, and must not have to wait for the next poll.
   if (grain.depth() == 0) add_to_mailbox(grain, Message::make<ActivateGrain>().release());
   request_deactivation(pid_of(grain), system.options.ask_timeout);

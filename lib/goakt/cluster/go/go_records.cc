@@ -3,6 +3,7 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/hash.h"
+#include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
@@ -118,13 +119,26 @@ coro::Task<Status> activate_on_go_node(Store& store, Address grain, std::string 
                                        std::function<void(Callback<void>)> request) {
   const std::string name(grain.qualified_name());
   const std::string key = actor_key(name);
-  GOAKT_CO_TRY(const StoreWrite written,
-               co_await store.create(key, std::move(record), Duration::zero()));
+  GOAKT_CO_TRY(StoreWrite written, co_await store.create(key, record, Duration::zero()));
+  // The record that an eager grain has left on a goaktd stays until another one replaces it.
+  std::string former;
+  if (const auto other = ActorRecord::decode(written.entry.value);
+      !written.applied && other && other->owner.is_goaktd()) {
+    GOAKT_CO_TRY(const bool has_ended, co_await has_session_ended(store, other->owner));
+    if (has_ended) {
+      former = written.entry.value;
+      GOAKT_CO_TRY(written, co_await store.put(key, record, unchanged(written.entry)));
+    }
+  }
   if (!written.applied) co_return unexpected(errors::actor_already_exists(name));
   auto response = coro::Strand::current().call<void>(std::move(request));
   Status activated = co_await response;
   // A node that has activated the grain after all has written the record again.
-  if (!activated) static_cast<void>(co_await store.remove(key, unchanged(written.entry)));
+  if (!activated) {
+    const Expected own = unchanged(written.entry);
+    auto undone = former.empty() ? store.remove(key, own) : store.put(key, former, own);
+    static_cast<void>(co_await undone);
+  }
   co_return std::move(activated);
 }
 

@@ -17,10 +17,10 @@ Error outdated_move() {
                "the record of the actor has changed since its move began");
 }
 
-// Returns the record with which any node may start the actor; empty if it is not relocatable.
+// Returns the record with which any node may start the actor; empty if it need not run.
 std::string ownerless(const std::string& value) {
   auto record = ActorRecord::decode(value);
-  if (!record->relocatable) return {};
+  if (!record->must_run()) return {};
   record->owner.number = NodeSession::kNone;
   return record->encode();
 }
@@ -200,7 +200,7 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
 
 coro::Task<> Claims::note_takeover(Name& claim, ActorRecord former) {
   // Other actors do not start by themselves, so they are not carried from node to node.
-  const bool restarts = former.relocatable || former.is_eager;
+  const bool restarts = former.must_run();
   if (!options_.take_over || !restarts || former.owner.number == NodeSession::kNone) co_return;
   auto request = strand_.call<Takeovers>(std::bind_front(options_.take_over, std::move(former)));
   const Result<Takeovers> noted = co_await request;
@@ -212,6 +212,13 @@ coro::Task<> Claims::note_takeover(Name& claim, ActorRecord former) {
 coro::Task<Result<Expected>> Claims::invalidate(const StoreEntry& entry) {
   // Watches report only removals. Without a watch, caches expire instead.
   if (!session_.has_watch()) co_return unchanged(entry);
+  // An offered actor would be lost if this node failed between the removal and its own write.
+  if (ActorRecord::decode(entry.value)->owner.number == NodeSession::kNone) {
+    const std::string key = std::string(kNoticePrefix) + *name_in_key(entry.key);
+    GOAKT_CO_TRY(const StoreWrite notice, co_await store_.put(key, session_.key(), 0));
+    GOAKT_CO_CHECK(co_await store_.remove(key, unchanged(notice.entry)));
+    co_return unchanged(entry);
+  }
   GOAKT_CO_CHECK(co_await store_.remove(entry.key, unchanged(entry)));
   co_return Expected(0);
 }
@@ -244,7 +251,7 @@ coro::Task<Status> Claims::release(std::string name, Reason reason) {
   if (reason == Reason::stopped && singletons_.contains(name))
     report_singleton({actor_key(name), {}, 0});
   if (reason == Reason::node_stopping && claim.state == State::held &&
-      ActorRecord::decode(claim.value)->relocatable) {
+      ActorRecord::decode(claim.value)->must_run()) {
     MutexLock uses(uses_mutex_);
     kept_.try_emplace(name);
     uses.unlock();

@@ -52,9 +52,9 @@ class GOAKT_INTERNAL_API Claims {
     stopped,
     // The record that the claim has replaced is restored, so a move or relocation loses no actor.
     start_failed,
-    // A relocatable record remains without an owner, and any node may start the actor at once.
+    // The record of what must run remains without an owner, and any node may claim it at once.
     offered,
-    // A relocatable record remains, and any node may start the actor when the session has ended.
+    // The record of what must run remains, and any node may claim it when the session has ended.
     node_stopping,
   };
 
@@ -83,7 +83,7 @@ class GOAKT_INTERNAL_API Claims {
   coro::Task<Result<std::optional<StoreEntry>>> claim_if_free(ActorRecord record);
   // Returns the result of the first attempt. A failed one is repeated until it succeeds.
   coro::Task<Status> release(std::string name, Reason reason);
-  // Refuses further claims and releases all names. The records of relocatable actors remain.
+  // Refuses further claims and releases all names. The records of what must run remain.
   coro::Task<> release_all();
 
   // Announces offer() for an actor that is about to stop. From now on, lookups ask the store, and

@@ -24,8 +24,8 @@ Registry::Registry(Store& store, Clock& clock, Executor control, const Executor&
       lookup_(
           *strand_, store, session_, claims_, *cache_,
           {options_.max_lookups, options_.trusts_gossip, options_.route_to, options_.has_actor}) {
-  // Removals suffice: a record is replaced only after its owner's session has been removed, or by a
-  // move, after which the former owner forwards.
+  // Removals suffice: a record is replaced only after its owner's session has been removed, after a
+  // notice (kNoticePrefix), or by a move, after which the former owner forwards.
   auto watch = store.watch({}, WatchedChanges::removals, [this](const StoreChange& change) {
     strand_->run([&] { on_store_change(change); });
   });
@@ -80,6 +80,8 @@ void Registry::on_store_change(const StoreChange& change) {
   } else if (const auto name = name_in_key(key)) {
     lookup_.forget_name(*name);
     claims_.suspect(*name);
+  } else if (key.starts_with(kNoticePrefix)) {
+    lookup_.forget_name(key.substr(kNoticePrefix.size()));
   } else if (key.starts_with(kSessionPrefix)) {
     lookup_.forget_session(key.substr(kSessionPrefix.size()));
     if (key == session_key(session_.id())) session_.suspect();

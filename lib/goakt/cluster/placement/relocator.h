@@ -57,7 +57,7 @@ struct RelocatorOptions {
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
   // For a store that can lose partitions.
   std::shared_ptr<KnownSingletons> singletons = std::make_shared<KnownSingletons>();
-  // Sends a message to an eager grain of a node that has failed. If it is empty, the records of
+  // Passes an eager grain whose owner is gone to the GrainKeeper. If it is empty, the records of
   // such nodes' grains are not cleared.
   std::function<void(const GrainId&)> activate_grain = {};
   RestartCheck check_restart = always_restart;

@@ -18,6 +18,9 @@ inline constexpr std::string_view kRecordPrefixes[] = {kActorPrefix, kGrainPrefi
 inline constexpr std::string_view kSessionPrefix = "goaktd.nodes::";
 // Followed by a number. Each partition of the distributed map has one such entry.
 inline constexpr std::string_view kMarkerPrefix = "goaktd.marker::";
+// Followed by a name. Watches report only removals, so a member creates and removes this entry to
+// make the others forget the address of that name.
+inline constexpr std::string_view kNoticePrefix = "goaktd.notice::";
 // The value identifies the store. The entry is missing if the store is new or has lost its data.
 inline constexpr std::string_view kStoreIdentityKey = "goaktd.store";
 // The value is an encoded CrashLog.

@@ -56,14 +56,30 @@ coro::Task<> deactivate_grains(Operation& operation, const Dependencies& deps,
   }
 }
 
+// Waits until the eager grains run on other members. The node keeps trying afterwards, and so does
+// the coordinator when it has left.
+coro::Task<> await_eager_grains(Operation& operation, const Dependencies& deps, unsigned attempts,
+                                TimePoint deadline) {
+  coro::Strand& strand = coro::Strand::current();
+  while (deps.placement.is_handing_over_grains(attempts) && !operation.is_cancelled() &&
+         strand.now() < deadline)
+    co_await strand.sleep(kDrainPollInterval);
+}
+
 // Completes the progress and the result of the moves. The node has had `before` grains.
-void report_grains(Operation& operation, const GrainAccess& grains, std::size_t before) {
+void report_grains(Operation& operation, const Dependencies& deps, std::size_t before) {
+  const GrainAccess grains(deps.system);
   const OperationStatus of_actors = operation.status();
-  const std::size_t deactivated = before - std::min(before, grains.count());
+  const std::size_t active = grains.count();
+  const auto unplaced = deps.placement.unplaced_grains();
+  const std::size_t deactivated = before - std::min(before, active + unplaced.size());
   operation.set_total(of_actors.total + before);
   operation.item_done(deactivated);
   operation.add_result({{"grains", deactivated}});
   if (operation.is_cancelled()) return;
+  for (const auto& [grain, reason] : unplaced)
+    operation.item_failed(
+        {grain, "grain", Problem::no_eligible_node, "it runs on no node yet: " + reason});
   for (const GrainKindMetric& kind : grains.metrics())
     if (kind.active != 0)
       operation.item_failed(
@@ -303,7 +319,10 @@ coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& requ
   };
   const MoveWork work{.plan = make_plan, .limits = limits, .has_left = has_left, .finish = finish};
   Status ended = co_await run_moves(operation, deps_.placement, work);
-  if (active_grains != 0) report_grains(operation, grains, active_grains);
+  const unsigned attempts = request.is_forced ? 1 : cluster::MoveProgress::kAttempts;
+  co_await await_eager_grains(operation, deps_, attempts,
+                              time_after(began, request.limits.deadline));
+  if (active_grains != 0) report_grains(operation, deps_, active_grains);
   log_end(operation, ended, tells);
   co_return std::move(ended);
 }

@@ -106,6 +106,18 @@ TEST_CASE_FIXTURE(Sweeper, "the grains of a node are cleared when it has no sess
   CHECK(has_grain("0"));
 }
 
+TEST_CASE_FIXTURE(Sweeper, "a member that stays without a session loses only its eager grains") {
+  add_grain("b", "lazy");
+  add_grain("b", "eager", true);
+  end_session("b");
+  update();
+  CHECK(activated.empty());
+  clock.advance(kLostSessionGrace);
+  update();
+  CHECK(activated == std::vector<std::string>{"k/eager"});
+  CHECK(has_grain("lazy"));
+}
+
 TEST_CASE_FIXTURE(Sweeper, "eager grains of a failed node do not wait for the removal of others") {
   const auto add_of_go = [&](const std::string& name, bool is_eager) {
     const ActorRecord record{.address = wire::grain_address(GrainId("k", name), "sys", "go", 1),

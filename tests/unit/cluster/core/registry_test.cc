@@ -1187,12 +1187,30 @@ TEST_CASE("an offered actor keeps its record if its claim fails halfway") {
   Node b(world, "10.0.0.2:1");
   a.claim("x", true);
   a.registry->serve(nullptr, &Claims::offer, "x");
-  // The first attempt finds the offered record. The second one follows its removal.
+  // The first attempt finds the offered record. The second write is the notice for the caches.
   b.link.on_create = [&] { b.link.on_create = [&] { b.link.state = Link::State::down; }; };
   CHECK(b.claim("x", true) == "unreachable");
   b.link.state = Link::State::up;
   pass(world, 1s, {&a, &b});
   CHECK(a.resolve("x") == "relocation_in_progress");
+}
+
+TEST_CASE("an offered record stays until the claim replaces it, and caches still learn of that") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  Node c(world, "10.0.0.3:1");
+  a.claim("x", true);
+  REQUIRE(c.resolve("x") == "10.0.0.1:1");
+  bool was_removed = false;
+  const auto watch =
+      world.store.watch("actors::", WatchedChanges::removals, [&](const StoreChange& change) {
+        was_removed = was_removed || change.entry.key == "actors::x";
+      });
+  a.registry->serve(nullptr, &Claims::offer, "x");
+  CHECK(b.claim("x", true) == "ok");
+  CHECK_FALSE(was_removed);
+  CHECK(c.resolve("x") == "10.0.0.2:1");
 }
 
 TEST_CASE("the reads of an idle node do not grow with the number of its names") {

@@ -66,6 +66,7 @@ enum Flag : std::uint32_t {
   kDurable = 1u << 27,            // its state is kept in a database (hooks.h)
   kStartsAsync = 1u << 28,        // its start may have to wait (start.h)
   kGrain = 1u << 29,              // is activated by its messages (grain_lifecycle.h)
+  kDisplaced = 1u << 30,          // a grain that ends only because it must leave this node
 };
 
 // An actor accepts messages if of these flags only kRunning is set.

@@ -28,6 +28,9 @@ namespace goakt::cluster {
 
 namespace {
 
+// The room in a frame for all parts of a relocation request other than the options of the actor.
+constexpr std::size_t kRelocateRequestOverhead = 1024;
+
 Error not_joined() {
   return Error(ErrorCode::cluster_quorum, "this node has not joined the cluster");
 }
@@ -100,6 +103,7 @@ class ActorDirectory::Names {
   Names(ActorSystem& system, std::shared_ptr<remote::Client> client,
         std::shared_ptr<Registry> registry, std::shared_ptr<OtherClusters> others, Options chosen)
       : options(std::move(chosen)),
+        max_record_size(client->max_frame_size() - kRelocateRequestOverhead),
         runs(make_run_claimer(RemoteAccess(system), options.store.get())),
         resolver_(
             std::make_shared<NameResolver>(system, client, std::move(registry), std::move(others))),
@@ -107,6 +111,7 @@ class ActorDirectory::Names {
             make_locator_environment(std::move(client)))) {}
 
   const Options options;
+  const std::size_t max_record_size;
   const std::unique_ptr<RunClaimer> runs;  // null without a store
 
   NameResolver& resolver() const { return *resolver_; }
@@ -232,6 +237,14 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
   if (!address) return done(unexpected(std::move(address).error()));
   ActorRecord record =
       record_of(actor, *std::move(address), names->options.is_relocatable(actor.kind()));
+  if (record.relocatable && record.options.size() > names->max_record_size)
+    return done(unexpected(
+        Error(ErrorCode::invalid_argument,
+              "the actor could never be relocated, because its dependencies have " +
+                  std::to_string(record.options.size()) + " bytes, and a frame has room for " +
+                  std::to_string(names->max_record_size))
+            .with_hint(
+                "raise remoting.max-frame-size on all nodes, or make the actor not relocatable")));
   auto on_claimed = [done = std::move(done)](Status claimed) {
     if (claimed) return done({});
     done(unexpected(explain_store_error(std::move(claimed).error())));

@@ -6,6 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
+#include "goakt/cluster/placement/grain_keeper.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <atomic>
@@ -47,7 +48,11 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
     std::atomic<std::uint64_t> moved_{0};
   };
 
-  explicit GrainHandOver(ActorSystem& system) : runtime_(system), grains_(system) {}
+  // `executor` and `store` must exist until the keeper has been closed.
+  GrainHandOver(ActorSystem& system, Executor executor, Store& store, NodeAddress self);
+
+  // Sees to it that eager grains arrive.
+  GrainKeeper& keeper() { return keeper_; }
 
   // Begins to deactivate some grains of the kind, or of each kind if it is empty, unless the store
   // of names is behind. Their running handlers have `grace` to end. Call it until none is left.
@@ -69,6 +74,7 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
  private:
   const RemoteAccess runtime_;
   const GrainAccess grains_;
+  GrainKeeper keeper_;
   std::atomic<int> releasing_{0};
   Mutex mutex_;
   std::unordered_map<GrainId, std::shared_ptr<Batch>> leaving_ GOAKT_GUARDED_BY(mutex_);

@@ -128,6 +128,20 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     return own.state == NodeState::active && is_allowed(own, id);
   }
 
+  void release(const GrainId& id, GrainEnd end) const {
+    const bool is_kept = end != GrainEnd::deactivated && must_run(id);
+    const bool is_displaced = end == GrainEnd::displaced;
+    Claims::Reason reason = Claims::Reason::stopped;
+    if (is_kept) reason = is_displaced ? Claims::Reason::offered : Claims::Reason::start_failed;
+    const std::shared_ptr<GrainHandOver>& hand_over = cluster.hand_over;
+    hand_over->begin_release();
+    const auto on_released = [hand_over](const Status&) { hand_over->end_release(); };
+    cluster.registry->serve(on_released, &Claims::release, id.path(), reason);
+    if (is_kept)
+      hand_over->keeper().keep(
+          id, is_displaced ? GrainKeeper::Cause::displaced : GrainKeeper::Cause::start_failed);
+  }
+
   Result<RemoteActor> remote_grain(const Address& grain) const {
     if (wire::is_go_grain(grain)) return RemoteActor{grain, go_route_};
     return cluster.client->remote_actor(grain);
@@ -183,6 +197,17 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   Shard& shard_of(const GrainId& id) { return shards_[id.hash() % shards_.size()]; }
 
+  // GoAkt (Go) nodes never replace a record, so none is left in their way unless a goaktd can.
+  bool must_run(const GrainId& id) const {
+    const auto is_go = [](const NodeMeta& peer) { return !peer.goaktd; };
+    const auto can_take = [&](const MemberStatus& other) {
+      return other.state == NodeState::active && other.has_grain_kind(id.kind());
+    };
+    return grains_.options_of(id.kind())->eager &&
+           (cluster.states->any_other(can_take) ||
+            std::ranges::none_of(cluster.membership->peers(), is_go));
+  }
+
   coro::Pending<Result<Pid>> start_claimed(const GrainId& id, const ActivationCause& cause) {
     return strand_of(id).call<Pid>([this, id = id, cause = cause](Callback<Pid> done) mutable {
       grains_.post(id,
@@ -205,7 +230,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         existing ? unless_ending(existing)
                  : check_can_run(id, cause).and_then([&] { return grains_.activate(id, cause); });
     if (!grain)
-      cluster.registry->serve(nullptr, &Claims::release, name, Claims::Reason::stopped);
+      release(id, GrainEnd::start_failed);
     else if (!is_held())
       grains_.give_up(id);
     return grain;
@@ -535,13 +560,8 @@ void GrainPlacer::activate_here(const GrainId& id, const ActivationCause& cause,
   open->strand_of(id).serve<Pid>(std::move(done), [&] { return open->activate_here(id, cause); });
 }
 
-void GrainPlacer::release(const GrainId& id) {
-  const auto open = protocol();
-  if (!open) return;
-  const std::shared_ptr<GrainHandOver>& hand_over = open->cluster.hand_over;
-  hand_over->begin_release();
-  const auto on_released = [hand_over](const Status&) { hand_over->end_release(); };
-  open->cluster.registry->serve(on_released, &Claims::release, id.path(), Claims::Reason::stopped);
+void GrainPlacer::release(const GrainId& id, GrainEnd end) {
+  if (const auto open = protocol()) open->release(id, end);
 }
 
 }  // namespace goakt::cluster

@@ -194,6 +194,19 @@ void PlacementService::evacuate_some_grains(Duration grace) const {
   if (const auto open = cluster()) open->hand_over.evacuate_some({}, grace);
 }
 
+bool PlacementService::is_handing_over_grains(unsigned attempts) const {
+  const auto open = cluster();
+  return open && open->hand_over.keeper().is_handing_over(attempts);
+}
+
+std::map<std::string, std::string> PlacementService::unplaced_grains() const {
+  std::map<std::string, std::string> reasons;
+  if (const auto open = cluster())
+    for (const GrainKeeper::Missing& grain : open->hand_over.keeper().missing())
+      if (grain.has_left_here) reasons.emplace(grain.id.text(), grain.reason);
+  return reasons;
+}
+
 void PlacementService::hand_over_grains(const wire::HandOverGrains& request,
                                         std::function<void(std::uint64_t)> done) {
   const auto open = cluster();

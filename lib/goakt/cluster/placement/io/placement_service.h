@@ -101,6 +101,11 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   coro::Task<std::vector<GrainHost>> query_grain_loads() const;
   // See GrainHandOver::evacuate_some.
   void evacuate_some_grains(Duration grace) const;
+  // See GrainKeeper::is_handing_over.
+  bool is_handing_over_grains(unsigned attempts) const;
+  // Returns the eager grains that have left this node and have not been seen on another one, each
+  // with the reason.
+  std::map<std::string, std::string> unplaced_grains() const;
 
   // From now on, move() does not wait for other members, whose moves continue. For a node that
   // stops.

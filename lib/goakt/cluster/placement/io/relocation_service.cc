@@ -11,6 +11,7 @@
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/io/crash_check.h"
+#include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/relocator.h"
@@ -60,7 +61,7 @@ RelocatorOptions RelocationService::relocator_options() {
   options.departed_go_nodes = cluster_.departed_go_nodes;
   options.singletons = cluster_.singletons;
   options.activate_grain = [this](const GrainId& id) {
-    static_cast<void>(RemoteAccess(system_).tell(id, Message::make<ActivateGrain>(), {}));
+    cluster_.hand_over->keeper().keep(id, GrainKeeper::Cause::owner_gone);
   };
   options.log = cluster_.log;
   options.name_of = std::bind_front(&MemberList::name_of, cluster_.membership);
@@ -101,11 +102,19 @@ void RelocationService::wake() {
 }
 
 RelocatorStatus RelocationService::status(std::size_t examples) const {
-  return relocator_->status(examples);
+  RelocatorStatus status = relocator_->status(examples);
+  for (const GrainKeeper::Missing& grain : cluster_.hand_over->keeper().missing()) {
+    if (grain.failures == 0) continue;
+    ++status.waiting;
+    if (status.examples.size() < examples)
+      status.examples.push_back({grain.id.text(), grain.reason});
+  }
+  return status;
 }
 
 void RelocationService::stop() {
   relocator_->close();
+  cluster_.hand_over->keeper().close();
 }
 
 void RelocationService::hand_over_singletons() {

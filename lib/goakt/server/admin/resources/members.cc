@@ -234,7 +234,8 @@ tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_els
     return !member.self && member.is_present() && member.node &&
            member.node->remoting_address() == record->owner.node;
   };
-  if (!record || std::ranges::none_of(node.cluster()->members.members(), is_owner))
+  if (!record || record->owner.number == cluster::NodeSession::kNone ||
+      std::ranges::none_of(node.cluster()->members.members(), is_owner))
     return std::nullopt;
   return record;
 }

@@ -5,6 +5,7 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/metered_store.h"
@@ -123,11 +124,29 @@ Prepared activate_grain(const Request& request, const operations::LocalNode& nod
   return PlannedChange{"grain.activate", id.to_string(), "would activate " + id.to_string(), run};
 }
 
+// Ends the attempts to activate an eager grain that runs on no node. For any other grain, the
+// result is `not_active`.
+Prepared remove_waiting_grain(const GrainId& id, const operations::LocalNode& node,
+                              const ProblemDetails& not_active) {
+  if (node.registry() == nullptr || !id.validate()) return problem(not_active);
+  const cluster::WaitingActors waiting = node.registry()->relocator.waiting_actors();
+  const auto found = waiting.find(id.path());
+  if (!found) return problem(found.error());
+  if (!*found) return problem(not_active);
+  const auto run = [id, waiting, grain = **found, &node]() -> HandlerResult {
+    if (const Status removed = waiting.remove(grain); !removed) return problem(removed.error());
+    return json_response(grain_in_state(id, "deactivated")
+                             .set("node", node.name_of(grain.record.owner.node.text())));
+  };
+  return PlannedChange{"grain.deactivate", id.to_string(),
+                       "would deactivate " + id.to_string() + ", which waits for a node", run};
+}
+
 Prepared deactivate_grain(const Request& request, const operations::LocalNode& node,
                           AdminMetrics& admin_metrics) {
   const GrainId id = requested_grain(request);
   const auto actor = find_active_grain(id, request, node);
-  if (!actor) return problem(actor.error());
+  if (!actor) return remove_waiting_grain(id, node, actor.error());
   const auto run = [id, actor = *actor, &request, &node, &admin_metrics]() -> HandlerResult {
     const auto slot = admin_metrics.begin_wait();
     if (!slot) return problem(too_many_waits());
