@@ -324,17 +324,16 @@ void Session::show_plan(const Json& plan) {
                             {"FROM", "from", FieldType::text, 70},
                             {"TO", "to", FieldType::text, 90},
                             {"REASON", "reason", FieldType::text, 80}}};
-  static const Schema schedule{"ScheduleMove",
+  static const Schema schedule{"EndingSchedule",
                                "schedule",
                                "ref",
                                {{"SCHEDULE", "ref", FieldType::text, 1000},
                                 {"TARGET", "target", FieldType::text, 70},
-                                {"TO", "to", FieldType::text, 90},
                                 {"REASON", "reason", FieldType::text, 80}}};
   if (!out().is_plain_table()) return out().object(schema_of("plan"), plan);
   if (const auto moves = plan.items("detail.moves"); !moves.empty()) out().list(move, moves);
-  if (const auto moves = plan.items("detail.schedules"); !moves.empty())
-    out().list(schedule, moves);
+  if (const auto ending = plan.items("detail.schedules"); !ending.empty())
+    out().list(schedule, ending);
   out().raw(printable(plan.text("summary", plan.dump())) + "\n");
 }
 

@@ -80,28 +80,14 @@ std::string remaining_lines(const Json& operation) {
   return text;
 }
 
-// "handed over 2 schedules; 1 ends with NODE\n  tick: its target is not relocatable", or "".
-std::string schedule_lines(const Json& operation) {
-  std::size_t moved = 0;
-  std::size_t staying = 0;
-  std::string reasons;
-  for (const Json& schedule : operation.items("result.schedules")) {
-    if (schedule.text("reason").empty())
-      ++moved;
-    else if (++staying <= kFailuresShown)
-      reasons += "\n  " + cell_at(schedule, "ref") + ": " + cell_at(schedule, "reason");
-  }
-  if (moved + staying == 0) return {};
-  std::string text =
-      "handed over " + std::to_string(moved) + (moved == 1 ? " schedule" : " schedules");
-  if (staying != 0)
-    text += "; " + std::to_string(staying) + (staying == 1 ? " ends with " : " end with ") +
-            cell_at(operation, "target") + reasons;
-  if (const auto unlisted = operation.count("result.schedulesTruncated").value_or(0); unlisted != 0)
-    text += "\n  " + std::to_string(unlisted) + " more are not counted: goaktctl schedule list";
-  else if (staying > kFailuresShown)
-    text += "\n  all schedules: goaktctl op get " + cell_at(operation, "id") + " -o json";
-  return text;
+// "2 schedules end with NODE: ...", or "".
+std::string ending_schedules_line(const Json& operation) {
+  const auto ending = operation.items("result.schedules").size() +
+                      operation.count("result.schedulesTruncated").value_or(0);
+  if (ending == 0) return {};
+  const std::string node = cell_at(operation, "target");
+  return std::to_string(ending) + (ending == 1 ? " schedule ends with " : " schedules end with ") +
+         node + ": goaktctl op get " + cell_at(operation, "id") + " -o json";
 }
 
 // "\n  20 of cart did not move to NODE: REASON" for each transfer that is incomplete.
@@ -183,7 +169,7 @@ int await_operation(Session& session, Json& operation) {
                  staying_grain_lines(operation));
   if (const std::string remaining = remaining_lines(operation); !remaining.empty())
     session.info(remaining);
-  if (const std::string schedules = schedule_lines(operation); !schedules.empty())
+  if (const std::string schedules = ending_schedules_line(operation); !schedules.empty())
     session.info(schedules);
   return exit;
 }

@@ -481,12 +481,18 @@ void ClusterServices::update_status() {
   for (GrainKindMetric& kind : grains.metrics())
     if (cluster::has_role(self_.roles, grains.options_of(kind.kind)->actor.role))
       kinds.push_back(std::move(kind.kind));
+  std::vector<std::string> unguarded = kinds;
+  std::erase_if(unguarded, [this](const std::string& name) {
+    const Kind* const kind = kinds_.find(name);
+    return kind == nullptr || (kind->exposure != nullptr && kind->exposure->authorize != nullptr);
+  });
   const storage::Client* const database = state_client(system_);
   const bool lacks_database = database != nullptr && !database->write_health();
   states_->change_own([&](cluster::MemberStatus& status) {
     // The handlers of a kind never change.
     if (kinds != status.grain_kinds) status.grain_handlers = digests_of_handlers(grains, kinds);
     status.grain_kinds = std::move(kinds);
+    status.unguarded_kinds = std::move(unguarded);
     status.lacks_database = lacks_database;
     status.is_overloaded = grains.is_overloaded();
   });

@@ -36,6 +36,7 @@
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
+#include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/state_engine.h"
@@ -485,10 +486,8 @@ Status Node::stop() {
   if (storage::Client* const client = state_client(*system_)) client->poller().retire();
   const std::uint64_t earlier_dead_letters = system_->dead_letters_count();
   Status stopped = application_->stop(HookTime::before_drain, *system_);
-  if (maintenance_)
-    maintenance_->shut_down();
-  else
-    operations::log_ending_schedules(operations::staying_schedules(*system_), options_.log);
+  if (maintenance_) maintenance_->shut_down();
+  operations::log_ending_schedules(*system_, options_.log);
   services_->hand_over();
   crashes_->note_stop();
   if (maintenance_) maintenance_->finish_forwarding();

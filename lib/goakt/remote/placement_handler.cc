@@ -9,8 +9,6 @@
 
 namespace goakt::remote {
 
-using goaktd::v1::AdoptScheduleRequest;
-using goaktd::v1::AdoptScheduleResponse;
 using goaktd::v1::GrainLoadsRequest;
 using goaktd::v1::GrainLoadsResponse;
 using goaktd::v1::HandOverGrainsRequest;
@@ -89,54 +87,7 @@ Status read_outcome(const MoveActorsResponse::Outcome& outcome) {
   return fail(ErrorCode::internal, outcome.message());
 }
 
-ScheduleSnapshot read_schedule(const AdoptScheduleRequest& query) {
-  using Kind = ScheduleInfo::Kind;
-  ScheduleSnapshot schedule{
-      .info = {.reference = query.reference(),
-               .target = query.target(),
-               .kind = !query.cron().empty()      ? Kind::cron
-                       : query.interval_ns() != 0 ? Kind::interval
-                                                  : Kind::once,
-               .paused = query.paused(),
-               .due_in = std::chrono::nanoseconds(query.due_in_ns()),
-               .interval = std::chrono::nanoseconds(query.interval_ns()),
-               .cron = query.cron()},
-      .due = std::chrono::sys_seconds(std::chrono::seconds(query.cron_due_unix_seconds())),
-      .zone = query.is_local_time() ? Zone::local : Zone::utc,
-      .is_shared = query.is_shared(),
-      .type = query.message_type(),
-      .bytes = query.message()};
-  for (const auto& entry : query.metadata()) schedule.metadata.emplace(entry.first, entry.second);
-  return schedule;
-}
-
-RequestResult<AdoptScheduleResponse> adopt_schedule(const HandlerContext& node,
-                                                    const ScheduleSnapshot& schedule) {
-  const Status adopted = is_cordoned(node)
-                             ? Status(fail(ErrorCode::no_eligible_node, "the node is cordoned"))
-                             : ScheduleAccess(node.system).adopt(schedule);
-  if (!adopted) return tl::unexpected(wire::to_remote_whole(adopted.error()));
-  return AdoptScheduleResponse();
-}
-
 }  // namespace
-
-wire::Encoded<void> AdoptSchedule::encode(const HostPort&) const {
-  AdoptScheduleRequest query;
-  query.set_reference(schedule.info.reference);
-  query.set_target(schedule.info.target);
-  query.set_paused(schedule.info.paused);
-  query.set_due_in_ns(schedule.info.due_in.count());
-  query.set_interval_ns(schedule.info.interval.count());
-  query.set_cron(schedule.info.cron);
-  query.set_cron_due_unix_seconds(schedule.due.time_since_epoch().count());
-  query.set_is_local_time(schedule.zone == Zone::local);
-  query.set_is_shared(schedule.is_shared);
-  query.set_message_type(schedule.type);
-  query.set_message(schedule.bytes);
-  for (const auto& [key, value] : schedule.metadata) (*query.mutable_metadata())[key] = value;
-  return wire::expect<AdoptScheduleResponse>(std::move(query));
-}
 
 wire::Encoded<std::vector<Status>> MoveRequest::encode(const HostPort&) const {
   MoveActorsRequest query;
@@ -188,15 +139,6 @@ void add_placement_requests(Handlers& handlers, HandlerContext& node) {
                [&node](const Request& request, Responder responder) {
                  serve_hand_over(node, request, std::move(responder));
                });
-
-  using Adoption = BlockingWork<AdoptScheduleResponse>;
-  handle_change<AdoptScheduleRequest, AdoptScheduleResponse>(
-      handlers, node, "schedule",
-      [&node](const AdoptScheduleRequest& query, const Request&) -> RequestResult<Adoption> {
-        if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
-        return Adoption(
-            [&node, schedule = read_schedule(query)] { return adopt_schedule(node, schedule); });
-      });
 
   using Work = BlockingWork<MoveActorsResponse>;
   handle_change<MoveActorsRequest, MoveActorsResponse, ThreadPool::placement>(

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "goakt/actor/timers/schedule_access.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -33,14 +32,6 @@ struct GOAKT_INTERNAL_API MoveRequest {
   std::string target;  // the id of a member
   // How long an actor may take to finish its message.
   Duration grace{};
-  wire::Encoded<Response> encode(const HostPort& node) const;
-};
-
-// Calls ScheduleAccess::adopt of another goaktd. Errors: those of that function; no_eligible_node
-// if the member is not active.
-struct GOAKT_INTERNAL_API AdoptSchedule {
-  using Response = void;
-  ScheduleSnapshot schedule;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 

@@ -125,12 +125,28 @@ class Parcel final : public goakt::Durable<shop::Parcel> {
       goakt::indexes("status", "grams", SHOP_VERSION == 1 ? "carrier" : "city");
 };
 
+#if SHOP_VERSION == 2
+// A new kind without `authorize`, whose events have a new type.
+class Shelf final : public goakt::Durable<shop::Cart> {
+  shop::SetLabel set_label(const shop::SetLabel& order) {
+    record(order);
+    return order;
+  }
+
+ public:
+  static constexpr std::string_view kind = "shop.shelf";
+  static constexpr auto handles = goakt::handlers(&Shelf::set_label);
+  static constexpr auto exposes = goakt::messages<shop::SetLabel>();
+};
+#endif
+
 }  // namespace
 
 GOAKT_PLUGIN("shop", plugin) {
   plugin.grain<Basket<false>>({.deactivate_after = 1h});
   plugin.grain<Parcel>({.deactivate_after = 1h});
 #if SHOP_VERSION == 2
+  plugin.grain<Shelf>();
   plugin.grain<Basket<true>>({.deactivate_after = 1h});
 #endif
 }

@@ -1,5 +1,4 @@
 #include "goakt/actor/ports/directory.h"
-#include "goakt/actor/timers/schedule_access.h"
 #include "seeded_system.h"
 
 #include <doctest/doctest.h>
@@ -347,85 +346,6 @@ TEST_CASE("nodes share the cron schedules that have a reference") {
   const std::string received = journal.read();
   CHECK(std::count(received.begin(), received.end(), 's') == 2);  // of "shared"
   CHECK(std::count(received.begin(), received.end(), 'w') == 2);  // of "own"
-}
-
-TEST_CASE("an adopted schedule continues with the first run that its former node has not made") {
-  Fixture from;
-  Fixture to;
-  const ScheduleAccess source(*from.system), target(*to.system);
-  const auto message = [] {
-    return Message::of(UnknownMessage{"shop.Report", "bytes"})
-        .with_context(make_context({{"tenant", "7"}}))
-        .with_idempotency_key("key");
-  };
-  REQUIRE(from.system->schedule("sink", message(), 1h, {.reference = "every"}));
-  REQUIRE(from.system->schedule_once("sink", message(), 1h, {.reference = "paused"}));
-  REQUIRE(from.system->schedule_cron("sink", message(), "0 0 0 * * *",
-                                     {.reference = "cron", .zone = Zone::utc}));
-  from.system.advance(10min);
-  REQUIRE(from.system->pause_schedule("paused"));
-  CHECK(std::ranges::none_of(source.origins(), &ScheduleOrigin::is_by_operator));
-  const Duration until_midnight = from.system->find_schedule("cron")->due_in;
-  for (const char* reference : {"every", "paused", "cron"}) {
-    const auto snapshot = source.take(reference);
-    REQUIRE(snapshot);
-    REQUIRE(target.adopt(*snapshot));
-    CHECK(target.adopt(*snapshot).error().code() == ErrorCode::schedule_already_exists);
-  }
-  CHECK(source.origins().empty());
-  CHECK(std::ranges::all_of(target.origins(), &ScheduleOrigin::is_by_operator));
-
-  // The clock of the target was ten minutes behind, which only cron notices.
-  to.system.advance(10min);
-  CHECK(to.system->find_schedule("cron")->due_in == until_midnight);
-  CHECK(to.system->find_schedule("every")->due_in == 40min);
-  to.system.advance(1h);
-  const auto paused = target.take("paused");
-  REQUIRE(paused);
-  CHECK(paused->info.paused);
-  CHECK(paused->info.due_in == 50min);
-  CHECK(paused->type == "shop.Report");
-  CHECK(paused->bytes == "bytes");
-  CHECK(paused->metadata.at("tenant") == "7");
-  CHECK(paused->metadata.at(std::string(kIdempotencyKeyHeader)) == "key");
-}
-
-TEST_CASE("a shared schedule is merged only with a copy that does the same") {
-  SeededSystem system({}, {.directory = std::make_shared<Sharing>()});
-  const ScheduleAccess schedules(*system);
-  const auto create = [&] {
-    return system->schedule_cron("sink", Message::of(UnknownMessage{"shop.Report", "bytes"}),
-                                 "0 0 0 * * *", {.reference = "nightly"});
-  };
-  REQUIRE(create());
-  const auto taken = schedules.take("nightly");
-  REQUIRE(taken);
-  REQUIRE(create());
-  std::vector<ScheduleSnapshot> others(3, *taken);
-  others[0].info.target = "another";
-  others[1].info.cron = "0 0 1 * * *";
-  others[2].type = "shop.Invoice";
-  for (const ScheduleSnapshot& other : others) CHECK(!schedules.adopt(other));
-  CHECK(!schedules.origins().at(0).is_by_operator);
-  CHECK(schedules.adopt(*taken));
-  CHECK(schedules.origins().at(0).is_by_operator);
-}
-
-TEST_CASE("a snapshot with impossible times is refused") {
-  Fixture f;
-  const ScheduleAccess schedules(*f.system);
-  ScheduleSnapshot snapshot{.info = {.reference = "x", .target = "sink"}, .type = "shop.Report"};
-  snapshot.info.due_in = Duration::max();
-  CHECK(!schedules.adopt(snapshot));
-  snapshot.info.due_in = 1s;
-  snapshot.info.kind = ScheduleInfo::Kind::interval;
-  CHECK(!schedules.adopt(snapshot));
-  snapshot.info.kind = ScheduleInfo::Kind::cron;
-  snapshot.info.cron = "@daily";
-  snapshot.due = std::chrono::sys_seconds::max();
-  CHECK(!schedules.adopt(snapshot));
-  snapshot.info.kind = ScheduleInfo::Kind::once;
-  CHECK(schedules.adopt(snapshot));
 }
 
 }  // namespace scheduler_test

@@ -32,14 +32,6 @@ Result<CronSchedule> CronSchedule::start(CronExpression expression, Zone zone, c
   return schedule;
 }
 
-CronSchedule CronSchedule::continue_at(std::chrono::sys_seconds due, CronExpression expression,
-                                       Zone zone, const Clock& clock) {
-  CronSchedule schedule(std::move(expression), zone);
-  schedule.offset_ = offset_of(clock);
-  schedule.due_ = due;
-  return schedule;
-}
-
 bool CronSchedule::resume(const Clock& clock) {
   offset_ = offset_of(clock);
   return continue_after(whole_seconds(clock.wall()));

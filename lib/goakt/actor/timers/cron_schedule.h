@@ -19,10 +19,6 @@ class CronSchedule {
   [[nodiscard]] static Result<CronSchedule> start(CronExpression expression, Zone zone,
                                                   const Clock& clock);
 
-  // Continues a schedule of another node with the run at `due`, which may have passed.
-  static CronSchedule continue_at(std::chrono::sys_seconds due, CronExpression expression,
-                                  Zone zone, const Clock& clock);
-
   // The time of the next run.
   std::chrono::sys_seconds due() const { return due_; }
 
@@ -30,8 +26,6 @@ class CronSchedule {
   Duration interval() const;
 
   const std::string& text() const { return expression_.text(); }
-
-  Zone zone() const { return zone_; }
 
   // When to call is_due() next: at the time of the next run, or earlier, to notice that the clock
   // has been changed.

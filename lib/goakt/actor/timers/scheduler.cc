@@ -7,6 +7,7 @@
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ports/remote_cell.h"
 #include "goakt/actor/system.h"
+#include "goakt/actor/timers/scheduled_send.h"
 #include "goakt/base/uuid.h"
 
 #include <algorithm>
@@ -117,7 +118,7 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
       erase(job);
       return fail(ErrorCode::dead);
     }
-    if (!job->paused) arm(job);
+    arm(job);
   }
   if (directory_ != nullptr && job->pinned_target)
     directory_->resolve(actor->name(), [job](const Result<Pid>& named) {
@@ -286,6 +287,16 @@ Scheduler& scheduler_of(const System& system) {
 }  // namespace goakt::internal
 
 namespace goakt {
+
+void send_scheduled(const ActorSystem& system, Ref to, Message message) {
+  internal::System& runtime = internal::System::of(system);
+  const auto held = std::make_shared<Message>(std::move(message));
+  runtime.timers.after(Duration::zero(), [&runtime, to = std::move(to), held] {
+    auto* const envelope = held->release();
+    envelope->origin = internal::origin_of_actor(Pid());
+    internal::deliver_or_dead_letter(runtime, to, envelope);
+  });
+}
 
 Result<std::string> ActorSystem::add_once(RefView to, Message message,
                                           std::chrono::nanoseconds delay, ScheduleOptions options) {

@@ -7,7 +7,6 @@
 #include "goakt/actor/ref.h"
 #include "goakt/actor/scheduler.h"
 #include "goakt/actor/timers/cron_schedule.h"
-#include "goakt/actor/timers/schedule_access.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
@@ -64,12 +63,6 @@ class Scheduler final : public ScheduleHooks {
   Result<ScheduleInfo> info(std::string_view reference) const;
   std::vector<ScheduleInfo> list() const;
 
-  // See ScheduleAccess.
-  void set_by_operator(std::string_view reference);
-  std::vector<ScheduleOrigin> origins() const;
-  Result<ScheduleSnapshot> take(std::string_view reference);
-  Status adopt(const ScheduleSnapshot& snapshot);
-
  private:
   using Kind = ScheduleInfo::Kind;
 
@@ -85,7 +78,6 @@ class Scheduler final : public ScheduleHooks {
     Duration interval{};
     std::optional<CronSchedule> times;  // cron
     bool is_shared = false;             // one node of the cluster sends the message
-    bool is_by_operator = false;
     // The target runs on another member and may outlive it, so the messages go to its name.
     std::atomic<bool> is_by_name{false};
     TimePoint due{};  // once, interval

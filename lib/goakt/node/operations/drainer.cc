@@ -12,6 +12,7 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/internal/waiting_tells.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/remote/stream_refs/drain.h"
@@ -85,17 +86,6 @@ void report_grains(Operation& operation, const Dependencies& deps, std::size_t b
       operation.item_failed(
           {kind.kind, "grain", problem_of(ErrorCode::request_timeout),
            "grains of this kind that are still active: " + std::to_string(kind.active)});
-}
-
-// Completes the result of the operation.
-void report_schedules(Operation& operation, std::vector<ScheduleMove> moves) {
-  if (moves.empty()) return;
-  for (const ScheduleMove& move : moves)
-    if (move.failure)
-      operation.item_failed({move.reference, "schedule", *move.failure, move.reason});
-  Json result;
-  describe_schedule_moves(std::move(moves), result);
-  operation.add_result(std::move(result));
 }
 
 // The last step of a drain. `tells` is the number of those that still depend on the node, which is
@@ -230,15 +220,6 @@ std::vector<cluster::PlacedActor> Drainer::local_actors() const {
   return actors;
 }
 
-ScheduleScope Drainer::schedule_scope(std::vector<std::string> to) const {
-  return {std::move(to), [this] { return local_actors(); }};
-}
-
-std::vector<ScheduleMove> Drainer::plan_schedules(const DrainRequest& request) const {
-  const ScheduleScope scope = schedule_scope(request.to);
-  return *coro::block_on([&] { return plan_schedule_moves(deps_, scope); });
-}
-
 std::size_t Drainer::count_movable_actors() const {
   return static_cast<std::size_t>(
       std::ranges::count_if(local_actors(), [](const cluster::PlacedActor& actor) {
@@ -358,14 +339,10 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
       co_return fail(ErrorCode::cluster_quorum, enough.error().detail());
     }
   }
-  // They move first, so that the drain waits for the last messages that they have sent from here.
-  operation.set_phase("moving-schedules");
-  const ScheduleScope scope = schedule_scope(request.to);
-  auto schedules = co_await move_schedules(deps_, scope, operation.stop_token());
-  operation.set_phase("");
   Status ended;
   if (request.moves_actors) ended = co_await drain(operation, request);
-  report_schedules(operation, std::move(schedules));
+  if (Json result; describe_ending_schedules(deps_.system, result) != 0)
+    operation.add_result(std::move(result));
 
   const bool is_complete = ended && operation.status().failed == 0;
   const bool leaves = request.leaves && (is_complete || request.is_forced);
@@ -433,10 +410,6 @@ coro::Task<> Drainer::shut_down() {
   // theirs.
   const bool has_drained_grains = had_grains && grains.count() == 0;
   co_await enter(NodeState::leaving, cause);
-  // These are the schedules that no drain has moved. A node that is leaving gets no further ones.
-  const ScheduleScope scope = schedule_scope({});
-  const auto schedules = co_await move_schedules(deps_, scope, skipped_.get_token());
-  log_ending_schedules(schedules, deps_.log);
 
   // Clients need time to finish their requests, and to fetch the result of the operation.
   const Duration linger = deps_.settings().get(config::kShutdownLinger);

@@ -8,7 +8,6 @@
 #include "goakt/node/operations/move_operation.h"
 #include "goakt/node/operations/operation_runner.h"
 #include "goakt/node/operations/operations.h"
-#include "goakt/node/operations/schedule_moves.h"
 
 #include <atomic>
 #include <cstddef>
@@ -61,8 +60,6 @@ class GOAKT_INTERNAL_API Drainer {
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
   // kind_not_registered.
   [[nodiscard]] OrProblem<cluster::MovePlan> plan(const DrainRequest& request);
-  // Returns what would become of the schedules of this node.
-  std::vector<ScheduleMove> plan_schedules(const DrainRequest& request) const;
   // Starts the operation "node.drain", or "node.leave" if no actors move.
   [[nodiscard]] OrProblem<OperationPtr> start(DrainRequest request);
 
@@ -70,7 +67,6 @@ class GOAKT_INTERNAL_API Drainer {
   bool has_decided_to_leave() const { return has_decided_to_leave_; }
 
   // Prepares the stop of the node as the settings shutdown.* say. Replaces a drain that is running.
-  // Schedules are handed over even without a drain.
   coro::Task<> shut_down();
   // The last step before the actors stop. Refuses further moves, and waits while messages arrive
   // for actors that have moved, or tells depend on this node. The latter ends at
@@ -90,7 +86,6 @@ class GOAKT_INTERNAL_API Drainer {
   OrProblem<void> check_survivors() const;
   std::size_t count_active_others() const;
   std::vector<cluster::PlacedActor> local_actors() const;
-  ScheduleScope schedule_scope(std::vector<std::string> to) const;
   // Singletons are not counted, because they are handed over afterwards.
   std::size_t count_movable_actors() const;
   coro::Task<Result<cluster::MovePlan>> plan_for(std::vector<cluster::PlacedActor> actors,

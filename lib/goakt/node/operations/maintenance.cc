@@ -31,6 +31,7 @@ coro::Task<> Maintenance::open() {
   static_cast<void>(co_await rules().fetch());
   co_await placement().announce();
   runner_.strand().start(run());
+  runner_.strand().start(schedules_.run());
 }
 
 coro::Task<> Maintenance::run() {

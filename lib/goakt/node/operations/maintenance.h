@@ -7,6 +7,7 @@
 #include "goakt/node/operations/drainer.h"
 #include "goakt/node/operations/operation_runner.h"
 #include "goakt/node/operations/rebalancer.h"
+#include "goakt/node/operations/stored_schedules.h"
 
 #include <string>
 #include <vector>
@@ -26,6 +27,8 @@ class GOAKT_INTERNAL_API Maintenance {
   cluster::PlacementService& placement() { return deps_.placement; }
 
   cluster::SharedRules& rules() { return deps_.rules; }
+
+  StoredSchedules& schedules() { return schedules_; }
 
   Drainer& drainer() { return drainer_; }
 
@@ -55,6 +58,7 @@ class GOAKT_INTERNAL_API Maintenance {
 
   const Dependencies deps_;
   OperationRunner runner_;
+  StoredSchedules schedules_{deps_, runner_.strand()};
   Drainer drainer_;
   Rebalancer rebalancer_;
 };

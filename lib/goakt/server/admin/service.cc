@@ -169,7 +169,8 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   });
   service->started_ = true;
   if (remoting != nullptr)
-    service->forwarded_requests_ = std::make_unique<ForwardedRequests>(node, *service->pipeline_);
+    service->forwarded_requests_ =
+        std::make_unique<ForwardedRequests>(node, *service->pipeline_, service->pump_);
   return service;
 }
 

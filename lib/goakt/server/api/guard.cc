@@ -2,7 +2,10 @@
 
 #include "goakt/actor/message/exposure.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/base/text.h"
+#include "goakt/cluster/members/io/member_states.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/server/common/gateway/ask_problem.h"
 #include "goakt/server/common/gateway/converter.h"
@@ -22,6 +25,31 @@ const Kind* kind_of_grain(const GrainId& grain, const operations::LocalNode& nod
   return kind != nullptr && kind->grain ? kind : nullptr;
 }
 
+// Returns true if other members have the kind, and none of them declares `authorize` for it. The
+// mere absence of that function would open the events as soon as those members are down.
+bool is_unguarded_elsewhere(const GrainId& grain, const operations::LocalNode& node) {
+  if (node.registry() == nullptr) return false;
+  const std::string kind = lower_case(grain.kind());
+  const auto is_unguarded = [&](const cluster::MemberStatus& member) {
+    return std::ranges::count(member.unguarded_kinds, kind) != 0;
+  };
+  const auto is_guarded = [&](const cluster::MemberStatus& member) {
+    return member.has_grain_kind(kind) && !is_unguarded(member);
+  };
+  const auto& states = node.registry()->maintenance.placement().states();
+  return states->any_other(is_unguarded) && !states->any_other(is_guarded);
+}
+
+ProblemDetails lacks_kind(const GrainId& grain, const operations::LocalNode& node) {
+  const Problem code =
+      server::has_newer_member(node) ? Problem::cluster_unavailable : Problem::kind_not_found;
+  return ProblemDetails(code, "this node lacks the kind \"" + grain.kind() +
+                                  "\", so it cannot tell who may read its events")
+      .with_hint(
+          "use a node that has the kind; to read the feed without it, list the other "
+          "kinds in the parameter kind");
+}
+
 OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
                            const operations::LocalNode& node) {
   const Kind* const kind = kind_of_grain(grain, node);
@@ -35,9 +63,8 @@ OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
                            const operations::LocalNode& node) {
   const Kind* const kind = kind_of_grain(grain, node);
   const Status allowed = goakt::internal::check_reader(exposure_of(kind), caller, grain.name());
-  if (allowed) return {};  // The feed applies check_has_kind().
-  if (kind == nullptr && server::has_newer_member(node))
-    return check_has_kind(node, grain.to_string());
+  if (allowed) return {};  // The feed applies check_serves_events().
+  if (kind == nullptr && server::has_newer_member(node)) return problem(lacks_kind(grain, node));
   return problem(server::problem_of_ask(allowed.error()).disclosed());
 }
 
@@ -88,16 +115,10 @@ OrProblem<void> check_access(const server::Request& request, const operations::L
   return check_grain(GrainId(request.query_value("actor")), request, node);
 }
 
-OrProblem<void> check_has_kind(const operations::LocalNode& node, std::string_view grain_id) {
+OrProblem<void> check_serves_events(const operations::LocalNode& node, std::string_view grain_id) {
   const GrainId grain(grain_id);
-  if (kind_of_grain(grain, node) != nullptr) return {};
-  const Problem code =
-      server::has_newer_member(node) ? Problem::cluster_unavailable : Problem::kind_not_found;
-  return problem(
-      ProblemDetails(code, "this node lacks the kind \"" + grain.kind() +
-                               "\", so it cannot tell who may read its events")
-          .with_hint("use a node that has the kind; to read the feed without it, list the other "
-                     "kinds in the parameter kind"));
+  if (kind_of_grain(grain, node) != nullptr || is_unguarded_elsewhere(grain, node)) return {};
+  return problem(lacks_kind(grain, node));
 }
 
 server::EventFilter event_filter_of(const server::Request& request,

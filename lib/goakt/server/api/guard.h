@@ -24,9 +24,10 @@ namespace goakt::api {
 // cluster_unavailable if only a newer member can decide.
 OrProblem<void> check_access(const server::Request& request, const operations::LocalNode& node);
 
-// A node serves only the events of kinds that it has, because it cannot know what `authorize` of
-// another kind would say. Problems: cluster_unavailable during an update, otherwise kind_not_found.
-OrProblem<void> check_has_kind(const operations::LocalNode& node, std::string_view grain_id);
+// A node cannot run the `authorize` of a kind that it lacks, so it serves the events of such a kind
+// only if the members that have it declare none. Problems: cluster_unavailable during an update,
+// otherwise kind_not_found.
+OrProblem<void> check_serves_events(const operations::LocalNode& node, std::string_view grain_id);
 
 // Returns true if the caller is no end user, and `authorize` admits it to the kind as a whole, for
 // which the empty name stands. A count or a cursor tells about grains that a page would omit.

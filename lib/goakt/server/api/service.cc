@@ -75,7 +75,7 @@ Service::Service(const config::Settings& settings, node::Node& node)
       calls_(node.local(), node.types(), settings),
       queries_(node.local(), node.types()),
       feed_(node.local(), node.types(), counters_->streams,
-            std::bind_front(&check_has_kind, std::cref(node.local()))) {
+            std::bind_front(&check_serves_events, std::cref(node.local()))) {
   add_routes();
 }
 

@@ -67,6 +67,18 @@ void inspect_members(MemberInspection& in) {
            "all members are cordoned, so actors can neither be placed nor relocated");
 }
 
+// A member that has left in order is no fault, and is soon forgotten, so this counts those that
+// remain. It is only a warning, because each step of a rolling update can cause it.
+void inspect_redundancy(MemberInspection& in) {
+  const std::size_t quorum = in.cluster.quorum();
+  // The finding about a failed member already says how many further failures the cluster survives.
+  if (quorum > 1 && in.cluster.size() == quorum &&
+      std::ranges::none_of(in.members, &cluster::MemberInfo::has_failed))
+    in.add(FindingKind::redundancy, {},
+           "the next failure stops the cluster, because the quorum needs all " +
+               std::to_string(quorum) + " members that are present");
+}
+
 void inspect_node_names(MemberInspection& in) {
   std::set<std::string> names;
   for (const cluster::MemberInfo& member : in.members)
@@ -294,8 +306,8 @@ void inspect_readiness(Inspection& in) {
 }
 
 void inspect_cluster(MemberInspection& in) {
-  for (const auto check : {inspect_members, inspect_node_names, inspect_ports, inspect_resolver,
-                           inspect_store, inspect_discovery, inspect_datacenters})
+  for (const auto check : {inspect_members, inspect_redundancy, inspect_node_names, inspect_ports,
+                           inspect_resolver, inspect_store, inspect_discovery, inspect_datacenters})
     check(in);
   if (const operations::Registry* const registry = in.node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules}) check(in, *registry);

@@ -38,6 +38,8 @@ constexpr std::string_view severity_word(Severity severity) {
   X(split_brain, "split-brain", critical,                                                          \
     "restore the network; if those members do not run: goaktctl cluster down-unreachable")         \
   X(quorum, "quorum", critical, "start the missing members, or restore the network to them")       \
+  X(redundancy, "redundancy", warning,                                                             \
+    "start another member, or lower cluster.minimum-peers-quorum")                                 \
   X(leader, "leader", critical, "look for invalid metadata in goaktctl members -o json")           \
   X(store, "store", critical,                                                                      \
     "with etcd, check etcdctl endpoint health and etcdctl alarm list; with the map, check "        \

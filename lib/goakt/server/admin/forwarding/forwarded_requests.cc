@@ -4,6 +4,7 @@
 #include "goakt/node/remoting.h"
 #include "goakt/remote/admin_request.h"
 #include "goakt/remote/service.h"
+#include "goakt/server/admin/forwarding/stream_relay.h"
 #include "goakt/server/admin/pipeline/request_pipeline.h"
 #include "goakt/server/common/gateway/converter.h"
 
@@ -43,8 +44,8 @@ remote::AdminResponse refusal_of_forwarded(const remote::AdminRequest& forwarded
 
 }  // namespace
 
-ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline)
-    : remoting_(*node.remoting()), node_(node.local()), pipeline_(pipeline) {
+ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline, StreamPump& pump)
+    : remoting_(*node.remoting()), node_(node.local()), pipeline_(pipeline), pump_(pump) {
   remoting_.set_admin_handler([this, &node](remote::AdminRequest forwarded, auto respond) {
     const bool converts = Converter::is_conversion(forwarded);
     Quota::Share share =
@@ -73,6 +74,7 @@ ForwardedRequests::~ForwardedRequests() {
 }
 
 remote::AdminResponse ForwardedRequests::handle(remote::AdminRequest forwarded) {
+  if (is_for_relayed_stream(forwarded)) return serve_relayed_stream(forwarded, pump_);
   Request request;
   request.method = std::move(forwarded.method);
   request.path = std::move(forwarded.path);

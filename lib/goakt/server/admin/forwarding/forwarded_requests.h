@@ -24,6 +24,7 @@ struct AdminResponse;
 namespace goakt::admin {
 
 class RequestPipeline;
+class StreamPump;
 
 // Handles the requests that other members forward to this node: see forwarder.h, and
 // server/common/gateway/converter.h for the messages that an older member cannot convert. Also lets
@@ -33,8 +34,8 @@ class RequestPipeline;
 // Otherwise, any local user could claim any role, so it has at most that of a viewer.
 class ForwardedRequests {
  public:
-  // The node must have remoting. It and `pipeline` must outlive this object.
-  ForwardedRequests(node::Node& node, RequestPipeline& pipeline);
+  // The node must have remoting. All three must outlive this object.
+  ForwardedRequests(node::Node& node, RequestPipeline& pipeline, StreamPump& pump);
   // Waits for the requests that are being handled.
   ~ForwardedRequests();
   ForwardedRequests(const ForwardedRequests&) = delete;
@@ -46,6 +47,7 @@ class ForwardedRequests {
   node::Remoting& remoting_;
   const operations::LocalNode& node_;
   RequestPipeline& pipeline_;
+  StreamPump& pump_;
   Quota in_pool_{Limit::admin_requests, Quota::kRequestBytes};
   // A change may wait for an actor for a minute, which must not make this node look silent.
   BlockingPool readers_{"goakt-http-job", 8};

@@ -177,35 +177,6 @@ Result<Pid> find_named_actor(const Request& request, const operations::LocalNode
   return find_here(node, request.param("name"));
 }
 
-tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name,
-                                                   const operations::LocalNode& node,
-                                                   std::string remedy) {
-  auto here = find_here(node, name);
-  if (here) return *here;
-  const auto elsewhere = [&](std::string what, const std::string& owner) {
-    what += owner;
-    if (const auto member = find_member(node, owner);
-        member && member->node && member->node->goaktd && member->node->goaktd->admin_port != 0)
-      what += ", whose admin port is " + std::to_string(member->node->goaktd->admin_port) + " on " +
-              member->node->host;
-    return problem(ProblemDetails(Problem::feature_disabled, what).with_hint(remedy + owner));
-  };
-  if (const auto grain = GrainId::from_path(name)) {
-    const auto record = find_grain_elsewhere(*grain, node);
-    if (!record) return problem(record.error());
-    if (!*record) return problem(grain_not_active(*grain));
-    return elsewhere("the grain " + grain->to_string() + " is active on ",
-                     node.name_of((*record)->owner.node.text()));
-  }
-  if (here.error().is(ErrorCode::actor_not_found)) {
-    const auto other = find_other_node(node, name.substr(0, name.find('/')));
-    if (!other) return problem(other.error());
-    if (*other)
-      return elsewhere("the actor " + std::string(name) + " runs on ", node.name_of(**other));
-  }
-  return problem(here.error());
-}
-
 std::optional<ProblemDetails> check_scope(const Request& request,
                                           const operations::LocalNode& node) {
   const std::string_view wanted = request.query_value("node");

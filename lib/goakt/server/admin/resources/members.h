@@ -51,13 +51,6 @@ tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
 // find_other_node; relocation_in_progress if it has left since the request was routed.
 Result<Pid> find_named_actor(const Request& request, const operations::LocalNode& node);
 
-// Finds an actor for a request that only the actor's own node can handle. Errors: those of
-// find_here. If another member runs the actor, the problem says which one, and its hint is
-// `remedy` followed by the name of that member.
-tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name,
-                                                   const operations::LocalNode& node,
-                                                   std::string remedy);
-
 // Returns the record of a grain that is active on another present member. Blocks. Error:
 // cluster_unavailable.
 tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/resources/stream_pump.h"
 
+#include "goakt/base/random.h"
 #include "goakt/server/common/live_body.h"
 
 #include <chrono>
@@ -12,6 +13,7 @@ namespace {
 
 constexpr std::size_t kStreamBatchBytes = 256 << 10;
 constexpr std::chrono::milliseconds kPauseForSlowClient{5};
+constexpr std::chrono::seconds kParkedStreamTimeout{30};
 
 // An open stream. The task of its next turn owns it, so it ends when the thread stops.
 struct PumpedStream {
@@ -53,13 +55,57 @@ HandlerResult StreamPump::respond(const Request& request, Source source,
     return problem(std::move(writer).error().with_hint("admin.max-streams sets the limit"));
   if (!writer) return problem(std::move(writer).error());
   if (preface) preface(*writer);
-  std::call_once(has_thread_, [this] { thread_.emplace("goakt-follow", ThreadRole::shared); });
   // The first turn runs at once, so that the client gets it even with the shortest `maxAge`.
-  auto begin = [source = std::move(source), executor = thread_->executor()](LiveBody body) mutable {
+  auto begin = [source = std::move(source), turns = executor()](LiveBody body) mutable {
     pump_stream(std::make_shared<PumpedStream>(
-        PumpedStream{std::move(body), std::exchange(source, nullptr), executor}));
+        PumpedStream{std::move(body), std::exchange(source, nullptr), turns}));
   };
   return LiveBody::respond(*std::move(writer), std::move(begin));
+}
+
+Executor StreamPump::executor() {
+  std::call_once(has_thread_, [this] { thread_.emplace("goakt-follow", ThreadRole::shared); });
+  return thread_->executor();
+}
+
+OrProblem<std::string> StreamPump::park(Source source) {
+  Quota::Share place = streams_.take();
+  if (!place)
+    return problem(ProblemDetails(Problem::too_many_streams, "too many streams are open")
+                       .with_hint("admin.max-streams sets the limit"));
+  const std::string id = std::to_string(Rng::entropy()) + std::to_string(Rng::entropy());
+  {
+    MutexLock lock(mutex_);
+    parked_.emplace(id, Parked{std::move(source), std::move(place)});
+  }
+  drop_if_idle(id);
+  return id;
+}
+
+std::optional<StreamBatch> StreamPump::poll(const std::string& id, ObjectWriter::Format format) {
+  MutexLock lock(mutex_);
+  const auto found = parked_.find(id);
+  if (found == parked_.end()) return std::nullopt;
+  found->second.was_polled = true;
+  StreamBatch batch{format};
+  found->second.source(batch);
+  if (batch.end) parked_.erase(found);
+  return batch;
+}
+
+void StreamPump::drop(const std::string& id) {
+  MutexLock lock(mutex_);
+  parked_.erase(id);
+}
+
+void StreamPump::drop_if_idle(const std::string& id) {
+  MutexLock lock(mutex_);
+  const auto found = parked_.find(id);
+  if (found == parked_.end()) return;
+  if (std::exchange(found->second.was_polled, false))
+    executor()(kParkedStreamTimeout, [this, id] { drop_if_idle(id); });
+  else
+    parked_.erase(found);
 }
 
 }  // namespace goakt::admin

@@ -2,11 +2,13 @@
 
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/mutex.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/common/object_writer.h"
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -25,8 +27,8 @@ struct StreamBatch {
 
   ObjectWriter::Format format;
   std::string text = {};
-  // If set, the stream ends after this batch. It is a literal, the reason for LiveBody::end().
-  std::optional<std::string_view> end = {};
+  // If set, the stream ends after this batch. It is the reason for LiveBody::end().
+  std::optional<std::string> end = {};
 };
 
 // Feeds the clients that follow events, log lines, dead letters, topics, traces and operations.
@@ -46,8 +48,28 @@ class StreamPump {
   HandlerResult respond(const Request& request, Source source,
                         const std::function<void(ObjectWriter&)>& preface = {});
 
+  // -- Streams whose clients are connected to another member: see forwarding/stream_relay.h.
+
+  // Keeps the source until it ends, or until it has not been polled for half a minute. Returns its
+  // id, which cannot be guessed. Problem: too_many_streams.
+  OrProblem<std::string> park(Source source);
+  // Returns the next batch of a parked source, or nothing if that has ended.
+  std::optional<StreamBatch> poll(const std::string& id, ObjectWriter::Format format);
+  void drop(const std::string& id);
+
  private:
+  struct Parked {
+    Source source;
+    Quota::Share place;
+    bool was_polled = true;  // since the last call of drop_if_idle()
+  };
+
+  Executor executor();
+  void drop_if_idle(const std::string& id);
+
   Quota& streams_;
+  Mutex mutex_;
+  std::map<std::string, Parked> parked_ GOAKT_GUARDED_BY(mutex_);
   std::once_flag has_thread_;
   std::optional<TaskThread> thread_;
 };

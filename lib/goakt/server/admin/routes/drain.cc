@@ -1,4 +1,5 @@
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/resources/members.h"
@@ -44,19 +45,6 @@ Prepared change_cordon(const OwnNode& own, const Request& request, Fields& field
                        }};
 }
 
-void describe_schedules(std::vector<operations::ScheduleMove> moves, PlannedChange& change) {
-  const auto add = [&](const char* before, std::size_t count, const char* after) {
-    if (count != 0)
-      change.summary +=
-          before + std::to_string(count) + (count == 1 ? " schedule" : " schedules") + after;
-  };
-  const auto moving = static_cast<std::size_t>(
-      std::ranges::count(moves, std::string(), &operations::ScheduleMove::reason));
-  add("; would hand over ", moving, "");
-  add("; ", moves.size() - moving, " would end with the node");
-  operations::describe_schedule_moves(std::move(moves), *change.detail);
-}
-
 Prepared prepare_drain(const char* action, operations::DrainRequest drain, Fields& fields,
                        const operations::LocalNode& node, operations::Drainer& drainer) {
   if (auto errors = fields.finish(); !errors.empty())
@@ -80,7 +68,9 @@ Prepared prepare_drain(const char* action, operations::DrainRequest drain, Field
         "; would deactivate " + std::to_string(grains) + (grains == 1 ? " grain" : " grains");
     change.detail->set("grains", grains);
   }
-  describe_schedules(drainer.plan_schedules(drain), change);
+  if (const auto ending = operations::describe_ending_schedules(node.system(), *change.detail))
+    change.summary += "; " + std::to_string(ending) + (ending == 1 ? " schedule" : " schedules") +
+                      " would end with the node";
   if (drain.leaves && (drain.is_forced || plan->blocked.empty()))
     change.summary += "; then " + node.name() + " would stop";
   return change;

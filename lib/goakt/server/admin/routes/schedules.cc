@@ -1,7 +1,9 @@
-#include "goakt/actor/timers/schedule_access.h"
 #include "goakt/base/address.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/cron.h"
 #include "goakt/base/names.h"
+#include "goakt/base/text.h"
+#include "goakt/base/uuid.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
@@ -31,7 +33,58 @@ const char* kind_text(ScheduleInfo::Kind kind) {
   }
 }
 
-Json schedule_json(const ScheduleInfo& schedule, const std::string& node_name) {
+// A schedule of this node's actor system, or one that is stored in the placement rules.
+struct KnownSchedule : ScheduleInfo {
+  bool is_stored = false;
+};
+
+// Returns nothing if the schedule has no run left.
+std::optional<KnownSchedule> describe_rule(const std::string& reference,
+                                           const cluster::ScheduleRule& rule) {
+  const WallTime now = SystemClock::instance().wall();
+  const auto due = operations::next_run(rule, now);
+  if (!due) return std::nullopt;
+  const auto kind = !rule.cron.empty()  ? ScheduleInfo::Kind::cron
+                    : rule.every_ms > 0 ? ScheduleInfo::Kind::interval
+                                        : ScheduleInfo::Kind::once;
+  return KnownSchedule{{reference, rule.target, kind, rule.is_paused, *due - now,
+                        std::chrono::milliseconds(rule.every_ms), rule.cron},
+                       /*is_stored=*/true};
+}
+
+// Returns the rules with the stored schedules that a request can see.
+cluster::PlacementRules rules_with_schedules(const Request& request,
+                                             const operations::LocalNode& node) {
+  // If all members are asked, only the one with the client reports what they have in common.
+  if (node.registry() == nullptr || (request.is_forwarded && !request.has_query("node"))) return {};
+  constexpr std::chrono::seconds kRulesTimeout{2};
+  cluster::SharedRules& rules = node.registry()->maintenance.rules();
+  return coro::block_on([&] { return rules.fetch(); }, kRulesTimeout).value_or(*rules.cached());
+}
+
+std::optional<KnownSchedule> find_known_schedule(const std::string& reference,
+                                                 const Request& request,
+                                                 const operations::LocalNode& node) {
+  if (auto own = node.system().find_schedule(reference)) return KnownSchedule{*std::move(own)};
+  const auto stored = rules_with_schedules(request, node).schedules;
+  const auto found = stored.find(reference);
+  return found == stored.end() ? std::nullopt : describe_rule(reference, found->second);
+}
+
+// Changes the stored schedules atomically, unless `change` fails.
+template <class Change>
+Status change_stored_schedules(const operations::LocalNode& node, const Change& change) {
+  operations::Maintenance& maintenance = node.registry()->maintenance;
+  Status changed;
+  GOAKT_CHECK(maintenance.rules().update([&](cluster::PlacementRules& rules) {
+    changed = change(rules.schedules);
+    return changed.has_value();
+  }));
+  maintenance.schedules().wake();
+  return changed;
+}
+
+Json schedule_json(const KnownSchedule& schedule, const std::string& node_name) {
   using std::chrono::duration_cast;
   using std::chrono::milliseconds;
   Json json;
@@ -40,7 +93,7 @@ Json schedule_json(const ScheduleInfo& schedule, const std::string& node_name) {
   if (!schedule.cron.empty()) json.set("expression", schedule.cron);
   if (schedule.interval.count() > 0)
     json.set("everyMs", duration_cast<milliseconds>(schedule.interval).count());
-  json.set("paused", schedule.paused);
+  json.set("paused", schedule.paused).set("stored", schedule.is_stored);
   if (!schedule.paused)
     json.set("next", time_text(SystemClock::instance().wall() + schedule.due_in));
   json.set("dueInMs", duration_cast<milliseconds>(schedule.due_in).count());
@@ -51,25 +104,31 @@ HandlerResult not_found(std::string_view reference) {
   return problem(Problem::schedule_not_found, "no schedule \"" + std::string(reference) + "\"");
 }
 
-HandlerResult one(const operations::LocalNode& node, std::string_view reference, int status) {
-  const auto schedule = node.system().find_schedule(reference);
+HandlerResult get_schedule(const Request& request, const operations::LocalNode& node) {
+  const std::string reference(request.param("ref"));
+  const auto schedule = find_known_schedule(reference, request, node);
   if (!schedule) return not_found(reference);
-  return json_response(schedule_json(*schedule, node.name()), status);
+  return json_response(schedule_json(*schedule, node.name()));
 }
 
 HandlerResult list_schedules(const Request& request, const operations::LocalNode& node) {
-  const auto schedules = node.system().list_schedules();
-  const auto target =
-      ActorSelector::of(request.query_value("target"), node, schedules, &ScheduleInfo::target);
+  std::vector<KnownSchedule> schedules;
+  for (ScheduleInfo& own : node.system().list_schedules()) schedules.push_back({std::move(own)});
+  const cluster::PlacementRules rules = rules_with_schedules(request, node);
+  for (const auto& [reference, rule] : rules.schedules)
+    if (auto stored = describe_rule(reference, rule)) schedules.push_back(*std::move(stored));
+  std::ranges::stable_sort(schedules, {}, &ScheduleInfo::reference);
+  const auto target = ActorSelector::of<KnownSchedule>(request.query_value("target"), node,
+                                                       schedules, &ScheduleInfo::target);
   if (!target) return problem(target.error());
   Json items = Json::array();
-  for (const ScheduleInfo& schedule : schedules)
+  for (const KnownSchedule& schedule : schedules)
     if (target->matches(schedule.target)) items.push_back(schedule_json(schedule, node.name()));
   return json_response(list_json(std::move(items)));
 }
 
 // Returns the name of an actor that is in the registry of this cluster, and otherwise the handle.
-// Only a name stays valid wherever the actor and the schedule move.
+// Only a name stays valid wherever the actor moves, and on every member.
 Ref lasting_address(const Pid& actor, const operations::LocalNode& node) {
   const auto address = Address::parse(actor.path());
   if (node.registry() == nullptr || !address) return actor;
@@ -89,10 +148,56 @@ Result<Ref> find_target(const std::string& text, const operations::LocalNode& no
   return Ref(actor);
 }
 
-bool is_past_hand_over(const operations::LocalNode& node) {
-  return node.registry() != nullptr &&
-         node.registry()->maintenance.placement().states()->own().state ==
-             cluster::NodeState::leaving;
+// When a new schedule runs. Exactly one of the first three is set.
+struct ScheduleTimes {
+  std::optional<std::int64_t> in, every;  // milliseconds
+  std::optional<std::string> cron;
+  ScheduleOptions options;
+};
+
+Result<KnownSchedule> add_own_schedule(const operations::LocalNode& node, const Ref& to,
+                                       Message message, const ScheduleTimes& times) {
+  using std::chrono::milliseconds;
+  ActorSystem& system = node.system();
+  const auto& [in, every, cron, options] = times;
+  auto reference = in ? system.schedule_once(to, std::move(message), milliseconds(*in), options)
+                   : every ? system.schedule(to, std::move(message), milliseconds(*every), options)
+                           : system.schedule_cron(to, std::move(message), *cron, options);
+  if (!reference) return unexpected(std::move(reference).error());
+  const ScheduleInfo fired{*reference,
+                           to.handle() != nullptr ? to.handle()->path() : to.to_string()};
+  return KnownSchedule{system.find_schedule(*reference).value_or(fired)};
+}
+
+Result<KnownSchedule> add_stored_schedule(const operations::LocalNode& node, const Ref& to,
+                                          const Message& message, const ScheduleTimes& times) {
+  const std::string reference = times.options.reference.value_or(Uuid::random().to_string());
+  if (reference.empty()) return fail(ErrorCode::schedule_reference_empty);
+  GOAKT_TRY(const std::string bytes, message.serialize());
+  cluster::ScheduleRule rule{.target = to.to_string(),
+                             .every_ms = times.every.value_or(0),
+                             .cron = times.cron.value_or(""),
+                             .type = std::string(message.type_name()),
+                             .raw = base64_encode(bytes)};
+  if (!times.cron)
+    rule.at_ms = SystemClock::instance().wall().time_since_epoch() / std::chrono::milliseconds(1) +
+                 times.in.value_or(rule.every_ms);
+  else if (times.options.zone == Zone::local)
+    rule.zone = "local";
+  if (const MessageContext* const context = message.get()->context)
+    rule.meta.insert(context->values.begin(), context->values.end());
+  if (const std::string_view key = message.idempotency_key(); !key.empty())
+    rule.meta.emplace(kIdempotencyKeyHeader, key);
+  const auto added = describe_rule(reference, rule);
+  if (!added) return fail(ErrorCode::trigger_expired);
+  GOAKT_CHECK(change_stored_schedules(node, [&](auto& stored) -> Status {
+    const auto [entry, is_new] = stored.emplace(reference, rule);
+    if (!is_new && describe_rule(reference, entry->second))
+      return fail(ErrorCode::schedule_already_exists);
+    entry->second = rule;
+    return {};
+  }));
+  return *added;
 }
 
 // {"target", "ref", "inMs" | "everyMs" | "cron", "type", "message", "raw"}
@@ -118,19 +223,17 @@ Prepared add(const Request& request, const operations::LocalNode& node,
   if (!found) return problem(found.error());
   auto message = body->parse_for(await_kind_of(*found, node));
   if (!message) return problem(message.error());
+  const Ref to = found->handle() != nullptr ? lasting_address(*found->handle(), node) : *found;
+  const bool is_stored = node.registry() != nullptr && to.handle() == nullptr;
   if (cron) {
     const auto parsed = CronExpression::parse(*cron);
     if (!parsed) return problem(parsed.error());
     const auto now = std::chrono::floor<std::chrono::seconds>(SystemClock::instance().wall());
-    if (!parsed->next_after(now, options.zone.value_or(Zone::local)))
+    if (!parsed->next_after(now, options.zone.value_or(is_stored ? Zone::utc : Zone::local)))
       return problem(Error(ErrorCode::trigger_expired).with_hint("no date matches " + *cron));
   }
-  if (options.reference && node.system().find_schedule(*options.reference))
+  if (options.reference && find_known_schedule(*options.reference, request, node))
     return problem(Problem::already_exists, "the schedule " + *options.reference + " exists");
-  if (is_past_hand_over(node))
-    return problem(ProblemDetails(Problem::wrong_state, node.name() + " is leaving the cluster")
-                       .with_hint("create the schedule on another member"));
-  const Ref to = found->handle() != nullptr ? lasting_address(*found->handle(), node) : *found;
   const auto sent = std::make_shared<Message>(*std::move(message));
   const std::string when = in      ? "once in " + std::to_string(*in) + " ms"
                            : every ? "every " + std::to_string(*every) + " ms"
@@ -138,47 +241,57 @@ Prepared add(const Request& request, const operations::LocalNode& node,
   return PlannedChange{
       "schedule.add", options.reference.value_or(""),
       "would send a " + std::string(sent->type_name()) + " to " + target + " " + when,
-      [=, options = std::move(options), &node]() -> HandlerResult {
-        ActorSystem& system = node.system();
-        auto reference =
-            in ? system.schedule_once(to, std::move(*sent), std::chrono::milliseconds(*in), options)
-            : every
-                ? system.schedule(to, std::move(*sent), std::chrono::milliseconds(*every), options)
-                : system.schedule_cron(to, std::move(*sent), *cron, options);
-        if (!reference) return problem(reference.error());
-        ScheduleAccess(system).set_by_operator(*reference);
-        auto schedule = system.find_schedule(*reference);
-        if (!schedule) {  // it has already fired
-          schedule = ScheduleInfo();
-          schedule->reference = *reference;
-          schedule->target = to.handle() != nullptr ? to.handle()->path() : to.to_string();
-        }
+      [=, times = ScheduleTimes{in, every, cron, options}, &node]() -> HandlerResult {
+        const auto schedule = is_stored ? add_stored_schedule(node, to, *sent, times)
+                                        : add_own_schedule(node, to, std::move(*sent), times);
+        if (!schedule) return problem(schedule.error());
         Response response = json_response(schedule_json(*schedule, node.name()), 201);
-        response.set_header("Location", "/v1/schedules/" + *reference);
+        response.set_header("Location", "/v1/schedules/" + schedule->reference);
         return response;
       }};
 }
 
-// Creates the handler of a request that changes an existing schedule.
-template <class Done>
-Preparer on_schedule(const operations::LocalNode& node, const char* verb,
-                     Status (ActorSystem::*act)(std::string_view), Done done) {
+// Pauses or resumes a schedule, or cancels it if `paused` is empty.
+Status change_schedule(const operations::LocalNode& node, const KnownSchedule& schedule,
+                       std::optional<bool> paused) {
+  const std::string& reference = schedule.reference;
+  if (!schedule.is_stored) {
+    ActorSystem& system = node.system();
+    if (!paused) return system.cancel_schedule(reference);
+    return *paused ? system.pause_schedule(reference) : system.resume_schedule(reference);
+  }
+  return change_stored_schedules(node, [&](auto& stored) -> Status {
+    const auto entry = stored.find(reference);
+    if (entry == stored.end()) return fail(ErrorCode::schedule_reference_not_found);
+    if (!paused)
+      stored.erase(entry);
+    else if (std::exchange(entry->second.is_paused, *paused) == *paused)
+      return fail(*paused ? ErrorCode::schedule_suspended : ErrorCode::schedule_active);
+    return {};
+  });
+}
+
+// Creates the handler of a request that calls change_schedule().
+Preparer on_schedule(const operations::LocalNode& node, const std::string& verb,
+                     std::optional<bool> paused) {
   return [=, &node](const Request& request) -> Prepared {
     const std::string reference(request.param("ref"));
-    const auto schedule = node.system().find_schedule(reference);
+    const auto schedule = find_known_schedule(reference, request, node);
     if (!schedule) return problem(not_found(reference).error());
-    const std::string_view word(verb);
-    if (request.dry_run && (word == "pause" || word == "resume") &&
-        schedule->paused == (word == "pause"))
+    if (request.dry_run && paused == schedule->paused)
       return problem(Problem::wrong_state,
                      "the schedule " + reference + (schedule->paused ? " is paused" : " runs"));
-    return PlannedChange{std::string("schedule.") + verb, reference,
-                         std::string("would ") + verb + " the schedule " + reference,
-                         [=, &node]() -> HandlerResult {
-                           if (const Status status = (node.system().*act)(reference); !status)
-                             return problem(status.error());
-                           return done(reference);
-                         }};
+    const auto change = [=, &node, &request]() -> HandlerResult {
+      if (const Status changed = change_schedule(node, *schedule, paused); !changed)
+        return problem(changed.error());
+      if (!paused) return no_content();
+      // A one-time schedule that is overdue ends as soon as it is resumed.
+      KnownSchedule after = find_known_schedule(reference, request, node).value_or(*schedule);
+      after.paused = *paused;
+      return json_response(schedule_json(after, node.name()));
+    };
+    return PlannedChange{"schedule." + verb, reference,
+                         "would " + verb + " the schedule " + reference, change};
   };
 }
 
@@ -191,15 +304,13 @@ void add_schedule_routes(Router& router, const operations::LocalNode& node,
   router.change("POST", "/v1/schedules", Role::operate,
                 [&node, &types](const Request& request) { return add(request, node, types); });
   router.add("GET", "/v1/schedules/{ref}", Role::viewer,
-             [&node](const Request& request) { return one(node, request.param("ref"), 200); });
+             [&node](const Request& request) { return get_schedule(request, node); });
   router.change("DELETE", "/v1/schedules/{ref}", Role::operate,
-                on_schedule(node, "cancel", &ActorSystem::cancel_schedule,
-                            [](const std::string&) -> HandlerResult { return no_content(); }));
-  const auto as_it_is = [&node](const std::string& reference) { return one(node, reference, 200); };
+                on_schedule(node, "cancel", std::nullopt));
   router.change("POST", "/v1/schedules/{ref}/pause", Role::operate,
-                on_schedule(node, "pause", &ActorSystem::pause_schedule, as_it_is));
+                on_schedule(node, "pause", /*paused=*/true));
   router.change("POST", "/v1/schedules/{ref}/resume", Role::operate,
-                on_schedule(node, "resume", &ActorSystem::resume_schedule, as_it_is));
+                on_schedule(node, "resume", /*paused=*/false));
 }
 
 }  // namespace goakt::admin

@@ -4,7 +4,9 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
+#include "goakt/base/text.h"
 #include "goakt/cluster/members/io/member_states.h"
+#include "goakt/cluster/members/io/membership.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/plugin/kinds.h"
@@ -28,15 +30,26 @@ using SteadyClock = std::chrono::steady_clock;
 constexpr std::string_view kParsePath = "/members/parse";
 constexpr std::string_view kPrintPath = "/members/print";
 
-// The remoting addresses of the members with a newer version, the newest first.
-std::vector<HostPort> converting_members(const operations::LocalNode& node) {
+// Returns the remoting addresses of the other members that have the kind or, if there are none,
+// of those with a newer version. The newest is first.
+std::vector<HostPort> converting_members(const operations::LocalNode& node,
+                                         std::string_view kind = {}) {
   if (node.registry() == nullptr) return {};
-  std::vector<cluster::MemberStatus> newer =
-      node.registry()->maintenance.placement().states()->newer();
-  std::ranges::shuffle(newer, Rng::local());
-  std::ranges::stable_sort(newer, [](const auto& a, const auto& b) { return b.is_outdated_by(a); });
+  const auto& states = node.registry()->maintenance.placement().states();
+  std::vector<cluster::MemberStatus> able;
+  if (!kind.empty()) {
+    const auto present = node.cluster()->members.present();
+    for (const cluster::MemberInfo& member : *present)
+      if (auto status = states->of(member); !member.self && status.has_grain_kind(lower_case(kind)))
+        able.push_back(std::move(status));
+  }
+  if (able.empty()) able = states->newer();
+  std::ranges::shuffle(able, Rng::local());
+  std::ranges::stable_sort(able, [](const auto& a, const auto& b) {
+    return cluster::compare_versions(a.app_version, b.app_version) > 0;
+  });
   std::vector<HostPort> addresses;
-  for (const cluster::MemberStatus& member : newer)
+  for (const cluster::MemberStatus& member : able)
     if (auto address = parse_host_port(member.remoting.text()))
       addresses.push_back(*std::move(address));
   return addresses;
@@ -74,12 +87,13 @@ struct Conversion {
   }
 };
 
-void forward_conversion(const operations::LocalNode& node, AdminRequest request, Duration timeout,
+void forward_conversion(const operations::LocalNode& node, std::string_view kind,
+                        AdminRequest request, Duration timeout,
                         Converter::Done<AdminResponse> done) {
   request.max_response = AdminRequest::kMaxBody;
-  Conversion::try_next(std::make_shared<Conversion>(
-                           Conversion{node.client(), converting_members(node), std::move(request),
-                                      SteadyClock::now() + timeout, std::move(done)}),
+  Conversion::try_next(std::make_shared<Conversion>(Conversion{
+                           node.client(), converting_members(node, kind), std::move(request),
+                           SteadyClock::now() + timeout, std::move(done)}),
                        "none has responded in time");
 }
 
@@ -180,7 +194,8 @@ void Converter::parse_elsewhere(const MessageBody& body, std::string_view kind, 
     return problem(ProblemDetails(refusal_with_status(response.status), std::move(response.body))
                        .with_hint(std::string(Request::value_of(response.headers, "hint"))));
   };
-  forward_conversion(node_, std::move(request), std::min<Duration>(timeout, kTimeout),
+  forward_conversion(node_, foreign_kind_, std::move(request),
+                     std::min<Duration>(timeout, kTimeout),
                      [read, done = std::move(done)](OrProblem<AdminResponse> response) {
                        done(std::move(response).and_then(read));
                      });
@@ -199,7 +214,8 @@ OrProblem<void> Converter::await_parse(MessageBody& body, std::string_view kind)
 
 std::optional<std::string> Converter::print_here(const Message& message, JsonStyle style) const {
   schema::Printed printed = schema::print_message(*types_, message, style.defaults);
-  if (printed.unknown.any() && has_newer_member(node_)) return std::nullopt;
+  if (printed.unknown.any() && !converting_members(node_, foreign_kind_).empty())
+    return std::nullopt;
   return text_in_style(std::move(printed), message, style);
 }
 
@@ -216,7 +232,7 @@ void Converter::print_elsewhere(const Message& message, JsonStyle style,
   schema::Printed own = schema::print_message(*types_, message, style.defaults);
   std::string if_refused = text_in_style(std::move(own), message, {.is_lossless = true});
   forward_conversion(
-      node_, std::move(request), kTimeout,
+      node_, foreign_kind_, std::move(request), kTimeout,
       [if_refused = std::move(if_refused), done = std::move(done)](OrProblem<AdminResponse> got) {
         if (!got) return done(problem(std::move(got).error()));
         // The text becomes part of a line of a stream.

@@ -58,8 +58,11 @@ class Converter {
   template <class T>
   using Done = std::function<void(OrProblem<T>)>;
 
-  Converter(const operations::LocalNode& node, MessageBody::Types types)
-      : node_(node), types_(std::move(types)) {}
+  // If the messages to print come from a kind of grain that this node lacks, `foreign_kind` names
+  // it. The members that have it then take the place of the newer ones.
+  Converter(const operations::LocalNode& node, MessageBody::Types types,
+            std::string foreign_kind = {})
+      : node_(node), types_(std::move(types)), foreign_kind_(std::move(foreign_kind)) {}
 
   // -- Parsing
 
@@ -99,6 +102,7 @@ class Converter {
 
   const operations::LocalNode& node_;
   MessageBody::Types types_;
+  std::string foreign_kind_;
 };
 
 }  // namespace goakt::server

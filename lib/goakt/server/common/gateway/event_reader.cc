@@ -3,6 +3,7 @@
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/plugin/kinds.h"
 #include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/common/gateway/converter.h"
 #include "goakt/server/common/query.h"
@@ -163,9 +164,12 @@ void EventReader::read(const storage::EventQuery& query, Done done) {
   auto rows = read_rows(query);
   if (!rows) return done(problem(std::move(rows).error()));
   const auto page = std::make_shared<PageInPrint>(query, *std::move(rows), std::move(done));
-  const Converter converter(node_, types_.get());
+  const auto types = types_.get();
   const JsonStyle style{schema::Defaults::printed, /*is_lossless=*/true};
   for (std::size_t i = 0; i < page->texts.size(); ++i) {
+    const std::string& id = page->rows.events[i].id;
+    const std::string kind = id.substr(0, id.find('/'));
+    const Converter converter(node_, types, node_.kinds().find(kind) == nullptr ? kind : "");
     storage::Value& event = page->rows.events[i].event;
     const Message message = Message::make<UnknownMessage>(event.type, std::move(event.bytes));
     if (auto text = converter.print_here(message, style)) {

@@ -1,0 +1,185 @@
+#include "goakt/node/operations/stored_schedules.h"
+
+#include "goakt/actor/ports/directory.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/actor/timers/scheduled_send.h"
+#include "goakt/base/formats/cron.h"
+#include "goakt/base/text.h"
+#include "goakt/cluster/members/io/member_states.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace goakt::operations {
+
+namespace {
+
+constexpr std::chrono::seconds kScheduleCheckInterval{1};
+// Runs that a delay has held up are made up for while their claims are certain to exist.
+constexpr std::chrono::seconds kScheduleCatchUp{30};
+
+bool is_one_time(const cluster::ScheduleRule& rule) {
+  return rule.every_ms <= 0 && rule.cron.empty();
+}
+
+// A rule may have been written by hand, and the sum of two of its times must not overflow.
+Duration duration_in_rule(std::int64_t milliseconds) {
+  constexpr std::int64_t kLongest = Duration::max() / std::chrono::milliseconds(2);
+  return std::chrono::milliseconds(std::clamp<std::int64_t>(milliseconds, 0, kLongest));
+}
+
+Ref target_of_rule(const cluster::ScheduleRule& rule) {
+  if (const auto grain = GrainId::from_text(rule.target)) return *grain;
+  return rule.target.find('/') == std::string::npos ? Ref(rule.target) : Ref(GrainId(rule.target));
+}
+
+Result<Message> message_of_rule(const cluster::ScheduleRule& rule) {
+  const auto bytes = base64_decode(rule.raw);
+  if (!bytes) return fail(ErrorCode::invalid_message, "the message is not in base64");
+  GOAKT_TRY(Message message, Message::parse(rule.type, *bytes));
+  if (rule.meta.empty()) return message;
+  return std::move(message).with_context(
+      make_context(MessageContext::Values(rule.meta.begin(), rule.meta.end())));
+}
+
+}  // namespace
+
+std::optional<WallTime> next_run(const cluster::ScheduleRule& rule, WallTime moment) {
+  if (rule.cron.empty()) {
+    const WallTime first(duration_in_rule(rule.at_ms));
+    if (is_one_time(rule) || first > moment) return first;
+    const Duration interval = duration_in_rule(rule.every_ms);
+    return first + ((moment - first) / interval + 1) * interval;
+  }
+  const auto expression = CronExpression::parse(rule.cron);
+  if (!expression) return std::nullopt;
+  const auto next = expression->next_after(std::chrono::floor<std::chrono::seconds>(moment),
+                                           rule.zone == "local" ? Zone::local : Zone::utc);
+  if (!next) return std::nullopt;
+  // An expression can name years that WallTime cannot represent.
+  return std::min(*next, std::chrono::floor<std::chrono::seconds>(WallTime::max()));
+}
+
+void StoredSchedules::wake() {
+  strand_.dispatch([this] { changed_.set(); });
+}
+
+coro::Task<> StoredSchedules::run() {
+  for (Duration pause = kScheduleCheckInterval;;) {
+    co_await changed_.wait_for(pause);
+    pause = kScheduleCheckInterval;
+    follow_rules();
+    if (schedules_.empty() || !may_send()) continue;
+    const Status made = co_await run_due();
+    if (!made) {
+      deps_.log.log(LogLevel::warn, "schedules wait for the actor registry", made.error());
+      continue;
+    }
+    const WallTime now = deps_.clock.wall();
+    for (const auto& [reference, progress] : schedules_)
+      if (progress.due) pause = std::clamp<Duration>(*progress.due - now, Duration::zero(), pause);
+  }
+}
+
+void StoredSchedules::follow_rules() {
+  const auto rules = deps_.rules.cached();
+  std::erase_if(schedules_, [&](const auto& known) {
+    const auto current = rules->schedules.find(known.first);
+    return current == rules->schedules.end() || current->second != known.second.rule;
+  });
+  for (const auto& [reference, rule] : rules->schedules)
+    if (!rule.is_paused && !schedules_.contains(reference))
+      schedules_.emplace(reference, Progress{rule, next_run(rule, deps_.clock.wall())});
+}
+
+// A node that is about to stop could lose the message of a run that it has won.
+bool StoredSchedules::may_send() const {
+  if (!deps_.membership.has_quorum()) return false;
+  const auto stays = [](const cluster::MemberStatus& member) {
+    return member.state < cluster::NodeState::draining;
+  };
+  const cluster::MemberStatus own = deps_.placement.states()->own_condition();
+  return stays(own) ||
+         (own.state != cluster::NodeState::leaving && !deps_.placement.states()->any_other(stays));
+}
+
+coro::Task<Status> StoredSchedules::run_due() {
+  const WallTime now = deps_.clock.wall();
+  const auto needs_claim = [now](const auto& known) {
+    return known.second.is_due(now) && known.second.needs_claim();
+  };
+  // The cached rules may still have a schedule that was cancelled or paused through another member.
+  if (std::ranges::any_of(schedules_, needs_claim)) {
+    auto current = co_await deps_.rules.fetch();
+    if (!current) co_return unexpected(std::move(current).error());
+    follow_rules();
+  }
+  std::vector<coro::Pending<Status>> runs;
+  for (auto& [reference, progress] : schedules_)
+    if (progress.is_due(now) && !is_one_time(progress.rule))
+      runs.push_back(strand_.spawn(run_recurring(reference, progress, now)));
+  for (auto& each : runs) static_cast<void>(co_await each);
+  co_return co_await remove_finished(now);
+}
+
+coro::Task<Status> StoredSchedules::run_recurring(const std::string& reference, Progress& progress,
+                                                  WallTime now) {
+  while (progress.is_due(now)) {
+    const WallTime due = *progress.due;
+    if (progress.needs_claim()) {
+      progress.claimed = std::chrono::floor<std::chrono::seconds>(due);
+      const Directory::Run claim{reference, progress.claimed,
+                                 next_run(progress.rule, due).value_or(due) - due};
+      const auto directory = RemoteAccess(deps_.system).ports().directory;
+      auto outcome = strand_.call<bool>([directory, claim](Callback<bool> done) {
+        directory->claim_run(claim, std::move(done));
+      });
+      const Result<bool> has_won = co_await outcome;
+      progress.has_won = has_won.value_or(false);
+    }
+    if (progress.has_won) send(reference, progress.rule);
+    progress.due = next_run(progress.rule, std::max<WallTime>(due, now - kScheduleCatchUp));
+  }
+  co_return Status();
+}
+
+// A claim would expire, and a one-time message must also be sent after an outage of any length.
+coro::Task<Status> StoredSchedules::remove_finished(WallTime now) {
+  std::map<std::string, cluster::ScheduleRule> finished;
+  for (const auto& [reference, progress] : schedules_) {
+    // Other members may still be about to make the last run of a cron expression.
+    const bool has_expired = !progress.due && !next_run(progress.rule, now - kScheduleCatchUp);
+    if (has_expired || (is_one_time(progress.rule) && progress.is_due(now)))
+      finished.emplace(reference, progress.rule);
+  }
+  if (finished.empty()) co_return Status();
+  const cluster::SharedRules::Change remove = [&finished](cluster::PlacementRules& rules) {
+    std::erase_if(finished, [&](const auto& one) {
+      const auto current = rules.schedules.find(one.first);
+      return current == rules.schedules.end() || current->second != one.second;
+    });
+    for (const auto& one : finished) rules.schedules.erase(one.first);
+    return !finished.empty();
+  };
+  auto removed = co_await deps_.rules.apply(remove);
+  if (!removed) co_return unexpected(std::move(removed).error());
+  for (const auto& [reference, rule] : finished)
+    if (is_one_time(rule)) send(reference, rule);
+  co_return Status();
+}
+
+void StoredSchedules::send(const std::string& reference, const cluster::ScheduleRule& rule) {
+  Result<Message> message = message_of_rule(rule);
+  if (!message)
+    return deps_.log.log(LogLevel::warn, "a run of a schedule was skipped", message.error(),
+                         {{"schedule", reference}});
+  send_scheduled(deps_.system, target_of_rule(rule), *std::move(message));
+}
+
+}  // namespace goakt::operations

@@ -1,0 +1,65 @@
+#pragma once
+
+#include "goakt/base/async/strand.h"
+#include "goakt/base/export.h"
+#include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/node/operations/dependencies.h"
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace goakt::operations {
+
+// Returns the time of the first run after `moment`, or nothing if there is none. The message of a
+// one-time schedule stays due until it has been sent, so its time may be earlier.
+GOAKT_INTERNAL_API std::optional<WallTime> next_run(const cluster::ScheduleRule& rule,
+                                                    WallTime moment);
+
+// Sends the messages of the schedules in the placement rules (docs/design/056-stored-schedules.md).
+//
+// A schedule has no owner that could fail. Every member computes the same times from the rule, and
+// the one that wins a run in the registry sends its message. A recurring run is won with a claim,
+// as for the shared schedules of applications, and a one-time run by removing its rule.
+class GOAKT_INTERNAL_API StoredSchedules {
+ public:
+  // Both must outlive it.
+  StoredSchedules(const Dependencies& deps, coro::Strand& strand)
+      : deps_(deps), strand_(strand), changed_(strand) {}
+
+  // Runs on the strand until that is closed.
+  coro::Task<> run();
+  // Call it after changing a schedule, which otherwise begins up to a second late. Thread-safe.
+  void wake();
+
+ private:
+  // How far this member has come with a schedule that is not paused.
+  struct Progress {
+    cluster::ScheduleRule rule;
+    // Empty after the last run.
+    std::optional<WallTime> due;
+    // One claim covers all runs within a second, which bounds the load of short intervals.
+    std::chrono::sys_seconds claimed = std::chrono::sys_seconds::min();
+    bool has_won = false;
+
+    bool is_due(WallTime now) const { return due && *due <= now; }
+
+    bool needs_claim() const { return std::chrono::floor<std::chrono::seconds>(*due) != claimed; }
+  };
+
+  void follow_rules();
+  bool may_send() const;
+  // Makes the runs that are due. After an error, the others remain due.
+  coro::Task<Status> run_due();
+  coro::Task<Status> run_recurring(const std::string& reference, Progress& progress, WallTime now);
+  coro::Task<Status> remove_finished(WallTime now);
+  void send(const std::string& reference, const cluster::ScheduleRule& rule);
+
+  const Dependencies& deps_;
+  coro::Strand& strand_;
+  coro::Notification changed_;
+  std::map<std::string, Progress> schedules_;  // by reference
+};
+
+}  // namespace goakt::operations
