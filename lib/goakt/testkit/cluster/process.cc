@@ -69,7 +69,8 @@ Process::Process(Site& site, Machine machine)
       machine_(machine),
       log_(site.options.log.named("node-" + std::to_string(machine))),
       birthdate_(site.world.clock().wall()),
-      to_servers_(std::make_shared<Channel>(site.world, machine, kServers)) {}
+      to_registry_(std::make_shared<Channel>(site.world, machine, kRegistryServer)),
+      to_database_(std::make_shared<Channel>(site.world, machine, kDatabaseServer)) {}
 
 Process::~Process() = default;
 
@@ -79,10 +80,12 @@ Process::~Process() = default;
 // Therefore the servers respond at once: a spawn then claims its name and loads its state before
 // another spawn of that name can begin to wait for it.
 void Process::sleep(Duration duration) {
+  ++blocked_calls_;
   if (time_since_crash_)
     *time_since_crash_ += duration;
-  else if (!to_servers_->deliver_now())
+  else if (!to_registry_->deliver_now() && !to_database_->deliver_now())
     site_.world.step_or_wait(duration);
+  --blocked_calls_;
 }
 
 // -- Start
@@ -130,8 +133,9 @@ Status Process::create_system() {
   options.extensions = application_->extensions();
   remote_nodes_ = std::make_shared<remote::ClientRemoteNodes>();
   options.extensions.insert(options.extensions.begin(), remote_nodes_);
-  options.state.engine = site_.servers.engine();
-  options.state.pool = site_.servers.connect_database(machine_, to_servers_);
+  options.state.engine =
+      site_.servers.open_database({.event_retention = settings_.get(config::kStateEventRetention)});
+  options.state.pool = site_.servers.connect_database(to_database_);
   const auto make = [this](SystemOptions of_kit) -> Result<std::unique_ptr<ActorSystem>> {
     of_kit.clock = std::make_shared<Clock>(*this);
     of_kit.seed = site_.world.random()();
@@ -186,7 +190,7 @@ Status Process::join() {
   post_repeatedly(executor, kGossipInterval, [this] { update_members(); });
   GOAKT_CHECK(services_->open({.members = members_,
                                .client = client_,
-                               .store = site_.servers.connect_store(to_servers_),
+                               .store = site_.servers.connect_store(to_registry_),
                                .session_ttl = settings_.get(config::kClusterEtcdTtl),
                                .control = executor,
                                .bulk = executor}));
@@ -227,11 +231,28 @@ Status Process::run_start_hooks() {
 
 void Process::post(Duration delay, std::function<void()> task) {
   site_.world.after(delay, [this, task = std::move(task)] {
-    if (is_up()) task();
+    if (is_frozen_)
+      due_while_frozen_.push_back(task);
+    else if (is_up())
+      task();
   });
 }
 
+void Process::freeze() {
+  if (std::exchange(is_frozen_, true)) return;
+  site_.world.set_silent(machine_, true);
+  site_.world.remove(kit_->system());
+}
+
+void Process::resume() {
+  if (!std::exchange(is_frozen_, false)) return;
+  site_.world.set_silent(machine_, false);
+  site_.world.add(kit_->system());
+  for (auto& task : std::exchange(due_while_frozen_, {})) post({}, std::move(task));
+}
+
 void Process::update_members() {
+  if (is_frozen_) return;
   const std::vector<cluster::MembershipEvent> events = members_->update();
   if (!events.empty()) node::report_peers(*client_, members_->peers(), log_);
   for (const auto& event : events) node::report_membership(kit_->system(), event);
@@ -254,6 +275,7 @@ void Process::halt() {
 // -- End
 
 Status Process::prepare_stop() {
+  resume();
   if (storage::Client* const client = state_client(kit_->system())) client->poller().retire();
   services_->relocator()->stop();
   return application_->stop(HookTime::before_drain, kit_->system());
@@ -269,9 +291,11 @@ Status Process::stop() {
 
 void Process::crash() {
   if (!is_up()) return;
+  resume();
   time_since_crash_ = Duration::zero();
   site_.running.erase(machine_);
-  to_servers_->close();
+  to_registry_->close();
+  to_database_->close();
   if (!kit_) return;
   ActorSystem& system = kit_->system();
   site_.world.remove(system);

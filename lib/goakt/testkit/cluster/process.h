@@ -86,14 +86,23 @@ class GOAKT_INTERNAL_API Process {
   [[nodiscard]] Status stop();
   // Has no effect after a crash or stop.
   void crash();
+  // As SIGSTOP and SIGCONT. Each has no effect if the process is in that state.
+  void freeze();
+  void resume();
 
   // Notices members that have joined or failed.
   void update_members();
 
-  // These three require that start() has succeeded.
+  // These require that start() has succeeded.
   TestKit& kit() { return *kit_; }
 
   node::ClusterServices& services() { return *services_; }
+
+  const Kinds& kinds() const { return kinds_; }
+
+  const plugin::Application& application() const { return *application_; }
+
+  const cluster::MemberList& members() const { return *members_; }
 
   // Requires start_maintenance().
   operations::Maintenance& maintenance() { return *maintenance_; }
@@ -103,6 +112,12 @@ class GOAKT_INTERNAL_API Process {
             std::function<void(Result<std::vector<Status>>)> done);
 
   bool is_up() const { return !time_since_crash_; }
+
+  bool is_frozen() const { return is_frozen_; }
+
+  // Returns true while one of its calls waits further down the stack. An event of the world must
+  // neither crash nor freeze it then.
+  bool is_blocked() const { return blocked_calls_ > 0; }
 
   // Returns true while the actors wait, because the store of names does not respond.
   bool is_paused() const;
@@ -124,7 +139,11 @@ class GOAKT_INTERNAL_API Process {
   const Machine machine_;
   const Logger log_;
   const WallTime birthdate_;
-  const std::shared_ptr<Channel> to_servers_;
+  const std::shared_ptr<Channel> to_registry_;
+  const std::shared_ptr<Channel> to_database_;
+  int blocked_calls_ = 0;
+  bool is_frozen_ = false;
+  std::vector<std::function<void()>> due_while_frozen_;
   // The system of a crashed process stops in a time of its own, without the world.
   std::optional<Duration> time_since_crash_;
   TestPlugin plugin_;  // The kinds may refer to what it has captured.
@@ -141,6 +160,13 @@ class GOAKT_INTERNAL_API Process {
   std::unique_ptr<node::ClusterServices> services_;
   std::unique_ptr<operations::Operations> operations_;
   std::unique_ptr<operations::Maintenance> maintenance_;
+};
+
+// Gives simulations the parts of a TestCluster.
+struct GOAKT_INTERNAL_API ClusterAccess {
+  static Site& site(TestCluster& cluster);
+  // Returns the latest process of the node that has started.
+  static Process& process(TestCluster& cluster, Machine node);
 };
 
 }  // namespace goakt::testkit

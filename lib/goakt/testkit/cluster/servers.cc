@@ -88,52 +88,48 @@ class Servers::EtcdClient final : public etcd::Api {
 
 class Servers::DatabasePool final : public storage::Pool {
  public:
-  DatabasePool(Servers& servers, Machine from, std::shared_ptr<Channel> channel)
-      : world_(servers.world_),
-        from_(from),
-        connection_(servers.engine_->connect()),
-        channel_(std::move(channel)) {}
+  DatabasePool(Servers& servers, std::shared_ptr<Channel> channel)
+      : connection_(servers.engine_->connect()), channel_(std::move(channel)) {}
 
   void run(std::function<void(storage::Connection&)> request, std::function<void()> done) override {
     if (is_closed_) return;
-    World::Task serve = [this, request = std::move(request), done = std::move(done)] {
+    channel_->send([this, request = std::move(request), done = std::move(done)] {
       request(*connection_);
       channel_->send([this, done] {
         if (!is_closed_) done();
       });
-    };
-    if (world_.are_connected(from_, kDatabaseServer)) return channel_->send(std::move(serve));
-    world_.after_heal([channel = channel_, serve = std::move(serve)]() mutable {
-      channel->send(std::move(serve));
     });
   }
 
   void close() override { is_closed_ = true; }
 
  private:
-  World& world_;
-  const Machine from_;
   const std::unique_ptr<storage::Connection> connection_;
   const std::shared_ptr<Channel> channel_;
   bool is_closed_ = false;
 };
 
 Servers::Servers(World& world, const std::shared_ptr<FakeClock>& clock)
-    : world_(world), clock_(*clock), etcd_(*clock), engine_(storage::open_memory(clock)) {
+    : world_(world), clock_(clock), etcd_(*clock) {
   etcd_.on_event = [this](const etcd::Event& event) {
     for (const auto& weak : watchers_)
       if (const auto watcher = weak.lock()) (*watcher)(event);
   };
 }
 
-std::shared_ptr<cluster::Store> Servers::connect_store(std::shared_ptr<Channel> channel) {
-  return std::make_shared<cluster::EtcdStore>(
-      std::make_unique<EtcdClient>(*this, std::move(channel)), "", clock_);
+const std::shared_ptr<storage::Engine>& Servers::open_database(
+    const storage::EngineOptions& options) {
+  if (!engine_) engine_ = storage::open_memory(clock_, options);
+  return engine_;
 }
 
-std::shared_ptr<storage::Pool> Servers::connect_database(Machine from,
-                                                         std::shared_ptr<Channel> channel) {
-  return std::make_shared<DatabasePool>(*this, from, std::move(channel));
+std::shared_ptr<cluster::Store> Servers::connect_store(std::shared_ptr<Channel> channel) {
+  return std::make_shared<cluster::EtcdStore>(
+      std::make_unique<EtcdClient>(*this, std::move(channel)), "", *clock_);
+}
+
+std::shared_ptr<storage::Pool> Servers::connect_database(std::shared_ptr<Channel> channel) {
+  return std::make_shared<DatabasePool>(*this, std::move(channel));
 }
 
 }  // namespace goakt::testkit

@@ -13,8 +13,8 @@
 
 namespace goakt::testkit {
 
-// The etcd and the database of a test cluster. They never fail. All requests and responses of a
-// process travel through one channel, so they end when that is closed.
+// The etcd and the database of a test cluster. They never fail. All requests and responses between
+// a process and one of them travel through one channel, so they end when that is closed.
 class Servers {
  public:
   // `world` must outlive it. `clock` is that of the world.
@@ -22,11 +22,15 @@ class Servers {
   Servers(const Servers&) = delete;
   Servers& operator=(const Servers&) = delete;
 
-  const std::shared_ptr<storage::Engine>& engine() const { return engine_; }
+  // The first call creates the database, with its options.
+  const std::shared_ptr<storage::Engine>& open_database(const storage::EngineOptions& options);
+
+  // Lets etcd lose its data. Requires that no process is up.
+  void clear_registry() { etcd_.clear(); }
 
   // The results must not outlive this object.
   std::shared_ptr<cluster::Store> connect_store(std::shared_ptr<Channel> channel);
-  std::shared_ptr<storage::Pool> connect_database(Machine from, std::shared_ptr<Channel> channel);
+  std::shared_ptr<storage::Pool> connect_database(std::shared_ptr<Channel> channel);
 
  private:
   class EtcdClient;
@@ -35,10 +39,10 @@ class Servers {
   using Watcher = std::function<void(const etcd::Event&)>;
 
   World& world_;
-  const Clock& clock_;
+  const std::shared_ptr<const Clock> clock_;
   EtcdModel etcd_;
   std::vector<std::weak_ptr<Watcher>> watchers_;
-  const std::shared_ptr<storage::Engine> engine_;
+  std::shared_ptr<storage::Engine> engine_;
 };
 
 }  // namespace goakt::testkit

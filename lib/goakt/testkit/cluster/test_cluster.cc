@@ -18,6 +18,8 @@ using testkit::Process;
 
 class TestCluster::Impl {
  public:
+  static constexpr std::size_t kMaxNodes = 254;  // Their addresses differ in one byte.
+
   Impl(std::uint64_t seed, TestClusterOptions options, TestPlugin plugin)
       : site(seed, std::move(options), std::move(plugin)), random(site.world.random()()) {
     site.run->run_cluster = std::bind_front(&testkit::World::run_until, &site.world);
@@ -49,10 +51,18 @@ class TestCluster::Impl {
     const Status started = process.start();
     if (!started) process.crash();
     check(started, number, "started", at);
+    nodes.resize(std::max(nodes.size(), number + 1));
     nodes[number] = &process;
     for (Process* other : nodes)
-      if (other != nullptr && other->is_up()) other->update_members();
+      if (other->is_up()) other->update_members();
     process.start_maintenance();
+  }
+
+  void start_with_hooks(std::size_t number, TestLine at) {
+    start(number, at);
+    const Status started = process(number).run_start_hooks();
+    if (!started) process(number).crash();
+    check(started, number, "started", at);
   }
 
   // Runs the cluster until the operation has finished, and fails unless it has succeeded.
@@ -69,7 +79,9 @@ class TestCluster::Impl {
   template <class Has>
   std::optional<std::size_t> find_node(const Has& has) const {
     for (std::size_t i = 0; i < nodes.size(); ++i)
-      if (nodes[i]->is_up() && !nodes[i]->is_paused() && has(nodes[i]->kit())) return i;
+      if (nodes[i]->is_up() && !nodes[i]->is_frozen() && !nodes[i]->is_paused() &&
+          has(nodes[i]->kit()))
+        return i;
     return std::nullopt;
   }
 
@@ -86,11 +98,9 @@ class TestCluster::Impl {
 TestCluster::TestCluster(std::uint64_t seed, TestClusterOptions options, TestPlugin plugin,
                          TestLine at)
     : impl_(std::make_unique<Impl>(seed, std::move(options), std::move(plugin))) {
-  constexpr std::size_t kMaxNodes = 254;  // Their addresses differ in one byte.
   const std::size_t count = impl_->site.options.nodes;
-  if (count == 0 || count > kMaxNodes)
+  if (count == 0 || count > Impl::kMaxNodes)
     fail("a cluster has 1 to 254 nodes, not " + std::to_string(count), at);
-  impl_->nodes.resize(count);
   for (std::size_t i = 0; i < count; ++i) impl_->start(i, at);
   for (std::size_t i = 0; i < count; ++i)
     impl_->check(impl_->process(i).run_start_hooks(), i, "started", at);
@@ -142,6 +152,12 @@ std::optional<std::size_t> TestCluster::node_of(const GrainId& grain) const {
   return impl_->find_node([&](const TestKit& kit) { return kit.is_active(grain); });
 }
 
+std::size_t TestCluster::add_node(TestLine at) {
+  if (size() == Impl::kMaxNodes) fail("a cluster has at most 254 nodes", at);
+  impl_->start_with_hooks(size(), at);
+  return size() - 1;
+}
+
 void TestCluster::drain(std::size_t number, TestLine at) {
   node(number, at);
   impl_->await_success(impl_->process(number).maintenance().drainer().start({}),
@@ -188,10 +204,16 @@ void TestCluster::crash(std::size_t number, TestLine at) {
 
 void TestCluster::restart(std::size_t number, TestLine at) {
   if (impl_->process(number, at).is_up()) fail("node " + std::to_string(number) + " is up", at);
-  impl_->start(number, at);
-  const Status started = impl_->process(number).run_start_hooks();
-  if (!started) impl_->process(number).crash();
-  impl_->check(started, number, "started", at);
+  impl_->start_with_hooks(number, at);
+}
+
+void TestCluster::freeze(std::size_t number, TestLine at) {
+  node(number, at);
+  impl_->process(number).freeze();
+}
+
+void TestCluster::resume(std::size_t number, TestLine at) {
+  impl_->process(number, at).resume();
 }
 
 void TestCluster::partition(const std::vector<std::size_t>& one,
@@ -210,6 +232,10 @@ void TestCluster::isolate(std::size_t number) {
 
 void TestCluster::disconnect_database(std::size_t number) {
   impl_->site.world.disconnect(number, testkit::kDatabaseServer);
+}
+
+void TestCluster::disconnect_registry(std::size_t number) {
+  impl_->site.world.disconnect(number, testkit::kRegistryServer);
 }
 
 void TestCluster::heal() {
@@ -245,6 +271,14 @@ void TestCluster::finish(TestLine at) {
 
 void TestCluster::fail(const std::string& text, TestLine at) const {
   impl_->fail(text, at);
+}
+
+testkit::Site& testkit::ClusterAccess::site(TestCluster& cluster) {
+  return cluster.impl_->site;
+}
+
+Process& testkit::ClusterAccess::process(TestCluster& cluster, Machine node) {
+  return cluster.impl_->process(node);
 }
 
 void with_seeds(std::uint64_t count, const TestClusterOptions& options, const TestPlugin& plugin,

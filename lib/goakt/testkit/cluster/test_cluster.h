@@ -23,6 +23,10 @@
 
 namespace goakt {
 
+namespace testkit {
+struct ClusterAccess;
+}
+
 // The body of a plugin, as after GOAKT_PLUGIN(). It runs again for each start of each node.
 using TestPlugin = std::function<void(Plugin&)>;
 
@@ -91,8 +95,8 @@ class GOAKT_API TestCluster {
   // Returns false between the crash or stop of the node and its restart.
   bool is_up(std::size_t number) const;
 
-  // Returns the node that runs the top-level actor of that name, if any does. Nodes that have
-  // paused their actors do not count.
+  // Returns the node that runs the top-level actor of that name, if any does. Nodes that are frozen
+  // or have paused their actors do not count.
   std::optional<std::size_t> node_of(std::string_view name) const;
   // The same for an active grain.
   std::optional<std::size_t> node_of(const GrainId& grain) const;
@@ -105,6 +109,8 @@ class GOAKT_API TestCluster {
 
   // -- Updates
 
+  // Starts a further node, with its start hooks, and returns its number.
+  std::size_t add_node(TestLine at = TestLine::current());
   // Drains a node as `goaktctl drain` does, and returns when that has succeeded. Its actors move to
   // the other nodes with their snapshots and messages, and its grains are deactivated. The node
   // stays up, but gets no new actors.
@@ -130,6 +136,11 @@ class GOAKT_API TestCluster {
   // Starts a node that is down again, with its start hooks. As goaktd does, it first waits for the
   // lease of the previous process to expire; the other nodes run meanwhile.
   void restart(std::size_t number, TestLine at = TestLine::current());
+  // Suspends the process of a node, as SIGSTOP does, while the clock goes on. Do not use its kit
+  // until it has resumed.
+  void freeze(std::size_t number, TestLine at = TestLine::current());
+  // Lets a frozen node continue.
+  void resume(std::size_t number, TestLine at = TestLine::current());
   // Cuts the links between two groups of nodes. Both still reach etcd and the database, so they
   // keep their actors.
   void partition(const std::vector<std::size_t>& one, const std::vector<std::size_t>& other);
@@ -139,6 +150,8 @@ class GOAKT_API TestCluster {
   // Cuts a node off from the database only. It hands its durable grains over if another node still
   // has the database.
   void disconnect_database(std::size_t number);
+  // Cuts a node off from etcd only. It pauses its actors before its lease expires.
+  void disconnect_registry(std::size_t number);
   // Restores all links. Bytes that were sent over open connections meanwhile arrive now.
   void heal();
 
@@ -159,6 +172,7 @@ class GOAKT_API TestCluster {
   [[noreturn]] void fail(const std::string& text, TestLine at = TestLine::current()) const;
 
  private:
+  friend struct testkit::ClusterAccess;
   class Impl;
 
   void add_stub(internal::ActivityFactory factory, TestLine at);

@@ -62,8 +62,30 @@ void World::disconnect(Machine a, Machine b) {
   if (a != b) cut_.insert(std::minmax(a, b));
 }
 
+void World::reconnect(Machine a, Machine b) {
+  if (const auto cut = cut_.find(std::minmax(a, b)); cut != cut_.end()) cut_.erase(cut);
+  release_held();
+}
+
 void World::heal() {
   cut_.clear();
+  release_held();
+}
+
+void World::set_silent(Machine machine, bool is_silent) {
+  if (is_silent)
+    silent_.insert(machine);
+  else if (silent_.erase(machine) > 0)
+    release_held();
+}
+
+bool World::are_connected(Machine a, Machine b) const {
+  const auto [low, high] = std::minmax(a, b);
+  if (high >= kRegistryServer && cut_.contains({low, kServers})) return false;
+  return !cut_.contains({low, high}) && !silent_.contains(a) && !silent_.contains(b);
+}
+
+void World::release_held() {
   for (Task& task : std::exchange(held_, {})) after(latency(), std::move(task));
 }
 

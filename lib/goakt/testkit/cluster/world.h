@@ -31,8 +31,9 @@ namespace goakt::testkit {
 using Machine = std::size_t;
 // Has the store of names and the database.
 inline constexpr Machine kServers = std::numeric_limits<Machine>::max();
-// A node that is disconnected from this one still reaches the store of names.
+// The two parts of kServers, from each of which a node can be disconnected alone.
 inline constexpr Machine kDatabaseServer = kServers - 1;
+inline constexpr Machine kRegistryServer = kServers - 2;
 
 // Decides what goes wrong with the connections between two nodes. This class lets nothing go wrong.
 class ConnectionFaults {
@@ -81,12 +82,15 @@ class GOAKT_INTERNAL_API World {
   void step_or_wait(Duration limit);
 
   void disconnect(Machine a, Machine b);
-
-  bool are_connected(Machine a, Machine b) const { return !cut_.contains(std::minmax(a, b)); }
-
-  // Connects all machines again.
+  // Undoes one call of disconnect().
+  void reconnect(Machine a, Machine b);
+  // Undoes all of them.
   void heal();
+  // A silent machine is connected to no other, and heal() does not change that.
+  void set_silent(Machine machine, bool is_silent);
+  bool are_connected(Machine a, Machine b) const;
 
+  // Runs the task when any link has been restored.
   void after_heal(Task task) { held_.push_back(std::move(task)); }
 
   ConnectionFaults& connection_faults() const { return *connection_faults_; }
@@ -103,12 +107,14 @@ class GOAKT_INTERNAL_API World {
   bool step();
   bool run_event();
   TimePoint next() const;
+  void release_held();
 
   FakeClock& clock_;
   Rng random_;
   std::vector<ActorSystem*> systems_;
   TimerQueue<Task> events_;
-  std::set<std::pair<Machine, Machine>> cut_;
+  std::multiset<std::pair<Machine, Machine>> cut_;
+  std::set<Machine> silent_;
   std::vector<Task> held_;
   std::shared_ptr<ConnectionFaults> connection_faults_ = std::make_shared<ConnectionFaults>();
   bool is_closed_ = false;
