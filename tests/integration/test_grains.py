@@ -12,6 +12,7 @@ from support import build
 from support.admin import create_actor, metric, request
 from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE, Etcd
+from support.findings import check_says, findings
 from support.map_client import MapClient
 from support.waiting import DEADLINE, eventually, invariant
 
@@ -170,6 +171,21 @@ def test_a_frozen_owner_gives_up_its_grain(folder):
         first.wait_for_port("counter/1", cluster.remoting[0])
         nodes[2].send(signal.SIGCONT)
         eventually("the former activation ends", lambda: activations(nodes[2], "counter/1", "deactivated"))
+
+
+def test_an_eager_grain_without_a_node_is_a_finding_until_it_runs_or_is_deactivated(folder):
+    cluster = Cluster(folder, 2, *FLAGS, "--shutdown.drain=false")
+    with cluster.start(0) as first:
+        with cluster.start(1, BACKEND) as backend:
+            cluster.settled()
+            for name in ("kept", "dropped"):
+                eventually(f"{name} is active", lambda name=name: request(backend, "POST", f"/v1/grains/grains.eager/{name}/activate")[0] == 200)
+        check_says(first, {"waiting": "2 actors have no node"}, deadline=CRASH_DETECTION)
+        assert request(first, "POST", "/v1/grains/grains.eager/dropped/deactivate")[0] == 200
+        check_says(first, {"waiting": "1 actor has no node: grain/grains.eager/kept"}, deadline=CRASH_DETECTION)
+        with cluster.start(1, BACKEND) as backend:
+            eventually("no grain waits", lambda: all(one["check"] != "waiting" for one in findings(first)), CRASH_DETECTION)
+            assert [request(backend, "GET", f"/v1/grains/grains.eager/{name}")[0] for name in ("kept", "dropped")] == [200, 404]
 
 
 def test_a_node_that_stops_fails_no_call(folder):

@@ -6,7 +6,7 @@ import pytest
 
 from support import build
 from support.actors import actors_of, places
-from support.admin import create_actor, metric
+from support.admin import create_actor, metric, post
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, three_nodes
 from support.findings import check_says, check_says_healthy
 from support.waiting import becomes, eventually
@@ -146,15 +146,13 @@ def test_large_records_are_relocated_after_a_crash(folder):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("drain", ["true", "false"])
-def test_a_record_that_fits_no_frame_holds_back_no_other(folder, etcd, drain):
+def test_a_record_that_fits_no_frame_is_refused_and_large_ones_are_relocated(folder, etcd, drain):
     cluster = cluster_with_database(folder, f"--shutdown.drain={drain}", "--remoting.max-frame-size=64KiB", *etcd.store_flags)
     names = [f"n{number}" for number in range(40)]
     with three_nodes(cluster) as (first, _, third):
-        spawn(third, ["huge"], "ping.reader", **with_note(100_000))
+        status, problem = post(third, "/v1/actors", {"name": "huge", "kind": "ping.reader", **with_note(100_000)})
+        assert status == 400 and "could never be relocated" in problem["detail"], problem
         spawn(third, names, "ping.reader", **with_note(20_000))
-        third.stop(code=81 if drain == "true" else 0)
-        assert list(reported(first, 1)) == ["huge"]
-        wait_until_running(first, names)
-        if drain == "true":
-            [line] = third.lines("the drain has ended before all actors have moved")
-            assert (line["moved"], line["remaining"]) == (len(names), 1)
+        spawn(third, ["largest"], "ping.reader", **with_note(64_000))
+        third.stop()
+        wait_until_running(first, [*names, "largest"])

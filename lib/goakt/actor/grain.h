@@ -55,8 +55,8 @@ struct GrainOptions {
   // Where a grain is activated. `local` chooses the node that receives its first message, or a
   // random node if that one cannot run the grain.
   Placement placement = Placement::local;
-  // If true, a grain whose node fails or is drained is activated on another node without waiting
-  // for a message.
+  // If true, a grain whose node fails, stops or is drained is activated on another node without
+  // waiting for a message.
   bool eager = false;
   // If true, a grain that has timers does not count as idle. Otherwise its deactivation cancels
   // them.
