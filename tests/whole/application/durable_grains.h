@@ -90,11 +90,12 @@ class Source final : public goakt::Durable<Number> {
   }
 
   // These two sources then continue without calls.
-  void begin(const Setup&, goakt::ReceiveContext& ctx) {
+  Number begin(const Setup&, goakt::ReceiveContext& ctx) {
     if (ctx.grain().name() == Feature_Name(REMINDER))
       remind_every(this, Beat(), kPeriod, "beat");
     else if (state().value() == 0)
       start<Echo>(this, "echo", advance());
+    return state();
   }
 
   void reminded(const Beat&) { send<Sink>(Feature_Name(REMINDER), advance()); }
