@@ -26,26 +26,27 @@ Command move_command() {
   auto o = std::make_shared<Options>();
   return {
       .noun = "move",
-      .summary = "Move an actor, or the actors of a node, to another node",
-      .http = "POST /v1/actors/{name}/move, POST /v1/placement/move",
+      .summary = "Move an actor, a grain, or those of a node, to another node",
+      .http =
+          "POST /v1/actors/{name}/move, POST /v1/grains/{kind}/{name}/move, POST "
+          "/v1/placement/move",
       .examples = {"goaktctl move order-7 --to n2", "goaktctl move --from n2 --limit 100"},
-      .flags = {{"NAME", &o->name, "name of a top-level actor", false, "@receiver"},
-                {"--from", &o->from, "move the actors of this node", false, "@node"},
-                {"--kind", &o->kind, "with --from: only actors of this kind", false, "@kind"},
+      .flags = {{"NAME", &o->name, "name of a top-level actor, or KIND/NAME of a grain", false,
+                 "@receiver"},
+                {"--from", &o->from, "move the actors and grains of this node", false, "@node"},
+                {"--kind", &o->kind, "with --from: only actors or grains of this kind", false,
+                 "@kind"},
                 {"--limit", &o->limit, "with --from: maximum number of actors to move"},
                 {"--to", &o->to, "name of the target node", false, "@node"},
                 {"--allow-stop-start", &o->allow_stop_start,
                  "stop an actor and start it on the target node if it cannot be moved live"}},
       .alternatives = {{"NAME"}, {"--from", "--kind", "--limit"}},
       .run = [o](Session& session) -> int {
-        if (is_grain_text(o->name))
-          return session.usage(
-              "a single grain cannot be moved: its next message activates it where "
-              "its kind's placement chooses",
-              "goaktctl passivate " + o->name);
         Json body = Json::object();
         if (!o->to.empty()) body["to"] = plain_id("node", o->to);
         if (o->allow_stop_start) body["allowStopStart"] = true;
+        if (is_grain_text(o->name))
+          return start_operation(session, grain_target(o->name, "/move"), body);
         if (!o->name.empty())
           return start_operation(session, item_target("/v1/actors", plain_name(o->name), "/move"),
                                  body);
@@ -105,6 +106,18 @@ std::vector<Command> placement_commands() {
           .example = "goaktctl placement unset --kind order",
           .parts = {kPlacementKind},
           .prints = "placement",
+      },
+      {
+          .noun = "placement",
+          .verb = "explain",
+          .summary = "Show for each node whether something may run there, and why",
+          .method = "GET",
+          .path = "/v1/placement/explain/{target}",
+          .example = "goaktctl placement explain order-7",
+          .parts = {{"TARGET", "target", As::path,
+                     "name of an actor, KIND/NAME of a grain, or kind/KIND", "@receiver"}},
+          .prints = "verdict",
+          .exits = {Exit::not_found},
       },
       {
           .noun = "placement",

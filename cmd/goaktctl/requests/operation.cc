@@ -68,7 +68,8 @@ std::string failure_lines(const Json& operation) {
 // "2 actors have not moved from NODE\n  billing: a singleton moves when its node leaves", or "".
 std::string remaining_lines(const Json& operation) {
   const auto remaining = operation.count("result.remaining").value_or(0);
-  if (operation.text("type") != "node.drain" || remaining == 0) return {};
+  const std::string type = operation.text("type");
+  if ((type != "node.drain" && type != "placement.move") || remaining == 0) return {};
   std::string text = std::to_string(remaining) + (remaining == 1 ? " actor has" : " actors have") +
                      " not moved from " + cell_at(operation, "target");
   std::size_t shown = 0;

@@ -80,6 +80,9 @@ class PlacementHandler {
   // Returns false while other nodes must not start actors here. Does not block.
   virtual bool accepts_actors() const = 0;
 
+  // Returns true if the node accepts actors, or is merely cordoned.
+  virtual bool is_in_service() const { return accepts_actors(); }
+
   // A request that starts actors holds the result from before accepts_actors() until its end.
   virtual std::shared_ptr<void> track_start() { return nullptr; }
 

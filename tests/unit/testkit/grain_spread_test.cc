@@ -197,6 +197,16 @@ TEST_CASE("a single node with a newer version does not get all new grains") {
   CHECK(counts(cluster) == Counts{10, 10, 10});
 }
 
+TEST_CASE("eager grains leave a drained node for one that has been updated") {
+  const goakt::TestPlugin plugin = carts({.eager = true});
+  TestCluster cluster(1, {.settings = {{"cluster.app-version", "1"}}}, plugin);
+  activate(cluster, 1, 30);
+  cluster.replace(0, {"2", plugin});
+  REQUIRE(counts(cluster) == Counts{0, 30, 0});
+  cluster.drain(1);
+  CHECK(counts(cluster) == Counts{30, 0, 0});
+}
+
 TEST_CASE("a call finds its grain although its own slow claim has lost against another") {
   const auto plugin = [](goakt::Plugin& kinds) { kinds.grain<Tally>("tally", {}); };
   TestCluster cluster(1, {.nodes = 2, .settings = {{"cluster.etcd.ttl", "60s"}}}, plugin);

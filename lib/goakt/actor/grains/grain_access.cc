@@ -106,6 +106,11 @@ void GrainAccess::deactivate(const GrainId& id, Duration grace) const {
   if (const Pid grain = find(id)) internal::request_deactivation(grain, grace);
 }
 
+void GrainAccess::reactivate(const GrainId& id, Duration grace) const {
+  if (const Pid grain = find(id))
+    internal::reactivate_grain(grain, grace);
+}
+
 void GrainAccess::give_up(const GrainId& id) const {
   deactivate(id, Duration::zero());
 }
@@ -126,9 +131,10 @@ void GrainAccess::evacuate_some(std::string_view name, Duration grace) const {
 }
 
 void GrainAccess::offer(std::string_view kind, std::size_t count,
+                        std::function<bool(const GrainId&)> may_leave,
                         std::function<void(const GrainId&)> on_leaving) const {
   if (const GrainKind* const found = grains_.find_kind(kind))
-    internal::offer_grains(*found, count, std::move(on_leaving));
+    internal::offer_grains(*found, count, std::move(may_leave), std::move(on_leaving));
 }
 
 bool is_forwarding(ActorSystem& system, Duration period) {

@@ -78,6 +78,8 @@ class GOAKT_INTERNAL_API GrainAccess {
   [[nodiscard]] Status tell_in_order(const GrainId& id, Message message) const;
   // Begins to deactivate a grain if it is active here. Its running handlers have `grace` to end.
   void deactivate(const GrainId& id, Duration grace) const;
+  // The same, and has it activated again wherever placement then chooses.
+  void reactivate(const GrainId& id, Duration grace) const;
   // Deactivates a grain at once, because another node has its name.
   void give_up(const GrainId& id) const;
   // The same for all grains, because this node has lost a split.
@@ -85,9 +87,11 @@ class GOAKT_INTERNAL_API GrainAccess {
   // Begins to deactivate some grains of the kind, or of each kind if it is empty; eager ones are
   // then activated again. Their running handlers have `grace` to end. Call it until none is left.
   void evacuate_some(std::string_view kind, Duration grace) const;
-  // Deactivates at most `count` idle grains that GrainOptions::rebalancing lets move, and has them
-  // activated again. Each of them first calls `on_leaving`, which is destroyed after the last call.
+  // Deactivates at most `count` idle grains that GrainOptions::rebalancing and `may_leave` let
+  // move, and has them activated again. Each of them first calls `on_leaving`, which is destroyed
+  // after the last call.
   void offer(std::string_view kind, std::size_t count,
+             std::function<bool(const GrainId&)> may_leave,
              std::function<void(const GrainId&)> on_leaving) const;
 
  private:

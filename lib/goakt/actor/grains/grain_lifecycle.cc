@@ -144,6 +144,10 @@ void displace_grain(const Pid& grain, Duration grace) {
   });
 }
 
+void reactivate_grain(const Pid& grain, Duration grace) {
+  post(grain, [grace](Cell& cell) { begin_deactivation(cell, grace, /*activates_again=*/true); });
+}
+
 std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit) {
   std::vector<Pid> grains;
   visit_grains(kind, [&](Cell& cell) {
@@ -154,20 +158,25 @@ std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit) {
 }
 
 void offer_grains(const GrainKind& kind, std::size_t count,
+                  std::function<bool(const GrainId&)> may_leave,
                   std::function<void(const GrainId&)> on_leaving) {
   struct Offer {
+    std::function<bool(const GrainId&)> may_leave;
     std::function<void(const GrainId&)> on_leaving;
     std::atomic<std::size_t> taken{0};
   };
 
   if (kind.factory.options.rebalancing == Rebalancing::never) return;
   const auto offer = std::make_shared<Offer>();
+  offer->may_leave = std::move(may_leave);
   offer->on_leaving = std::move(on_leaving);
   post(kind.parent, [&kind, count, offer](Cell&) {
     // Only a grain's own turn can tell whether it may leave, so more are asked than are needed.
     for (const Pid& grain : next_idle_grains(kind, 2 * count + 32))
       post(grain, [count, offer](Cell& cell) {
-        if (!may_be_rebalanced(cell) || offer->taken++ >= count) return;
+        if (!may_be_rebalanced(cell) || !offer->may_leave(grain_id_of(cell)) ||
+            offer->taken++ >= count)
+          return;
         offer->on_leaving(grain_id_of(cell));
         begin_deactivation(cell, Duration::zero(), /*activates_again=*/true);
       });

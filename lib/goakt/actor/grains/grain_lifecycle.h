@@ -31,10 +31,13 @@ void request_deactivation(const Pid& grain, Duration grace);
 // The same for a grain that must leave this node. If it is eager, an ActivateGrain follows its
 // mailbox.
 void displace_grain(const Pid& grain, Duration grace);
+// The same, but with an ActivateGrain for any grain.
+void reactivate_grain(const Pid& grain, Duration grace);
 // Returns at most `limit` of the latest grains that are not being deactivated. Thread-safe.
 std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit);
 // See GrainAccess::offer. Thread-safe.
 void offer_grains(const GrainKind& kind, std::size_t count,
+                  std::function<bool(const GrainId&)> may_leave,
                   std::function<void(const GrainId&)> on_leaving);
 
 }  // namespace goakt::internal

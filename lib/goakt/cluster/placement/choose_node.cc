@@ -1,14 +1,17 @@
 #include "goakt/cluster/placement/choose_node.h"
 
+#include "goakt/base/grain_id.h"
 #include "goakt/base/hash.h"
 #include "goakt/cluster/members/node_meta.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <numeric>
 #include <span>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 namespace goakt::cluster {
@@ -19,7 +22,8 @@ namespace {
 const MemberStatus* newest_with_handler(const PlacedActor& grain, const std::vector<Host>& hosts) {
   const MemberStatus* newest = nullptr;
   for (const Host& host : hosts)
-    if (!host.status.app_version.empty() && host.status.handles(grain.kind, grain.message_type) &&
+    if (host.is_active() && !host.status.app_version.empty() &&
+        host.status.handles(grain.kind, grain.message_type) &&
         (newest == nullptr || newest->is_outdated_by(host.status)))
       newest = &host.status;
   return newest;
@@ -42,89 +46,256 @@ std::uint64_t rendezvous_score(std::string_view name, std::string_view host) {
   return score ^ (score >> 31);
 }
 
+std::string objection_to_kind(const std::string& kind, const Host& host,
+                              const PlacementRules& rules) {
+  if (host.status.weight == 0) return "the node has the weight 0";
+  return host.objection_of(rules.policy_of(kind));
+}
+
+// Makes one choice. Each rule narrows the hosts that are left, and moves the others behind them.
+class NodeChooser {
+ public:
+  NodeChooser(const PlacedActor& actor, const std::vector<Host>& hosts, const PlacementRules& rules,
+              const ChoiceOptions& options)
+      : actor_(actor), hosts_(hosts), rules_(rules), options_(options), pin_(pin_of(actor, rules)) {
+    choice_.eligible.resize(hosts.size());
+    std::iota(choice_.eligible.begin(), choice_.eligible.end(), std::size_t{0});
+    choice_.preferred = hosts.size();
+    if (options.explains) choice_.verdicts.resize(hosts.size());
+  }
+
+  NodeChoice choose() && {
+    if (apply_constraints() && apply_preferences()) {
+      rank();
+    } else {
+      choice_.eligible.clear();
+      choice_.preferred = 0;
+    }
+    return std::move(choice_);
+  }
+
+ private:
+  using Rank = Verdict::Rank;
+
+  std::span<std::size_t> left() { return {choice_.eligible.data(), choice_.preferred}; }
+
+  // Keeps the hosts that satisfy the rule. If none does, it keeps all and returns false. `why` is a
+  // text or a function of the host.
+  template <class Why, class Rule>
+  bool narrow(Rank of_others, const Why& why, const Rule& rule) {
+    const auto others =
+        std::ranges::stable_partition(left(), [&](std::size_t i) { return rule(hosts_[i]); });
+    const bool is_satisfied = others.size() != choice_.preferred;
+    if (options_.explains && (is_satisfied || of_others != Rank::possible))
+      for (const std::size_t i : others) {
+        if (choice_.verdicts[i].rank >= of_others) continue;
+        if constexpr (std::is_invocable_v<Why, const Host&>)
+          choice_.verdicts[i] = {of_others, why(hosts_[i])};
+        else
+          choice_.verdicts[i] = {of_others, why};
+      }
+    if (is_satisfied) choice_.preferred -= others.size();
+    return is_satisfied;
+  }
+
+  bool require(const auto& why, const auto& rule) { return narrow(Rank::impossible, why, rule); }
+
+  bool prefer(const auto& why, const auto& rule) { return narrow(Rank::possible, why, rule); }
+
+  bool refuse(std::string reason, Problem problem = Problem::no_eligible_node) {
+    choice_.reason = std::move(reason);
+    choice_.problem = problem;
+    return false;
+  }
+
+  void pick(std::size_t best, const char* reason) {
+    choice_.best = best;
+    choice_.reason = reason;
+  }
+
+  bool may_have_grain_kind(const Host& host) const {
+    return !actor_.is_grain || !host.status.has_reported() ||
+           host.status.has_grain_kind(actor_.kind);
+  }
+
+  bool require_target() {
+    const bool needs_goaktd = options_.is_live_move && (actor_.is_singleton || actor_.is_grain);
+    const auto state = [](const Host& host) {
+      return "the node is " + std::string(to_string(host.status.state));
+    };
+    const auto is_open = [&](const Host& host) {
+      return options_.ignores_states ||
+             (options_.is_live_move ? host.is_active() : host.is_in_service());
+    };
+    const auto is_other = [&](const Host& host) {
+      return actor_.node.empty() || host.id() != actor_.node;
+    };
+    const auto can_take_over = [&](const Host& host) { return host.is_goaktd || !needs_goaktd; };
+    return require("the node is the source", is_other) && require(state, is_open) &&
+           require("the node does not respond, or cannot register actors",
+                   std::mem_fn(&Host::responds)) &&
+           require("the node runs GoAkt (Go)", can_take_over);
+  }
+
+  bool apply_constraints() {
+    const std::string& kind = actor_.kind;
+    if (!require_target()) return refuse(NodeChoice::kNoTarget);
+    const char* const only_go = "only GoAkt (Go) nodes support its options";
+    if (actor_.needs_go && !require(only_go, [](const Host& host) { return !host.is_goaktd; }))
+      return refuse(only_go);
+    if (!require("the node lacks the kind",
+                 [&](const Host& host) { return host.can_run(kind, {}); }))
+      return refuse("no target has the kind " + kind, Problem::kind_not_registered);
+    // A report may be out of date, so a caller that tries the hosts in turn also asks the others.
+    const auto has_required_role = [&](const Host& host) {
+      return host.can_run(kind, actor_.role) &&
+             (options_.use_excluded == UseExcluded::if_others_fail || may_have_grain_kind(host));
+    };
+    if (!require("the node lacks the role that the application requires", has_required_role))
+      return refuse("no target has the kind " + kind +
+                    (actor_.role.empty() ? " and its role" : " and the role " + actor_.role));
+    if (!actor_.is_grain) return true;
+
+    const std::size_t of_any_age = choice_.preferred;
+    const MemberStatus* const able = newest_with_handler(actor_, hosts_);
+    if (!require("the node's version is too old",
+                 [&](const Host& host) { return !is_too_old(host.status, actor_, able); }))
+      return refuse("no member with a newer version of the application can take the grain");
+    needs_newer_ = choice_.preferred != of_any_age || !actor_.newer_than.empty();
+    return true;
+  }
+
+  bool apply_preferences() {
+    const auto is_pinned_source = [&](const Host& host) {
+      return host.id() == actor_.node && host.is_named(pin_);
+    };
+    if (!options_.moves_pinned && std::ranges::any_of(hosts_, is_pinned_source))
+      return refuse("it is pinned to its node", Problem::wrong_state);
+    const UseExcluded use = options_.use_excluded;
+    if (use == UseExcluded::never && !prefer_allowed() && !needs_newer_)
+      return refuse("all targets have the weight 0, or the policy excludes them");
+    if (use == UseExcluded::if_no_other) {
+      prefer_able();
+      prefer_allowed();
+    }
+    choice_.eligible.resize(choice_.preferred);
+
+    prefer("a start on the node has failed",
+           [&](const Host& host) { return !actor_.failed_targets.contains(host.id()); });
+    prefer_able();
+    if (use == UseExcluded::if_others_fail) prefer_allowed();
+    return true;
+  }
+
+  // If the database itself is away, a grain waits for it on any host.
+  void prefer_able() {
+    prefer("the node has not reported the kind",
+           [&](const Host& host) { return may_have_grain_kind(host); });
+    require("the node cannot reach the database",
+            [&](const Host& host) { return !actor_.is_durable || !host.status.lacks_database; });
+  }
+
+  // Returns false if the hosts that are left break a preference.
+  bool prefer_allowed() {
+    const bool is_open = narrow(Rank::avoided, "the node is cordoned", [&](const Host& host) {
+      return options_.ignores_states || !host.is_cordoned();
+    });
+    const auto objection = [&](const Host& host) {
+      return objection_to_kind(actor_.kind, host, rules_);
+    };
+    const auto is_allowed = [&](const Host& host) {
+      return actor_.is_singleton || host.is_named(pin_) || host.is_named(actor_.destination) ||
+             objection(host).empty();
+    };
+    return narrow(Rank::avoided, objection, is_allowed) && is_open;
+  }
+
+  // Returns true if that has removed a host.
+  bool prefer_newest() {
+    std::string_view newest;
+    for (const std::size_t i : left())
+      if (newest.empty() || compare_versions(hosts_[i].status.app_version, newest) > 0)
+        newest = hosts_[i].status.app_version;
+    const std::size_t of_all_versions = choice_.preferred;
+    prefer("another node has a newer version", [&](const Host& host) {
+      const std::string& version = host.status.app_version;
+      return version.empty() || compare_versions(version, newest) >= 0;
+    });
+    return choice_.preferred != of_all_versions;
+  }
+
+  // For strategies that determine a single host. The others keep their order.
+  void pick_first(const char* reason, const char* why_not) {
+    const std::span preferred = left();
+    pick(preferred.front(), reason);
+    if (!options_.explains) return;
+    for (const std::size_t i : preferred.subspan(1))
+      if (choice_.verdicts[i].rank == Rank::preferred)
+        choice_.verdicts[i] = {Rank::possible, why_not};
+  }
+
+  void rank() {
+    if (actor_.is_singleton)
+      return pick_first("the oldest member that can run the singleton", "another node is older");
+    const auto pinned_to = [&](const Host&) { return "it is pinned to " + std::string(pin_); };
+    if (!pin_.empty() && actor_.destination.empty() &&
+        narrow(Rank::avoided, pinned_to, [&](const Host& host) { return host.is_named(pin_); }))
+      return pick(left()[0], "it is pinned there");
+    if (choice_.eligible.size() == 1) return pick(left()[0], "the only possible target");
+    if (options_.is_live_move) prefer("the node runs GoAkt (Go)", std::mem_fn(&Host::is_goaktd));
+    prefer("the node is overloaded", [](const Host& host) { return !host.status.is_overloaded; });
+    prefer("it is moving to another node",
+           [&](const Host& host) { return host.is_named(actor_.destination); });
+    const bool has_outdated = (!actor_.is_grain || actor_.is_eager) && prefer_newest();
+
+    const PlacementPolicy* const policy = rules_.policy_of(actor_.kind);
+    const bool by_hash =
+        options_.by_hash || (policy != nullptr && policy->strategy == Strategy::hash);
+    if (by_hash && !actor_.name.empty()) {
+      const auto grain = GrainId::from_text(actor_.name);
+      const std::string name = grain ? grain->path() : actor_.name;
+      std::ranges::sort(left(), std::greater(),
+                        [&](std::size_t i) { return rendezvous_score(name, hosts_[i].id()); });
+      return pick_first("the hash of its name", "the hash of its name chooses another node");
+    }
+    const auto next_load = [&](std::size_t i) { return hosts_[i].load_with(hosts_[i].actors + 1); };
+    pick(std::ranges::min(left(), {}, next_load),
+         has_outdated ? "the lowest load of the newest version" : "the lowest load");
+  }
+
+  const PlacedActor& actor_;
+  const std::vector<Host>& hosts_;
+  const PlacementRules& rules_;
+  const ChoiceOptions& options_;
+  const std::string_view pin_;
+  bool needs_newer_ = false;
+  NodeChoice choice_;
+};
+
 }  // namespace
+
+std::string_view to_string(Verdict::Rank rank) {
+  constexpr std::array kWords = {"preferred", "possible", "avoided", "impossible"};
+  return kWords[static_cast<std::size_t>(rank)];
+}
 
 NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
                        const PlacementRules& rules, const ChoiceOptions& options) {
-  std::vector<std::size_t> eligible(hosts.size());
-  std::iota(eligible.begin(), eligible.end(), std::size_t{0});
-  std::span<std::size_t> preferred = eligible;
-  // Narrows `preferred` to the hosts that satisfy the rule, or returns false if none does.
-  const auto prefer = [&](const auto& rule) {
-    const auto satisfies = [&](std::size_t i) { return rule(hosts[i]); };
-    const auto end = std::stable_partition(preferred.begin(), preferred.end(), satisfies);
-    if (end == preferred.begin()) return false;
-    preferred = {preferred.begin(), end};
-    return true;
-  };
-  const auto choose = [&](std::size_t best, const char* reason) {
-    return NodeChoice{reason, {}, best, std::move(eligible), preferred.size()};
-  };
-  const bool needs_goaktd = actor.is_singleton && options.is_live_move;
-  const std::string_view pin = actor.is_singleton ? "" : rules.pin_of(actor.name);
-  const PlacementPolicy* const policy = rules.policy_of(actor.kind);
-  const auto is_target = [&](const Host& host) {
-    return (actor.node.empty() || host.id() != actor.node) && (host.is_goaktd || !needs_goaktd);
-  };
-  const auto is_pinned = [&](const Host& host) { return !pin.empty() && host.id() == pin; };
-  const auto is_allowed = [&](const Host& host) {
-    return actor.is_singleton || is_pinned(host) || host.is_allowed_by(policy);
-  };
+  return NodeChooser(actor, hosts, rules, options).choose();
+}
 
-  if (!prefer(is_target)) return {"no target is active and responds"};
-  if (actor.needs_go && !prefer([](const Host& host) { return !host.is_goaktd; }))
-    return {"only GoAkt (Go) nodes support its options"};
-  if (!prefer([&](const Host& host) { return host.can_run(actor.kind, {}); }))
-    return {"no target has the kind " + actor.kind, Problem::kind_not_registered};
-  if (!prefer([&](const Host& host) { return host.can_run(actor.kind, actor.role); }))
-    return {"no target has the kind " + actor.kind + " and the role " + actor.role};
-  if (!pin.empty() && pin == actor.node && !options.moves_pinned)
-    return {"it is pinned to its node", Problem::wrong_state};
-  const std::size_t of_any_age = preferred.size();
-  if (actor.is_grain) {
-    const MemberStatus* const able = newest_with_handler(actor, hosts);
-    if (!prefer([&](const Host& host) { return !is_too_old(host.status, actor, able); }))
-      return {"no member with a newer version of the application can take the grain"};
-  }
-  const bool needs_newer = preferred.size() != of_any_age || !actor.newer_than.empty();
-  if (options.use_excluded == UseExcluded::never && !prefer(is_allowed) && !needs_newer)
-    return {"all targets have the weight 0, or the policy excludes them"};
-  if (options.use_excluded == UseExcluded::if_no_other) prefer(is_allowed);
-  eligible.resize(preferred.size());
+std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules) {
+  if (actor.is_singleton || rules.pins.empty()) return {};
+  const auto grain = GrainId::from_text(actor.name);
+  return rules.pin_of(grain ? grain->text() : actor.name);
+}
 
-  prefer([&](const Host& host) { return !actor.failed_targets.contains(host.id()); });
-  if (actor.is_singleton)
-    return choose(preferred.front(), "the oldest member that can run the singleton");
-  if (prefer(is_pinned)) return choose(preferred[0], "it is pinned there");
-  if (eligible.size() == 1) return choose(preferred[0], "the only possible target");
-  if (options.use_excluded == UseExcluded::if_others_fail) prefer(is_allowed);
-  if (options.is_live_move) prefer([](const Host& host) { return host.is_goaktd; });
-  if (actor.is_grain)
-    prefer([&](const Host& host) {
-      return !host.status.has_reported() || host.status.has_grain_kind(actor.kind);
-    });
-  prefer([&](const Host& host) { return !host.status.is_impaired(actor.is_durable); });
-  if (!actor.destination.empty())
-    prefer([&](const Host& host) { return host.id() == actor.destination; });
-
-  std::string_view newest;
-  for (const std::size_t i : preferred)
-    if (newest.empty() || compare_versions(hosts[i].status.app_version, newest) > 0)
-      newest = hosts[i].status.app_version;
-  const std::size_t of_all_versions = preferred.size();
-  prefer([&](const Host& host) {
-    const std::string& version = host.status.app_version;
-    return actor.is_grain || version.empty() || compare_versions(version, newest) >= 0;
-  });
-  if (options.by_hash || (policy != nullptr && policy->strategy == Strategy::hash)) {
-    std::ranges::sort(preferred, std::greater(),
-                      [&](std::size_t i) { return rendezvous_score(actor.name, hosts[i].id()); });
-    return choose(preferred.front(), "the hash of its name");
-  }
-  const auto next_load = [&](std::size_t i) { return hosts[i].load_with(hosts[i].actors + 1); };
-  const std::size_t best = std::ranges::min(preferred, {}, next_load);
-  if (preferred.size() == of_all_versions) return choose(best, "the lowest load");
-  return choose(best, "the lowest load of the newest version");
+std::string broken_preference(const PlacedActor& actor, const Host& host,
+                              const PlacementRules& rules) {
+  const std::string_view pin = pin_of(actor, rules);
+  if (actor.is_singleton || host.is_named(pin)) return {};
+  if (!pin.empty()) return "it is pinned to " + std::string(pin);
+  return objection_to_kind(actor.kind, host, rules);
 }
 
 std::optional<Host> choose_substitute(PlacedActor actor, const Host& chosen,

@@ -8,13 +8,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::cluster {
 
 // A top-level actor or a grain, and its place.
 struct PlacedActor {
-  std::string name = {};
+  std::string name = {};  // of a grain: its GrainId::text() or path()
   std::string kind = {};
   std::string node = {};  // the id of a member; empty if the actor does not run
   std::string role = {};
@@ -32,24 +33,48 @@ struct PlacedActor {
   std::string message_type = {};
   // A version of the application that cannot read that message or the grain's state; may be empty.
   std::string newer_than = {};
+  bool is_eager = false;
+  // For plans, unless `is_relocatable`. A literal.
+  std::string_view stays_because = "it is not relocatable";
 };
 
-// Whether a host that has the weight 0, or that the policy excludes, can be chosen.
+// Whether a host can be chosen against a preference of the operators.
 enum class UseExcluded {
-  never,
+  never,           // a spawn, a drain or a rebalance, whose caller gets the refusal
   if_no_other,     // a forced drain
-  if_others_fail,  // a relocation
+  if_others_fail,  // a failover or an activation
   like_any_other,  // a move to nodes that the operator has named
 };
 
 struct ChoiceOptions {
   UseExcluded use_excluded = UseExcluded::never;
-  bool is_live_move = false;  // only a goaktd can take over state and messages
-  bool moves_pinned = false;  // the actor may leave the node of its pin
-  bool by_hash = false;       // as if the policy had the strategy `hash`
+  bool is_live_move = false;    // only a goaktd can take over state and messages
+  bool moves_pinned = false;    // the actor may leave the node of its pin
+  bool by_hash = false;         // as if the policy had the strategy `hash`
+  bool ignores_states = false;  // as if all hosts were active
+  bool explains = false;        // sets NodeChoice::verdicts
 };
 
+// What choose_node() has found out about one host.
+struct Verdict {
+  enum class Rank {
+    preferred,   // the strategy chooses among these
+    possible,    // another host is better
+    avoided,     // by a preference
+    impossible,  // by a constraint
+  };
+
+  Rank rank = Rank::preferred;
+  std::string reason = {};
+};
+
+// Returns the name of the enumerator.
+GOAKT_INTERNAL_API std::string_view to_string(Verdict::Rank rank);
+
 struct NodeChoice {
+  // The only reason for having no place that may pass without an operator.
+  static constexpr const char* kNoTarget = "no target is active and responds";
+
   // Why `best` was chosen or why no host is eligible; the latter also for programs.
   std::string reason;
   Problem problem = Problem::no_eligible_node;
@@ -59,27 +84,41 @@ struct NodeChoice {
   // the order of the hash.
   std::vector<std::size_t> eligible = {};
   std::size_t preferred = 0;
+  std::vector<Verdict> verdicts = {};  // in the order of `hosts`
 };
 
-// Chooses the node on which an actor starts. `hosts` accept actors and begin with the oldest. Pure.
+// Decides where an actor or a grain may run, and chooses its node. All spawns, activations,
+// failovers, drains, moves and rebalances use it. `hosts` begin with the oldest. Pure.
 //
-// 1. The host has the kind and the role, supports the actor's options, and is not its node. It is
-//    not too old for a grain: it meets `newer_than`, and no newer host has a handler that it lacks.
-// 2. Its weight and the policy allow it, or the actor is pinned to it; see UseExcluded. A grain for
-//    which the allowed hosts are too old may use the others.
+// 1. Constraints: the host responds, is in service, has the kind and the role, supports the actor's
+//    options, and is not its node. It is not too old for a grain: it meets `newer_than`, and no
+//    newer host has a handler that it lacks. A cordoned host takes no live move.
+// 2. Preferences: it is not cordoned, and its weight and the policy allow it unless the actor is
+//    pinned or sent to it. See UseExcluded. A grain for which the allowed hosts are too old or have
+//    no database may use the others.
 // 3. Hosts on which the actor has not failed are preferred.
-// 4. Then, in this order: the host of the pin, allowed hosts, goaktd in a live move, hosts that
-//    report the kind of a grain, hosts that are not impaired, and the destination of a grain. For
-//    other actors, hosts whose version is not outdated, because a rolling update would move the
-//    actor again. Grains ignore versions, so that a single canary does not get all of them.
+// 4. Then, in this order: the host of the pin, goaktd in a live move, hosts that are not
+// overloaded,
+//    the destination of a grain, and hosts whose version is not outdated, because a rolling update
+//    would move the actor again. Grains that are not eager ignore versions, so that a single canary
+//    does not get all of them.
 // 5. The lowest load for the weight wins, and among equals the oldest host. With the strategy
 //    `hash`, the highest hash of the actor's name and the host's id wins (rendezvous hashing), so a
 //    host that comes or goes changes the choice only for the names that it wins.
 //
-// A singleton skips rules 2 and 4 and gets the oldest host; in a live move, the oldest goaktd.
+// Of rules 2 and 4, a singleton obeys only cordons. It gets the oldest host; in a live move, the
+// oldest goaktd.
 GOAKT_INTERNAL_API NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
                                           const PlacementRules& rules,
                                           const ChoiceOptions& options = {});
+
+// Returns the node to which the actor is pinned, or an empty text.
+GOAKT_INTERNAL_API std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules);
+
+// Returns the pin, the weight or the policy against which the actor would run on the host, as a
+// clause for people, or an empty text.
+GOAKT_INTERNAL_API std::string broken_preference(const PlacedActor& actor, const Host& host,
+                                                 const PlacementRules& rules);
 
 // Chooses the node for an actor that a GoAkt (Go) node has placed on `chosen`, which cannot run it.
 // GoAkt's SpawnOn does not send the role that it requires, so hosts that have all roles of `chosen`

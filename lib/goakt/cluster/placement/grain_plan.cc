@@ -93,15 +93,14 @@ std::map<std::pair<std::size_t, std::size_t>, std::uint64_t> level_shares(
   return moves;
 }
 
-// Returns why the grains stay, or null.
-const char* find_obstacle(const wire::GrainLoad& load, const RebalanceOptions& options) {
+}  // namespace
+
+const char* why_grains_stay(const wire::GrainLoad& load, bool is_kind_named) {
   if (!load.is_movable) return "the options of the kind forbid it";
-  if (load.needs_consent && options.kind.empty())
+  if (load.needs_consent && !is_kind_named)
     return "they are not durable and would lose their state; --kind moves them";
   return nullptr;
 }
-
-}  // namespace
 
 std::uint64_t GrainPlan::total() const {
   std::uint64_t count = 0;
@@ -118,6 +117,7 @@ GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules&
         kinds.insert(load.kind);
   GrainPlan plan;
   std::uint64_t allowed = options.max_moves;
+  bool restores_preference = false;
   for (const std::string& kind : kinds) {
     std::vector<GrainShare> shares = find_shares(kind, hosts, rules);
     if (is_even(shares, options.tolerance)) continue;
@@ -125,12 +125,13 @@ GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules&
       const GrainShare& from = shares[ends.first];
       const GrainShare& to = shares[ends.second];
       GrainTransfer transfer{from.host->status, {kind, to.host->id(), count, from.low}};
-      if (const char* const obstacle = find_obstacle(*from.load, options)) {
+      if (const char* const obstacle = why_grains_stay(*from.load, !options.kind.empty())) {
         transfer.reason = obstacle;
         plan.staying.push_back(std::move(transfer));
       } else if (allowed != 0) {
         transfer.request.count = std::min(count, allowed);
         allowed -= transfer.request.count;
+        restores_preference = restores_preference || !from.is_allowed;
         transfer.reason = !from.is_allowed ? "its weight or the policy excludes their node"
                                            : "their node has " + std::to_string(from.load->active) +
                                                  ", the target " + std::to_string(to.load->active);
@@ -138,7 +139,7 @@ GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules&
       }
     }
   }
-  if (plan.total() < min_moves) plan.moves.clear();
+  if (plan.total() < min_moves && !restores_preference) plan.moves.clear();
   return plan;
 }
 

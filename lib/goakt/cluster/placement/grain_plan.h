@@ -42,11 +42,14 @@ struct GOAKT_INTERNAL_API GrainPlan {
   std::uint64_t total() const;
 };
 
+// Returns why these grains move only if an operator names each of them, or null.
+GOAKT_INTERNAL_API const char* why_grains_stay(const wire::GrainLoad& load, bool is_kind_named);
+
 // Plans the moves after which each member has its share of each kind, according to its weight. A
 // kind is left as it is if its loads are within the tolerance, and all are if fewer than
-// `min_moves` grains would move. Members that are out of service or impaired take no part, and no
-// grain moves to an older version. Of `options`, it reads the kind, the tolerance and max_moves.
-// Pure.
+// `min_moves` grains would move and none runs against a preference. Members that are out of service
+// or impaired take no part, and no grain moves to an older version. Of `options`, it reads the
+// kind, the tolerance and max_moves. Pure.
 GOAKT_INTERNAL_API GrainPlan plan_grains(const std::vector<GrainHost>& hosts,
                                          const PlacementRules& rules,
                                          const RebalanceOptions& options,

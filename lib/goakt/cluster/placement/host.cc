@@ -9,14 +9,15 @@ namespace goakt::cluster {
 
 bool Host::can_run(const std::string& kind, const std::string& role) const {
   const auto is_kind = [&](const std::string& known) { return names::is_same_type(known, kind); };
-  return has_role(roles, role) && std::ranges::any_of(kinds, is_kind);
+  return has_role(roles, role) &&
+         (std::ranges::any_of(kinds, is_kind) || std::ranges::any_of(status.grain_kinds, is_kind));
 }
 
-bool Host::is_allowed_by(const PlacementPolicy* policy) const {
-  if (status.weight == 0) return false;
+std::string Host::objection_of(const PlacementPolicy* policy) const {
+  if (policy == nullptr) return {};
+  if (!has_role(roles, policy->role)) return "the policy requires the role " + policy->role;
   const auto is_this = [this](const std::string& node) { return is_named(node); };
-  return policy == nullptr ||
-         (has_role(roles, policy->role) && std::ranges::none_of(policy->exclude, is_this));
+  return std::ranges::any_of(policy->exclude, is_this) ? "the policy excludes the node" : "";
 }
 
 double Host::load_with(std::uint64_t count) const {

@@ -24,6 +24,8 @@ struct GOAKT_INTERNAL_API Host {
   std::string known_name = {};
   // Its node.name. Unlike name(), it also holds while its previous process is still a member.
   std::string configured_name = {};
+  // False if it has not answered a query, or cannot register names.
+  bool responds = true;
 
   const std::string& id() const { return status.id; }
 
@@ -37,10 +39,15 @@ struct GOAKT_INTERNAL_API Host {
 
   bool is_active() const { return status.state == NodeState::active; }
 
+  bool is_cordoned() const { return status.state == NodeState::cordoned; }
+
+  // Returns false if it is draining, drained or leaving.
+  bool is_in_service() const { return is_active() || is_cordoned(); }
+
   // An empty role is no condition.
   bool can_run(const std::string& kind, const std::string& role) const;
-  // Returns true if its weight and the policy, which may be null, let placement choose it.
-  bool is_allowed_by(const PlacementPolicy* policy) const;
+  // Returns why the policy, which may be null, keeps actors from it, or an empty text.
+  std::string objection_of(const PlacementPolicy* policy) const;
   // Returns the load that it has with that many actors. A weight of 0 counts as 1.
   double load_with(std::uint64_t count) const;
 };

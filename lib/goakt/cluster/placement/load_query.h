@@ -40,4 +40,15 @@ coro::Task<Result<std::vector<Host>>> query_loads(wire::RpcClient& peers,
                                                   std::vector<KnownMember> members,
                                                   Duration timeout);
 
+// Asks all present members for their kinds, and sets Host::responds. Does not fail.
+coro::Task<Result<std::vector<Host>>> query_kinds(wire::RpcClient& peers,
+                                                  std::vector<KnownMember> members,
+                                                  Duration timeout);
+
+// As query_loads(), followed by the cordoned members as a last resort. These are left out if an
+// active member has not responded, because that one may be able to run the actors.
+coro::Task<Result<std::vector<Host>>> query_failover_targets(wire::RpcClient& peers,
+                                                             std::vector<KnownMember> members,
+                                                             Duration timeout);
+
 }  // namespace goakt::cluster

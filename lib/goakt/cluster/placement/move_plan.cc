@@ -36,10 +36,11 @@ class GroupBalancer {
     ++share.before;
     ++share.count;
     if (actor.is_singleton || !actor.is_relocatable) return;
-    const std::string_view pin = rules_.pin_of(actor.name);
+    const std::string_view pin = pin_of(actor, rules_);
     if (pin.empty()) return share.movable.push_back(&actor);
-    if (const auto there = shares_.find(pin); there != shares_.end() && there != here)
-      move(actor, share, there->second, "it is pinned there");
+    if (share.host->is_named(pin)) return;
+    for (auto& [id, there] : shares_)
+      if (there.host->is_named(pin)) return move(actor, share, there, "it is pinned there");
   }
 
   std::vector<PlannedMove> finish(std::uint32_t tolerance) {
@@ -123,10 +124,10 @@ class GroupBalancer {
 
 MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
                          const PlacementRules& rules, const EvacuationOptions& options) {
-  std::erase_if(hosts, [&](const Host& host) {
-    return !host.is_active() ||
-           (!options.to.empty() && std::ranges::count(options.to, host.id()) == 0);
-  });
+  // The others stay in the list, because a pin may name one of them.
+  for (Host& host : hosts)
+    if (!options.to.empty() && std::ranges::count(options.to, host.id()) == 0)
+      host.responds = false;
   ChoiceOptions how{.is_live_move = true, .moves_pinned = options.moves_pinned};
   if (options.may_break_rules) how.use_excluded = UseExcluded::if_no_other;
   if (!options.to.empty()) how.use_excluded = UseExcluded::like_any_other;
@@ -136,7 +137,7 @@ MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Hos
       const char* const reason = "a singleton moves when its node leaves";
       plan.staying.push_back({actor.name, actor.node, {}, reason, Problem::singleton_not_movable});
     } else if (!actor.is_relocatable) {
-      plan.staying.push_back({actor.name, actor.node, {}, "it is not relocatable"});
+      plan.staying.push_back({actor.name, actor.node, {}, std::string(actor.stays_because)});
     } else if (const auto choice = choose_node(actor, hosts, rules, how); choice.eligible.empty()) {
       // The leader, which may be a GoAkt node, starts a singleton that remains after the leave.
       auto& list = actor.is_singleton ? plan.staying : plan.blocked;

@@ -10,7 +10,7 @@
 
 // Decides which running actors move, and where. The functions are pure, and their results depend on
 // the current places of the actors only. So work that was interrupted continues with a new plan, on
-// any member. `hosts` are the members that respond, the oldest first.
+// any member. `hosts` begin with the oldest, and include the sources.
 
 namespace goakt::cluster {
 
@@ -39,8 +39,7 @@ struct EvacuationOptions {
   bool moves_pinned = false;
   // For a node that leaves. Singletons move to the oldest goaktd that can run them.
   bool moves_singletons = false;
-  // For a node that leaves in any case. If policies and weights exclude all targets, one of these
-  // is chosen, as the relocation would do afterwards, but without the actor's state.
+  // For a forced drain. If policies and weights exclude all targets, one of these is chosen.
   bool may_break_rules = false;
 };
 

@@ -1,9 +1,11 @@
 #include "goakt/cluster/placement/move_progress.h"
 
+#include "goakt/base/grain_id.h"
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 #include <utility>
 
 namespace goakt::cluster {
@@ -88,10 +90,10 @@ void MoveProgress::set_plan(const MovePlan& plan, TimePoint now) {
       await_retry(*entry);
     }
   }
-  std::map<std::pair<std::string_view, std::string_view>, MoveBatch*> filling;
+  std::map<std::tuple<std::string_view, std::string_view, bool>, MoveBatch*> filling;
   for (const PlannedMove& move : plan.moves) {
     if (admit(move, now) == nullptr) continue;
-    MoveBatch*& batch = filling[{move.from, move.to}];
+    MoveBatch*& batch = filling[{move.from, move.to, GrainId::from_text(move.name).has_value()}];
     if (batch == nullptr || batch->names.size() >= batch_size_)
       batch = &batches_.emplace_back(MoveBatch{move.from, move.to, {}});
     batch->names.push_back(move.name);
@@ -108,6 +110,10 @@ void MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& res
     if (result) {
       entry.outcome = {MoveOutcome::Kind::moved, entry.planned};
       ++moved_;
+    } else if (result.error().is(ErrorCode::actor_not_found) && entry.attempts != 0 &&
+               GrainId::from_text(batch.names[i])) {
+      // The failed attempt has deactivated the grain, so that failure is its outcome.
+      entry.attempts = kAttempts;
     } else if (result.error().is(ErrorCode::actor_not_found)) {
       entry.outcome = {MoveOutcome::Kind::gone, entry.planned};
       entry.outcome.move.reason = "it no longer runs on that node";

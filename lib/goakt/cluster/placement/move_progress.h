@@ -20,7 +20,8 @@
 
 namespace goakt::cluster {
 
-// Actors that move at the same time, between the members with these ids.
+// Actors that move at the same time, between the members with these ids. Either all names
+// are those of grains (GrainId::text()), or none is.
 struct MoveBatch {
   std::string from;
   std::string to;

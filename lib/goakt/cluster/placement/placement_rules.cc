@@ -14,8 +14,8 @@ namespace goakt::cluster {
 
 namespace {
 
-constexpr std::array<std::string_view, 6> kStrategyWords = {"rr",         "random",   "local",
-                                                            "least-load", "weighted", "hash"};
+constexpr std::array<std::string_view, 7> kStrategyWords = {
+    "rr", "random", "local", "least-load", "weighted", "hash", "default"};
 
 const std::string kPolicyScope = "kind/";
 const std::string kPinScope = "actor/";

@@ -13,17 +13,25 @@
 namespace goakt::cluster {
 
 // The placements of GoAkt; `weighted`: the member with the fewest actors for its weight; `hash`:
-// see choose_node().
-enum class Strategy : std::uint8_t { round_robin, random, local, least_load, weighted, hash };
+// see choose_node(). With `unset`, a policy leaves the choice to the application.
+enum class Strategy : std::uint8_t {
+  round_robin,
+  random,
+  local,
+  least_load,
+  weighted,
+  hash,
+  unset
+};
 
-// The words are "rr", "random", "local", "least-load", "weighted" and "hash".
+// The words are "rr", "random", "local", "least-load", "weighted", "hash" and "default".
 GOAKT_INTERNAL_API std::string_view to_string(Strategy strategy);
 GOAKT_INTERNAL_API std::optional<Strategy> parse_strategy(std::string_view word);
 
 // Where the actors or grains of a kind run.
 struct PlacementPolicy {
-  // For spawns that name no placement.
-  Strategy strategy = Strategy::round_robin;
+  // For spawns that name no placement, and for all grains.
+  Strategy strategy = Strategy::unset;
   // If it is set, only members with this role are chosen.
   std::string role = {};
   // The names of nodes that are not chosen.
@@ -132,7 +140,7 @@ struct GOAKT_INTERNAL_API PlacementRules {
 
   // By kind, in lower case.
   std::map<std::string, PlacementPolicy> policies = {};
-  // The name of a node by the name of an actor, or by GrainId::to_string().
+  // The name of a node by the name of an actor, or by GrainId::text().
   std::map<std::string, std::string> pins = {};
   RebalanceClaim rebalance = {};
   // Rises with each change of a rule. `rebalance` is not a rule.

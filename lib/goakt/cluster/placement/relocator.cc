@@ -326,7 +326,8 @@ coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& record
 coro::Task<> Relocator::start_missing() {
   std::vector<Host> targets;
   if (relocation_.is_due()) {
-    auto hosts = co_await query_loads(peers_, view_.members, kRelocationLoadQueryTimeout);
+    auto hosts =
+        co_await query_failover_targets(peers_, view_.members, kRelocationLoadQueryTimeout);
     targets = *std::move(hosts);
   }
   // Without targets, the actors remain due.
@@ -347,7 +348,10 @@ coro::Task<> Relocator::send(Relocation::Batch batch) {
 
 coro::Task<std::vector<wire::NotRelocated>> Relocator::send_to_goaktd(
     const Relocation::Batch& batch) {
-  const wire::Relocate request{batch.departed.text(), batch.records};
+  wire::Relocate request{batch.departed.text(), batch.records};
+  request.overrides_cordon = std::ranges::any_of(view_.members, [&](const KnownMember& member) {
+    return member.address() == batch.target && member.host.is_cordoned();
+  });
   auto response = peers_.call(batch.target, request, kRelocationStartTimeout).on(*strand_);
   auto answer = co_await response;
   if (answer) co_return *std::move(answer);

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-// Checks a new rule against the members, so that a typing error does not go unnoticed. Operators
-// can override each refusal with --force, for example to prepare for a node that is yet to start.
-// `hosts` are those of PlacementService::query_members(). Pure.
+// Checks a new rule or a drain against the members, so that a mistake does not go unnoticed.
+// Operators can override each refusal with --force, for example to prepare for a node that is yet
+// to start. `hosts` are those of PlacementService::query_members(). Pure.
 
 namespace goakt::cluster {
 
@@ -27,5 +27,12 @@ namespace goakt::cluster {
                                                            const std::vector<Host>& hosts,
                                                            const std::string& kind = {},
                                                            const std::string& role = {});
+
+// Checks that each kind of grain of the member `id` keeps a node without it, and a preferred one if
+// that member is preferred. A grain needs no spawn, so this includes kinds without active grains.
+// Refusals: kind_not_registered, no_eligible_node.
+[[nodiscard]] GOAKT_INTERNAL_API OrProblem<void> check_drain_of_grains(const std::string& id,
+                                                                       std::vector<Host> hosts,
+                                                                       const PlacementRules& rules);
 
 }  // namespace goakt::cluster

@@ -103,32 +103,16 @@ class Spawn {
   }
 
   coro::Task<Result<Choice>> choose() {
-    GOAKT_CO_TRY(auto candidates, find_candidates(environment_.members(), actor_));
-    Choice choice;
-    if (!actor_.is_singleton && (!actor_.target.empty() || actor_.placement == Strategy::local)) {
-      choice.members = std::move(candidates);
-      co_return std::move(choice);
-    }
-
     const auto rules = environment_.rules();
-    std::vector<Host> hosts;
-    // Members are not asked for their kinds: one without the kind refuses, and the next is tried.
-    for (const KnownMember& member : candidates)
-      hosts.emplace_back(member.host).kinds.assign(1, actor_.kind);
-    const NodeChoice nodes =
-        choose_node(actor_, hosts, *rules, {.by_hash = actor_.placement == Strategy::hash});
-    if (nodes.eligible.empty() && !actor_.newer_than.empty())
-      co_return fail(ErrorCode::no_eligible_node, nodes.reason);
-    if (nodes.eligible.empty())
-      co_return unexpected(Error(ErrorCode::no_eligible_node,
-                                 "all active nodes have the weight 0, or the policy excludes them")
-                               .with_hint("goaktctl placement get"));
-    for (const std::size_t i : nodes.eligible) choice.members.push_back(std::move(candidates[i]));
+    GOAKT_CO_TRY(Candidates nodes, find_candidates(environment_.members(), actor_, *rules));
+    Choice choice{std::move(nodes.members)};
     if (actor_.is_singleton || nodes.preferred == 1) co_return std::move(choice);
 
     Strategy strategy = actor_.placement;
     const PlacementPolicy* const policy = rules->policy_of(actor_.kind);
-    if (strategy == Strategy::round_robin && policy != nullptr) strategy = policy->strategy;
+    if (strategy == Strategy::round_robin && policy != nullptr &&
+        policy->strategy != Strategy::unset)
+      strategy = policy->strategy;
     if (strategy == Strategy::round_robin) {
       choice.rotating = nodes.preferred;
     } else if (strategy != Strategy::hash) {
@@ -207,8 +191,8 @@ coro::Task<Status> spawn_actor(SpawnEnvironment environment, NewActor actor) {
   co_return co_await spawn.run();
 }
 
-Result<std::vector<KnownMember>> find_candidates(std::vector<KnownMember> members,
-                                                 const NewActor& actor) {
+Result<Candidates> find_candidates(std::vector<KnownMember> members, const NewActor& actor,
+                                   const PlacementRules& rules) {
   std::erase_if(members, [&](const KnownMember& member) {
     return !member.is_present() || member.health == MemberHealth::other_store ||
            !is_wanted_for(actor, member);
@@ -217,14 +201,33 @@ Result<std::vector<KnownMember>> find_candidates(std::vector<KnownMember> member
   // These would refuse, because they cannot register names now.
   if (std::ranges::any_of(members, &KnownMember::is_working))
     std::erase_if(members, [](const KnownMember& member) { return !member.is_working(); });
+  const bool is_bound = !actor.target.empty() || actor.placement == Strategy::local;
+  const auto is_open = [&](const KnownMember& member) {
+    return actor.is_grain ? member.host.is_in_service() : member.host.is_active();
+  };
+  if (!actor.is_singleton && std::ranges::none_of(members, is_open)) {
+    const Host& first = members.front().host;
+    const std::string example = first.name() + " is " + std::string(to_string(first.status.state));
+    return unexpected(Error(ErrorCode::no_eligible_node, "no active node can be chosen: " + example)
+                          .with_hint("goaktctl members"));
+  }
+
+  std::vector<Host> hosts;
+  // Members are not asked for their kinds: one without the kind refuses, and the next is tried.
+  for (const KnownMember& member : members)
+    hosts.emplace_back(member.host).kinds.assign(1, actor.kind);
   // All members, also those of GoAkt, must choose the same node for a singleton.
-  if (actor.is_singleton) return members;
-  const Host first = members.front().host;
-  std::erase_if(members, [](const KnownMember& member) { return !member.host.is_active(); });
-  if (!members.empty()) return members;
-  const std::string example = first.name() + " is " + std::string(to_string(first.status.state));
-  return unexpected(Error(ErrorCode::no_eligible_node, "no active node can be chosen: " + example)
-                        .with_hint("goaktctl members"));
+  ChoiceOptions options{.by_hash = actor.placement == Strategy::hash,
+                        .ignores_states = actor.is_singleton};
+  if (is_bound) options.use_excluded = UseExcluded::like_any_other;
+  if (actor.is_grain) options.use_excluded = UseExcluded::if_others_fail;
+  const NodeChoice choice = choose_node(actor, hosts, rules, options);
+  if (choice.eligible.empty())
+    return unexpected(Error(ErrorCode::no_eligible_node, choice.reason)
+                          .with_hint("goaktctl placement explain kind/" + actor.kind));
+  Candidates candidates{{}, choice.preferred};
+  for (const std::size_t i : choice.eligible) candidates.members.push_back(std::move(members[i]));
+  return candidates;
 }
 
 }  // namespace goakt::cluster

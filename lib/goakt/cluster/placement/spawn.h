@@ -54,9 +54,15 @@ struct SpawnEnvironment {
 // no_eligible_node, and that of the last attempt.
 coro::Task<Status> spawn_actor(SpawnEnvironment environment, NewActor actor);
 
-// Returns those of `members` that the actor's options allow and that are in service. Errors:
-// peer_not_found, no_eligible_node.
-[[nodiscard]] Result<std::vector<KnownMember>> find_candidates(std::vector<KnownMember> members,
-                                                               const NewActor& actor);
+// The members that may run a new actor, in the order of NodeChoice::eligible.
+struct Candidates {
+  std::vector<KnownMember> members;
+  std::size_t preferred = 1;
+};
+
+// The first step of a spawn, and all of its dry run. Errors: peer_not_found, no_eligible_node.
+[[nodiscard]] Result<Candidates> find_candidates(std::vector<KnownMember> members,
+                                                 const NewActor& actor,
+                                                 const PlacementRules& rules);
 
 }  // namespace goakt::cluster

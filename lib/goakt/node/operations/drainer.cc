@@ -8,8 +8,10 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
+#include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/rule_check.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/node/operations/ending_schedules.h"
@@ -21,6 +23,7 @@
 #include <cstdint>
 #include <exception>
 #include <string>
+#include <unordered_set>
 #include <utility>
 
 namespace goakt::operations {
@@ -232,23 +235,49 @@ coro::Task<Result<cluster::MovePlan>> Drainer::plan_for(std::vector<cluster::Pla
   const cluster::EvacuationOptions options{.to = request.to,
                                            .moves_pinned = request.is_forced,
                                            .moves_singletons = request.leaves,
-                                           .may_break_rules = request.leaves && request.is_forced};
+                                           .may_break_rules = request.is_forced};
   return plan_moves(deps_.placement, deps_.rules, {std::move(actors), options});
+}
+
+std::vector<cluster::PlacedActor> Drainer::moving_by_name(const DrainRequest& request) const {
+  std::vector<cluster::PlacedActor> moving = local_actors();
+  if (request.to.empty()) return moving;
+  const GrainAccess grains(deps_.system);
+  std::unordered_set<GrainId> seen;
+  GrainAccess::Page page;
+  do {
+    page = grains.scan(page.next, 1'000);
+    for (const Pid& grain : page.grains)
+      if (const auto id = GrainId::from_text(grain.path()); id && seen.insert(*id).second)
+        moving.emplace_back(cluster::placed_grain(*id, grains)).node = deps_.id;
+  } while (page.next != 0);
+  return moving;
+}
+
+OrProblem<void> Drainer::check_grains(const cluster::PlacementRules& rules) const {
+  const std::vector<cluster::Host> hosts = deps_.placement.members();
+  const auto self = std::ranges::find(hosts, deps_.id, &cluster::Host::id);
+  for (const auto& [target, node] : rules.pins)
+    if (GrainId::from_text(target) && self != hosts.end() && self->is_named(node))
+      return problem(Problem::wrong_state, target + " cannot move: it is pinned to its node",
+                     "unpin it, or use goaktctl drain --force");
+  return cluster::check_drain_of_grains(deps_.id, hosts, rules);
 }
 
 OrProblem<cluster::MovePlan> Drainer::plan(const DrainRequest& request) {
   if (auto idle = check_idle(); !idle) return tl::unexpected(idle.error());
   if (!request.moves_actors) return cluster::MovePlan();
-  const auto planning = [&] { return plan_for(local_actors(), request); };
+  const auto planning = [&] { return plan_for(moving_by_name(request), request); };
   if (request.is_forced) return *coro::block_on(planning);
   if (auto enough = check_survivors(); !enough) return tl::unexpected(enough.error());
   if (const auto rules = deps_.rules.read(); !rules) return problem(rules.error());
   cluster::MovePlan plan = *coro::block_on(planning);
   for (const cluster::PlannedMove& actor : plan.blocked)
-    if (actor.problem == Problem::kind_not_registered)
+    if (actor.reason != cluster::NodeChoice::kNoTarget)
       return problem(
           actor.problem, actor.name + " cannot move: " + actor.reason,
-          "start a member that has the kind, or move the other actors: goaktctl drain --force");
+          "see goaktctl placement explain " + actor.name + ", or use goaktctl drain --force");
+  if (auto placed = check_grains(*deps_.rules.cached()); !placed) return problem(placed.error());
   return plan;
 }
 
@@ -282,16 +311,17 @@ coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& requ
          strand.now() - began < request.limits.grace)
     co_await strand.sleep(kDrainPollInterval);
   const GrainAccess grains(deps_.system);
-  const std::size_t active_grains = grains.count();
+  const std::size_t active_grains = request.to.empty() ? grains.count() : 0;
   MoveLimits limits = request.limits;
   if (active_grains != 0) {
     co_await deactivate_grains(operation, deps_, limits);
     limits.deadline -= strand.now() - began;
   }
   const auto make_plan = [&](const cluster::MoveProgress& progress) {
-    return plan_for(progress.remaining(local_actors()), request);
+    return plan_for(progress.remaining(moving_by_name(request)), request);
   };
   const auto has_left = [this](const std::string& name) {
+    if (const auto id = GrainId::from_text(name)) return !GrainAccess(deps_.system).find(*id);
     return !LocalActors(deps_.system).find({}, name);
   };
   std::uint64_t tells = 0;
@@ -303,7 +333,7 @@ coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& requ
   const unsigned attempts = request.is_forced ? 1 : cluster::MoveProgress::kAttempts;
   co_await await_eager_grains(operation, deps_, attempts,
                               time_after(began, request.limits.deadline));
-  if (active_grains != 0) report_grains(operation, deps_, active_grains);
+  if (active_grains != 0 || !deps_.placement.unplaced_grains().empty()) report_grains(operation, deps_, active_grains);
   log_end(operation, ended, tells);
   co_return std::move(ended);
 }

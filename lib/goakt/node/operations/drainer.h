@@ -34,7 +34,8 @@ struct DrainRequest {
   bool moves_actors = true;
   // The node stops afterwards, and its singletons move too.
   bool leaves = false;
-  // Skips the checks, moves pinned actors, and leaves even if actors remain.
+  // Skips the checks, ignores preferences that no target satisfies, and leaves even if actors
+  // remain.
   bool is_forced = false;
   // If false, a drain that does not succeed makes the node active again.
   bool keeps_cordoned = true;
@@ -58,7 +59,7 @@ class GOAKT_INTERNAL_API Drainer {
   [[nodiscard]] OrProblem<void> uncordon(const Cause& cause);
 
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
-  // kind_not_registered.
+  // kind_not_registered, and wrong_state for a pin.
   [[nodiscard]] OrProblem<cluster::MovePlan> plan(const DrainRequest& request);
   // Starts the operation "node.drain", or "node.leave" if no actors move.
   [[nodiscard]] OrProblem<OperationPtr> start(DrainRequest request);
@@ -84,6 +85,9 @@ class GOAKT_INTERNAL_API Drainer {
  private:
   std::string name() const;
   OrProblem<void> check_survivors() const;
+  OrProblem<void> check_grains(const cluster::PlacementRules& rules) const;
+  // Returns the actors and, if the request names targets, the grains, which then move like actors.
+  std::vector<cluster::PlacedActor> moving_by_name(const DrainRequest& request) const;
   std::size_t count_active_others() const;
   std::vector<cluster::PlacedActor> local_actors() const;
   // Singletons are not counted, because they are handed over afterwards.

@@ -1,6 +1,7 @@
 #include "goakt/node/operations/move_operation.h"
 
 #include "goakt/base/async/cancellation.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/cluster/placement/io/move_journal.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
@@ -120,6 +121,10 @@ coro::Task<Status> await_relocation(Operation& operation,
                                     std::vector<MoveOutcome*> open,
                                     const std::set<std::string>& survivors) {
   const coro::Strand& strand = coro::Strand::current();
+  // Grains are not relocated, so their moves remain unconfirmed.
+  std::erase_if(open, [](const MoveOutcome* outcome) {
+    return GrainId::from_text(outcome->move.name).has_value();
+  });
   const TimePoint began = strand.now();
   while (!open.empty() && !operation.is_cancelled()) {
     operation.set_phase("awaiting-relocation");
@@ -168,7 +173,10 @@ coro::Task<Result<cluster::MovePlan>> plan_moves(const cluster::PlacementService
                                                  const cluster::SharedRules& rules,
                                                  Evacuation evacuation) {
   if (evacuation.actors.empty()) co_return cluster::MovePlan();
-  const std::vector<cluster::Host> hosts = co_await placement.query_loads();
+  std::vector<cluster::Host> hosts = co_await placement.query_loads();
+  for (cluster::Host& other : placement.members())
+    if (std::ranges::count(hosts, other.id(), &cluster::Host::id) == 0)
+      hosts.emplace_back(std::move(other)).responds = false;
   co_return cluster::plan_evacuation(evacuation.actors, hosts, *rules.cached(), evacuation.options);
 }
 
@@ -204,8 +212,9 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
   std::vector<MoveOutcome> outcomes = progress.outcomes();
   // An actor that was too slow for its move may have ended since, or its move may have completed.
   for (auto& [kind, move] : outcomes) {
-    if (kind != MoveOutcome::Kind::failed ||
-        move.problem != problem_of(ErrorCode::request_timeout) || !work.has_left ||
+    const bool may_have_left =
+        move.problem == problem_of(ErrorCode::request_timeout) || GrainId::from_text(move.name);
+    if (kind != MoveOutcome::Kind::failed || !may_have_left || !work.has_left ||
         !work.has_left(move.name))
       continue;
     kind = MoveOutcome::Kind::gone;

@@ -1,6 +1,7 @@
 #include "goakt/node/operations/rebalancer.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/known_members.h"
@@ -65,6 +66,13 @@ coro::Task<Result<cluster::MovePlan>> Rebalancer::plan(RebalanceOptions options)
   GOAKT_CO_TRY(const PlacementRules rules, co_await deps_.rules.fetch());
   auto finding = deps_.placement.find_actors();
   GOAKT_CO_TRY(auto actors, co_await finding);
+  // Pinned grains move by name, like actors. All others move by number, in spread_grains().
+  for (const auto& pin : rules.pins) {
+    if (!GrainId::from_text(pin.first)) continue;
+    auto lookup = deps_.placement.find_actors(pin.first);
+    GOAKT_CO_TRY(const auto active, co_await lookup);
+    actors.insert(actors.end(), active.begin(), active.end());
+  }
   const std::vector<cluster::Host> hosts = co_await deps_.placement.query_loads();
   cluster::MovePlan ideal = cluster::plan_rebalance(actors, hosts, rules, options);
   if (ideal.moves.empty()) co_return std::move(ideal);

@@ -71,7 +71,9 @@ Result<std::optional<Pid>> Spawner::try_spawn(const SpawnRequest& request) const
   if (node_.registry() != nullptr && request.parent.empty())
     GOAKT_CHECK(cluster::check_cluster_name(request.name));
   if (is_bound_here(request)) GOAKT_CHECK(plugin::find_kind(node_.kinds(), request.kind));
-  Status has_place = is_bound_here(request) ? Status() : placer_.check(choice_of(request));
+  Status has_place = is_bound_here(request)
+                         ? Status()
+                         : placer_.check(request.name, request.kind, choice_of(request));
   if (!has_place && !may_exist(request, has_place.error()))
     return unexpected(std::move(has_place).error());
   if (!request.parent.empty()) GOAKT_CHECK(find_here(node_, request.parent));

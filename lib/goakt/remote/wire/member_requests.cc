@@ -114,12 +114,14 @@ Encoded<std::vector<NotRelocated>> Relocate::encode(const HostPort&) const {
   query.set_departed_node(departed);
   for (const std::string& record : actors) query.add_actors()->ParseFromString(record);
   for (const std::string& record : grains) query.add_grains()->ParseFromString(record);
-  return expect<Response, internalpb::RelocateBatchResponse>(
-      std::move(query), [](const auto& answer) {
+  auto exchange =
+      expect<Response, internalpb::RelocateBatchResponse>(std::move(query), [](const auto& answer) {
         Response failures;
         for (const auto& one : answer.failures()) failures.push_back({one.id(), one.message()});
         return failures;
       });
+  if (overrides_cordon) exchange.messages.headers.push_back({kOverridesCordonHeader, "1"});
+  return exchange;
 }
 
 Encoded<std::vector<Status>> TakeOver::encode(const HostPort&) const {

@@ -18,6 +18,8 @@ namespace goakt::wire {
 inline constexpr std::string_view kDatacenterHeader = "goaktd-datacenter";
 // The header of a request for the state that asks for LocalActors::has_actor instead.
 inline constexpr std::string_view kHasActorHeader = "goaktd-has-actor";
+// See Relocate::overrides_cordon.
+inline constexpr std::string_view kOverridesCordonHeader = "goaktd-overrides-cordon";
 // The load that a node reports while it accepts no actors. An error instead would fail the whole
 // placement of a GoAkt (Go) node.
 inline constexpr std::uint64_t kCordonedLoad = std::uint64_t{1} << 62;
@@ -103,6 +105,8 @@ struct GOAKT_INTERNAL_API Relocate {
   std::string departed;
   std::vector<std::string> actors = {};
   std::vector<std::string> grains = {};
+  // No active member can run them, so a goaktd accepts them although it is cordoned.
+  bool overrides_cordon = false;
   Encoded<Response> encode(const HostPort& node) const;
 };
 

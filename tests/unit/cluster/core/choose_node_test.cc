@@ -1,5 +1,8 @@
 #include "goakt/cluster/placement/choose_node.h"
 
+#include "goakt/base/grain_id.h"
+#include "goakt/cluster/placement/rule_check.h"
+
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -178,6 +181,74 @@ TEST_CASE_FIXTURE(Fleet, "the hash spreads names evenly, and only those of a los
 
   rules = {};
   CHECK(choose({.by_hash = true}) == before.back());
+}
+
+TEST_CASE_FIXTURE(Fleet, "each host gets the first reason that speaks against it") {
+  hosts[0].status.state = NodeState::drained;
+  hosts[1].kinds.clear();
+  hosts[2].status.state = NodeState::cordoned;
+  rules.policies["cart"].exclude = {"a", "d"};
+  hosts[4].status.is_overloaded = true;
+  const NodeChoice choice =
+      choose_node(actor, hosts, rules, {.use_excluded = UseExcluded::if_no_other, .explains = true});
+  std::string text;
+  for (const auto& [rank, reason] : choice.verdicts)
+    text += std::string(to_string(rank)) + ": " + reason + "\n";
+  CHECK(text == "impossible: the node is drained\n"
+                "impossible: the node lacks the kind\n"
+                "avoided: the node is cordoned\n"
+                "avoided: the policy excludes the node\n"
+                "possible: the node is overloaded\n"
+                "preferred: \n");
+}
+
+TEST_CASE_FIXTURE(Fleet, "an activation gives up one preference after another, but no constraint") {
+  const GrainId id("cart", "a b");
+  actor = {.name = id.path(), .kind = "cart", .is_grain = true, .is_durable = true};
+  hosts.resize(4);
+  hosts[0].status.state = NodeState::cordoned;
+  rules.policies["cart"].role = hosts[2].roles.emplace_back("big");
+  rules.pins[id.text()] = "d";
+  SUBCASE("the hosts are drained") {
+    for (auto host = hosts.rbegin(); host != hosts.rend(); ++host) {
+      CHECK(choose({UseExcluded::if_others_fail}) == host->id());
+      CHECK(broken_preference(actor, *host, rules).empty() == (host->id() == "d"));
+      host->status.state = NodeState::drained;
+    }
+    CHECK(choose({UseExcluded::if_others_fail}) == NodeChoice::kNoTarget);
+  }
+  SUBCASE("they lose the database") {
+    for (auto host = hosts.rbegin(); host != hosts.rend(); ++host) {
+      CHECK(choose({UseExcluded::if_others_fail}) == host->id());
+      host->status.lacks_database = true;
+    }
+  }
+}
+
+TEST_CASE_FIXTURE(Fleet, "a rule is refused unless a member that has the kind satisfies it") {
+  hosts[0].roles = {"big"};
+  CHECK(check_policy("cart", {.role = "big"}, hosts).has_value());
+  CHECK(check_pin("grain/cart/1", "a", hosts).has_value());
+  CHECK_FALSE(check_policy("cart", {.role = "bigg"}, hosts).has_value());
+  CHECK_FALSE(check_policy("cart", {.role = "big", .exclude = {"a"}}, hosts).has_value());
+  CHECK_FALSE(check_policy("crat", {}, hosts).has_value());
+  hosts[0].kinds.clear();
+  CHECK(check_policy("default", {.role = "big"}, hosts).has_value());
+  CHECK_FALSE(check_policy("cart", {.role = "big"}, hosts).has_value());
+  CHECK_FALSE(check_pin("grain/cart/1", "a", hosts).has_value());
+}
+
+TEST_CASE_FIXTURE(Fleet, "a drain must leave each kind of grain a node, and a preferred one") {
+  const auto may_drain = [&](const char* id) { return check_drain_of_grains(id, hosts, rules).has_value(); };
+  for (Host& host : hosts) host.status.sequence = 1;
+  hosts[0].status.grain_kinds = {"account"};
+  CHECK_FALSE(may_drain("a"));
+  hosts[1].status.grain_kinds = {"account"};
+  rules.policies["account"].role = "big";
+  CHECK(may_drain("a"));  // The preference is broken already.
+  hosts[0].roles = {"big"};
+  CHECK_FALSE(may_drain("a"));
+  CHECK(may_drain("b"));
 }
 
 }  // namespace choose_node_test

@@ -85,6 +85,8 @@ TEST_CASE_FIXTURE(Fleet, "the shares of grains follow weights, rules and the sta
   SUBCASE("policy") {
     rules.policies["cart"].exclude = {"2"};
     CHECK(after() == Counts{150, 150, 0});
+    set({0, 0, 2});
+    CHECK(after({}, 8) == Counts{1, 1, 0});
   }
   SUBCASE("cordon") {
     status(0).state = NodeState::cordoned;

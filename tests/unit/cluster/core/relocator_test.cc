@@ -44,7 +44,7 @@ struct Leader final : wire::RpcClient {
     for (const char* node : {"a:1", "b:1"})
       view.members.push_back({.host = {{.id = node, .remoting = NodeAddress(node)}}});
     view.members[0].is_self = true;
-    view.members[0].host.status.state = NodeState::cordoned;
+    view.members[0].host.status.state = NodeState::drained;
     RelocatorOptions options;
     options.view = [this] { return view; };
     options.rules = [] { return std::make_shared<const PlacementRules>(); };
@@ -107,7 +107,7 @@ struct Leader final : wire::RpcClient {
   void add_elder(const std::string& node) {
     view.members.insert(view.members.begin(),
                         {.host = {{.id = node, .remoting = NodeAddress(node)}}});
-    view.members[0].host.status.state = NodeState::cordoned;
+    view.members[0].host.status.state = NodeState::drained;
   }
 
   void lose_last_member() {

@@ -12,6 +12,7 @@
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
+#include "goakt/cluster/members/io/membership.h"
 
 #include <chrono>
 #include <functional>
@@ -49,6 +50,10 @@ Result<Pid> spawn_remotely(const KnownMember& member, remote::Client& client,
     return unexpected(errors::actor_already_exists(actor.name));
   GOAKT_TRY(const Address address, client.call(node, actor, kRemoteSpawnTimeout).get());
   return client.pid_of(address);
+}
+
+std::shared_ptr<const PlacementRules> rules_of(const PlacementDependencies& cluster) {
+  return cluster.rules ? cluster.rules->cached() : std::make_shared<const PlacementRules>();
 }
 
 template <class Begin>
@@ -103,11 +108,12 @@ std::shared_ptr<const PlacementDependencies> ActorPlacer::cluster() {
   return cluster_;
 }
 
-Status ActorPlacer::check(const SpawnOnOptions& options) {
+Status ActorPlacer::check(std::string_view name, std::string_view kind,
+                          const SpawnOnOptions& options) {
   const auto cluster = this->cluster();
   if (!cluster) return {};
   GOAKT_CHECK(find_candidates(known_members(*cluster->membership->present(), cluster->states.get()),
-                              new_actor({}, {}, options)));
+                              new_actor(name, kind, options), *rules_of(*cluster)));
   return {};
 }
 
@@ -136,9 +142,6 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
     actor.options.unique = true;
     done(keep(spawn_remotely(member, client, actor)));
   };
-  const auto rules = [&] {
-    return cluster->rules ? cluster->rules->cached() : std::make_shared<const PlacementRules>();
-  };
   const SpawnEnvironment environment{
       .store = cluster->store.get(),
       .peers = client,
@@ -146,7 +149,7 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
       .recent_starts = recent_starts_,
       .members =
           [&] { return known_members(*cluster->membership->present(), cluster->states.get()); },
-      .rules = rules,
+      .rules = [&] { return rules_of(*cluster); },
       .count_here = std::bind_front(&ActorPlacer::count_here, this),
       .start = start,
       .use_existing = [&](const Address& address) { return keep(client.pid_of(address)); },

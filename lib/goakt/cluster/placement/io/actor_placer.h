@@ -40,7 +40,8 @@ class GOAKT_INTERNAL_API ActorPlacer final : public Placer {
   [[nodiscard]] Result<Pid> spawn(std::string_view name, std::string_view kind,
                                   const SpawnOnOptions& options) override;
   // Checks that a member can be chosen. Errors: peer_not_found, no_eligible_node.
-  [[nodiscard]] Status check(const SpawnOnOptions& options);
+  [[nodiscard]] Status check(std::string_view name, std::string_view kind,
+                             const SpawnOnOptions& options);
 
  private:
   std::shared_ptr<const PlacementDependencies> cluster();

@@ -66,7 +66,7 @@ std::vector<std::string> Evacuator::stranded_kinds() const {
   for (const GrainKindMetric& kind : grains.metrics()) {
     if (kind.active == 0 || !grains.is_durable(kind.kind)) continue;
     const PlacedActor grain{.kind = kind.kind, .is_grain = true, .is_durable = true};
-    if (!choose_node(grain, hosts, *cluster_.rules->cached()).eligible.empty())
+    if (!choose_node(grain, hosts, *cluster_.rules->cached(), {UseExcluded::if_no_other}).eligible.empty())
       kinds.push_back(kind.kind);
   }
   return kinds;

@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 
 #include "goakt/actor/system.h"
+#include "goakt/base/errors.h"
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/timing.h"
 
@@ -35,20 +36,45 @@ void GrainHandOver::evacuate_some(std::string_view kind, Duration grace) const {
   if (releasing_ <= kMaxReleasing) grains_.evacuate_some(kind, grace);
 }
 
-void GrainHandOver::transfer(const wire::HandOverGrains& request, Done done) {
+void GrainHandOver::transfer(const wire::HandOverGrains& request,
+                             std::shared_ptr<const PlacementRules> rules, Done done) {
   const auto batch = std::make_shared<Batch>(request.target, std::move(done));
   std::uint64_t count = 0;
   for (const GrainKindMetric& kind : grains_.metrics())
     if (kind.kind == request.kind && kind.active > request.keep)
       count = std::min({request.count, kind.active - request.keep, request.kMaxCount});
   if (count == 0) return;
-  grains_.offer(request.kind, count, [self = shared_from_this(), batch](const GrainId& id) {
-    std::shared_ptr<Batch> earlier;  // A batch must not end under the mutex.
-    MutexLock lock(self->mutex_);
-    earlier = std::exchange(self->leaving_[id], batch);
-  });
-  // A grain may never be located: its post_stop hangs, or another member has it activated here.
-  runtime_.tasks().after(kHandOverTime, [weak = weak_from_this(), late = std::weak_ptr(batch)] {
+  const auto may_leave = [rules = std::move(rules)](const GrainId& id) {
+    return rules->pin_of(id.text()).empty();
+  };
+  grains_.offer(
+      request.kind, count, may_leave,
+      [self = shared_from_this(), batch](const GrainId& id) { self->add_to_batch(id, batch); });
+  end_after(kHandOverTime, batch);
+}
+
+void GrainHandOver::move(const GrainId& id, const std::string& target, const std::string& remoting,
+                         Duration grace, std::function<void(Status)> done) {
+  if (!grains_.find(id)) return done(unexpected(errors::actor_not_found(id.text())));
+  const auto report = [done = std::move(done)](std::uint64_t moved) {
+    if (moved != 0) return done(Status());
+    done(fail(ErrorCode::no_eligible_node, "the grain was not activated there"));
+  };
+  const auto batch = std::make_shared<Batch>(target, report, remoting);
+  add_to_batch(id, batch);
+  grains_.reactivate(id, grace);
+  end_after(grace + kHandOverTime, batch);
+}
+
+void GrainHandOver::add_to_batch(const GrainId& id, const std::shared_ptr<Batch>& batch) {
+  std::shared_ptr<Batch> earlier;  // A batch must not end under the mutex.
+  MutexLock lock(mutex_);
+  earlier = std::exchange(leaving_[id], batch);
+}
+
+// A grain may never be located: its post_stop hangs, or another member has it activated here.
+void GrainHandOver::end_after(Duration time, const std::shared_ptr<Batch>& batch) {
+  runtime_.tasks().after(time, [weak = weak_from_this(), late = std::weak_ptr(batch)] {
     const auto self = weak.lock();
     const auto open = late.lock();
     if (!self || !open) return;

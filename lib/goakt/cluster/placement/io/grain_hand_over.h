@@ -7,6 +7,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/placement/grain_keeper.h"
+#include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <atomic>
@@ -33,17 +34,22 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
   // Grains that go to the same member. It has ended when its last owner lets go of it.
   class Batch {
    public:
-    Batch(std::string target, Done done) : target_(std::move(target)), done_(std::move(done)) {}
+    // With `remoting`, the address of the target, a grain that arrives elsewhere does not count.
+    Batch(std::string target, Done done, std::string remoting = {})
+        : target_(std::move(target)), remoting_(std::move(remoting)), done_(std::move(done)) {}
 
     ~Batch() { done_(moved_); }
 
     // The id of the member.
     const std::string& target() const { return target_; }
 
-    void count_moved() { ++moved_; }
+    void count_arrival(std::string_view node) {
+      if (remoting_.empty() || node == remoting_) ++moved_;
+    }
 
    private:
     const std::string target_;
+    const std::string remoting_;
     const Done done_;
     std::atomic<std::uint64_t> moved_{0};
   };
@@ -58,8 +64,14 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
   // of names is behind. Their running handlers have `grace` to end. Call it until none is left.
   // Requires that placement avoids this node.
   void evacuate_some(std::string_view kind, Duration grace) const;
-  // Moves idle grains to a member; see GrainAccess::offer. Calls `done` once, on any thread.
-  void transfer(const wire::HandOverGrains& request, Done done);
+  // Moves idle grains that are not pinned to a member; see GrainAccess::offer. Calls `done` once,
+  // on any thread.
+  void transfer(const wire::HandOverGrains& request, std::shared_ptr<const PlacementRules> rules,
+                Done done);
+  // Moves one grain, even if it is busy, to the member with that id and remoting address. Errors:
+  // actor_not_found; no_eligible_node if it has not arrived there.
+  void move(const GrainId& id, const std::string& target, const std::string& remoting,
+            Duration grace, std::function<void(Status)> done);
 
   // -- For GrainPlacer
 
@@ -72,6 +84,9 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
   void end_release() { --releasing_; }
 
  private:
+  void add_to_batch(const GrainId& id, const std::shared_ptr<Batch>& batch);
+  void end_after(Duration time, const std::shared_ptr<Batch>& batch);
+
   const RemoteAccess runtime_;
   const GrainAccess grains_;
   GrainKeeper keeper_;

@@ -14,6 +14,7 @@
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/known_members.h"
+#include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/timing.h"
@@ -125,7 +126,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   bool is_eligible(const GrainId& id) const {
     const MemberStatus own = cluster.states->own_condition();
-    return own.state == NodeState::active && is_allowed(own, id);
+    return is_allowed(own, id, *cluster.rules->cached()) || is_last_resort(id);
   }
 
   void release(const GrainId& id, GrainEnd end) const {
@@ -307,22 +308,12 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   coro::Task<Result<Owner>> place(const GrainId& id, const ActivationCause& cause,
                                   const std::string& destination, const std::string& go_record,
                                   std::vector<KnownMember> members) {
-    NewActor grain;
-    grain.name = id.path();
-    grain.kind = id.kind();
-    grain.is_grain = true;
-    grain.is_durable = true;  // A kind that this node lacks may be.
+    NewActor grain{placed_grain(id, grains_)};
     grain.destination = destination;
     grain.message_type = cause.message_type;
     if (cause.needs_newer) grain.newer_than = self_.status.app_version;
-    grain.placement = Strategy::random;
-    if (const GrainOptions* const options = grains_.options_of(id.kind())) {
-      grain.is_durable = grains_.is_durable(id.kind());
-      grain.role = options->actor.role;
-      if (options->placement == Placement::round_robin) grain.placement = Strategy::round_robin;
-      if (options->placement == Placement::least_load) grain.placement = Strategy::least_load;
-      if (options->placement == Placement::hash) grain.placement = Strategy::hash;
-    }
+    grain.placement = strategy_of_grains(grain.kind, grains_, *cluster.rules->cached());
+    if (grain.placement == Strategy::local) grain.placement = Strategy::random;
     if (const auto chosen = ActorRecord::decode(go_record); chosen && grain.role.empty())
       grain.role = chosen->role.value_or("");
     const auto attempts = std::make_shared<Attempts>();
@@ -346,7 +337,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     // Members that are out of service refuse in any case, but their errors tell whether the kind
     // exists.
     for (const KnownMember& member : members)
-      if (!placed && lacks_kind(placed.error()) && member.is_present() && !member.host.is_active())
+      if (!placed && lacks_kind(placed.error()) && member.is_present() &&
+          !member.host.is_in_service())
         placed = co_await try_member(id, cause, go_record, member, attempts);
     if (placed) co_return attempts->owner;
     if (lacks_kind(placed.error()) && attempts->refusal)
@@ -400,7 +392,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const GrainOptions* const options = grains_.options_of(id.kind());
     if (options == nullptr || !has_role(self_.roles, options->actor.role))
       return fail(ErrorCode::type_not_registered);
-    if (const NodeState state = cluster.states->own_condition().state; state != NodeState::active)
+    if (const NodeState state = cluster.states->own_condition().state;
+        state != NodeState::active && (state != NodeState::cordoned || !is_last_resort(id)))
       return fail(ErrorCode::no_eligible_node,
                   self_.name() + " is " + std::string(to_string(state)));
     return grains_.admit(id, cause);
@@ -425,13 +418,30 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
              !other.is_impaired(is_durable);
     };
     if (own.is_impaired(is_durable) && cluster.states->any_other(is_better)) return false;
-    return has_record ||
-           (grains_.options_of(id.kind())->placement == Placement::local && is_allowed(own, id));
+    if (has_record) return true;
+    if (grains_.options_of(id.kind())->eager && cluster.states->newer_handles(id.kind(), {}))
+      return false;
+    const auto rules = cluster.rules->cached();
+    return strategy_of_grains(id.kind(), grains_, *rules) == Strategy::local &&
+           is_allowed(own, id, *rules);
   }
 
-  // Returns true if the weight of this node and the policy of the kind let it have the grain.
-  bool is_allowed(const MemberStatus& own, const GrainId& id) const {
-    return own.weight != 0 && self_.is_allowed_by(cluster.rules->cached()->policy_of(id.kind()));
+  // Returns true if this node is active, and no preference keeps the grain from it.
+  bool is_allowed(const MemberStatus& own, const GrainId& id, const PlacementRules& rules) const {
+    if (own.state != NodeState::active || own.weight == 0) return false;
+    return (rules.policies.empty() && rules.pins.empty()) ||
+           broken_preference(placed_grain(id, grains_), self_, rules).empty();
+  }
+
+  // Returns true if this node can run the grain, and no member satisfies the preferences better.
+  bool is_last_resort(const GrainId& id) const {
+    std::vector<Host> hosts;
+    for (KnownMember& member : known_members(*cluster.membership->present(), cluster.states.get()))
+      if (member.is_working()) hosts.push_back(std::move(member.host));
+    const NodeChoice choice = choose_node(placed_grain(id, grains_), hosts,
+                                          *cluster.rules->cached(), {UseExcluded::if_no_other});
+    return std::ranges::any_of(choice.eligible,
+                               [&](std::size_t i) { return hosts[i].id() == self_.id(); });
   }
 
   ActorRecord record_of(const GrainId& id) {
@@ -545,7 +555,7 @@ void GrainPlacer::locate(const GrainId& id, const ActivationCause& cause,
   if (const auto batch = open->cluster.hand_over->take_batch(id)) {
     destination = batch->target();
     done = [batch, located = std::move(done)](Result<Owner> owner) {
-      if (owner && *owner) batch->count_moved();
+      if (owner && *owner) batch->count_arrival((*owner)->address.host_port());
       located(std::move(owner));
     };
   }

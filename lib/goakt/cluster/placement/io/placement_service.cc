@@ -14,7 +14,9 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/known_members.h"
+#include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/peer_client.h"
@@ -22,6 +24,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <optional>
 #include <utility>
 
 namespace goakt::cluster {
@@ -45,7 +48,8 @@ Result<NodeMeta> node_with_id(const MemberList& membership, const std::string& i
 
 // Returns the records of all actors or, with a name, at most one.
 coro::Task<Result<std::vector<StoreEntry>>> read_actor_entries(Store& store, std::string name) {
-  const std::string key = std::string(kActorPrefix) + name;
+  const auto grain = GrainId::from_text(name);
+  const std::string key = actor_key(grain ? grain->path() : name);
   if (name.empty()) co_return co_await store.list(key);
   GOAKT_CO_TRY(const auto entry, co_await store.get(key));
   std::vector<StoreEntry> entries;
@@ -56,6 +60,34 @@ coro::Task<Result<std::vector<StoreEntry>>> read_actor_entries(Store& store, std
 // The name in a record may be ambiguous: GoAkt 4.6 registers children as PARENT/NAME.
 std::string registered_name(const StoreEntry& entry) {
   return entry.key.substr(kActorPrefix.size());
+}
+
+std::vector<PlacedActor> placed_actors_in(const std::vector<StoreEntry>& entries,
+                                          const PlacementService::Cluster& cluster) {
+  const GrainAccess grains(cluster.client.runtime().system());
+  std::map<NodeAddress, std::string> ids;
+  for (const MemberInfo& member : described_members(cluster.membership))
+    ids[member.node->remoting_address()] = member.id;
+  std::vector<PlacedActor> actors;
+  for (const StoreEntry& entry : entries) {
+    const auto record = ActorRecord::decode(entry.value);
+    if (!record || !ids.contains(record->owner.node)) continue;
+    if (const auto id = GrainId::from_path(record->name())) {
+      PlacedActor& grain = actors.emplace_back(placed_grain(*id, grains));
+      grain.node = ids.at(record->owner.node);
+      grain.is_relocatable = record->owner.is_goaktd();
+      grain.stays_because = "GoAkt (Go) cannot hand over a grain";
+    } else if (!names::is_reserved(record->address.name())) {
+      actors.push_back({.name = registered_name(entry),
+                        .kind = record->kind,
+                        .node = ids.at(record->owner.node),
+                        .role = record->role.value_or(""),
+                        .is_relocatable = record->relocatable,
+                        .is_singleton = record->is_singleton,
+                        .needs_go = record->needs_go});
+    }
+  }
+  return actors;
 }
 
 // Returns true if the current process of the member is the owner. GoAkt (Go) writes no birthdate.
@@ -131,6 +163,7 @@ void PlacementService::open(const Cluster& cluster) {
 }
 
 void PlacementService::close() {
+  abandon_delegated_moves();
   MutexLock lock(mutex_);
   cluster_.reset();
   const auto released = released_;
@@ -181,6 +214,22 @@ coro::Task<std::vector<Host>> PlacementService::query_loads() const {
   co_return std::move(*hosts);
 }
 
+coro::Task<Result<std::vector<Host>>> PlacementService::query_members() const {
+  const auto open = cluster();
+  if (!open) co_return fail(ErrorCode::system_shutting_down);
+  auto query =
+      query_kinds(open->client, known_members(open->membership, states_.get()), kLoadQueryTimeout);
+  co_return co_await query;
+}
+
+std::vector<Host> PlacementService::members() const {
+  std::vector<Host> hosts;
+  if (const auto open = cluster())
+    for (KnownMember& member : known_members(described_members(open->membership), states_.get()))
+      hosts.push_back(std::move(member.host));
+  return hosts;
+}
+
 coro::Task<std::vector<GrainHost>> PlacementService::query_grain_loads() const {
   const auto open = cluster();
   if (!open) co_return std::vector<GrainHost>();
@@ -211,30 +260,22 @@ void PlacementService::hand_over_grains(const wire::HandOverGrains& request,
                                         std::function<void(std::uint64_t)> done) {
   const auto open = cluster();
   if (!open) return done(0);
-  open->hand_over.transfer(request, std::move(done));
+  open->hand_over.transfer(request, open->rules.cached(), std::move(done));
 }
 
 coro::Task<Result<std::vector<PlacedActor>>> PlacementService::find_actors(std::string name) const {
   const auto cluster = this->cluster();
   if (!cluster) co_return fail(ErrorCode::system_shutting_down);
   GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster->store, name));
-  std::map<NodeAddress, std::string> ids;
-  for (const MemberInfo& member : described_members(cluster->membership))
-    ids[member.node->remoting_address()] = member.id;
-  std::vector<PlacedActor> actors;
-  for (const StoreEntry& entry : entries) {
-    const auto record = ActorRecord::decode(entry.value);
-    if (!record || !ids.contains(record->owner.node) || names::is_reserved(record->address.name()))
-      continue;
-    actors.push_back({.name = registered_name(entry),
-                      .kind = record->kind,
-                      .node = ids.at(record->owner.node),
-                      .role = record->role.value_or(""),
-                      .is_relocatable = record->relocatable,
-                      .is_singleton = record->is_singleton,
-                      .needs_go = record->needs_go});
-  }
-  co_return std::move(actors);
+  co_return placed_actors_in(entries, *cluster);
+}
+
+coro::Task<Result<std::vector<PlacedActor>>> PlacementService::find_grains(std::string kind) const {
+  const auto cluster = this->cluster();
+  if (!cluster) co_return fail(ErrorCode::system_shutting_down);
+  const std::string prefix = std::string(kGrainPrefix) + kind + "/";
+  GOAKT_CO_TRY(const auto entries, co_await cluster->store.list(prefix));
+  co_return placed_actors_in(entries, *cluster);
 }
 
 coro::Task<Result<std::map<std::string, std::string>>> PlacementService::locate_actors() const {
@@ -280,6 +321,37 @@ coro::Task<Result<std::set<std::string>>> PlacementService::find_exempt(
   co_return std::move(exempt);
 }
 
+coro::Task<Result<std::vector<Status>>> PlacementService::move_own(const MoveBatch& batch,
+                                                                   const NodeMeta& to,
+                                                                   Duration grace,
+                                                                   std::stop_token stop) {
+  coro::Strand& strand = coro::Strand::current();
+  const auto open = cluster();
+  if (!open) co_return fail(ErrorCode::system_shutting_down);
+  if (!GrainId::from_text(batch.names.empty() ? std::string() : batch.names.front())) {
+    const MoveOptions options{.grace = grace, .is_cancelled = [this, stop] {
+                                return stop.stop_requested() || !cluster();
+                              }};
+    auto moving = strand.call<std::vector<Status>>(
+        std::bind_front(&ActorMover::begin_move, &open->mover, batch.names, to, options));
+    co_return co_await moving;
+  }
+  std::vector<coro::Pending<Status>> arrivals;
+  for (const std::string& name : batch.names)
+    arrivals.push_back(
+        strand.call<void>(std::bind_front(&GrainHandOver::move, open->hand_over.shared_from_this(),
+                                          GrainId::from_text(name).value_or(GrainId()), batch.to,
+                                          std::string(to.remoting_address().text()), grace)));
+  std::vector<Status> results;
+  for (auto& arrival : arrivals) {
+    // A grain may take its whole grace period, for which a node that stops must not wait.
+    auto waiting = coro::unless_stopped(abandons_delegated_.get_token(), std::move(arrival));
+    Status arrived = co_await waiting;
+    results.push_back(std::move(arrived));
+  }
+  co_return std::move(results);
+}
+
 coro::Task<Result<std::vector<Status>>> PlacementService::try_move(const MoveBatch& batch,
                                                                    Duration grace,
                                                                    std::stop_token stop) {
@@ -292,11 +364,7 @@ coro::Task<Result<std::vector<Status>>> PlacementService::try_move(const MoveBat
   GOAKT_CO_TRY(const NodeMeta to, node_with_id(open->membership, batch.to));
   std::vector<Status> results;
   if (batch.from == states_->own().id) {
-    const MoveOptions options{.grace = grace, .is_cancelled = [this, stop] {
-                                return stop.stop_requested() || !cluster();
-                              }};
-    auto moving = strand.call<std::vector<Status>>(
-        std::bind_front(&ActorMover::begin_move, &open->mover, batch.names, to, options));
+    auto moving = move_own(batch, to, grace, stop);
     GOAKT_CO_TRY(results, co_await moving);
     if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
   } else if (from.goaktd) {
@@ -325,6 +393,10 @@ coro::Task<std::vector<Status>> PlacementService::move(const MoveBatch& batch, D
 
 bool PlacementService::accepts_actors() const {
   return states_->own().state == NodeState::active;
+}
+
+bool PlacementService::is_in_service() const {
+  return Host{states_->own_condition()}.is_in_service();
 }
 
 std::optional<remote::Substitute> PlacementService::find_substitute(

@@ -34,6 +34,7 @@ class GrainHandOver;
 class MemberList;
 class SharedRules;
 class Store;
+struct NodeMeta;
 
 // Connects the plans of move_plan.h to the cluster: collects their inputs, executes their
 // batches, and answers other members that do the same.
@@ -80,9 +81,13 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // The same for all members that are present, whatever their state, and without their loads. One
   // that does not respond has only the kinds of grains that it has reported.
   coro::Task<Result<std::vector<Host>>> query_members() const;
-  // Returns the actors of all present members according to the store; with a name, only that one.
-  // Errors: those of the store.
+  // Returns the present members without asking them, so they have only their kinds of grains.
+  std::vector<Host> members() const;
+  // Returns the actors of all present members according to the store; with a name, only that one,
+  // which may be the GrainId::text() of a grain. Errors: those of the store.
   coro::Task<Result<std::vector<PlacedActor>>> find_actors(std::string name = {}) const;
+  // The same for the active grains of a kind, which is in lower case.
+  coro::Task<Result<std::vector<PlacedActor>>> find_grains(std::string kind) const;
   // Returns the id of the member that runs each actor, by name. The id is empty if the actor waits
   // for its relocation. Errors: those of the store.
   coro::Task<Result<std::map<std::string, std::string>>> locate_actors() const;
@@ -91,9 +96,9 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   coro::Task<Result<std::set<std::string>>> find_exempt(const std::vector<PlacedActor>& actors,
                                                         const std::vector<Host>& hosts,
                                                         remote::SpareLimits limits) const;
-  // Moves actors of any member, and returns a result for each. Those of a GoAkt (Go) node are
-  // stopped and started, which loses their waiting messages. `stop` applies to the
-  // actors of this node: see MoveOptions::is_cancelled.
+  // Moves actors and grains of any member, and returns a result for each. Those of a GoAkt (Go)
+  // node are stopped and started, which loses their waiting messages. `stop` applies to the actors
+  // of this node: see MoveOptions::is_cancelled.
   coro::Task<std::vector<Status>> move(const MoveBatch& batch, Duration grace,
                                        std::stop_token stop);
 
@@ -118,6 +123,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   bool is_forwarding() const { return is_forwarding_; }
 
   bool accepts_actors() const override;
+  bool is_in_service() const override;
 
   std::shared_ptr<void> track_start() override { return start_token_; }
 
@@ -131,6 +137,9 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
 
  private:
   std::shared_ptr<const Cluster> cluster() const;
+  // Moves actors and grains of this node.
+  coro::Task<Result<std::vector<Status>>> move_own(const MoveBatch& batch, const NodeMeta& to,
+                                                   Duration grace, std::stop_token stop);
   coro::Task<Result<std::vector<Status>>> try_move(const MoveBatch& batch, Duration grace,
                                                    std::stop_token stop);
 

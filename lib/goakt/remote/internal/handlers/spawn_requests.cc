@@ -10,6 +10,7 @@
 #include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/remote/placement_handler.h"
 #include "goakt/remote/wire/durations.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <internal/peers.pb.h>
@@ -244,6 +245,11 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
   return response;
 }
 
+bool overrides_cordon(const HandlerContext& node, const Request& request) {
+  return wire::find_header(request.metadata.headers, wire::kOverridesCordonHeader) != nullptr &&
+         node.options.placement->is_in_service();
+}
+
 std::shared_ptr<void> track_start(const HandlerContext& node) {
   return node.options.placement ? node.options.placement->track_start() : nullptr;
 }
@@ -253,14 +259,15 @@ std::shared_ptr<void> track_start(const HandlerContext& node) {
 void add_spawn_requests(Handlers& handlers, HandlerContext& node) {
   handle_change<RelocateBatchRequest, RelocateBatchResponse, ThreadPool::placement>(
       handlers, node, "relocate",
-      [&node](const auto& q, const Request&) -> RequestResult<BlockingWork<RelocateBatchResponse>> {
+      [&node](const auto& q,
+              const Request& r) -> RequestResult<BlockingWork<RelocateBatchResponse>> {
         if (auto enabled = node.check_enabled(); !enabled)
           return tl::unexpected<wire::RemoteError>(enabled.error());
         if (!node.options.kinds || !node.options.make_actor)
           return reject(RemoteCode::failed_precondition, Error(ErrorCode::cluster_disabled));
         const auto tracked = track_start(node);
         // A GoAkt leader tries other members after an error, but not for failed items.
-        if (is_cordoned(node)) return cordoned();
+        if (is_cordoned(node) && !overrides_cordon(node, r)) return cordoned();
         return BlockingWork<RelocateBatchResponse>(
             [&node, q, tracked] { return relocate(node, q); });
       });

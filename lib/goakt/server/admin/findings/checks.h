@@ -15,7 +15,7 @@ namespace goakt::admin {
 
 // Returns what is wrong according to this node, which must have joined a cluster. Probes the other
 // members, the store and the other datacenters, and blocks for up to four seconds. The cost does
-// not depend on the number of actors that run.
+// not depend on the number of actors that run, unless a placement rule avoids this node.
 Findings run_checks(const operations::LocalNode& node, const operations::Health& health,
                     node::Remoting& remoting);
 

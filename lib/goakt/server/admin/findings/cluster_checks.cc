@@ -64,7 +64,7 @@ void inspect_members(MemberInspection& in) {
                state != "drained";
       }))
     in.add(FindingKind::cordoned, {},
-           "all members are cordoned, so actors can neither be placed nor relocated");
+           "all members are cordoned, so no actor can be spawned or moved");
 }
 
 // A member that has left in order is no fault, and is soon forgotten, so this counts those that
@@ -311,6 +311,7 @@ void inspect_cluster(MemberInspection& in) {
     check(in);
   if (const operations::Registry* const registry = in.node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules}) check(in, *registry);
+  if (in.node.registry() != nullptr) inspect_preferences(in);
   // It blocks, so the probes must have begun.
   inspect_clock(in);
 }

@@ -94,6 +94,8 @@ constexpr std::string_view severity_word(Severity severity) {
   X(cordoned, "cordoned", critical, "goaktctl uncordon NODE, or add a node")                       \
   X(rule_conflict, "rule-conflict", warning,                                                       \
     "set or remove the rule again with goaktctl placement")                                        \
+  X(misplaced, "misplaced", warning,                                                               \
+    "restore the preferred node or change the rule, then run goaktctl placement rebalance")        \
   X(waiting, "waiting", critical,                                                                  \
     "remove the reason, for example by adding a node with the kind and role; the leader retries")  \
   X(partitions, "partitions", critical,                                                            \

@@ -70,6 +70,8 @@ class MemberInspection : public Inspection {
 void inspect_readiness(Inspection& in);
 // Checks the members, the store of names, the placement of actors and the other datacenters.
 void inspect_cluster(MemberInspection& in);
+// Checks whether actors or grains of this node run against a preference. Requires a registry.
+void inspect_preferences(Inspection& in);
 // Checks the actors and the application of this node, and their durable state.
 void inspect_workload(Inspection& in);
 

@@ -6,6 +6,7 @@
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/operation_json.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -51,9 +52,14 @@ tl::expected<std::string, ProblemDetails> present_member_id(std::string_view tex
 
 void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& node,
                    PlannedChange& change, const cluster::GrainPlan& grains) {
-  change.summary = "would move " + std::to_string(plan.moves.size()) +
-                   (plan.moves.size() == 1 ? " actor" : " actors");
-  if (!grains.moves.empty()) change.summary += " and " + grains_text(grains.total());
+  const auto is_grain = [](const cluster::PlannedMove& move) {
+    return GrainId::from_text(move.name).has_value();
+  };
+  const auto named_grains = static_cast<std::size_t>(std::ranges::count_if(plan.moves, is_grain));
+  const std::size_t moving = plan.moves.size() - named_grains;
+  const std::uint64_t moving_grains = named_grains + grains.total();
+  change.summary = "would move " + std::to_string(moving) + (moving == 1 ? " actor" : " actors");
+  if (moving_grains != 0) change.summary += " and " + grains_text(moving_grains);
   if (!plan.blocked.empty())
     change.summary += "; " + std::to_string(plan.blocked.size()) + " cannot move";
   if (!plan.staying.empty())
@@ -86,7 +92,7 @@ void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& n
   }
   const std::size_t truncated = total - actors.items().size();
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
-  if (!grains.moves.empty()) change.detail->set("grains", grains.total());
+  if (moving_grains != 0) change.detail->set("grains", moving_grains);
 }
 
 HandlerResult operation_response(const OrProblem<operations::OperationPtr>& started) {

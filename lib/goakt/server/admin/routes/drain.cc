@@ -63,7 +63,7 @@ Prepared prepare_drain(const char* action, operations::DrainRequest drain, Field
                        }};
   describe_plan(*plan, node, change);
   if (const std::size_t grains = GrainAccess(node.system()).count();
-      grains != 0 && drain.moves_actors) {
+      grains != 0 && drain.moves_actors && drain.to.empty()) {
     change.summary +=
         "; would deactivate " + std::to_string(grains) + (grains == 1 ? " grain" : " grains");
     change.detail->set("grains", grains);

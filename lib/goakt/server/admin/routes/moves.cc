@@ -1,11 +1,14 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/selection.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -14,7 +17,7 @@
 #include <functional>
 #include <utility>
 
-// Routes that move running actors. Any goaktd handles them, whichever members run the actors.
+// Routes that move running actors and grains. Any goaktd handles them, whichever members run those.
 
 namespace goakt::admin {
 
@@ -41,7 +44,8 @@ ChosenMove read_move(const char* type, const Request& request, Fields& fields) {
 Prepared prepare_move(ChosenMove move, const std::string& from, const operations::LocalNode& node,
                       operations::Maintenance& maintenance) {
   const auto source = find_member(node, from);
-  if (source && source->node && !source->node->goaktd && !move.allows_stop_start)
+  if (source && source->node && !source->node->goaktd && !move.allows_stop_start &&
+      std::ranges::none_of(move.actors, &cluster::PlacedActor::is_grain))
     return problem(
         ProblemDetails(Problem::peer_unsupported,
                        node.name_of(from) + " runs GoAkt (Go), which cannot move running actors")
@@ -96,25 +100,96 @@ Prepared move_actor(const operations::LocalNode& node, const Request& request, F
   return prepare_move(std::move(move), found->front().node, node, maintenance);
 }
 
+Prepared move_grain(const operations::LocalNode& node, const Request& request, Fields& fields,
+                    operations::Maintenance& maintenance) {
+  ChosenMove move = read_move("grain.move", request, fields);
+  if (move.allows_stop_start)
+    fields.add_error("allowStopStart", "does not apply to a grain, which is always activated anew");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  const GrainId id(request.param("kind"), request.param("name"));
+  if (const Status valid = id.validate(); !valid) return problem(valid.error());
+  if (const auto rules = maintenance.rules().read(); !rules) return problem(rules.error());
+  const auto found = coro::block_on([&] { return maintenance.placement().find_actors(id.text()); });
+  if (!found) return problem(found.error());
+  if (found->empty())
+    return problem(Problem::not_found, "the grain " + id.to_string() + " is not active",
+                   "to choose its next node: goaktctl placement pin " + id.text() + " NODE");
+  move.operation.target = id.text();
+  move.actors = *found;
+  return prepare_move(std::move(move), found->front().node, node, maintenance);
+}
+
+// A misspelt kind must not look like a kind that has nothing to move.
+OrProblem<void> check_kind_exists(const std::string& kind, const operations::LocalNode& node,
+                                  const cluster::PlacementService& placement) {
+  if (kind.empty() || node.kinds().find(kind) != nullptr) return {};
+  const auto hosts = coro::block_on([&] { return placement.query_members(); });
+  if (!hosts) return problem(hosts.error());
+  if (std::ranges::any_of(*hosts, [&](const auto& host) { return host.can_run(kind, {}); }))
+    return {};
+  return problem(Problem::kind_not_registered, "no member has the kind " + kind, "goaktctl kinds");
+}
+
+// Adds the active grains of the kinds that the source has, or of one kind. A kind whose grains must
+// stay gets a single entry, which says why.
+Status add_grains_of(const cluster::Host& source, const std::string& kind,
+                     const operations::LocalNode& node, const cluster::PlacementService& placement,
+                     std::vector<cluster::PlacedActor>& all) {
+  if (!source.is_goaktd) return {};
+  GOAKT_TRY(const auto loads,
+            node.client()
+                ->call(source.status.remoting, wire::GetGrainLoads(), cluster::kHandOverTime)
+                .get());
+  for (const wire::GrainLoad& load : loads) {
+    if (load.active == 0 || (!kind.empty() && !names::is_same_type(load.kind, kind))) continue;
+    if (const char* const obstacle = cluster::why_grains_stay(load, !kind.empty())) {
+      all.push_back({.name = GrainId(load.kind, "*").text(),
+                     .kind = load.kind,
+                     .node = source.id(),
+                     .is_relocatable = false,
+                     .is_grain = true,
+                     .stays_because = obstacle});
+      continue;
+    }
+    GOAKT_TRY(const auto grains, coro::block_on([&] { return placement.find_grains(load.kind); }));
+    all.insert(all.end(), grains.begin(), grains.end());
+  }
+  return {};
+}
+
 Prepared move_from_node(const operations::LocalNode& node, const Request& request, Fields& fields,
                         operations::Maintenance& maintenance) {
   ChosenMove move = read_move("placement.move", request, fields);
   const auto from = present_member_id(fields.required_text("from"), node);
-  const auto kind = fields.text("kind");
+  const std::string kind = fields.text("kind").value_or("");
   const auto limit = fields.integer("limit", 1, INT64_MAX);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   if (!from) return problem(from.error());
   const auto rules = maintenance.rules().read();
   if (!rules) return problem(rules.error());
-  auto all = coro::block_on([&] { return maintenance.placement().find_actors(); });
+  const cluster::PlacementService& placement = maintenance.placement();
+  if (const auto known = check_kind_exists(kind, node, placement); !known)
+    return problem(known.error());
+  const std::vector<cluster::Host> hosts = placement.members();
+  const auto source = std::ranges::find(hosts, *from, &cluster::Host::id);
+  if (source == hosts.end())
+    return problem(Problem::node_not_found, node.name_of(*from) + " has left");
+  auto all = coro::block_on([&] { return placement.find_actors(); });
   if (!all) return problem(all.error());
+  if (const Status added = add_grains_of(*source, kind, node, placement, *all); !added)
+    return problem(added.error());
+  std::int64_t movable = 0;
   for (cluster::PlacedActor& actor : *all) {
-    if (std::ssize(move.actors) == limit) break;
-    const bool is_movable =
-        actor.is_relocatable && !actor.is_singleton && rules->pin_of(actor.name) != *from;
-    if (actor.node == *from && is_movable && (!kind || names::is_same_type(actor.kind, *kind)))
-      move.actors.push_back(std::move(actor));
+    if (movable == limit) break;
+    if (actor.node != *from || (!kind.empty() && !names::is_same_type(actor.kind, kind))) continue;
+    if (source->is_named(cluster::pin_of(actor, *rules))) {
+      actor.is_relocatable = false;
+      actor.stays_because = "it is pinned to its node";
+    }
+    if (actor.is_relocatable && !actor.is_singleton) ++movable;
+    move.actors.push_back(std::move(actor));
   }
   move.operation.target = node.name_of(*from);
   return prepare_move(std::move(move), *from, node, maintenance);
@@ -143,6 +218,8 @@ Prepared rebalance(const operations::LocalNode& node, const Request& request, Fi
     options.min_age_ms = static_cast<std::uint32_t>(*time);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
+  if (const auto known = check_kind_exists(options.kind, node, maintenance.placement()); !known)
+    return problem(known.error());
   operations::Rebalancer& rebalancer = maintenance.rebalancer();
   PlannedChange change{
       "placement.rebalance", "cluster", {}, [&rebalancer, &request, options] {
@@ -165,6 +242,7 @@ void add_move_routes(Router& router, const operations::LocalNode& node) {
     return with_maintenance(node, std::bind_front(prepare, std::cref(node)));
   };
   router.change("POST", "/v1/actors/{name}/move", Role::operate, with(move_actor));
+  router.change("POST", "/v1/grains/{kind}/{name}/move", Role::operate, with(move_grain));
   router.change("POST", "/v1/placement/move", Role::operate, with(move_from_node));
   router.change("POST", "/v1/placement/rebalance", Role::operate, with(rebalance));
 }

@@ -1,0 +1,102 @@
+#include "goakt/actor/ports/remote.h"
+#include "goakt/cluster/placement/io/placed_grain.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/server/admin/findings/inspection.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace goakt::admin {
+
+namespace {
+
+// Looks for one actor or grain of this node that runs against a preference. It reads the actors
+// only if a rule could concern them.
+class MisplacedSearch {
+ public:
+  MisplacedSearch(const operations::LocalNode& node, const cluster::Host& self,
+                  const cluster::PlacementRules& rules)
+      : node_(node), grains_(node.system()), self_(self), rules_(rules) {}
+
+  // Returns a sentence about it, or an empty text.
+  std::string run() {
+    for (const auto& [target, node] : rules_.pins) {
+      const auto grain = GrainId::from_text(target);
+      inspect(grain ? grains_.find(*grain) : LocalActors(node_.system()).find({}, target));
+    }
+    if (std::ranges::any_of(grains_.metrics(), [&](const GrainKindMetric& kind) {
+          return kind.active != 0 && avoids(kind.kind);
+        }))
+      scan([&](std::uint64_t cursor) { return grains_.scan(cursor, kPageSize); });
+    if (node_.system().num_actors() != 0 &&
+        std::ranges::any_of(node_.kinds().all(),
+                            [&](const Kind* kind) { return !kind->grain && avoids(kind->name); }))
+      scan([&](std::uint64_t cursor) { return node_.system().scan_actors(cursor, kPageSize); });
+    return found_;
+  }
+
+ private:
+  static constexpr std::size_t kPageSize = 1'000;
+
+  bool avoids(const std::string& kind) const {
+    return self_.is_cordoned() ||
+           !cluster::broken_preference({.kind = kind}, self_, rules_).empty();
+  }
+
+  void scan(const auto& read_page) {
+    for (std::uint64_t cursor = 0; found_.empty();) {
+      const auto [actors, next] = read_page(cursor);
+      for (const Pid& actor : actors) inspect(actor);
+      if (next == 0) return;
+      cursor = next;
+    }
+  }
+
+  // Rules do not place children, singletons, or actors that are bound to their node.
+  bool is_placed_by_rules(const Pid& actor) const {
+    const Pid parent = actor.parent();
+    return parent && parent.is_system() && actor.is_relocatable() && !actor.is_singleton() &&
+           node_.kinds().find(actor.kind()) != nullptr;
+  }
+
+  // A cordon leaves alone what was running before it.
+  bool has_started_despite_cordon(const Pid& actor) const {
+    return self_.is_cordoned() &&
+           SystemClock::instance().wall() - actor.uptime() > WallTime(Duration(self_.status.since));
+  }
+
+  void inspect(const Pid& actor) {
+    if (!found_.empty() || !actor) return;
+    const auto grain = GrainId::from_text(actor.path());
+    if (!grain && !is_placed_by_rules(actor)) return;
+    const cluster::PlacedActor placed{grain ? grain->text() : actor.name(), actor.kind()};
+    const std::string reason = has_started_despite_cordon(actor)
+                                   ? "the node is cordoned"
+                                   : cluster::broken_preference(placed, self_, rules_);
+    if (!reason.empty() && actor.is_running())
+      found_ = placed.name + " runs on " + node_.name() + " although " + reason;
+  }
+
+  const operations::LocalNode& node_;
+  const GrainAccess grains_;
+  const cluster::Host& self_;
+  const cluster::PlacementRules& rules_;
+  std::string found_;
+};
+
+}  // namespace
+
+void inspect_preferences(Inspection& in) {
+  operations::Maintenance& maintenance = in.node.registry()->maintenance;
+  const std::vector<cluster::Host> hosts = maintenance.placement().members();
+  const auto self = std::ranges::find(hosts, in.node.id(), &cluster::Host::id);
+  if (self == hosts.end()) return;
+  const auto rules = maintenance.rules().cached();
+  if (const std::string found = MisplacedSearch(in.node, *self, *rules).run(); !found.empty())
+    in.add(FindingKind::misplaced, in.node.name(), found).links_to("member", in.node.name());
+}
+
+}  // namespace goakt::admin
