@@ -42,7 +42,8 @@ void Evacuator::update(const std::vector<KnownMember>& members) {
     const MemberStatus& status = member.host.status;
     // If the cause is a common one, such as a full disk, an idle node must not pass for a refuge.
     if (!is_stranded && status.lacks_database) database->suspect_writes();
-    if (is_stranded && shares_grains(member) && !status.is_impaired(/*for_durable=*/true))
+    if (is_stranded && member.is_working() && member.host.is_in_service() &&
+        status.has_reported() && !status.is_impaired(/*for_durable=*/true))
       refuges_.push_back(member);
   }
   if (refuges_.empty()) return stranded_since_.reset();
@@ -59,14 +60,14 @@ void Evacuator::update(const std::vector<KnownMember>& members) {
 
 std::vector<std::string> Evacuator::stranded_kinds() const {
   std::vector<Host> hosts;
-  for (const KnownMember& member : refuges_)
-    hosts.emplace_back(member.host).kinds = member.host.status.grain_kinds;
+  for (const KnownMember& member : refuges_) hosts.push_back(member.host);
   std::vector<std::string> kinds;
   const GrainAccess grains(system_);
   for (const GrainKindMetric& kind : grains.metrics()) {
     if (kind.active == 0 || !grains.is_durable(kind.kind)) continue;
     const PlacedActor grain{.kind = kind.kind, .is_grain = true, .is_durable = true};
-    if (!choose_node(grain, hosts, *cluster_.rules->cached(), {UseExcluded::if_no_other}).eligible.empty())
+    if (!choose_node(grain, hosts, *cluster_.rules->cached(), {UseExcluded::if_no_other})
+             .eligible.empty())
       kinds.push_back(kind.kind);
   }
   return kinds;

@@ -1,7 +1,9 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/type_names.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
+#include "goakt/cluster/placement/rule_check.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/event_log.h"
@@ -35,7 +37,7 @@ Json policy_json(const std::string& kind, const PlacementPolicy& policy,
 Json pin_json(const std::string& actor, const std::string& node_name) {
   Json json;
   json.set("kind", "Placement")
-      .set("scope", "actor/" + actor)
+      .set("scope", GrainId::from_text(actor) ? actor : "actor/" + actor)
       .set("strategy", "pin")
       .set("node", node_name);
   return json;
@@ -136,10 +138,20 @@ Prepared unset_policy(const operations::LocalNode& node, telemetry::EventLog& ev
   return change_policy(node, std::nullopt, request, fields, events, maintenance.rules());
 }
 
+// Returns the key of a pin: the name of an actor, or the text of a grain in its normal form.
+std::string pinned_target(const Request& request) {
+  const std::string_view text = request.param("actor");
+  if (text.find('/') == std::string_view::npos) return std::string(text);
+  return GrainId::from_text(text).value_or(GrainId(text)).text();
+}
+
 Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& events,
                    const Request& request, Fields& fields, operations::Maintenance& maintenance) {
-  const std::string actor(request.param("actor"));
-  if (const Status valid = names::check_user_actor(actor); !valid) return problem(valid.error());
+  const std::string actor = pinned_target(request);
+  const bool is_forced = fields.flag("force").value_or(false);
+  const auto grain = GrainId::from_text(actor);
+  if (const Status valid = grain ? grain->validate() : names::check_user_actor(actor); !valid)
+    return problem(valid.error());
   const std::string text = fields.required_text("node");
   if (text.empty()) return problem(ProblemDetails::invalid(fields.finish()));
   const auto id = present_member_id(text, node);
@@ -150,6 +162,12 @@ Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& event
     return problem(ProblemDetails(Problem::singleton_not_movable,
                                   actor + " is a singleton, which cannot be pinned")
                        .with_hint("spawn it with a role to limit the members that run it"));
+  const auto hosts = coro::block_on([&] { return maintenance.placement().query_members(); });
+  if (!hosts) return problem(hosts.error());
+  const cluster::PlacedActor placed = running->empty() ? cluster::PlacedActor() : running->front();
+  if (const auto able = cluster::check_pin(actor, *id, *hosts, placed.kind, placed.role);
+      !able && !is_forced)
+    return problem(able.error());
   const std::string name = node.name_of(*id);
   const auto apply = [actor, id = *id, name](PlacementRules& rules) {
     rules.set_pin(actor, id);
@@ -161,7 +179,7 @@ Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& event
 
 Prepared unpin_actor(const operations::LocalNode&, telemetry::EventLog& events,
                      const Request& request, Fields& fields, operations::Maintenance& maintenance) {
-  const std::string actor(request.param("actor"));
+  const std::string actor = pinned_target(request);
   const auto apply = [actor](PlacementRules& rules) {
     rules.pins.erase(actor);
     return no_content();
