@@ -228,8 +228,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "An endpoint of reliable delivery in {{ $labels.job }} finds no other endpoint."
-          description: Run goaktctl cluster check for the names of both.
+          summary: "An endpoint of reliable delivery in {{ $labels.job }} makes no progress."
+          description: Run goaktctl cluster check to see what it waits for.
           runbook_url: docs/operations/troubleshooting.md#flow-waiting
 
       - alert: GoaktApplicationNotReady

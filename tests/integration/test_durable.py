@@ -423,11 +423,30 @@ def test_findings_and_health_report_the_database_and_its_messages(folder):
         eventually("the metric", lambda: metric(second, "goakt_state_message_delay_seconds") > 60)
         with concurrent.futures.ThreadPoolExecutor(1) as pool, locked(folder):
             pool.submit(call, first, "a", "Add", amount=10)
-            eventually("the finding", lambda: any(one["check"] == "state-blocked" and cluster.id(0) in one["nodes"] for one in findings(second)))
+            eventually("the finding", lambda: "the database blocks the requests" in str(
+                [one for one in findings(second) if cluster.id(0) in one["nodes"]]))
             assert status_of(first, "/livez") == 200
             status, problem = call(second, "a", "Add", amount=100)
             assert (status, problem["code"], problem["retryable"]) == (503, "state-unavailable", True)
         eventually("the actor continues", lambda: call(second, "a", "Get")[1].get("message") == {"value": 8})
+
+
+def test_a_node_is_not_ready_while_its_disk_is_full(folder):
+    """A limit on the size of files stands in for the disk. No call is needed for the node to recover."""
+    with alone(folder, "--state.timeout=1s", preexec_fn=lambda: signal.signal(signal.SIGXFSZ, signal.SIG_IGN)) as node:
+        eventually("the first write", lambda: call(node, "a", "Get")[0] == 200)
+        limits = resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE)
+        resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE, ((folder / "state.db-wal").stat().st_size, limits[1]))
+
+        def is_reported():
+            request(node, "POST", f"/v1/grains/{KIND}/b/ask", {"type": "durable.Get", "message": {}, "timeoutMs": 200})
+            health = node.try_ctl("health")
+            return (health.returncode == 11 and "writes fail" in health.stdout + health.stderr
+                    and any(one["check"] == "state-store" for one in findings(node)))
+
+        eventually("the health and the check report it", is_reported)
+        resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE, limits)
+        becomes(lambda: status_of(node, "/readyz"), 200)
 
 
 def test_the_check_inspects_the_durable_state_of_a_standalone_node(folder):

@@ -223,10 +223,10 @@ def test_each_durable_message_takes_effect_once_while_nodes_are_killed_at_random
         flow.check()
 
 
-@pytest.mark.slow(minutes=1)
+@pytest.mark.slow(minutes=0.5)
 def test_a_misspelt_peer_is_a_finding_until_an_actor_has_that_name(folder):
     with cluster_of(folder, 1, "--remoting.insecure=true", f"--state.sqlite.path={folder}/state.db").start(0) as node:
         start(node.ready(), "checkout", "source", to="biling")
-        check_says(node, {"flow-waiting": "checkout has waited for its consumer biling"}, deadline=60 + DEADLINE)
+        check_says(node, {"flow-waiting": "checkout has waited for its consumer biling"}, deadline=20 + DEADLINE)
         start(node, "biling", "sink", **{"from": "checkout"})
         eventually("the finding ends", lambda: all(one["check"] != "flow-waiting" for one in findings(node)))

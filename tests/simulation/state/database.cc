@@ -1,5 +1,6 @@
 #include "tests/simulation/state/database.h"
 
+#include "goakt/durable/storage/write_check.h"
 #include "tests/simulation/state/races.h"
 
 #include <algorithm>
@@ -43,6 +44,9 @@ class Database::Attempt final : public db::Connection {
   bool has_met_lock() const { return has_met_lock_; }
 
   Result<std::vector<db::Loaded>> load(std::span<const std::string_view> ids) override {
+    // The row of a trial belongs to no actor, so the ledger does not follow it.
+    if (ids.front() == db::WriteCheck::kTrialId)
+      return respond([&] { return *db_.connection_->load(ids); });
     for (const std::string_view id : ids) GOAKT_CHECK(check_lock(id, ids.size()));
     if (arrives_late())
       db_.later(lateness(),
@@ -55,6 +59,8 @@ class Database::Attempt final : public db::Connection {
   }
 
   Result<std::vector<db::Saved>> save(std::span<const db::Save* const> saves) override {
+    if (saves.front()->id == db::WriteCheck::kTrialId)
+      return respond([&] { return *db_.connection_->save(saves); });
     for (const db::Save* request : saves) GOAKT_CHECK(check_lock(request->id, saves.size()));
     if (arrives_late()) {
       count(Race::late_save);

@@ -211,6 +211,25 @@ TEST_CASE_FIXTURE(OneNode, "delivery: a flow waits for its other end, and surviv
   CHECK(ledger->handled == up_to(6));
 }
 
+TEST_CASE_FIXTURE(OneNode, "delivery: both ends report a flow that is stuck, but not an idle one") {
+  ledger->rejects_from = 1;
+  const Pid producer = start_producer();
+  start_consumer();
+  const auto reports = [&] {
+    return status_of(kit, "checkout").standstill + status_of(kit, "billing").standstill;
+  };
+  kit.advance(1min);
+  kit.tell(producer, ProduceUpTo{3});
+  kit.advance(15s);
+  CHECK(reports() == "");
+  kit.advance(14s);
+  CHECK(reports().find("checkout has waited for a confirmation") != std::string::npos);
+  CHECK(reports().find("billing has waited for its handler") != std::string::npos);
+  ledger->rejects_from = INT64_MAX;
+  expect_handled(3);
+  CHECK(reports() == "");
+}
+
 TEST_CASE_FIXTURE(OneNode, "delivery: restarts and a new consumer lose no message") {
   ledger->rejects_from = 5;
   const Pid producer = start_producer();
@@ -465,6 +484,36 @@ TEST_CASE("delivery: a flow between nodes outlasts a partition") {
   f.cluster.heal();
   f.cluster.run_until([&] { return f.ledger->confirmed.size() == 1000; });
   CHECK(f.ledger->handled == up_to(1000));
+}
+
+TEST_CASE("delivery: an endpoint that outlasts the lease of its node keeps its controller") {
+  Nodes f(4);
+  REQUIRE(f.producer().stop());
+  f.cluster.advance(1s);
+  f.cluster.node(1).spawn<Counter>(
+      "checkout", {.relocatable = false, .delivery = Delivery::to("billing")}, f.ledger);
+  f.produce_up_to(10);
+  f.cluster.run_until([&] { return f.ledger->confirmed.size() == 10; });
+  const std::string controller = producer_controller(f.producer());
+  f.cluster.isolate(1);
+  f.cluster.advance(30s);
+  REQUIRE_FALSE(f.has_record(controller));
+  f.cluster.heal();
+  f.cluster.run_until([&] { return f.cluster.node_of("checkout").has_value(); });
+  f.produce_up_to(20);
+  f.cluster.run_until([&] { return f.ledger->confirmed.size() == 20; });
+  CHECK(f.ledger->handled == up_to(20));
+}
+
+TEST_CASE("delivery: a consumer turns from a paused producer to its successor") {
+  Nodes f(5);
+  f.produce_up_to(10);
+  f.cluster.run_until([&] { return f.ledger->confirmed.size() == 10; });
+  f.cluster.disconnect_registry(1);
+  f.cluster.run_until([&] { return f.cluster.node_of("checkout").value_or(1) != 1; });
+  f.produce_up_to(20);
+  f.cluster.run_until([&] { return f.ledger->confirmed.size() == 20; });
+  CHECK(f.ledger->handled == up_to(20));
 }
 
 TEST_CASE("delivery: a relocated consumer gets the unconfirmed messages") {

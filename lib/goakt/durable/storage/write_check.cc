@@ -19,13 +19,12 @@ bool is_refused_write(const Error& error) {
 
 }  // namespace
 
-// All nodes use one id, so interrupted trials leave at most one row. It does not matter if they
-// fence each other.
+// A save that the trial of another node has fenced is no failure.
 Status WriteCheck::try_write(Connection& connection) {
-  const std::string_view ids[] = {"goakt.trial/write"};
+  const std::string_view ids[] = {kTrialId};
   GOAKT_TRY(const auto rows, connection.load(ids));
   const Loaded& row = rows.front();
-  const Save release{std::string(ids[0]),           row.token,  row.version + 1, {},
+  const Save release{std::string(kTrialId),         row.token,  row.version + 1, {},
                      {Effect{Effect::Op::release}}, row.created};
   const Save* const saves[] = {&release};
   GOAKT_CHECK(connection.save(saves));

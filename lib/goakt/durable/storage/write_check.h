@@ -5,6 +5,7 @@
 
 #include <array>
 #include <string>
+#include <string_view>
 
 namespace goakt::storage {
 
@@ -18,6 +19,9 @@ struct Batch;
 // cannot take its node out of service, and a node that has given its actors away still recovers.
 class WriteCheck {
  public:
+  // All nodes use this row, so interrupted trials leave at most one.
+  static constexpr std::string_view kTrialId = "goakt.trial/write";
+
   // Loads or saves that have been refused for `timeout` cause a trial.
   explicit WriteCheck(Duration timeout) : timeout_(timeout) {}
 

@@ -95,7 +95,6 @@ std::vector<PlacedActor> Evacuator::stranded_outboxes() const {
       outboxes.push_back({.name = flow.endpoint,
                           .kind = actor.kind(),
                           .role = LocalActors::options_of(actor).actor.role,
-                          .is_singleton = actor.is_singleton(),
                           .is_durable = true});
   }
   return outboxes;
