@@ -373,7 +373,7 @@ paths:
   /v1/operations/{id}/failures: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: listFailures, x-role: viewer, summary: All failed items of an operation, parameters: [{$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/page"}], responses: {"200": {description: page, content: {application/json: {schema: {$ref: "#/components/schemas/FailureList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/operations/{id}/result: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: getResult, x-role: admin, summary: The file that an operation has produced, responses: {"200": {description: file, content: {application/octet-stream: {}}}, default: {$ref: "#/components/responses/Problem"}}}}
 
-  /v1/trace: {post: {tags: [observation], operationId: trace, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "A stream of the messages that an actor handles; 501 if it has no list of handlers, 409 if another trace is active", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TraceRequest"}}}}, responses: {"200": {description: messages, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/TracedMessage"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/trace: {post: {tags: [observation], operationId: trace, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "A stream of the messages that an actor on any goaktd member handles; 501 if it has no list of handlers, 409 if another trace is active", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TraceRequest"}}}}, responses: {"200": {description: messages, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/TracedMessage"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/debug/stacks: {get: {tags: [debug], operationId: stacks, x-role: admin, summary: The stacks of all threads, responses: {"200": {description: stacks, content: {text/plain: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/debug/bundle: {post: {tags: [debug], operationId: bundle, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Collects diagnostic data in a tar.zst archive, without messages and secrets; the operation's result has the link", requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/BundleRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
 
@@ -1053,11 +1053,12 @@ components:
         raw: {type: string}
     Schedule:
       type: object
-      required: [ref, target, kind, node, paused, dueInMs]
+      required: [ref, target, kind, node, paused, stored, dueInMs]
       properties:
         ref: {type: string}
         target: {type: string, description: "the name, if the schedule follows a name, as an operator's does in a cluster with an actor registry; otherwise the address"}
         kind: {enum: [once, interval, cron]}
+        stored: {type: boolean, description: "the schedule is in the placement rules and belongs to no node; `node` is then the member that responds, and with `nodes` only the member that was asked lists it"}
         node: {type: string}
         expression: {type: string}
         everyMs: {type: integer}
@@ -1250,5 +1251,5 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}
         failuresTruncated: {type: integer, minimum: 0}
         problem: {$ref: "#/components/schemas/ShortProblem"}
-        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, or a rebalance has found them uneven, `grains` is the number of those that have left their node; the rebalance also has `grainMoves`, each with kind, from, to, planned, moved and reason. If a drain has waited for tells, `waitingTells` is the number of those that still depend on the node. A drain or leave of a node with schedules has up to 1,000 `schedules`, each with ref, target, and either the member `to` that has taken it or the `reason` why none has; `schedulesTruncated` counts the others. The `detail` of its plan has the same two members"}
+        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, or a rebalance has found them uneven, `grains` is the number of those that have left their node; the rebalance also has `grainMoves`, each with kind, from, to, planned, moved and reason. If a drain has waited for tells, `waitingTells` is the number of those that still depend on the node. A drain or leave of a node has up to 1,000 `schedules` that end with it, each with ref, target and reason; `schedulesTruncated` counts the others. The `detail` of its plan has the same two members"}
     OperationList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Operation"}}}}

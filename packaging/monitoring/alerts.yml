@@ -98,6 +98,15 @@ groups:
           description: They spawn and relocate no actors. Run goaktctl cluster check.
           runbook_url: docs/operations/troubleshooting.md#quorum
 
+      - alert: GoaktQuorumAtRisk
+        expr: count by (job) (goakt_findings{check="redundancy"} > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The next failure of a member stops {{ $labels.job }}."
+          description: The quorum needs all members that are present. Start another member.
+          runbook_url: docs/operations/troubleshooting.md#redundancy
+
       - alert: GoaktNoLeader
         expr: count by (job) (goakt_findings{check="leader"} > 0)
         for: 1m

@@ -53,10 +53,11 @@ def visit_a_member(page, node, name):
 
 def plan_a_drain(page, node):
     create_actor(node, {"name": "pinned", "kind": "demo.tree", "relocatable": False})
-    node.ctl("schedule", "create", "pinned", "--in", "24h", "--int", "1", "--ref", "tomorrow")
+    node.ctl("spawn", "leaf", "--kind", "demo.counter", "--parent", "pinned")
+    node.ctl("schedule", "create", "pinned/leaf", "--in", "24h", "--int", "1", "--ref", "tomorrow")
     page.click("Drain", "//main")
     page.eventually("the plan", lambda: not page.try_click("Check again", DIALOG) and "1 schedule will end" in page.text(DIALOG))
-    page.shows("tomorrow for pinned: its target is not relocatable", DIALOG)
+    page.shows("pinned/leaf: it exists only on this node", DIALOG)
     page.click("Cancel", DIALOG)
 
 

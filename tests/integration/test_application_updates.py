@@ -126,7 +126,12 @@ def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
         for grain, message_type in (("shop.cart", "SetLabel"), ("shop.wishlist", "SetLabel"), ("shop.wishlist", "Get")):
             assert old.refusal(f"{grain}/closed", message_type) == (403, "forbidden")
 
-        # The old node cannot apply it to events. The feed neither reveals nor skips those of the new kind.
+        # The old node serves the events of a new kind that has no authorize.
+        new.ask("shop.shelf/a", "SetLabel", label="top")
+        eventually("the event of the new kind", lambda: {"label": "top"} in [
+            event["message"] for event in old.api.get("/v1/state/events").json().get("items", [])])
+
+        # It cannot apply an authorize to events. The feed neither reveals nor skips those of the new kind.
         new.ask("shop.wishlist/api", "Add", amount=1)
         for path in ("/v1/grains/shop.wishlist/api/events?limit=9", "/v1/state/events"):
             eventually("the refusal", lambda path=path: (response := old.api.get(path)).status == 503 and (

@@ -188,7 +188,7 @@ def test_commands_find_the_actors_of_other_nodes(folder, etcd):
         assert json.loads(first.ctl("schedule", "create", "sum/part", "--every", "1h", "--string", "x", "--ref", "tick", "-o",
                                     "json"))["node"] == ids[0]
         first.ctl("schedule", "cancel", "tick", "-y")
-        assert f"the actor sum runs on {ids[1]}" in first.ctl("trace", "sum", "--duration", "1s", code=13)
+        assert f"{ids[1]} gives other nodes the role viewer only" in first.ctl("trace", "sum", "--duration", "1s", code=5)
 
         # A kind is found on any node, and has all that have registered it.
         def nodes_of(kind):

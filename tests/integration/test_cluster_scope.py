@@ -44,7 +44,8 @@ def test_lists_cover_all_members_unless_a_node_is_chosen(folder):
         for number, node in enumerate(nodes):
             node.ctl("spawn", f"sum-{number}", "--kind", "demo.counter")
             node.ctl("send", f"sum-{number}", "--int", str(2**62), "--count", "2")  # The second one overflows.
-            node.ctl("schedule", "create", f"sum-{number}", "--every", "1h", "--int", "1", "--ref", "tick")
+            node.ctl("spawn", "part", "--kind", "demo.counter", "--parent", f"sum-{number}")
+            node.ctl("schedule", "create", f"sum-{number}/part", "--every", "1h", "--int", "1", "--ref", "tick")
         eventually("the dead letters", lambda: nodes_of(first, "deadletter", "list") == ids)
         for words in (["ls"], ["tree"], ["top"], ["deadletter", "list"], ["schedule", "list"],
                       ["events", "--type", "actor.started"], ["events", "--type", "actor.started"]):
@@ -67,10 +68,11 @@ def test_lists_cover_all_members_unless_a_node_is_chosen(folder):
 def test_a_shared_cron_schedule_is_paused_and_cancelled_on_all_members(folder):
     with three_nodes(Cluster(folder, 3, TRUSTED)) as nodes:
         first = nodes[0]
-        first.ctl("spawn", "ticks", "--kind", "demo.counter")
         first.ctl("spawn", "clock", "--kind", "demo.counter")
+        # As in an application, each node has its own copy of a schedule for a child.
+        first.ctl("spawn", "ticks", "--kind", "demo.counter", "--parent", "clock")
         for node in nodes:
-            node.ctl("schedule", "create", "ticks", "--cron", "* * * * * *", "--int", "1", "--ref", "tick")
+            node.ctl("schedule", "create", "clock/ticks", "--cron", "* * * * * *", "--int", "1", "--ref", "tick")
         first.ctl("schedule", "create", "clock", "--cron", "* * * * * *", "--int", "1")
 
         def count(actor):
@@ -78,9 +80,9 @@ def test_a_shared_cron_schedule_is_paused_and_cancelled_on_all_members(folder):
 
         def fires():
             """Returns true if the schedule fires twice while another one fires three times. One may be on its way."""
-            ticks, clock = count("ticks"), count("clock")
+            ticks, clock = count("clock/ticks"), count("clock")
             eventually("the other schedule fires", lambda: count("clock") >= clock + 3)
-            return count("ticks") > ticks + 1
+            return count("clock/ticks") > ticks + 1
 
         nodes[1].ctl("schedule", "pause", "tick", "--node", "self")
         assert sorted(one["paused"] for one in rows(first, "schedule", "get", "tick")[0]) == [False, False, True]

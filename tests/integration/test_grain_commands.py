@@ -1,4 +1,5 @@
 """Tests the commands for grains in a cluster and with durable grains. cli/grain.txt has the forms of the commands."""
+import contextlib
 import json
 
 import jsonschema
@@ -7,7 +8,7 @@ from support import build
 from support.cluster import PATIENT_MAP, Cluster, members, rows
 from support.columns import column_paths
 from support.waiting import eventually
-from support.admin import admin_openapi
+from support.admin import UnixConnection, admin_openapi
 
 PLAIN, DURABLE = "grains.counter/ada@example.com/cart 1", "grains.durable/ada@example.com/cart 1"
 
@@ -50,8 +51,14 @@ def test_any_member_serves_the_grains_of_all(folder):
         for column in column_paths("Grain"):
             assert column.split(".")[0] in grain, column
         assert [one["grains"] for one in members(second).values()] == [1, 1]
-        refusal = second.ctl("trace", PLAIN, code=13)
-        assert f"is active on {ids[0]}" in refusal and "--endpoint" in refusal
+        with contextlib.closing(UnixConnection(second)) as tracer:
+            trace = {"actor": grain["address"].split("/", 3)[3], "bodies": True, "max": 2, "forMs": 600_000}
+            tracer.request("POST", "/v1/trace", json.dumps(trace), {"Content-Type": "application/json"})
+            stream = tracer.getresponse()
+            assert (stream.status, add(first, PLAIN), add(first, PLAIN)) == (200, 4, 5)
+            *traced, end = (each for each in map(json.loads, stream) if each["type"] != "heartbeat")
+            assert ([each["message"] for each in traced], end["reason"]) == ([{"amount": 1}] * 2, "max")
+        second.ctl("trace", PLAIN, "--duration", "10ms")
         assert document(first, "api", "GET", "/v1/cluster/names?cursor=" + document(first, "api", "GET", "/v1/cluster/names")["next"])[
             "items"] == [grain["address"].split("/", 3)[3]]
 
@@ -65,7 +72,8 @@ def test_any_member_serves_the_grains_of_all(folder):
         drain = document(first, "drain", ids[1], "-y")
         result = drain["result"]
         assert (result["grains"], drain["progress"]["done"], drain["progress"]["total"]) == (1, 1, 1)
-        assert result["schedules"] == [{"ref": "hourly", "target": "grain/grains.counter/c", "to": ids[0]}]
+        assert "schedules" not in result
+        assert [(one["target"], one["stored"]) for one in rows(first, "schedule", "list")[0]] == [("grain/grains.counter/c", True)]
         first.ctl("get", "grains.counter/b", code=3)
 
         # A schedule activates its grain.

@@ -92,7 +92,16 @@ def test_a_crash_is_detected_and_the_node_can_return(folder):
             assert first.ctl("health") == "ok\n"
             for target in ("nodes", "cluster", "endpoint", f"node/{ids[1]}"):
                 first.ctl("wait", target, "--for", "ready")
-            check_says_healthy(again)
+            check_says(again, {"redundancy": "all 2 members"}, only=True)
+
+
+def test_the_check_warns_when_a_leave_has_used_up_the_spare_member(folder):
+    cluster = Cluster(folder, 3, "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=5m", "--cluster.store=none")
+    with cluster.start(0) as first, cluster.start(1), cluster.start(2) as third:
+        wait_for_members(first.ready(), [cluster.id(number) for number in range(3)])
+        check_says_healthy(first)
+        third.ready().stop()
+        assert check_says(first, {"redundancy": "the next failure stops the cluster"}, only=True)["redundancy"]["severity"] == "warning"
 
 
 def test_a_start_without_a_quorum_exits_with_75(folder):

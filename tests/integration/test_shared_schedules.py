@@ -17,11 +17,13 @@ def test_runs_that_are_due_together_fire_once_and_share_their_leases(folder, etc
     with contextlib.ExitStack() as stack:
         nodes = [stack.enter_context(cluster.start(number)).ready() for number in range(2)]
         wait_for_members(nodes[0], [cluster.id(0), cluster.id(1)])
-        create_actor(nodes[0], {"name": "runs", "kind": "demo.counter"})
+        create_actor(nodes[0], {"name": "clock", "kind": "demo.echo"})
+        # As in an application, each node has its own copy of a schedule for a child.
+        nodes[0].ctl("spawn", "runs", "--kind", "demo.counter", "--parent", "clock")
 
         def schedule(node, reference, at):
             cron = f"{at.second} {at.minute} {at.hour} {at.day} {at.month} ? {at.year}"
-            return post(node, "/v1/schedules", {"target": "runs", "ref": reference, "cron": cron, "zone": "utc",
+            return post(node, "/v1/schedules", {"target": "clock/runs", "ref": reference, "cron": cron, "zone": "utc",
                                                 "type": "google.protobuf.Int64Value", "message": 1})[0]
 
         def after(seconds):
@@ -36,7 +38,7 @@ def test_runs_that_are_due_together_fire_once_and_share_their_leases(folder, etc
         assert len(made) > SCHEDULES / 10
 
         def fired():
-            return int(json.loads(nodes[0].ctl("ask", "runs", "--int", "0")))
+            return int(json.loads(nodes[0].ctl("ask", "clock/runs", "--int", "0")))
 
         eventually("all runs have fired", lambda: fired() >= len(made), deadline=120)
         assert len(etcd.ctl("lease", "list").stdout.splitlines()) < 20

@@ -79,12 +79,14 @@ def test_a_singleton_starts_again_until_it_is_stopped_on_request(folder):
 def test_a_schedule_with_a_reference_sends_one_message_for_all_nodes(folder):
     cluster = Cluster(folder, 3)
     with three_nodes(cluster) as nodes:
-        nodes[0].ctl("spawn", "ticks", "--kind", "demo.counter")
+        nodes[0].ctl("spawn", "clock", "--kind", "demo.echo")
+        # As in an application, each node has its own copy of a schedule for a child.
+        nodes[0].ctl("spawn", "ticks", "--kind", "demo.counter", "--parent", "clock")
         # Ten seconds within one minute. All nodes have the schedule before, unless the machine is very busy.
         start = eventually("a suitable time", lambda: (
             at := datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=8)).second < 50 and at)
         cron = f"{start.second}-{start.second + 9} {start.minute} {start.hour} {start.day} {start.month} ? {start.year}"
         for node in nodes:
-            node.ctl("schedule", "create", "ticks", "--cron", cron, "--int", "1", "--ref", "tick")
+            node.ctl("schedule", "create", "clock/ticks", "--cron", cron, "--int", "1", "--ref", "tick")
         eventually("the schedules have ended", lambda: not any(rows(node, "schedule", "list")[0] for node in nodes))
-        eventually("the messages", lambda: nodes[1].ctl("ask", "ticks", "--int", "0").strip() == '"10"')
+        eventually("the messages", lambda: nodes[1].ctl("ask", "clock/ticks", "--int", "0").strip() == '"10"')

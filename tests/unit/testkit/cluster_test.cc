@@ -596,4 +596,19 @@ TEST_CASE("a test cluster recovers from random faults, in the same way for the s
   });
 }
 
+TEST_CASE("actor_exists, respawn and kill find an actor on another node") {
+  TestCluster cluster(1, {}, box_office);
+  spawn_echo(cluster, 1);
+  goakt::ActorSystem& system = cluster.node(2).system();
+  CHECK(system.actor_exists("echo"));
+  const Result<Pid> restarted = system.respawn("echo");
+  REQUIRE(restarted);
+  CHECK(restarted->path() == echo_path(cluster, 1));
+  REQUIRE(system.kill("echo"));
+  CHECK(!cluster.node_of("echo"));
+  cluster.advance(1s);
+  CHECK(!system.actor_exists("echo"));
+  CHECK(system.kill("echo").error().is(ErrorCode::actor_not_found));
+}
+
 }  // namespace testkit_cluster_test

@@ -1,0 +1,54 @@
+"""The schedules of operators belong to the cluster, and those that end with their node are named."""
+import contextlib
+import json
+
+from support.admin import create_actor, post
+from support.cluster import PATIENT_MAP, Cluster, rows
+from support.waiting import eventually
+
+HOUR = 3_600_000
+
+
+def add(node, target, **fields):
+    return post(node, "/v1/schedules", {"target": target, "type": "google.protobuf.Int64Value", "message": 1, **fields})[0]
+
+
+def schedules(node):
+    return sorted((one["ref"], one["stored"], one["paused"]) for one in rows(node, "schedule", "list")[0])
+
+
+def count(node):
+    return int(json.loads(node.ctl("ask", "sum", "--int", "0")))
+
+
+def test_schedules_outlive_their_node_and_a_restart_of_all_nodes(folder):
+    cluster = Cluster(folder, 2, "--demo.kinds=true", *PATIENT_MAP)
+    cluster.seeds = cluster.gossip[:1]
+    with contextlib.ExitStack() as stack:
+        first, second = (stack.enter_context(cluster.start(number)).ready() for number in range(2))
+        cluster.settled()
+        create_actor(first, {"name": "sum", "kind": "demo.counter"})
+        first.ctl("spawn", "part", "--kind", "demo.counter", "--parent", "sum")
+        assert add(second, "sum", ref="tick", everyMs=200) == 201
+        assert add(first, "sum", ref="tick", everyMs=HOUR) == 409
+        assert add(second, "sum", ref="held", inMs=HOUR) == 201
+        assert add(second, "sum/part", ref="child", everyMs=HOUR) == 201
+        first.ctl("schedule", "pause", "held")
+        stored = [("held", True, True), ("tick", True, False)]
+        assert schedules(first) == schedules(second) == [("child", False, False), *stored]
+
+        assert "1 schedule would end with the node" in second.ctl("drain", "self", "--dry-run")
+        second.stop()
+        assert [line["schedule"] for line in second.lines("a schedule ends with this node")] == ["child"]
+        before = count(first)
+        eventually("further runs", lambda: count(first) > before + 1)
+        first.stop()
+
+    (folder / "0" / "node.log").unlink()
+    with cluster.start(0) as node:
+        create_actor(node.ready(), {"name": "sum", "kind": "demo.counter"})
+        eventually("a run after the restart", lambda: count(node) > 0)
+        assert schedules(node) == stored
+        node.ctl("schedule", "resume", "held")
+        node.ctl("schedule", "cancel", "tick", "-y")
+        assert schedules(node) == [("held", True, False)]
