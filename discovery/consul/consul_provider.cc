@@ -83,7 +83,6 @@ std::string ConsulProvider::search_target() const {
   std::string target = "/v1/health/service/" + name + "?tag=" + name;
   if (!options_.datacenter.empty()) target += "&dc=" + percent_encode(options_.datacenter);
   if (options_.only_passing) target += "&passing=1";
-  if (options_.allow_stale) target += "&stale=";
   return target;
 }
 
@@ -185,7 +184,6 @@ Result<std::unique_ptr<Provider>> consul_from_settings(const Self& self,
   options.token = settings.get(config::kDiscoveryConsulToken);
   options.datacenter = settings.get(config::kDiscoveryConsulDatacenter);
   options.only_passing = settings.get(config::kDiscoveryConsulOnlyPassing);
-  options.allow_stale = settings.get(config::kDiscoveryConsulAllowStale);
   options.timeout = settings.get(config::kDiscoveryConsulTimeout);
   return make_consul(self, std::move(options));
 }

@@ -23,8 +23,6 @@ struct ConsulOptions {
   std::string datacenter = {};
   // Leaves out nodes whose check fails.
   bool only_passing = false;
-  // Lets any server respond, so that searches work while Consul has no leader.
-  bool allow_stale = false;
   // Maximum time of a request.
   Duration timeout = std::chrono::seconds(10);
 };

@@ -39,6 +39,16 @@ std::vector<Command> projection_commands() {
        .confirms = true,
        .prints = "Projection",
        .exits = {Exit::not_found, Exit::conflict}},
+      {.noun = "projection",
+       .verb = "drop",
+       .summary = "Erase a projection that no member has, so that no events are kept for it",
+       .method = "DELETE",
+       .path = "/v1/projections/{projection}",
+       .example = "goaktctl projection drop revenue -y",
+       .parts = {name},
+       .confirms = true,
+       .prints = "Projection",
+       .exits = {Exit::not_found, Exit::conflict}},
   });
 }
 

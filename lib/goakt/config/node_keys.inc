@@ -225,9 +225,6 @@ GOAKT_KEY(kDiscoveryConsulDatacenter, "discovery.consul.datacenter", text, .relo
 GOAKT_KEY(kDiscoveryConsulOnlyPassing, "discovery.consul.only-passing", flag,
           .default_value = "false", .reload = true, .cluster_only = true,
           .doc = "leave out nodes whose check in Consul fails")
-GOAKT_KEY(kDiscoveryConsulAllowStale, "discovery.consul.allow-stale", flag,
-          .default_value = "false", .reload = true, .cluster_only = true,
-          .doc = "accept answers that may be outdated, also while Consul has no leader")
 GOAKT_KEY(kDiscoveryConsulToken, "discovery.consul.token", text, .reload = true, .secret = true,
           .cluster_only = true,
           .doc = "Consul access token")
@@ -422,7 +419,12 @@ GOAKT_KEY(kStateUserBudget, "state.user-budget", size, .default_value = "16MiB",
                  "the grains of this node; 0: unlimited")
 GOAKT_KEY(kStateEventRetention, "state.event-retention", duration, .default_value = "unlimited",
           .choices = "unlimited",
-          .doc = "recorded events are removed after this time")
+          .doc = "recorded events are removed after this time, once all projections have passed "
+                 "them")
+GOAKT_KEY(kStateEventMaxAge, "state.event-max-age", duration, .default_value = "unlimited",
+          .choices = "unlimited",
+          .doc = "recorded events are removed after this time, even if a projection still needs "
+                 "them")
 
 // [replication]
 GOAKT_KEY(kReplicationEnabled, "replication.enabled", flag, .default_value = "true",

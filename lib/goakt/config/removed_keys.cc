@@ -25,6 +25,7 @@ constexpr std::pair<std::string_view, std::string_view> kRemovedKeys[] = {
     {"datacenter.nats.ttl", "use datacenter.ttl instead"},
     {"datacenter.nats.url", "use nats.servers instead"},
     {"datacenter.nats.username", "use nats.username instead"},
+    {"discovery.consul.allow-stale", "its value is now always false"},
     {"discovery.etcd.dial-timeout", "use discovery.etcd.timeout instead"},
     {"discovery.mdns.domain", "its value is now always local"},
     {"discovery.nats.credentials", "use nats.credentials instead"},

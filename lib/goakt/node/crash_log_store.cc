@@ -64,8 +64,8 @@ CrashLogStore::CrashLogStore(Quarantine& quarantine, NodeProcess self, std::stri
   hooks.share = [this, post](const Step& done) {
     post([this, done] { share({.on_shared = done}); });
   };
-  hooks.begin_attempt = [this, post](const Blame& blame, const Step& done) {
-    post([this, blame, done] { begin_attempt(blame, done); });
+  hooks.begin_attempt = [this, post](const Quarantine::Attempt& attempt, const Step& done) {
+    post([this, attempt, done] { begin_attempt(attempt, done); });
   };
   hooks.end_attempt = [this, post] { post([this] { end_attempt(); }); };
   quarantine_.open(std::move(hooks));
@@ -130,7 +130,7 @@ void CrashLogStore::note_stop() {
   await(std::chrono::seconds(1), [this](const Step& done) {
     is_stopping_ = true;
     if (!own_.is_open()) return done();
-    own_.blame.reset();
+    set_attempt({});
     own_.takeovers = 0;
     publish_note({.on_shared = done});
   });
@@ -138,15 +138,22 @@ void CrashLogStore::note_stop() {
 
 // -- Risky work
 
-void CrashLogStore::begin_attempt(const Blame& blame, const Step& done) {
+void CrashLogStore::set_attempt(const Quarantine::Attempt& attempt) {
+  own_.blame = attempt.blame;
+  own_.is_first_attempt =
+      attempt.blame && !quarantine_.log().has_crashed(attempt.blame->actor, wall_time());
+  own_.resumed = attempt.resumed;
+}
+
+void CrashLogStore::begin_attempt(const Quarantine::Attempt& attempt, const Step& done) {
   if (is_stopping_ || own_.has_ended) return;
-  own_.blame = blame;
+  set_attempt(attempt);
   publish_note({.on_stored = done});
 }
 
 void CrashLogStore::end_attempt() {
-  if (!own_.is_open() || !own_.blame) return;
-  own_.blame.reset();
+  if (!own_.is_open() || (!own_.blame && own_.resumed.empty())) return;
+  set_attempt({});
   publish_note({});
 }
 
@@ -285,8 +292,10 @@ void CrashLogStore::review() {
 // Most nodes never need the file, so they do not create it.
 void CrashLogStore::write_file() {
   const CrashLog log = quarantine_.log();
-  const auto blames = [](const CrashNote& note) { return note.blame.has_value(); };
-  if (in_file_.empty() && std::ranges::none_of(log.notes(), blames)) return;
+  const auto names_actors = [](const CrashNote& note) {
+    return note.blame || !note.resumed.empty();
+  };
+  if (in_file_.empty() && std::ranges::none_of(log.notes(), names_actors)) return;
   std::string text = log.encode();
   if (text == in_file_) return;
   if (!replace_crash_file(file_, text))

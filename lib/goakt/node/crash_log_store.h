@@ -80,8 +80,9 @@ class GOAKT_INTERNAL_API CrashLogStore {
 
   // The rest runs inside the strand.
 
-  void begin_attempt(const Blame& blame, const Step& done);
+  void begin_attempt(const Quarantine::Attempt& attempt, const Step& done);
   void end_attempt();
+  void set_attempt(const Quarantine::Attempt& attempt);
   void publish_note(Waiting waiting);
   void share(Waiting waiting);
   coro::Task<> share_with_cluster(Waiting waiting);

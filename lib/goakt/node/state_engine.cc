@@ -57,7 +57,8 @@ Result<std::shared_ptr<storage::Engine>> open_state_engine(
     const config::Settings& settings, std::function<Result<std::string>()> url) {
   const storage::EngineOptions options{
       .timeout = settings.get(config::kStateTimeout),
-      .event_retention = settings.get(config::kStateEventRetention)};
+      .event_retention = settings.get(config::kStateEventRetention),
+      .event_max_age = settings.get(config::kStateEventMaxAge)};
   const std::string& engine = settings.get(config::kStateEngine);
   if (engine == "postgres")
     return storage::open_postgres(std::move(url), options,

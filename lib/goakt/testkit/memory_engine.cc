@@ -4,6 +4,8 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/retention.h"
 #include "goakt/testkit/internal/memory_messages.h"
 
 #include <algorithm>
@@ -101,6 +103,8 @@ class MemoryConnection final : public Connection {
                       .reminders = db_->messages.reminders_of(std::string(id)),
                       .now = now()});
       read_keys(std::string(id), rows.back());
+      if (Expiry::is_due(rows.back()))
+        rows.back().waiting = db_->messages.waiting_for(std::string(id));
     }
     return rows;
   }
@@ -155,10 +159,15 @@ class MemoryConnection final : public Connection {
 
   Result<std::vector<DueActor>> poll(const Poll& poll) override {
     MutexLock lock(db_->mutex);
-    const Duration retention = db_->options.event_retention;
-    while (retention.count() > 0 && !db_->events.empty() &&
-           db_->events.front().at < now() - retention)
-      expire_oldest_event();
+    const auto has_event_older_than = [this](Duration age) {
+      return age.count() > 0 && !db_->events.empty() && db_->events.front().at < now() - age;
+    };
+    while (has_event_older_than(db_->options.event_max_age)) expire_oldest_event();
+    if (const Duration retention = db_->options.event_retention; has_event_older_than(retention)) {
+      const std::int64_t passed = passed_by_all(db_->messages.list({.only_positions = true}), poll);
+      while (has_event_older_than(retention) && db_->events.front().position <= passed)
+        expire_oldest_event();
+    }
     for (auto& expiries = db_->expiries; !expiries.empty() && expiries.begin()->first <= now();
          expiries.erase(expiries.begin()))
       db_->replies.erase(expiries.begin()->second);
@@ -230,6 +239,7 @@ class MemoryConnection final : public Connection {
   Result<Backlog> backlog() override {
     MutexLock lock(db_->mutex);
     Backlog backlog = db_->messages.backlog(now());
+    backlog.event_retention = db_->options.event_retention;
     backlog.lost_actors = std::ssize(db_->losses);
     if (!db_->losses.empty()) backlog.first_lost = *db_->losses.begin();
     return backlog;

@@ -80,6 +80,10 @@ goakt_planted_fault(run-repeated durable/storage/recurrence.cc
   "(after - planned) / interval + 1" "(after - planned) / interval")
 goakt_planted_fault(expired-state-loaded durable/storage/expiry.cc
   "age >= lifetime" "age >= 2 * lifetime")
+goakt_planted_fault(expiry-overtakes-owed-work durable/storage/expiry.cc
+  "message.due <= end" "false")
+goakt_planted_fault(retention-overtakes-projection ${memory}
+  "db_->events.front().position <= passed" "passed >= 0")
 
 set(durability durable/transactions/durability.cc)
 goakt_planted_fault(no-rollback ${durability}

@@ -2,9 +2,9 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/durable/activities/activity.h"
-#include "goakt/durable/activities/activity_row.h"
 #include "goakt/durable/durable.h"
 #include "goakt/durable/storage/activation.h"
+#include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/delivery_failed.h"
 #include "goakt/durable/transactions/durability.h"
 #include "tests/simulation/state/races.h"

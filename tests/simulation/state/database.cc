@@ -86,7 +86,13 @@ class Database::Attempt final : public db::Connection {
   }
 
   Result<std::vector<db::DueActor>> poll(const db::Poll& poll) override {
-    return respond([&] { return *db_.connection_->poll(poll); });
+    return respond([&] {
+      std::optional<ProjectionAudit>& projection = db_.scene_.projection;
+      if (projection) projection->copy_new_events();
+      auto due = *db_.connection_->poll(poll);
+      if (projection) projection->check_retention();
+      return due;
+    });
   }
 
   Result<db::IndexPage> query(const db::IndexQuery& query) override {

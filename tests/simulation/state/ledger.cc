@@ -260,8 +260,26 @@ void Ledger::on_loads(std::span<const std::string_view> ids, const std::vector<d
     actor.token = rows[i].token;
     actor.version = rows[i].version;
     actor.loaded = world_.now();
-    if (actor.expiry && *actor.expiry <= world_.now()) expire(index_of(ids[i]));
+    if (!actor.expiry || *actor.expiry > world_.now()) continue;
+    actor.is_delayed = is_work_owed(index_of(ids[i]));
+    if (actor.is_delayed)
+      count(Race::delayed_expiry);
+    else
+      expire(index_of(ids[i]));
   }
+}
+
+// No run has faults for so long that owed work is given up.
+bool Ledger::is_work_owed(ActorIndex actor) const {
+  const TimePoint end = *actors_[actor].expiry;
+  const auto rows = *connection_->list_messages({.id = id_of(actor), .limit = kAllRows});
+  return std::ranges::any_of(rows, [&](const db::MessageRow& row) {
+    if (row.is_dead_letter || row.message.reminder == db::Expiry::kReminder) return false;
+    const Letter& work = letter(letter_in(row));
+    const TimePoint due = time_in_world(row.due);
+    return work.is_activity || row.message.attempts > 0 || due < end ||
+           (due == end && work.kind == Letter::Kind::reminder);
+  });
 }
 
 // The load has fenced all who could renew the state, and no later one may return it to an actor.
@@ -339,6 +357,7 @@ void Ledger::commit(Id id) {
   if (run.letter != 0) consume(run.letter, run);
   if (run.letter != 0 && letter(run.letter).key != 0) use_key(letter(run.letter).key, id);
 
+  if (run.erases || run.writes) actors_[actor].is_delayed = false;
   if (run.erases) actors_[actor].expiry.reset();
   if (run.writes && has_time_to_live(actor)) actors_[actor].expiry = world_.now() + kTimeToLive;
   if (run.erases) cancel_reminders(actor, {});
@@ -409,7 +428,11 @@ std::set<Id> Ledger::read_messages() {
     if (!letter(id).is_activity) check_attempts(id, row);
   }
   for (ActorIndex actor = 0; actor < kMaxActors; ++actor)
-    require(expiries[actor] == actors_[actor].expiry, "expiry", "a state has the wrong expiry");
+    require(actors_[actor].is_delayed
+                ? expiries[actor] >= actors_[actor].expiry &&
+                      expiries[actor] <= world_.now() + db::Expiry::kLongestDelay
+                : expiries[actor] == actors_[actor].expiry,
+            "expiry", "a state has the wrong expiry");
   return stored;
 }
 
@@ -458,6 +481,8 @@ void Ledger::check_attempts(Id id, const db::MessageRow& row) {
 void Ledger::retry_dead_letters() {
   const auto rows = *connection_->list_messages({.only_dead_letters = true, .limit = kAllRows});
   for (const db::MessageRow& row : rows) {
+    // The retry would be owed to a state that the ledger has ended, but that is still stored.
+    if (actor_of(row.id).expired != 0) continue;
     const Id id = letter_in(row);
     log("an operator retries letter " + std::to_string(id));
     ++letters_[id - 1].retries;

@@ -157,8 +157,9 @@ Id run_in(const db::Value& state);
 //   request ids    The runs of one durable letter or key have one id, and no others have it.
 //   attempts       A message is a dead letter exactly if it has used up its attempts. Its sender
 //                  gets one notice, which the same save stores.
-//   expiry         A state ends with its reminders at the first load after its time to live, and
-//                  never earlier. The life that has written it handles nothing after that time.
+//   expiry         A state ends with its reminders at the first load after its time to live at
+//                  which no work is owed to it, and never earlier. The life that has written it
+//                  handles nothing after that time.
 //   punctual       Without faults, both take effect within a second, unless they are a backlog.
 //   keys           Of the letters with one idempotency key, at most one takes effect, and all get
 //                  the reply or rejection of the same run. Until then, reads leave the key unused.
@@ -262,6 +263,7 @@ class Ledger {
     std::map<Id, Id> last_handled = {};  // the ask or tell, by process
     std::vector<Id> keys = {};
     std::optional<TimePoint> expiry = {};  // of the state
+    bool is_delayed = false;               // A load after that time has found owed work.
     Id expired = 0;  // the state that a load has let expire, until a save removes it from the row
   };
 
@@ -276,6 +278,7 @@ class Ledger {
   void commit_up_to(Id newest, std::vector<Id>& events);
   void commit(Id id);
   void cancel_reminders(ActorIndex actor, const std::string& name);
+  bool is_work_owed(ActorIndex actor) const;
   void expire(ActorIndex actor);
   bool is_read(Id run) const;
   void use_key(Id key, Id run);

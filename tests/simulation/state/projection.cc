@@ -9,11 +9,15 @@
 
 #include <google/protobuf/wrappers.pb.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <limits>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace sim::state {
 
@@ -63,12 +67,25 @@ Status register_projection(goakt::ActorSystem& system, Scene& scene) {
   return system.register_grain<Folder>({}, &scene);
 }
 
+void ProjectionAudit::copy_new_events() {
+  const db::EventRows added = *connection_->list_events(
+      {.after = std::ssize(feed_), .limit = std::numeric_limits<std::size_t>::max()});
+  feed_.insert(feed_.end(), added.rows.begin(), added.rows.end());
+}
+
+void ProjectionAudit::check_retention() {
+  const std::int64_t expired = connection_->list_events({.limit = 0})->before.position;
+  if (std::exchange(expired_, expired) != expired)
+    ledger_.require(expired < status_in(*connection_).next(), "retention",
+                    "an event is removed that the projection needs");
+}
+
 void ProjectionAudit::check() {
   const auto passed = static_cast<std::size_t>(status_in(*connection_).next() - 1);
-  const db::EventRows events = *connection_->list_events({.limit = passed});
+  copy_new_events();
   std::uint64_t expected = 0;
-  for (const db::EventRow& event : events.rows)
-    if (!skipped_.contains(event.position))
+  for (const db::EventRow& event : std::span(feed_).first(std::min(passed, feed_.size())))
+    if (event.position > start_ && !skipped_.contains(event.position))
       expected = fold(expected, event.number, value_in(event.event));
   const auto row = *connection_->get_actor(kProjectionId);
   ledger_.require((row ? value_in(row->state) : 0) == expected, "projection",
@@ -89,8 +106,10 @@ void ProjectionAudit::skip() {
 
 void ProjectionAudit::reset() {
   ledger_.log("an operator resets the projection");
-  if (*db::apply_repair(*connection_, db::delete_state(std::string(kProjectionId))))
+  if (*db::apply_repair(*connection_, db::delete_state(std::string(kProjectionId)))) {
     skipped_.clear();
+    start_ = expired_;
+  }
   check();
 }
 

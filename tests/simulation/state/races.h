@@ -28,10 +28,11 @@ enum class Race : std::uint8_t {
   missed_runs,
   dead_letter_fails_again,
   expiry,
+  delayed_expiry,
   repeated_attempt,
 };
 
-inline constexpr std::array<std::string_view, 19> kRaceNames{
+inline constexpr std::array<std::string_view, 20> kRaceNames{
     "a query meets an incomplete index",
     "a save overtakes the backfill of its row",
     "a request of an earlier activation is refused",
@@ -50,6 +51,7 @@ inline constexpr std::array<std::string_view, 19> kRaceNames{
     "a recurring reminder skips missed runs",
     "a dead letter fails again",
     "a state expires",
+    "owed work delays an expiry",
     "an activity is attempted again",
 };
 

@@ -23,7 +23,8 @@ struct Scene {
   // Of the changes of one message.
   static constexpr std::size_t kMaxSize = 32 << 10;
 
-  explicit Scene(std::uint64_t seed) : world(seed) {
+  explicit Scene(std::uint64_t seed)
+      : world(seed), retention(std::chrono::seconds(seed % 6 == 0 ? 1 : 0)) {
     if (seed % 3 == 0) projection.emplace(ledger, *engine);
   }
 
@@ -40,9 +41,10 @@ struct Scene {
   }
 
   World world;
+  const Duration retention;  // of events, in every second run with a projection
   // Machine 0 has no process. It gives the database its clock.
-  const std::shared_ptr<db::Engine> engine =
-      db::open_memory(std::make_shared<MachineClock>(world, world.add({})));
+  const std::shared_ptr<db::Engine> engine = db::open_memory(
+      std::make_shared<MachineClock>(world, world.add({})), {.event_retention = retention});
   Ledger ledger{world, *engine};
   std::optional<ProjectionAudit> projection;  // if the run has one
   Queries queries{*this, *engine};

@@ -206,9 +206,10 @@ TEST_CASE_FIXTURE(Shop, "the actor handles messages and reminders while an attem
   kit.advance(2s);
   CHECK(text() == "=alarm;");
   const std::int64_t number = messages().at(0).message.number;
-  kit.advance(15s);
+  kit.advance(7s);
   CHECK(messages().at(0).message.number == number);  // It has not been written again.
-  kit.advance(5s);
+  kit.advance(13s);
+  CHECK(calls.size() == 1);
   CHECK(text() == "=alarm;pay=x;");
 }
 
@@ -368,14 +369,26 @@ TEST_CASE_FIXTURE(Shop, "an activity that is removed while it runs is stopped, a
   CHECK(metric().running == 0);
 }
 
-TEST_CASE_FIXTURE(Shop, "an activity ends with the time to live of the state") {
+TEST_CASE_FIXTURE(Shop, "an activity delays the expiry of the state, but not for ever") {
   start<ShortLivedBuyer>();
-  open({.delay = 10s});
-  run([](Buyer& self) {
-    self.append("ordered;");
-    self.charge("pay", "x");
-  });
-  kit.advance(1min);
+  const auto order_with = [&](Duration delay) {
+    open({.delay = delay, .options = {.timeout = 1h}});
+    run([](Buyer& self) {
+      self.append("ordered;");
+      self.charge("pay", "x");
+    });
+  };
+  SUBCASE("it ends in time") {
+    order_with(10s);
+    kit.advance(11s);
+    CHECK(text() == "ordered;pay=x;");
+    kit.advance(3s);
+  }
+  SUBCASE("it takes too long") {
+    order_with(11min);
+    kit.advance(11min + 1s);
+    CHECK(messages().at(0).is_dead_letter);
+  }
   CHECK(calls.size() == 1);
   CHECK(text() == "");
 }
@@ -423,11 +436,11 @@ TEST_CASE_FIXTURE(Shop, "a deactivation hands the activity to the next activatio
   CHECK(text() == "pay=x;");
 }
 
-TEST_CASE_FIXTURE(Shop, "after a crash an attempt is repeated when its timeout has passed") {
-  open({.delay = 5s, .options = {.timeout = 10s, .attempts = 1}});
+TEST_CASE_FIXTURE(Shop, "after a crash an attempt is repeated long before its timeout") {
+  open({.delay = 5s, .options = {.timeout = 1h, .attempts = 1}});
   charge();
   kit.crash(buyer);
-  kit.advance(10s);
+  kit.advance(9s);
   CHECK(calls.size() == 1);
   kit.advance(3s);
   REQUIRE(calls.size() == 2);

@@ -56,9 +56,10 @@ inline constexpr auto kRetention = 24h;
 template <class Store>
 void run_on(void (*test)(TestStore&, Connection&)) {
   Store store;
-  test(store,
-       *store.connect(
-           {.timeout = kPatient.timeout, .event_retention = kRetention, .max_loaded_keys = 3}));
+  test(store, *store.connect({.timeout = kPatient.timeout,
+                              .event_retention = kRetention,
+                              .event_max_age = 10 * kRetention,
+                              .max_loaded_keys = 3}));
 }
 
 inline Effect event(std::string body, std::int64_t tag = 0) {

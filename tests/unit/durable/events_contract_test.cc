@@ -1,5 +1,7 @@
 // The feed and the histories of actors, on all engines.
 
+#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/projection_position.h"
 #include "tests/unit/durable/contract.h"
 
 #include <doctest/doctest.h>
@@ -64,6 +66,39 @@ ON_EACH_ENGINE("events expire, and their positions are not used again") {
   CHECK(feed(db) == "");
   actor.commit({event("w")});
   CHECK(feed(db) == "4=w");
+}
+
+ON_EACH_ENGINE("retention stops at the slowest projection, up to the maximum age") {
+  const auto move_to = [&](const char* id, std::int64_t position) {
+    Writer(db, id).commit(
+        {ProjectionPosition::removal(), ProjectionPosition{EventCursor{position}}.reminder()});
+  };
+  Writer(db, "a/1").commit(
+      {event("w"), event("x"), event("y"), event("z"), {Effect::Op::remind, "r"}});
+  store.pass(2 * kRetention);
+  value_of(db.poll({.projections = {"a-slow/main"}}));
+  move_to("a-slow/main", 1);
+  move_to("a0/main", 3);
+  CHECK(feed(db) == "2=x 3=y 4=z");
+  Writer(db, "a-slow/main").commit({ProjectionPosition::removal()});
+  CHECK(feed(db) == "4=z");
+  store.pass(9 * kRetention);
+  CHECK(feed(db) == "");
+}
+
+ON_EACH_ENGINE("the load of an expiring state returns the messages that wait for it") {
+  Writer(db, "a/2").commit({{Effect::Op::remind, std::string(Expiry::kReminder), 3'600'000},
+                            {Effect::Op::send, "a/2"},
+                            {Effect::Op::send, "a/1"}});
+  const std::string_view ids[] = {"a/1", "a/2"};
+  CHECK(value_of(db.load(ids)).at(1).waiting.empty());
+  store.pass(2h);
+  const std::vector<Loaded> rows = value_of(db.load(ids));
+  CHECK(rows.at(0).waiting.empty());
+  REQUIRE(rows.at(1).waiting.size() == 2);
+  const WaitingMessage &expiry = rows[1].waiting[0], &sent = rows[1].waiting[1];
+  CHECK(expiry.reminder == Expiry::kReminder);
+  CHECK((sent.reminder.empty() && sent.due < expiry.due && !sent.has_failed));
 }
 
 TEST_CASE("engine: without a retention, events stay") {

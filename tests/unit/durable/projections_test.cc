@@ -285,8 +285,22 @@ TEST_CASE_FIXTURE(Following, "a projection upgrades old events, and stops at a c
   CHECK(status().next() == 2);
 }
 
-TEST_CASE("a projection stops if its next event has expired, and a skip passes the gap") {
+TEST_CASE("events are kept beyond their retention until the projection has read them") {
   Following test({.event_retention = 10s});
+  const storage::Client& client = *state_client(test.kit.system());
+  test.record_texts({"a", "!", "b"});
+  test.advance(20s);
+  CHECK(test.status().expired == 1);
+  CHECK(client.metrics().retaining_projections == std::vector{test.id});
+  Digest::refuses = false;
+  test.advance(25s);
+  CHECK(test.text() == "a!b");
+  CHECK(test.status().expired == 3);
+  CHECK(client.metrics().retaining_projections.empty());
+}
+
+TEST_CASE("a projection stops if its next event has expired, and a skip passes the gap") {
+  Following test({.event_retention = 5s, .event_max_age = 10s});
   test.record_texts({"!", "lost"});
   test.advance(20s);
   Digest::refuses = false;

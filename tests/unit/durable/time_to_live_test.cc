@@ -1,6 +1,8 @@
 #include "clerk.h"
 #include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/repair.h"
+#include "stores.h"
 
 #include <string>
 
@@ -170,6 +172,66 @@ TEST_CASE_FIXTURE(Expiring, "a state that an operator replaces begins its time a
   CHECK(in_database() == "a");
   kit.advance(2s);
   CHECK(in_database() == "(none)");
+}
+
+// Notes the state that each text has met, and leaves it unchanged.
+struct Witness final : Durable<StringValue> {
+  Status see(const StringValue& text) {
+    seen += text.value() + ":" + state().value() + " ";
+    if (text.value() == "!") return fail("test.Refused", "no");
+    return {};
+  }
+
+  static inline std::string seen;
+  static constexpr std::string_view kind = "clerk";
+  static constexpr Duration time_to_live = 6s;
+  static constexpr auto handles = handlers(&Witness::see);
+};
+
+// Until the kind is registered, the database is that of a stopped node.
+struct Stopped : Expiring {
+  using Op = storage::Effect::Op;
+
+  Stopped() {
+    Witness::seen.clear();
+    store_with(6s);
+  }
+
+  void store_text(Op op, const std::string& key, const std::string& text, Duration delay = {}) {
+    const storage::MessageBody body{
+        {"google.protobuf.StringValue", text_of(text).SerializeAsString()}};
+    engine_test::Writer(*database->connection, "clerk/a")
+        .commit({{op, key, delay / 1ms, encode(body)}});
+  }
+};
+
+TEST_CASE_FIXTURE(Stopped, "what was due before an expiry runs before it, and nothing else does") {
+  SUBCASE("a reminder") {
+    store_text(Op::remind, "early", "owed", 3s);
+    store_text(Op::remind, "late", "late", 6'500ms);
+  }
+  SUBCASE("a durable message") {
+    store_text(Op::send, "clerk/a", "owed");
+  }
+  kit.advance(1h);
+  kit.register_grain<Witness>();
+  kit.ask(GrainOf<Witness>("a"), text_of("call"));
+  CHECK(Witness::seen == "owed:old call: ");
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Stopped, "work that keeps failing delays an expiry, and becomes a dead letter") {
+  store_text(Op::remind, "failing", "!", 3s);
+  store_text(Op::send, "clerk/a", "!");
+  store_text(Op::remind, "late", "late", 1h);
+  kit.advance(7s);
+  kit.register_grain<Witness>();
+  kit.advance(5min);
+  CHECK(in_database() == "old");
+  kit.advance(5min);
+  CHECK(in_database() == "(none)");
+  CHECK(messages().size() == 2);
+  CHECK(database->connection->backlog()->dead_letters == 2);
 }
 
 }  // namespace time_to_live_test

@@ -114,6 +114,18 @@ TEST_CASE("an attempt counts only if its process ends without withdrawing it") {
   CHECK(verdicts(log, 1s) == "");
 }
 
+TEST_CASE("processes that end together during attempts count as one crash") {
+  CrashLog log;
+  for (const char* const node : {"a", "b", "c"}) {
+    CrashNote attempt = crash(node, 0s, {"x"});
+    attempt.is_first_attempt = true;
+    log.add(attempt);
+  }
+  CHECK(verdicts(CrashLog::decode(log.encode()), 2min) == "");
+  log.add(crash("d", 2min, {"x"}));
+  CHECK(verdicts(log, 2min) == "x!");
+}
+
 TEST_CASE("the delay of actors whose nodes end just after taking them over grows") {
   goakt::FakeClock clock(kBegin);
   goakt::Quarantine quarantine(clock, [](bool) {});

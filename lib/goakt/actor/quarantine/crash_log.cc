@@ -64,6 +64,8 @@ Json note_json(const CrashNote& note) {
     json.set("actor", blame->actor).set("kind", blame->kind).set("type", blame->message_type);
     json.set("digest", blame->digest).set("cause", blame->cause);
   }
+  if (note.is_first_attempt) json.set("firstAttempt", true);
+  if (!note.resumed.empty()) json.set("resumed", note.resumed.bits.to_string());
   return json;
 }
 
@@ -86,6 +88,9 @@ std::optional<CrashNote> note_of(const Json& json) {
   if (note.process.node.empty() || note.sequence == 0) return std::nullopt;
   if (!text("actor").empty())
     note.blame = Blame{text("actor"), text("kind"), text("type"), text("digest"), text("cause")};
+  note.is_first_attempt = json.is_true("firstAttempt");
+  if (const std::string bits = json.text("resumed"); bits.find_first_not_of("01") == bits.npos)
+    note.resumed.bits = decltype(note.resumed.bits)(bits);
   return note;
 }
 
@@ -149,6 +154,7 @@ void CrashLog::release(std::string_view name) {
 bool CrashLog::is_repeated(const CrashNote& note, bool (*counts)(const CrashNote&)) const {
   return counts(note) && std::ranges::any_of(notes_, [&](const CrashNote& other) {
            return other.process != note.process && counts(other) &&
+                  !(note.is_first_attempt && other.is_first_attempt) &&
                   other.blame->actor == note.blame->actor && is_within_window(note, other);
          });
 }
@@ -211,6 +217,29 @@ std::vector<Verdict> CrashLog::verdicts(const std::string& here, WallTime now) c
   });
   found.erase(covered.begin(), covered.end());
   return found;
+}
+
+bool CrashLog::has_crashed(std::string_view actor, WallTime now) const {
+  return std::ranges::any_of(notes_, [&](const CrashNote& note) {
+    return counts_for_actor(note) && note.blame->actor == actor && now - note.time <= kCrashWindow;
+  });
+}
+
+ActorFilter CrashLog::suspects(WallTime now) const {
+  ActorFilter found;
+  for (const CrashNote& note : notes_) {
+    if (!note.has_ended || now - note.time > kCrashWindow) continue;
+    found.bits |= note.resumed.bits;
+    if (counts_for_actor(note)) found.add(note.blame->actor);
+  }
+  return found;
+}
+
+bool CrashLog::is_another_resuming(const std::string& here, WallTime now) const {
+  return std::ranges::any_of(notes_, [&](const CrashNote& note) {
+    return !note.has_ended && !note.resumed.empty() && note.process.node != here &&
+           std::chrono::abs(now - note.time) < kLongestResumption;
+  });
 }
 
 std::string CrashLog::encode() const {

@@ -2,8 +2,10 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/hash.h"
 #include "goakt/base/result.h"
 
+#include <bitset>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -20,6 +22,8 @@ namespace goakt {
 inline constexpr Duration kCrashWindow = std::chrono::minutes(10);
 // After a first crash, the other nodes wait this long for the crashed one to return.
 inline constexpr Duration kHoldOff = std::chrono::minutes(1);
+// No process notes the same resumed work for this long, so other nodes do not wait for older notes.
+inline constexpr Duration kLongestResumption = std::chrono::seconds(20);
 
 // One run of a node.
 struct NodeProcess {
@@ -45,6 +49,22 @@ struct Blame {
   bool operator==(const Blame&) const = default;
 };
 
+// A set of actors that takes constant space, because it may contain others by mistake.
+struct ActorFilter {
+  std::bitset<1'024> bits = {};
+
+  void add(std::string_view actor) { bits.set(bit_of(actor)); }
+
+  bool may_contain(std::string_view actor) const { return bits.test(bit_of(actor)); }
+
+  bool empty() const { return bits.none(); }
+
+  bool operator==(const ActorFilter&) const = default;
+
+ private:
+  std::size_t bit_of(std::string_view actor) const { return stable_hash(actor) % bits.size(); }
+};
+
 // What a process has noted about itself. It notes a crash before it dies. It also notes risky work
 // in advance, which it withdraws if it survives, because SIGKILL leaves no time for anything.
 struct CrashNote {
@@ -53,6 +73,11 @@ struct CrashNote {
   std::uint64_t sequence = 0;
   WallTime time = {};
   std::optional<Blame> blame = {};
+  // The blame was noted in advance, when no crash of that actor was known. Processes that end with
+  // such notes have ended at the same time, as far as they could tell, and count once.
+  bool is_first_attempt = false;
+  // The grains whose interrupted work it is resuming together. Its end blames none of them.
+  ActorFilter resumed = {};
   // Unless `takeovers` is 0, it has been taking over actors of failed nodes since that time. The
   // number is the highest Takeovers::count among them.
   std::uint32_t takeovers = 0;
@@ -69,7 +94,7 @@ struct CrashNote {
   bool is_type_released = false;
   bool are_takeovers_released = false;
 
-  bool is_open() const { return !has_ended && (blame || takeovers != 0); }
+  bool is_open() const { return !has_ended && (blame || !resumed.empty() || takeovers != 0); }
 
   bool operator==(const CrashNote&) const = default;
 };
@@ -119,6 +144,14 @@ class GOAKT_INTERNAL_API CrashLog {
 
   // Returns what applies on the node `here`, ordered by name. That node does not wait for itself.
   std::vector<Verdict> verdicts(const std::string& here, WallTime now) const;
+
+  // Returns true if a recent crash counts against the actor.
+  bool has_crashed(std::string_view actor, WallTime now) const;
+  // Returns the actors that a recent crash has named, or whose work a process was resuming when it
+  // ended.
+  ActorFilter suspects(WallTime now) const;
+  // Returns true if a process of another node than `here` is resuming work.
+  bool is_another_resuming(const std::string& here, WallTime now) const;
 
   std::string encode() const;
   // Leaves out what is invalid.

@@ -56,6 +56,16 @@ bool Quarantine::was_taken_over_last(const NodeProcess& process, WallTime time) 
   return note != nullptr && note->takeovers != 0 && time >= note->takeovers_since;
 }
 
+ActorFilter Quarantine::suspects() const {
+  MutexLock lock(mutex_);
+  return log_.suspects(clock_.wall());
+}
+
+bool Quarantine::is_another_resuming() const {
+  MutexLock lock(mutex_);
+  return log_.is_another_resuming(store_.here, clock_.wall());
+}
+
 void Quarantine::release(std::string_view name, Done done) {
   change([&](CrashLog& log) { log.release(name); });
   if (is_kept())

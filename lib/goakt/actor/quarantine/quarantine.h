@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,6 +27,12 @@ class GOAKT_INTERNAL_API Quarantine {
  public:
   using Done = std::function<void()>;
 
+  // Work that may end the process without a signal. See the members of CrashNote.
+  struct Attempt {
+    std::optional<Blame> blame = {};
+    ActorFilter resumed = {};
+  };
+
   // What stores the log. No function may block.
   struct StoreHooks {
     std::string here;  // the remoting address of this node
@@ -34,7 +41,7 @@ class GOAKT_INTERNAL_API Quarantine {
     // Calls its argument, which may be empty, when all that can be reached have the log.
     std::function<void(Done)> share;
     // See the functions of the same names.
-    std::function<void(Blame, Done)> begin_attempt;
+    std::function<void(Attempt, Done)> begin_attempt;
     std::function<void()> end_attempt;
   };
 
@@ -47,10 +54,10 @@ class GOAKT_INTERNAL_API Quarantine {
   // Returns false if the log ends with the process, as in programs that embed the library.
   bool is_kept() const { return store_.share != nullptr; }
 
-  // From `done` until the next call of either function, the end of this process counts as a crash
-  // of that actor. `done` is not called while the node stops. Both require is_kept().
-  void begin_attempt(Blame blame, Done done) {
-    store_.begin_attempt(std::move(blame), std::move(done));
+  // From `done` until the next call of either function, the note of this process has that attempt.
+  // `done` is not called while the node stops. Both require is_kept().
+  void begin_attempt(Attempt attempt, Done done) {
+    store_.begin_attempt(std::move(attempt), std::move(done));
   }
 
   void end_attempt() { store_.end_attempt(); }
@@ -65,6 +72,9 @@ class GOAKT_INTERNAL_API Quarantine {
   void note_end(const NodeProcess& process);
   // Returns true if the process has ended just after taking over an actor at that time.
   bool was_taken_over_last(const NodeProcess& process, WallTime time) const;
+  // See the functions of CrashLog.
+  ActorFilter suspects() const;
+  bool is_another_resuming() const;
   // See CrashLog::release. Returns at once, and calls `done` when other nodes know it, too.
   void release(std::string_view name, Done done);
   // Drops the verdicts that have expired. Until then they have no effect, but cost time.

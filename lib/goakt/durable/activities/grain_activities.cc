@@ -10,12 +10,13 @@
 #include "goakt/base/uuid.h"
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/activities/activity_kinds.h"
-#include "goakt/durable/activities/activity_row.h"
 #include "goakt/durable/activities/attempt.h"
 #include "goakt/durable/activities/error_marks.h"
 #include "goakt/durable/durable.h"
+#include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/failed_attempt.h"
 
+#include <algorithm>
 #include <chrono>
 
 namespace goakt::internal {
@@ -27,6 +28,8 @@ using storage::Effect;
 constexpr std::string_view kTypeUrlPrefix = "type.googleapis.com/";
 // The time for the commits before and after an attempt.
 constexpr auto kCommitAllowance = std::chrono::seconds(2);
+// A longer attempt renews its row, so that the failure of its node is noticed before its timeout.
+constexpr auto kLongestAttemptLease = std::chrono::seconds(10);
 // The row of a waiting activity is written ever more rarely, so that a long backlog costs little.
 constexpr Backoff kWaitBackoff{std::chrono::seconds(5), std::chrono::minutes(10)};
 // An activity that ends its process without a signal must not do so for ever.
@@ -67,7 +70,9 @@ struct GrainActivities::Entry {
 
   // Returns the row for the time that this node needs to take the next step.
   Effect leased_row() {
-    if (stored.running()) return row(kind->options().timeout + kCommitAllowance);
+    if (stored.running())
+      return row(
+          std::min<Duration>(kind->options().timeout + kCommitAllowance, kLongestAttemptLease));
     const auto waits = static_cast<unsigned>(stored.waits());
     stored.set_waits(stored.waits() + 1);
     return row(kWaitBackoff.jittered(waits, Rng::local()));

@@ -37,8 +37,8 @@ storage::Value new_activity(std::string_view kind, storage::Value request);
 //        |    `------ a free slot ----'   | failure
 //        `-------- after a back-off ------'
 //
-// The row of a waiting or running activity is due only if this object has been lost, or has taken
-// longer than expected.
+// The due time of a waiting or running activity is a lease. If the row becomes due, this object
+// renews it; if the object has been lost, the next activation continues the activity.
 //
 // Invariant: each entry stands for the row of its name, as of the last step. So an entry ends with
 // a step that removes its row, and with each doubt about what the database has.

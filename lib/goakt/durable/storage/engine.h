@@ -98,6 +98,17 @@ struct StoredReminder {
   bool is_dead_letter = false;  // see MessageRow::is_dead_letter
 };
 
+// A durable message or a reminder that is no dead letter, without its body.
+struct WaitingMessage {
+  // Of one load.
+  static constexpr std::size_t kMaxLoaded = 2 * kMaxLoadedReminders;
+
+  std::int64_t number = 0;  // see DueMessage
+  std::string reminder;     // likewise
+  WallTime due{};           // see MessageRow::due
+  bool has_failed = false;  // in an earlier attempt
+};
+
 // The result of a load. A new row has version 0 and no state.
 struct Loaded {
   Uuid token;                // that this load has written
@@ -111,6 +122,8 @@ struct Loaded {
   // The actor's reminders, in the bytewise order of their names; see kMaxLoadedReminders.
   std::vector<StoredReminder> reminders = {};
   WallTime now{};  // by the database's clock
+  // The actor's messages with the lowest numbers. They are read only if Expiry::is_due().
+  std::vector<WaitingMessage> waiting = {};
   // The row was not loaded, for the reason of Refusal::locked. The other members mean nothing.
   bool is_locked = false;
 };
@@ -201,6 +214,8 @@ using Found = std::optional<std::string>;
 struct Poll {
   std::vector<std::string> kinds = {};  // in any case; others are neither read nor written
   std::size_t limit = 0;                // of actors; may be 0
+  // The ids of the node's projections. One that has no stored position yet retains all events.
+  std::vector<std::string> projections = {};
 };
 
 // An actor that has a due message.
@@ -229,6 +244,7 @@ struct Backlog {
   std::string first_lost = {};    // the lowest of their ids
   std::int64_t dead_letters = 0;  // They count neither as failed nor as due.
   std::vector<Kind> kinds = {};   // in the order of their names in lower case
+  Duration event_retention{};     // that of the EngineOptions
 };
 
 // The identity and the contents of a store.
@@ -270,10 +286,12 @@ struct MessageQuery {
   bool only_sent = false;            // those without a name
   bool only_reminders = false;       // those with a name
   bool only_dead_letters = false;    // see MessageRow::is_dead_letter
-  std::string after_id = {};         // of the last row of the previous page
-  std::int64_t after_number = 0;     // of that row, unless `only_reminders` is set
-  std::string after_reminder = {};   // of that row, if it is set
-  std::size_t limit = 100;           // of rows
+  // Selects the positions of all projections instead, with work in proportion to the kinds.
+  bool only_positions = false;
+  std::string after_id = {};        // of the last row of the previous page
+  std::int64_t after_number = 0;    // of that row, unless `only_reminders` is set
+  std::string after_reminder = {};  // of that row, if it is set
+  std::size_t limit = 100;          // of rows
 };
 
 // An event that an actor has recorded.
@@ -332,7 +350,7 @@ class Connection {
   virtual Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) = 0;
   // Returns distinct actors. If they are fewer than the limit, no others are due, except for those
   // that concurrent requests hold. Also gives new events their positions, and removes some expired
-  // events, keys and tombstones.
+  // events (see retention.h), keys and tombstones.
   virtual Result<std::vector<DueActor>> poll(const Poll& poll) = 0;
 
   // -- Requests for indexes; see index.h. They neither fence an actor nor change its version.

@@ -15,8 +15,10 @@ class Engine;
 struct EngineOptions {
   // How long a call of a connection waits for the database.
   Timespan timeout = std::chrono::seconds(5);
-  // Older events are removed. Zero keeps them for ever.
+  // Older events are removed when all projections have passed them. Zero keeps them for ever.
   Timespan event_retention{};
+  // Older events are removed even if a projection has not passed them. Zero means no limit.
+  Timespan event_max_age{};
   // Bounds the time that the load of a busy actor takes.
   std::size_t max_loaded_keys = 250'000;
 };

@@ -5,7 +5,12 @@
 #include "goakt/durable/storage/engine.h"
 
 #include <chrono>
+#include <cstdint>
+#include <memory>
+#include <set>
+#include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace goakt::storage {
@@ -15,19 +20,40 @@ namespace goakt::storage {
 // It is a reminder that each change of the state sets again, and that no handler gets. Only a load
 // lets a state expire, by the clock of the database; an actor that is running at that time loads
 // its state again. So the result does not depend on whether the actor was active.
+//
+// An expiry is delayed, for kLongestDelay at most, while work is owed to the state: messages and
+// reminders that were due before its end or wait for a retry, and activities.
 class Expiry {
  public:
   // The name of the reminder. No actor can use it, and it sorts before all that actors can use.
   static constexpr std::string_view kReminder = ".expiry";
+  // It counts from the first load that finds owed work, so an outage before does not use it up. No
+  // retry_delay() is longer.
+  static constexpr std::chrono::minutes kLongestDelay{10};
+
+  // Returns true if the stored time to live has ended, so that on_load() needs Loaded::waiting.
+  static bool is_due(const Loaded& row) {
+    const StoredReminder* const stored = reminder_in(row);
+    return stored != nullptr &&
+           (stored->due <= row.now || stored->schedule.find(' ') != std::string::npos);
+  }
 
   // A time of zero stands for a kind whose state does not expire.
   explicit Expiry(Duration time_to_live);
 
   // Returns the first changes of an activation. If the state has expired, they erase it, and it is
-  // removed from `row`. Otherwise they adapt the reminder to a kind whose time has changed.
+  // removed from `row`. Otherwise they adapt the reminder to a delay, or to a kind whose time has
+  // changed.
   Transaction on_load(Loaded& row, TimePoint now);
-  // A step has written that state.
-  void on_write(const Value& state, const Clock& clock);
+  // Notes the effect `done`, `fail` or `give_up` for a message. Call it before on_step().
+  void settle(const DueMessage& message, Effect::Op how);
+
+  // Notes the changes of a step. If they finish the owed work, it adds those that end the delay.
+  void on_step(Transaction& changes, const Clock& clock) {
+    if (changes.state) on_write(*changes.state, clock);
+    if (delay_) follow_owed_work(changes.effects);
+  }
+
   // Sets the reminder again if the save has a state, once for all the steps that it covers.
   void renew(Save& save) const;
 
@@ -36,15 +62,50 @@ class Expiry {
     return deadline_ != TimePoint::max() && clock.now() >= deadline_;
   }
 
+  // Returns true while the mailbox must wait: for that load, or for the first attempts of owed
+  // work.
+  bool blocks_mailbox(const Clock& clock) const {
+    return deadline_ != TimePoint::max() && (clock.now() >= deadline_ || has_untried_work());
+  }
+
+  // Returns true if the message delays the expiry, and a retry would come too late for the state.
+  bool is_last_attempt(const DueMessage& message, TimePoint now) const;
+
  private:
+  // Identifies a reminder by its name, and a sent message by its number.
+  using WorkKey = std::pair<std::string, std::int64_t>;
+
+  // An expiry that waits for owed work.
+  struct Delay {
+    std::string schedule;  // of the reminder
+    std::set<WorkKey> owed;
+    std::set<WorkKey> untried;  // those of them that are due, and have not failed
+  };
+
+  static const StoredReminder* reminder_in(const Loaded& row) {
+    return !row.reminders.empty() && row.reminders.front().name == kReminder
+               ? &row.reminders.front()
+               : nullptr;
+  }
+
+  static WorkKey key_of(const std::string& reminder, std::int64_t number) {
+    return {reminder, reminder.empty() ? number : 0};
+  }
+
+  bool has_untried_work() const { return delay_ && !delay_->untried.empty(); }
+
   bool applies_to(const Value& state) const {
     return time_to_live_.count() != 0 && !state.type.empty();
   }
 
+  void on_write(const Value& state, const Clock& clock);
+  void begin_delay(const Loaded& row, WallTime end, std::string schedule);
+  void follow_owed_work(std::vector<Effect>& effects);
   void set_reminder(std::vector<Effect>& effects, Duration left) const;
 
   const std::chrono::milliseconds time_to_live_;
   TimePoint deadline_ = TimePoint::max();
+  std::unique_ptr<Delay> delay_;
 };
 
 }  // namespace goakt::storage

@@ -4,6 +4,7 @@
 #include "goakt/durable/storage/delivery_failed.h"
 #include "goakt/durable/storage/message_body.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <utility>
@@ -41,10 +42,14 @@ std::string short_utf8(std::string_view text) {
 }
 
 std::vector<Effect> effects_of_failure(std::string_view id, const DueMessage& message,
-                                       const Error& error) {
+                                       const Error& error, bool is_last) {
   std::vector<Effect> effects = {{Effect::Op::fail, short_utf8(error.message()), message.number}};
   Result<MessageBody> body = decode_message_body(message.body);
-  const int limit = body ? body->max_attempts : 0;
+  int limit = body ? body->max_attempts : 0;
+  if (is_last) {
+    effects.front().op = Effect::Op::give_up;
+    limit = std::min(limit, message.attempts + 1);
+  }
   if (limit == 0 || message.attempts < limit - 1) return effects;
   effects.front().op = Effect::Op::give_up;
   // Further attempts are those of an operator.

@@ -13,10 +13,11 @@ namespace goakt::storage {
 std::string short_utf8(std::string_view text);
 
 // Returns the effects of a failed attempt of the actor `id` to handle a message. The first one is
-// `fail`, or `give_up` if the message has no attempts left. When that happens for the first time, a
-// second one sends DeliveryFailed to the sender. Both are part of one transaction, so the
-// sender gets it exactly once. A dead letter that an operator retries has one more attempt.
+// `fail`, or `give_up` if the message has no attempts left or this one `is_last`. When that happens
+// for the first time, a second one sends DeliveryFailed to the sender. Both are part of one
+// transaction, so the sender gets it exactly once. A dead letter that an operator retries has one
+// more attempt.
 std::vector<Effect> effects_of_failure(std::string_view id, const DueMessage& message,
-                                       const Error& error);
+                                       const Error& error, bool is_last = false);
 
 }  // namespace goakt::storage

@@ -3,6 +3,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
+#include "goakt/durable/storage/retention.h"
 
 #include <algorithm>
 #include <type_traits>
@@ -235,6 +236,7 @@ void Client::start_polling() {
 }
 
 void Client::send_poll(Poll poll, Callback<std::vector<DueActor>> done) {
+  poll.projections = projections_.ids();
   send_background<std::vector<DueActor>>(
       poll_, [poll = std::move(poll)](Connection& connection) { return connection.poll(poll); },
       std::move(done));
@@ -251,10 +253,23 @@ void Client::read_backlog() {
     host_.timers(backlog ? kBacklogInterval : kBackgroundRetryDelay, [this] { read_backlog(); });
     if (!backlog) return;
     poller_.on_backlog(backlog->kinds);
+    if (backlog->event_retention > Duration::zero()) check_retention(backlog->event_retention);
     MutexLock lock(mutex_);
     // A reading that began before a loss may not show it.
     if (backlog->lost_actors != 0 || backlog_reading_.began > last_loss_)
       metrics_.backlog = *std::move(backlog);
+  });
+}
+
+void Client::check_retention(Duration retention) {
+  using Ids = std::vector<std::string>;
+  const auto read = [own = projections_.ids(), retention,
+                     now = host_.clock.wall()](Connection& database) {
+    return projections_behind(database, own, retention, now);
+  };
+  send_background<Ids>(projection_reading_, read, [this](Result<Ids> behind) {
+    MutexLock lock(mutex_);
+    if (behind) metrics_.retaining_projections = *std::move(behind);
   });
 }
 

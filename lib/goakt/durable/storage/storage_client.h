@@ -40,6 +40,8 @@ struct ClientMetrics {
   std::uint64_t losses = 0;       // those with Refusal::lost
   Backlog backlog;                // of the whole database, a few seconds ago
   Blockage blockage;              // at this moment; empty during an outage
+  // The ids of the projections for which events are kept beyond their retention.
+  std::vector<std::string> retaining_projections;
 };
 
 // Sends the requests of all durable actors of a node in batches, and polls for due messages.
@@ -150,6 +152,7 @@ class GOAKT_INTERNAL_API Client {
   Status health_of(const BackgroundRequest& background) const GOAKT_REQUIRES(mutex_);
   void send_poll(Poll poll, Callback<std::vector<DueActor>> done);
   void read_backlog();
+  void check_retention(Duration retention);
   void send_next_read();
   void probe_if_silent();
   void try_write_if_due();

@@ -8,7 +8,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/span.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/durable/activities/activity_row.h"
+#include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/failed_attempt.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/transactions/durability.h"
@@ -170,13 +170,16 @@ void Durability::settle(const storage::DueMessage& due, const Error* refusal,
   const TimePoint now = cell_.system->clock.now();
   if (refusal == nullptr) {
     reminders_.settle(due, Op::done, now);
+    expiry_.settle(due, Op::done);
     changes.effects.push_back({Op::done, {}, due.number});
     if (auto next = reminders_.next_run(due, changes.effects, now))
       changes.effects.push_back(std::move(*next));
     return;
   }
-  std::vector<storage::Effect> effects = storage::effects_of_failure(id_, due, *refusal);
+  std::vector<storage::Effect> effects =
+      storage::effects_of_failure(id_, due, *refusal, expiry_.is_last_attempt(due, now));
   reminders_.settle(due, effects.front().op, now);
+  expiry_.settle(due, effects.front().op);
   if (effects.front().op == Op::give_up)
     cell_.system->options.logger.log(
         LogLevel::warn, "a durable message has used up its attempts, and is a dead letter",

@@ -124,6 +124,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   keys_ = storage::KnownKeys(row, key_retention(), cell_.system->clock.now());
   reminders_ = Reminders(row, cell_.system->clock.now());
   has_expired_inactive_ = expiry.state && extension_of(cell_).start->is_activation;
+  if (expiry.state && activities_) activities_->on_activation_end(std::nullopt);
   if (!expiry.empty()) end_step(std::move(expiry));
   if (activities_) activities_->resume({row.created, row.version});
   advance();
@@ -291,9 +292,9 @@ Envelope* Durability::begin_message(Envelope* envelope) {
     set_aside(std::move(message));
     return nullptr;
   }
-  if (expiry_.has_passed(cell_.system->clock) && !envelope->as<PostStart>()) {
+  if (expiry_.blocks_mailbox(cell_.system->clock) && !envelope->as<PostStart>()) {
     set_aside(std::move(message));
-    reload();
+    if (expiry_.has_passed(cell_.system->clock)) reload();
     return nullptr;
   }
   if (!keys_.empty()) keys_.expire(cell_.system->clock.now());
@@ -544,7 +545,7 @@ void Durability::end_step(storage::Transaction changes) {
 }
 
 void Durability::add_step(storage::Transaction changes) {
-  if (changes.state) expiry_.on_write(*changes.state, cell_.system->clock);
+  expiry_.on_step(changes, cell_.system->clock);
   reminders_.apply(changes.effects, cell_.system->clock);
   gate_.seal(activation_->add_step(std::move(changes)));
   advance();

@@ -7,7 +7,9 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/quarantine/quarantine_filter.h"
+#include "goakt/base/backoff.h"
 #include "goakt/base/limits.h"
+#include "goakt/base/random.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/durability.h"
 #include "goakt/durable/transactions/state_access.h"
@@ -24,15 +26,21 @@ namespace {
 // A poll makes up for the wake-ups that are dropped.
 constexpr std::size_t kMaxIsolatedRetries = 16'384;
 constexpr std::size_t kShortLine = 64;
-// An attempt ends when the grain has handled its messages, or between two of them after the first
-// of these times. After the second, it ends in any case.
+// Bounds what the activation for a caller finds in front of it.
+constexpr std::size_t kMaxStartingGrains = 256;
+// A grain has passed when it has handled its messages, or between two of them after this time.
 constexpr auto kSufficientAttempt = std::chrono::seconds(1);
+// An attempt ends after this time in any case, so it starts grains only during the first half.
 constexpr auto kLongestAttempt = std::chrono::seconds(10);
+static_assert(kLongestAttempt < kLongestResumption);
+// The jitter separates nodes that have asked for their turn at the same time.
+constexpr Backoff kTurnBackoff{std::chrono::milliseconds(25), std::chrono::milliseconds(200)};
 constexpr auto kFirstAttemptCheck = std::chrono::milliseconds(2);
 
 // An attempt in vain would only get an innocent grain blamed if the process ends for another
 // reason.
 Status admit_attempt(const System& system, const GrainId& id) {
+  if (system.pause.has_begun()) return fail(ErrorCode::held_off);
   GOAKT_CHECK(state_client(*system.facade)->health());
   return admit_activation(*grains_of(system).find_kind(id.kind()), id, {});
 }
@@ -59,6 +67,7 @@ void IsolatedRetries::wake(const storage::DueActor& wake_up, Callback<void> done
   // A grain that is active is merely slow, and one that has been tried fails for another reason.
   if (grains.find(id) || exempt_.contains(id) || grains.find_kind(id.kind()) == nullptr)
     return send(id, std::move(done));
+  if (waiting_.contains(id)) return done(fail(ErrorCode::held_off));
   const auto decide = [this, id, done](bool may_be_active) {
     workers_(Duration::zero(), [this, id, done, may_be_active] {
       if (may_be_active) return send(id, done);
@@ -88,13 +97,14 @@ Status IsolatedRetries::enqueue(const GrainId& id) {
     if (!is_projection(system_, id)) exempt_.insert(id);
     return fail(ErrorCode::no_eligible_node);
   }
-  if (at_limit(Limit::isolated_retries, line_.size() == kMaxIsolatedRetries) ||
+  if (at_limit(Limit::isolated_retries, waiting_.size() == kMaxIsolatedRetries) ||
       !waiting_.insert(id).second)
     return fail(ErrorCode::held_off);
   line_.push_back(id);
-  if (line_.size() == 1) begin_next();
-  // A success makes the node poll again at once, which is of no use while the line is long.
-  if (line_.size() > kShortLine) return fail(ErrorCode::held_off);
+  // The other wake-ups of the same poll can still join the attempt.
+  if (line_.size() == 1) workers_(Duration::zero(), [this] { begin_next(); });
+  // A success makes the node poll again at once, which is of no use while many suspects wait.
+  if (suspects_.size() > kShortLine) return fail(ErrorCode::held_off);
   return {};
 }
 
@@ -106,54 +116,136 @@ std::function<void()> IsolatedRetries::in_attempt(std::function<void()> step, Du
   };
 }
 
+// -- The next attempt
+
+void IsolatedRetries::set_suspects_apart() {
+  const ActorFilter suspects = quarantine_of(system_).suspects();
+  if (suspects.empty()) return;
+  for (GrainId& id : std::exchange(line_, {}))
+    (suspects.may_contain(id.text()) ? suspects_ : line_).push_back(std::move(id));
+}
+
 void IsolatedRetries::begin_next() {
+  if (attempt_) return;
+  Quarantine& quarantine = quarantine_of(system_);
+  set_suspects_apart();
   // A later poll returns those that cannot be tried now.
-  for (; !line_.empty() && !admit_attempt(system_, line_.front()); line_.pop_front())
-    waiting_.erase(line_.front());
-  if (line_.empty()) return quarantine_of(system_).end_attempt();
-  const GrainId id = line_.front();
-  in_attempt([this, id] { end_attempt(id); }, kLongestAttempt)();
-  quarantine_of(system_).begin_attempt(
-      {.actor = id.text(),
-       .kind = id.kind(),
-       .cause =
-           is_projection(system_, id)
-               ? "the process was killed or exited while the projection caught up with the feed"
-               : "the process was killed or exited while its durable messages were retried"},
-      in_attempt([this, id] { activate(id); }));
+  for (std::deque<GrainId>* const grains : {&line_, &suspects_})
+    for (; !grains->empty() && !admit_attempt(system_, grains->front()); grains->pop_front())
+      waiting_.erase(grains->front());
+  if (!line_.empty() && quarantine.is_another_resuming()) give_way();
+  if (!line_.empty() && !gives_way_)
+    begin_together();
+  else if (!suspects_.empty())
+    begin_alone();
+  else
+    quarantine.end_attempt();
+}
+
+void IsolatedRetries::begin_together() {
+  ActorFilter resumed;
+  for (const GrainId& id : line_) resumed.add(id.text());
+  // Storing the note has also read those of the others. So of two nodes, at least one gives way.
+  begin_attempt(std::exchange(line_, {}), {.resumed = resumed}, [this, resumed] {
+    const Quarantine& quarantine = quarantine_of(system_);
+    if (quarantine.is_another_resuming() || (quarantine.suspects().bits & resumed.bits).any())
+      return end_attempt();
+    check_handlers();
+  });
+}
+
+void IsolatedRetries::begin_alone() {
+  const GrainId id = std::move(suspects_.front());
+  suspects_.pop_front();
+  Blame blame{
+      .actor = id.text(),
+      .kind = id.kind(),
+      .cause = is_projection(system_, id)
+                   ? "the process was killed or exited while the projection caught up with the feed"
+                   : "the process was killed or exited while its durable messages were retried"};
+  begin_attempt({id}, {.blame = std::move(blame)}, [this] { check_handlers(); });
+}
+
+void IsolatedRetries::begin_attempt(std::deque<GrainId> grains, Quarantine::Attempt note,
+                                    std::function<void()> start) {
+  attempt_ = Progress{system_.clock.now(), note.blame.has_value(), std::move(grains)};
+  in_attempt([this] { end_attempt(); }, kLongestAttempt)();
+  quarantine_of(system_).begin_attempt(std::move(note), in_attempt(std::move(start)));
+}
+
+void IsolatedRetries::give_way() {
+  if (std::exchange(gives_way_, true)) return;
+  workers_(kTurnBackoff.jittered(1, Rng::local()), [this] {
+    gives_way_ = false;
+    begin_next();
+  });
+}
+
+// -- The current attempt
+
+// Starts grains as far as there is room, and ends the attempt if none is left to wait for.
+void IsolatedRetries::proceed() {
+  auto& [began, is_alone, unstarted, starting, handling] = *attempt_;
+  if (system_.clock.now() < began + kLongestAttempt / 2)
+    for (; !unstarted.empty() && starting.size() < kMaxStartingGrains; unstarted.pop_front())
+      activate(unstarted.front());
+  if (starting.empty() && handling.empty()) end_attempt();
 }
 
 // The note is that of this process, so the grain must start here, whatever its placement. If it
 // cannot, the wake-up finds it a place, or the reason why there is none.
 void IsolatedRetries::activate(const GrainId& id) {
-  const auto wake_up = in_attempt([this, id] {
-    const auto fetched = in_attempt([this, id] { await_messages(id, system_.clock.now()); });
-    send(id, [fetched](const Status&) { fetched(); });
+  if (!admit_attempt(system_, id)) return static_cast<void>(waiting_.erase(id));
+  attempt_->starting.insert(id);
+  const auto fetched = in_attempt([this, id] {
+    attempt_->starting.erase(id);
+    attempt_->handling.emplace(id, system_.clock.now());
+    proceed();
   });
+  const auto wake_up =
+      in_attempt([this, id, fetched] { send(id, [fetched](const Status&) { fetched(); }); });
   if (const auto& directory = system_.ports.grains)
     directory->activate_here(id, {}, [wake_up](const Result<Pid>&) { wake_up(); });
   else
     wake_up();
 }
 
-void IsolatedRetries::await_messages(const GrainId& id, TimePoint began) {
-  const Pid grain = grains_of(system_).find(id);
-  if (!grain) return end_attempt(id);
-  post(grain, [began, end = in_attempt([this, id] { end_attempt(id); })](Cell& cell) {
-    const Durability* const durability = durability_of(cell);
-    const bool has_more = durability != nullptr && durability->owes_messages() &&
-                          cell.system->clock.now() < began + kSufficientAttempt;
-    if (!has_more && (cell.masked & kMaskAwaiting) == 0) end();
-  });
-  in_attempt([this, id, began] { await_messages(id, began); },
-             kFirstAttemptCheck + (system_.clock.now() - began) / 4)();
+// Asks each grain whether it has passed, ever more rarely until the attempt ends.
+void IsolatedRetries::check_handlers() {
+  for (const auto& [id, since] : attempt_->handling) {
+    const auto passed = in_attempt([this, id = id] {
+      if (attempt_->handling.erase(id) != 0) pass(id);
+      proceed();
+    });
+    const Pid grain = grains_of(system_).find(id);
+    if (!grain) {
+      passed();
+      continue;
+    }
+    post(grain, [passed, enough = since + kSufficientAttempt](Cell& cell) {
+      const Durability* const durability = durability_of(cell);
+      const bool has_more =
+          durability != nullptr && durability->owes_messages() && cell.system->clock.now() < enough;
+      if (!has_more && (cell.masked & kMaskAwaiting) == 0) passed();
+    });
+  }
+  in_attempt([this] { check_handlers(); },
+             kFirstAttemptCheck + (system_.clock.now() - attempt_->began) / 8)();
+  proceed();
 }
 
-void IsolatedRetries::end_attempt(const GrainId& id) {
-  ++ended_attempts_;
+void IsolatedRetries::pass(const GrainId& id) {
   exempt_.insert(id);
   waiting_.erase(id);
-  line_.pop_front();
+}
+
+void IsolatedRetries::end_attempt() {
+  ++ended_attempts_;
+  const Progress ended = *std::exchange(attempt_, std::nullopt);
+  for (const GrainId& id : ended.starting) pass(id);
+  for (const auto& [id, since] : ended.handling) pass(id);
+  line_.insert(line_.begin(), ended.unstarted.begin(), ended.unstarted.end());
+  if (!ended.is_alone) give_way();
   begin_next();
 }
 

@@ -1,14 +1,18 @@
 #pragma once
 
+#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
 #include "goakt/durable/storage/engine.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <optional>
+#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
@@ -16,10 +20,15 @@ namespace goakt::internal {
 
 class System;
 
-// Wakes the grains whose earlier wake-up has come to nothing, one at a time
-// (docs/design/020-crashing-actors.md). Such a grain may have ended its process without a signal.
-// Its attempt is therefore noted in the crash log first, where it counts as a crash unless this
-// process survives it. Other wake-ups pass at once.
+// Wakes the grains whose earlier wake-up has come to nothing, as after the failure of a machine, so
+// that one of them which ends its process without a signal cannot do so on all nodes
+// (docs/design/020-crashing-actors.md). Other wake-ups pass at once.
+//
+// It works in attempts, each of which is noted in the crash log before its grains start:
+//
+//   together   All waiting grains resume in parallel, while no other node makes such an attempt.
+//              If the process ends meanwhile, they become suspects.
+//   alone      One suspect resumes. If the process ends meanwhile, that counts as its crash.
 //
 // Its state belongs to the tasks of `workers`, which also call wake().
 class IsolatedRetries {
@@ -28,25 +37,44 @@ class IsolatedRetries {
   IsolatedRetries(System& system, Executor workers)
       : system_(system), workers_(std::move(workers)) {}
 
-  // See storage::DueMessagePoller::Host::wake. A wake-up that joins a short line counts as done.
+  // See storage::DueMessagePoller::Host::wake. A wake-up that joins the line counts as done.
   void wake(const storage::DueActor& wake_up, Callback<void> done);
 
  private:
+  // The progress of the current attempt.
+  struct Progress {
+    TimePoint began;
+    bool is_alone;
+    std::deque<GrainId> unstarted;
+    std::unordered_set<GrainId> starting = {};
+    std::unordered_map<GrainId, TimePoint> handling = {};  // since when
+  };
+
   void send(const GrainId& id, Callback<void> done);
   Status enqueue(const GrainId& id);
+  void set_suspects_apart();
   void begin_next();
+  void begin_together();
+  void begin_alone();
+  void begin_attempt(std::deque<GrainId> grains, Quarantine::Attempt note,
+                     std::function<void()> start);
+  void give_way();
+  void proceed();
   void activate(const GrainId& id);
-  void await_messages(const GrainId& id, TimePoint began);
-  void end_attempt(const GrainId& id);
+  void check_handlers();
+  void pass(const GrainId& id);
+  void end_attempt();
 
   // Returns a function for any thread, which runs `step` unless the current attempt has ended.
   std::function<void()> in_attempt(std::function<void()> step, Duration delay = {});
 
   System& system_;
   const Executor workers_;
-  // The first is being tried.
   std::deque<GrainId> line_;
-  std::unordered_set<GrainId> waiting_;  // those in the line
+  std::deque<GrainId> suspects_;
+  std::optional<Progress> attempt_;
+  std::unordered_set<GrainId> waiting_;  // all grains of these three
+  bool gives_way_ = false;               // The line waits, so that other nodes get their turn.
   // Since `known_since_`, this process has survived their attempt, or has left it to other members.
   std::unordered_set<GrainId> exempt_;
   TimePoint known_since_{};

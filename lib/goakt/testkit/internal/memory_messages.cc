@@ -1,6 +1,7 @@
 #include "goakt/testkit/internal/memory_messages.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/durable/storage/projection_position.h"
 
 #include <algorithm>
 #include <chrono>
@@ -181,7 +182,22 @@ std::vector<StoredReminder> MemoryMessages::reminders_of(const std::string& id) 
   return reminders;
 }
 
+std::vector<WaitingMessage> MemoryMessages::waiting_for(const std::string& id) const {
+  std::vector<WaitingMessage> waiting;
+  for (auto it = rows_.lower_bound({id, 0});
+       it != rows_.end() && it->second.id == id && waiting.size() < WaitingMessage::kMaxLoaded;
+       ++it)
+    if (const MessageRow& row = it->second; !row.is_dead_letter)
+      waiting.push_back(
+          {row.message.number, row.message.reminder, row.due, row.message.attempts > 0});
+  return waiting;
+}
+
 std::vector<MessageRow> MemoryMessages::list(const MessageQuery& query) const {
+  if (query.only_positions)
+    return list({.reminder = std::string(ProjectionPosition::kReminder),
+                 .only_reminders = true,
+                 .limit = rows_.size()});
   const auto name_key = [](const MessageRow& row) {
     return std::tie(row.id, row.message.reminder);
   };

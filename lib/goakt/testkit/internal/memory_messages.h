@@ -36,6 +36,7 @@ class MemoryMessages {
   std::vector<DueActor> poll(const Poll& poll, WallTime now);
   std::vector<DueMessage> fetch(const Verify& verify, WallTime now) const;
   std::vector<StoredReminder> reminders_of(const std::string& id) const;
+  std::vector<WaitingMessage> waiting_for(const std::string& id) const;
   std::vector<MessageRow> list(const MessageQuery& query) const;
   // Returns the members that concern messages.
   Backlog backlog(WallTime now) const;

@@ -92,6 +92,7 @@ const std::map<std::string, std::string>& refusals() {
       {"POST /v1/operations/{id}/cancel", "operation-not-found"},
       {"POST /v1/quarantine/{name}/release", "actor-not-found"},
       {"DELETE /v1/data/{key}", "not-found"},
+      {"DELETE /v1/projections/{name}", "feature-disabled"},
       {"POST /v1/projections/{name}/reset", "feature-disabled"},
       {"POST /v1/projections/{name}/skip", "feature-disabled"},
       {"POST /v1/grains/{kind}/{name}/activate", "kind-not-found"},

@@ -2,8 +2,11 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/postgres/internal/columns.h"
 #include "goakt/durable/storage/postgres/internal/store.h"
+#include "goakt/durable/storage/projection_position.h"
+#include "goakt/durable/storage/retention.h"
 
 #include <algorithm>
 #include <chrono>
@@ -37,6 +40,32 @@ Parameter bytea(std::string bytes) {
   return {Type::bytea, std::move(bytes)};
 }
 
+constexpr std::int64_t kEndOfFeed = std::numeric_limits<std::int64_t>::max();
+
+constexpr const char* kPlainPoll =
+    "SELECT * FROM {schema}.poll($1, $2, $3, $4, least(nullif($5, 0), nullif($7, 0)), $6)";
+
+// The function `poll` removes events until it meets one that is young enough. So the retention is
+// extended to the age of the first event behind position $8, which may get its position only now.
+constexpr const char* kRetainingPoll = R"(
+  SELECT * FROM {schema}.poll($1, $2, $3, $4, least(nullif($7, 0), greatest($5,
+    1 + ceil(1000 * extract(epoch FROM now() - coalesce(
+      (SELECT at FROM {schema}.events WHERE position > $8 ORDER BY position LIMIT 1),
+      (SELECT at FROM {schema}.events WHERE position IS NULL ORDER BY position, n LIMIT 1)
+    )))::bigint)), $6))";
+
+// No index begins with the name, so this skips from kind to kind: '0' is the character after '/'.
+constexpr const char* kListPositions = R"(
+  WITH RECURSIVE kinds (kind) AS (
+    SELECT '' COLLATE "C" UNION
+    SELECT (SELECT split_part(id, '/', 1) FROM {schema}.messages
+      WHERE name IS NOT NULL AND id >= (kind || '0') COLLATE "POSIX"
+      ORDER BY id COLLATE "POSIX" LIMIT 1) FROM kinds WHERE kind IS NOT NULL)
+  SELECT stored.* FROM kinds, LATERAL (
+    SELECT n, name, body, schedule, attempts, id, due, error, dead FROM {schema}.messages
+    WHERE id = (kind || '/main') COLLATE "POSIX" AND name = $2 LIMIT 1) stored
+  WHERE {schema}.guard($1))";
+
 // In each statement, $1 is the caller(). PostgreSQL evaluates `guard($1)` once, before
 // it reads any row.
 class ServerConnection final : public Connection {
@@ -55,11 +84,7 @@ class ServerConnection final : public Connection {
     const Result<Table> rows =
         execute_until(end, "SELECT * FROM {schema}.read($1, $2, $3, $4)", names,
                       row_limit(options_.max_loaded_keys + 1), row_limit(kMaxLoadedReminders + 1));
-    // The new tokens are committed, so this is not a request of which nothing was applied.
-    if (!rows)
-      return fail(
-          is_rejection(rows.error()) ? rows.error().code() : ErrorCode::state_outcome_unknown,
-          rows.error().message());
+    if (!rows) return failure_after_fence(rows.error());
     GOAKT_CHECK(check_rows(tokens, ids.size()));
     std::vector<Loaded> loaded;
     for (int i = 0; i < tokens.rows(); ++i)
@@ -81,6 +106,8 @@ class ServerConnection final : public Connection {
         actor.has_more_keys = true;
       }
     }
+    if (Status read = read_waiting(ids, loaded, end); !read)
+      return failure_after_fence(read.error());
     return loaded;
   }
 
@@ -155,12 +182,17 @@ class ServerConnection final : public Connection {
   Result<std::vector<DueActor>> poll(const Poll& poll) override {
     Array kinds(Type::text);
     for (const std::string& kind : poll.kinds) kinds.add(text(kind));
-    GOAKT_TRY(
-        const Table rows,
-        execute("SELECT * FROM {schema}.poll($1, $2, $3, $4, $5, $6)", std::move(kinds).finish(),
-                row_limit(poll.limit), in_milliseconds(kWakeInterval),
-                in_milliseconds(std::max<Duration>(options_.event_retention, Duration::zero())),
-                row_limit(kMaxExpiredKeys)));
+    GOAKT_TRY(const std::int64_t passed, passed_position(poll));
+    const auto age = [](Duration limit) {
+      return in_milliseconds(std::max(limit, Duration::zero()));
+    };
+    const auto send = [&](const char* sql, auto... more) {
+      return execute(sql, std::move(kinds).finish(), row_limit(poll.limit),
+                     in_milliseconds(kWakeInterval), age(options_.event_retention),
+                     row_limit(kMaxExpiredKeys), age(options_.event_max_age), std::move(more)...);
+    };
+    GOAKT_TRY(const Table rows,
+              passed == kEndOfFeed ? send(kPlainPoll) : send(kRetainingPoll, bigint(passed)));
     std::vector<DueActor> wake_ups;
     std::unordered_set<std::string_view> seen;
     for (int i = 0; i < rows.rows(); ++i)
@@ -259,7 +291,8 @@ class ServerConnection final : public Connection {
     Backlog backlog{.failed = rows.number(0, 3),
                     .lost_actors = rows.number(0, 5),
                     .first_lost = rows.text(0, 0),
-                    .dead_letters = rows.number(0, 4)};
+                    .dead_letters = rows.number(0, 4),
+                    .event_retention = options_.event_retention};
     const WallTime now = rows.time(0, 6);
     for (int i = 1; i < rows.rows(); ++i) {
       if (const WallTime at = rows.time(i, 1); at <= now)
@@ -334,7 +367,10 @@ class ServerConnection final : public Connection {
                      boolean(query.only_failed), boolean(query.only_dead_letters),
                      row_limit(query.limit), text(query.reminder), text(query.reminder_prefix));
     };
-    GOAKT_TRY(const Table rows, query.only_reminders ? by_name() : by_number());
+    GOAKT_TRY(const Table rows, query.only_positions
+                                    ? execute(kListPositions, text(ProjectionPosition::kReminder))
+                                : query.only_reminders ? by_name()
+                                                       : by_number());
     std::vector<MessageRow> messages;
     for (int i = 0; i < rows.rows(); ++i)
       messages.push_back({rows.text(i, 5), message_of(rows, i), rows.time(i, 6), rows.text(i, 7),
@@ -401,6 +437,43 @@ class ServerConnection final : public Connection {
   }
 
  private:
+  // The new tokens are committed, so this is not a request of which nothing was applied.
+  static tl::unexpected<Error> failure_after_fence(const Error& error) {
+    return fail(is_rejection(error) ? error.code() : ErrorCode::state_outcome_unknown,
+                error.message());
+  }
+
+  // Sets Loaded::waiting. Only a batch with an expiring state needs a request for that.
+  Status read_waiting(std::span<const std::string_view> ids, std::vector<Loaded>& loaded,
+                      TimePoint end) {
+    Array names(Type::text);
+    std::vector<Loaded*> expiring;
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      if (!Expiry::is_due(loaded[i])) continue;
+      names.add(text(ids[i]));
+      expiring.push_back(&loaded[i]);
+    }
+    if (expiring.empty()) return {};
+    GOAKT_TRY(const Table rows,
+              execute_until(end, R"(
+      SELECT place - 1, waiting.* FROM unnest($2::text[]) WITH ORDINALITY actors (actor, place),
+        LATERAL (SELECT n, name, due, attempts FROM {schema}.messages
+          WHERE id = actor AND NOT dead ORDER BY n LIMIT $3) waiting
+      WHERE {schema}.guard($1))",
+                            std::move(names).finish(), row_limit(WaitingMessage::kMaxLoaded)));
+    for (int i = 0; i < rows.rows(); ++i)
+      expiring.at(static_cast<std::size_t>(rows.number(i, 0)))
+          ->waiting.push_back(
+              {rows.number(i, 1), rows.text(i, 2), rows.time(i, 3), rows.number(i, 4) != 0});
+    return {};
+  }
+
+  Result<std::int64_t> passed_position(const Poll& poll) {
+    if (options_.event_retention.count() <= 0) return kEndOfFeed;
+    GOAKT_TRY(const auto positions, list_messages({.only_positions = true}));
+    return passed_by_all(positions, poll);
+  }
+
   static DueMessage message_of(const Table& rows, int i) {
     return {rows.number(i, 0), rows.text(i, 1), std::string(rows.bytes(i, 2)), rows.text(i, 3),
             static_cast<int>(rows.number(i, 4))};

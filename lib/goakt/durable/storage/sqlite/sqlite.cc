@@ -2,6 +2,8 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/sqlite/internal/database.h"
 #include "goakt/durable/storage/sqlite/internal/events.h"
 #include "goakt/durable/storage/sqlite/internal/files.h"
@@ -184,6 +186,7 @@ class FileConnection final : public Connection {
                         .reminders = Messages(db).reminders_of(id),
                         .now = SystemClock::instance().wall()});
         read_keys(db, id, store_->options.max_loaded_keys, rows.back());
+        if (Expiry::is_due(rows.back())) rows.back().waiting = Messages(db).waiting_for(id);
       }
       return rows;
     });
@@ -225,10 +228,14 @@ class FileConnection final : public Connection {
   }
 
   Result<std::vector<DueActor>> poll(const Poll& poll) override {
-    const Duration retention = store_->options.event_retention;
-    const auto last_expired = [retention](Database& db, std::int64_t limit) -> std::int64_t {
-      if (retention <= Duration::zero()) return 0;
-      return Events(db).last_before(stored_time(-retention), limit);
+    const auto last_expired = [&](Database& db, std::int64_t limit) {
+      const auto last_older_than = [&](Duration age) {
+        return age > Duration::zero() ? Events(db).last_before(stored_time(-age), limit) : 0;
+      };
+      std::int64_t last = last_older_than(store_->options.event_retention);
+      if (last != 0)
+        last = Events(db).last_up_to(std::min(last, passed_by_all(Messages(db).positions(), poll)));
+      return std::max(last, last_older_than(store_->options.event_max_age));
     };
     // An idle poll does not take the write lock.
     GOAKT_TRY(const bool has_work, read<bool>([&](Database& db) {
@@ -290,6 +297,7 @@ class FileConnection final : public Connection {
   Result<Backlog> backlog() override {
     return read<Backlog>([&](Database& db) {
       Backlog backlog = Messages(db).backlog();
+      backlog.event_retention = store_->options.event_retention;
       backlog.lost_actors =
           db.number("SELECT count(*) FROM (SELECT 1 FROM losses LIMIT ?)", Backlog::kMaxRows);
       if (auto row = db.query("SELECT min(id) FROM losses"); row.next())

@@ -86,6 +86,8 @@ constexpr std::string_view severity_word(Severity severity) {
   X(projection_stopped, "projection-stopped", warning,                                             \
     "fix the cause, and the projection resumes; or skip the event: goaktctl projection skip NAME " \
     "POSITION")                                                                                    \
+  X(retention_blocked, "retention-blocked", warning,                                               \
+    "let the projection catch up; if it was removed for good: goaktctl projection drop NAME")      \
   X(replication, "replication", warning,                                                           \
     "give the key one type on all nodes, or use fewer keys and smaller values; for a snapshot, "   \
     "check data.dir")                                                                              \

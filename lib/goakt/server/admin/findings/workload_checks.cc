@@ -102,6 +102,14 @@ void inspect_projections(Inspection& in) {
           .caused_by(FindingKind::state_store)
           .links_to("projection", name);
   }
+  for (const std::string& id : database->metrics().retaining_projections) {
+    const std::string name = id.substr(0, id.find('/'));
+    in.add(FindingKind::retention_blocked, name,
+           "events are kept beyond state.event-retention, because the projection " + name +
+               " has not read them")
+        .caused_by(FindingKind::state_store)
+        .links_to("projection", name);
+  }
 }
 
 void inspect_stored_types(Inspection& in) {

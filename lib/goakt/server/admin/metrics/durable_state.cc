@@ -90,6 +90,9 @@ void add_state_metrics(Exposition& out, const operations::LocalNode& node) {
   out.gauge("goakt_state_missing_kinds",
             "Kinds that no member has, and for which durable messages wait.",
             static_cast<double>(woken.missing_kinds.size()));
+  out.gauge("goakt_projections_blocking_retention",
+            "Projections for which events are kept beyond their retention.",
+            static_cast<double>(seen.retaining_projections.size()));
   add_projection_metrics(out, database->projections().observed());
 }
 

@@ -1,7 +1,7 @@
 #include "goakt/server/admin/resources/activity_json.h"
 
 #include "goakt/durable/activities/activity.h"
-#include "goakt/durable/activities/activity_row.h"
+#include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/server/admin/resources/visibility.h"
 

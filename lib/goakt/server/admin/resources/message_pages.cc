@@ -1,7 +1,7 @@
 #include "goakt/server/admin/resources/message_pages.h"
 
 #include "goakt/base/text.h"
-#include "goakt/durable/activities/activity_row.h"
+#include "goakt/durable/storage/activity_row.h"
 #include "goakt/server/admin/resources/activity_json.h"
 #include "goakt/server/common/query.h"
 

@@ -1,10 +1,14 @@
 #include "goakt/durable/storage/projections.h"
 
 #include "goakt/base/clock.h"
+#include "goakt/base/text.h"
+#include "goakt/cluster/members/io/member_states.h"
 #include "goakt/durable/projections/projection.h"
+#include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -18,15 +22,25 @@
 #include <utility>
 #include <vector>
 
-// The projections of the kinds that this node has, wherever they run.
+// The projections that this node has or whose positions are stored, wherever they run.
 namespace goakt::admin {
 
 namespace {
 
 using storage::ProjectionStatus;
 
-std::vector<std::string> projection_ids(const StateStore& store) {
+std::vector<std::string> registered_projections(const StateStore& store) {
   return state_client(store.node.system())->projections().ids();
+}
+
+// Returns true if no member has the kind of the projection.
+bool is_abandoned(const StateStore& store, const ProjectionStatus& status) {
+  if (std::ranges::count(registered_projections(store), status.id) != 0) return false;
+  const operations::Registry* const registry = store.node.registry();
+  const auto has_kind = [kind = lower_case(status.kind())](const cluster::MemberStatus& member) {
+    return member.has_grain_kind(kind);
+  };
+  return registry == nullptr || !registry->maintenance.placement().states()->any_other(has_kind);
 }
 
 OrProblem<ProjectionStatus> read_projection(const StateStore& store, const std::string& id) {
@@ -38,17 +52,22 @@ OrProblem<ProjectionStatus> read_projection(const StateStore& store, const std::
 OrProblem<ProjectionStatus> named_projection(const Request& request, const StateStore& store) {
   const std::string name(request.param("name"));
   const std::string id = stored_id(store.node, name + "/" + std::string(kProjectionName));
-  if (std::ranges::count(projection_ids(store), id) == 0)
+  const auto ids = storage::all_projections(*store.database, registered_projections(store));
+  if (!ids) return read_problem(ids.error());
+  if (std::ranges::count(*ids, id) == 0)
     return problem(ProblemDetails(Problem::not_found, "there is no projection \"" + name + "\"")
                        .with_hint("goaktctl projection list"));
   return read_projection(store, id);
 }
 
-Json projection_json(const ProjectionStatus& status, Role role) {
+Json projection_json(const StateStore& store, const ProjectionStatus& status, Role role) {
   const auto* const failure = status.failure();
   Json json;
   json.set("kind", "Projection").set("name", status.kind());
-  json.set("status", failure ? "stopped" : status.position ? "running" : "starting");
+  json.set("status", is_abandoned(store, status) ? "abandoned"
+                     : failure                   ? "stopped"
+                     : status.position           ? "running"
+                                                 : "starting");
   json.set("position", status.next() - 1).set("lag", status.lag);
   json.set("lagSeconds", std::chrono::duration<double>(status.lag_time).count());
   if (failure == nullptr) return json;
@@ -59,23 +78,26 @@ Json projection_json(const ProjectionStatus& status, Role role) {
   return json;
 }
 
-HandlerResult show_projection(const OrProblem<ProjectionStatus>& status, Role role) {
+HandlerResult show_projection(const StateStore& store, const OrProblem<ProjectionStatus>& status,
+                              Role role) {
   if (!status) return problem(status.error());
-  return json_response(projection_json(*status, role));
+  return json_response(projection_json(store, *status, role));
 }
 
 HandlerResult list_projections(const Request& request, const StateStore& store) {
   std::vector<Json> items;
-  for (const std::string& id : projection_ids(store)) {
+  const auto ids = storage::all_projections(*store.database, registered_projections(store));
+  if (!ids) return read_problem(ids.error());
+  for (const std::string& id : *ids) {
     const auto status = read_projection(store, id);
     if (!status) return problem(status.error());
-    items.push_back(projection_json(*status, request.role));
+    items.push_back(projection_json(store, *status, request.role));
   }
   return json_response(Json().set("items", std::move(items)));
 }
 
 HandlerResult get_projection(const Request& request, const StateStore& store) {
-  return show_projection(named_projection(request, store), request.role);
+  return show_projection(store, named_projection(request, store), request.role);
 }
 
 // {"force"}
@@ -99,12 +121,33 @@ Prepared reset_projection(const Request& request, const StateStore& store) {
     const ProblemDetails is_empty(Problem::not_found, id + " has stored nothing");
     const auto reset = run_repair(store, storage::delete_state(id), is_empty);
     if (!reset && reset.error().code() != is_empty.code()) return problem(reset.error());
-    return show_projection(read_projection(store, id), Role::operate);
+    return show_projection(store, read_projection(store, id), Role::operate);
   };
   return PlannedChange{"projection.reset", name,
                        "would erase the state of " + name + ", and replay the feed from position " +
                            std::to_string(status->expired + 1),
                        run};
+}
+
+Prepared drop_projection(const Request& request, const StateStore& store) {
+  const auto status = named_projection(request, store);
+  if (!status) return problem(status.error());
+  const std::string name(status->kind());
+  if (!is_abandoned(store, *status))
+    return problem(ProblemDetails(Problem::wrong_state,
+                                  "a member has the kind " + name + ", and would start it again")
+                       .with_hint("first deploy the application without the projection"));
+  const auto run = [store, last = *status]() -> HandlerResult {
+    // Unlike run_repair(), this wakes no grain.
+    const auto dropped = storage::apply_repair(*store.database, storage::delete_state(last.id));
+    if (!dropped) return problem(dropped.error());
+    Json json = projection_json(store, last, Role::operate);
+    json["status"] = "dropped";
+    return json_response(json);
+  };
+  return PlannedChange{
+      "projection.drop", name,
+      "would erase the state and the position of " + name + ", and keep no events for it", run};
 }
 
 std::string describe_skip(const ProjectionStatus& status) {
@@ -138,7 +181,7 @@ Prepared skip_in_projection(const Request& request, const StateStore& store) {
   const auto run = [store, elsewhere, stopped = *status]() -> HandlerResult {
     const auto skipped = run_repair(store, storage::skip_failure(stopped), elsewhere);
     if (!skipped) return problem(skipped.error());
-    return show_projection(read_projection(store, stopped.id), Role::operate);
+    return show_projection(store, read_projection(store, stopped.id), Role::operate);
   };
   return PlannedChange{"projection.skip", name + "/" + std::to_string(*position),
                        "would make " + name + " " + describe_skip(*status), run};
@@ -151,6 +194,7 @@ void add_projection_routes(Router& router, const operations::LocalNode& node,
   const auto with = [&node, &types](auto function) { return with_store(node, types, function); };
   router.add("GET", "/v1/projections", Role::viewer, with(list_projections));
   router.add("GET", "/v1/projections/{name}", Role::viewer, with(get_projection));
+  router.change("DELETE", "/v1/projections/{name}", Role::admin, with(drop_projection));
   router.change("POST", "/v1/projections/{name}/reset", Role::admin, with(reset_projection));
   router.change("POST", "/v1/projections/{name}/skip", Role::admin, with(skip_in_projection));
 }

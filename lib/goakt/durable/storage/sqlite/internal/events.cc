@@ -62,6 +62,10 @@ std::int64_t Events::last_before(std::int64_t time, std::int64_t limit) {
   return last;
 }
 
+std::int64_t Events::last_up_to(std::int64_t position) {
+  return db_.number("SELECT max(position) FROM events WHERE position <= ?", position);
+}
+
 void Events::expire(std::int64_t position) {
   // Beside max(), `tag` is that of the same row. The index of the histories would spare the
   // grouping, at the price of reading all events.

@@ -19,6 +19,8 @@ class Events {
   // Returns the position up to which all events are older than `time`, but at most that of the
   // first `limit`. Returns 0 if there are none.
   std::int64_t last_before(std::int64_t time, std::int64_t limit);
+  // Returns the position of the last stored event that is not behind that one, or 0.
+  std::int64_t last_up_to(std::int64_t position);
   // Removes the events up to that of this position.
   void expire(std::int64_t position);
 

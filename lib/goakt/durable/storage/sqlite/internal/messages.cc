@@ -2,6 +2,7 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
+#include "goakt/durable/storage/projection_position.h"
 
 #include <algorithm>
 #include <chrono>
@@ -175,7 +176,34 @@ std::vector<StoredReminder> Messages::reminders_of(std::string_view id) {
   return reminders;
 }
 
+std::vector<WaitingMessage> Messages::waiting_for(std::string_view id) {
+  std::vector<WaitingMessage> waiting;
+  for (auto row = db_.query("SELECT n, name, due, attempts FROM messages INDEXED BY messages_by_id "
+                            "WHERE id = ? AND dead = 0 ORDER BY n LIMIT ?",
+                            id, row_limit(WaitingMessage::kMaxLoaded));
+       row.next();)
+    waiting.push_back({row.number(0), row.bytes(1), time_in(row, 2), row.number(3) != 0});
+  return waiting;
+}
+
+// No index begins with the name, so this skips from kind to kind: '0' is the character after '/'.
+std::vector<MessageRow> Messages::positions() {
+  std::vector<MessageRow> rows;
+  auto row = db_.query(R"(
+    WITH RECURSIVE kinds (kind) AS (
+      SELECT '' UNION
+      SELECT (SELECT substr(id, 1, instr(id, '/') - 1) FROM messages INDEXED BY reminders
+        WHERE name <> '' AND id >= kind || '0' ORDER BY id LIMIT 1) FROM kinds)
+    SELECT n, name, body, schedule, attempts, id, due
+    FROM kinds CROSS JOIN messages INDEXED BY reminders
+    WHERE name <> '' AND id = kind || '/main' AND name = ?)",
+                       ProjectionPosition::kReminder);
+  while (row.next()) rows.push_back({row.bytes(5), message_in(row), time_in(row, 6)});
+  return rows;
+}
+
 std::vector<MessageRow> Messages::list(const MessageQuery& query) {
+  if (query.only_positions) return positions();
   std::vector<MessageRow> rows;
   // A BLOB sorts behind every TEXT.
   constexpr const char* kByNumber =

@@ -35,6 +35,9 @@ class Messages final : public DueWakeUps {
 
   std::vector<DueMessage> fetch(const Verify& verify);
   std::vector<StoredReminder> reminders_of(std::string_view id);
+  std::vector<WaitingMessage> waiting_for(std::string_view id);
+  // See MessageQuery::only_positions.
+  std::vector<MessageRow> positions();
   std::vector<MessageRow> list(const MessageQuery& query);
   bool has_due_wake_up(const Poll& poll);
   // Returns the members that concern messages.
