@@ -349,6 +349,15 @@ groups:
           description: Run goaktctl projection list.
           runbook_url: docs/operations/troubleshooting.md#projection-stopped
 
+      - alert: GoaktRetentionBlocked
+        expr: max by (job) (goakt_projections_blocking_retention) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} projections of {{ $labels.job }} keep old events from being removed."
+          description: Run goaktctl projection list.
+          runbook_url: docs/operations/troubleshooting.md#retention-blocked
+
       - alert: GoaktDurableMessagesDelayed
         expr: max by (job) (goakt_state_message_delay_seconds) > 60
         for: 2m

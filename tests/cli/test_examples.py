@@ -78,6 +78,7 @@ HERE = {"node ping", "debug stacks", "spawn", "top", "get", "ask", "passivate", 
 ENDS = {
     "goaktctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s": (8, "60s", "100ms"),
     "goaktctl quarantine release order-7": (3, "", ""),  # Nothing has crashed.
+    "goaktctl projection drop revenue -y": (4, "", ""),  # The node has its kind.
     "goaktctl cluster check --min-members 3 --settled 10s": (11, "", ""),
 }
 STAYS = re.compile(r" (-w|-f)( |$)(?!transfers|-$|/tmp)|^goaktctl top( --sort \w+)?$|^goaktctl (trace|topic tail) ")

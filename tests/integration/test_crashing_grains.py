@@ -129,8 +129,8 @@ def test_a_durable_message_that_ends_the_process_without_a_signal_is_found_and_i
             call_counter(node, f"good{number}", "Remind", name="soon", delayMs=1000, amount=1)
         call_counter(node, "sender", "Transfer", to="bad", amount=1, then="exit")
         node.ends(137)
-    # The first end has no attempt. On a node that stands still, an attempt can also expire before its handler has run.
-    for _ in range(6):
+    # The first two ends blame no grain. On a node that stands still, an attempt can also expire before its handler has run.
+    for _ in range(7):
         with alone(folder) as node:
             eventually("the end of the process, or the quarantine", lambda node=node: verdicts(node) or not is_up(node))
             if is_up(node):

@@ -98,7 +98,7 @@ def test_consul_leaves_out_failing_nodes_on_request(folder):
         consul.add(1, Check={"TTL": "1h", "Status": "critical"})
         for only_passing, more in (("false", ["127.0.0.1:1"]), ("true", [])):
             with one_node(folder, *consul.flags, f"--discovery.consul.only-passing={only_passing}",
-                          "--discovery.consul.allow-stale=true", "--cluster.bootstrap-timeout=1s") as node:
+                          "--cluster.bootstrap-timeout=1s") as node:
                 finds(node, f"127.0.0.1:{node.port}", *more)
                 node.stop()
 

@@ -103,7 +103,7 @@ def test_a_projection_stops_at_an_event_until_an_operator_skips_it_and_a_reset_r
 
 
 def test_expired_events_stop_a_projection_and_a_reset_must_be_forced(folder):
-    with Node(folder, plugin_flag(), f"--state.sqlite.path={folder}/state.db", "--state.event-retention=2s") as node:
+    with Node(folder, plugin_flag(), f"--state.sqlite.path={folder}/state.db", "--state.event-max-age=2s") as node:
         node.ready()
         eventually("the projection runs", lambda: status(node)["status"] == "running")
         record(node, -1)
@@ -113,6 +113,21 @@ def test_expired_events_stop_a_projection_and_a_reset_must_be_forced(folder):
         assert json.loads(node.try_ctl("projection", "skip", NAME, "1", "-y", "-o", "json").stdout)["position"] == 1
         node.ctl("projection", "reset", NAME, "--force", "-y")
         eventually("the projection runs again", lambda: status(node)["status"] == "running")
+
+
+def test_a_projection_that_no_node_has_retains_its_events_until_it_is_dropped(folder):
+    flags = ("--state.engine=sqlite", f"--state.sqlite.path={folder}/state.db", "--state.event-retention=1s")
+    with Node(folder / "before", plugin_flag(), *flags) as node:
+        record(node.ready(), -1)
+        wait_for_failure(node, 1)
+        assert "would start it again" in node.ctl("projection", "drop", NAME, "-y", code=4)
+    with Node(folder / "after", *flags) as node:
+        check_says(node.ready(), {"retention-blocked": NAME})
+        assert metric(node, "goakt_projections_blocking_retention") == 1
+        assert status(node)["status"] == "abandoned"
+        assert "dropped" in node.ctl("projection", "drop", NAME, "-y")
+        node.ctl("projection", "drop", NAME, "-y", code=3)
+        becomes(lambda: metric(node, "goakt_projections_blocking_retention"), 0)
 
 
 @pytest.mark.slow
@@ -127,7 +142,7 @@ def test_a_projection_that_ends_the_process_without_a_signal_is_quarantined(fold
         request(node, "POST", "/v1/grains/source/a/ask", {"type": "google.protobuf.Int32Value", "message": -137})
         node.ends(137)
     # On a node that stands still, an attempt can expire before its handler has run.
-    for _ in range(6):
+    for _ in range(7):
         with start() as node:
             eventually("the end of the process, or the quarantine", lambda node=node: verdicts(node) or not is_up(node))
             if is_up(node):

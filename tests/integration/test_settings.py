@@ -33,7 +33,6 @@ from support.ports import free_ports, listens
 from support.postgres import Postgres
 from support.replicas import Replica
 from support.server import requires
-from support.service import Service
 from support.tls_proxy import TlsProxy
 from support.tokens import Issuer
 from support.waiting import DEADLINE, eventually, invariant
@@ -240,12 +239,6 @@ def test_the_errors_of_an_ask_and_of_a_stop_hook_name_their_timeouts(folder):
               "--plugins.stop-timeout=123ms") as node:
         node.ready().stop(80)
         assert "123ms" in node.said("goaktd stopped uncleanly")[0]["error"]
-
-
-def test_consul_is_asked_for_stale_answers(folder):
-    with Service() as consul, DiscoveringCluster(folder, 1, "--discovery.providers=consul", f"--discovery.consul.address={consul.url}",
-                                                 "--discovery.consul.allow-stale=true").start(0):
-        eventually("the search", lambda: any("&stale" in each.path for each in consul.requests[:]))
 
 
 def test_with_one_replica_no_partition_has_a_backup(folder):

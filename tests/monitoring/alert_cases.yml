@@ -238,6 +238,7 @@ tests:
     input_series:
       - *up
       - {series: 'goakt_projections_stopped{job="goakt", instance="a"}', values: 0 1x9 0}
+      - {series: 'goakt_projections_blocking_retention{job="goakt", instance="a"}', values: 0 1x9 0}
     promql_expr_test:
       - expr: *firing
         eval_time: 4m
@@ -246,6 +247,7 @@ tests:
         eval_time: 7m
         exp_samples:
           - {value: 1, labels: '{alertname="GoaktProjectionStopped", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktRetentionBlocked", severity="warning", job="goakt"}'}
 
   - name: The database fails, and durable messages fail or wait
     interval: 1m

@@ -73,8 +73,12 @@ ON_EACH_ENGINE("retention stops at the slowest projection, up to the maximum age
     Writer(db, id).commit(
         {ProjectionPosition::removal(), ProjectionPosition{EventCursor{position}}.reminder()});
   };
-  Writer(db, "a/1").commit(
-      {event("w"), event("x"), event("y"), event("z"), {Effect::Op::remind, "r"}});
+  Writer(db, "a/1").commit({{Effect::Op::remind, "no-position"}});
+  // PostgreSQL removes events of the same age together.
+  for (const char* const body : {"w", "x", "y", "z"}) {
+    Writer(db, "a/1").commit({event(body)});
+    store.pass(1min);
+  }
   store.pass(2 * kRetention);
   value_of(db.poll({.projections = {"a-slow/main"}}));
   move_to("a-slow/main", 1);
