@@ -185,7 +185,7 @@ Outcome probe_feed(const Probe& probe, ReceiveContext& ctx) {
     co_return reading_of(0, reading.goal());
   if (!page) co_return goakt::unexpected(std::move(page).error());
   for (const storage::EventRow& event : page->events) {
-    if (event.id != source_of(FOLLOWER).text()) continue;
+    if (event.id != source_of(FOLLOWER).to_string()) continue;
     require(reading, reading.progress() == 0 || event.number == reading.progress() + 1,
             "the feed has a gap or a duplicate");
     reading.set_progress(event.number);
