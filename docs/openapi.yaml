@@ -418,10 +418,14 @@ paths:
       parameters: [{name: actor, in: query, required: true, schema: {type: string}, description: "NAME, or PARENT/NAME of a child"}]
       responses: {"200": {description: places, content: {application/json: {schema: {$ref: "#/components/schemas/ActorPlaceList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/partitions/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [cluster], operationId: getPartition, x-role: viewer, summary: One partition, responses: {"200": {description: partition, content: {application/json: {schema: {$ref: "#/components/schemas/Partition"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/placement: {get: {tags: [cluster], operationId: listPlacements, x-role: viewer, summary: Policies and pins, parameters: [{name: kind, in: query, schema: {type: string}, description: only the policy that applies to this kind}], responses: {"200": {description: rules, content: {application/json: {schema: {$ref: "#/components/schemas/PlacementList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/placement: {get: {tags: [cluster], operationId: listPlacements, x-role: viewer, summary: Lists the placement rules, parameters: [{name: kind, in: query, schema: {type: string}, description: only the policy that applies to this kind}], responses: {"200": {description: rules, content: {application/json: {schema: {$ref: "#/components/schemas/PlacementList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/placement-rules:
+    get: {tags: [cluster], operationId: getPlacementRules, x-role: operator, summary: All placement rules as one document, responses: {"200": {description: document, content: {application/json: {schema: {$ref: "#/components/schemas/PlacementRules"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    put: {tags: [cluster], operationId: applyPlacementRules, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {name: force, in: query, schema: {type: boolean}, description: "accepts unknown nodes and kinds, and rules that no member satisfies"}], summary: Replaces all placement rules unless the revision is stale, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PlacementRules"}}}}, responses: {"200": {description: differences, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/AppliedRules"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/placement/{kind}:
     parameters: [{$ref: "#/components/parameters/kind"}]
-    put: {tags: [cluster], operationId: setPlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sets a policy, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PolicyRequest"}}}}, responses: {"200": {description: placement, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Placement"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    put: {tags: [cluster], operationId: setPlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Replaces a policy, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PolicyRequest"}}}}, responses: {"200": {description: placement, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Placement"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    patch: {tags: [cluster], operationId: changePlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Changes the given fields of a policy, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PolicyRequest"}}}}, responses: {"200": {description: placement, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Placement"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     delete: {tags: [cluster], operationId: unsetPlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Restores the default policy, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: removed}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/placement/rebalance: {post: {tags: [cluster], operationId: rebalance, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Balances the load, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/RebalanceRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/placement/move: {post: {tags: [cluster], operationId: movePlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves many actors, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/BulkMoveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -607,19 +611,32 @@ components:
         tolerance: {type: string, default: "10%"}
         minAgeMs: {type: integer, minimum: 0, maximum: 4294967295, default: 60000, description: actors that have started or moved within this time are skipped}
         concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
-    PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash]}, role: {type: string}, exclude: {type: array, items: {type: string}}}}
+    PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash, default]}, role: {type: string}, exclude: {type: array, items: {type: string}}, reset: {type: array, items: {enum: [strategy, role, exclude]}}, force: {type: boolean}}}
     PinRequest: {type: object, required: [node], properties: {node: {type: string}}}
     Placement:
       type: object
       required: [kind, scope, strategy]
       properties:
         kind: {const: Placement}
-        scope: {type: string, description: "a kind, default, or actor/NAME for a pin"}
-        strategy: {type: string, examples: [rr, random, local, least-load, weighted, hash, pin]}
+        scope: {type: string, description: "a kind, default, actor/NAME for a pin, weight/NODE, cordon/NODE or schedule/REF"}
+        strategy: {type: string, examples: [rr, random, local, least-load, weighted, hash, pin, weight, cordon, schedule]}
         role: {type: string}
         exclude: {type: array, items: {type: string}}
-        node: {type: string, description: of a pin}
+        node: {type: string, description: "of a pin, a weight or a cordon"}
+        detail: {type: string, description: "describes a weight, a cordon or a schedule"}
         version: {type: integer, minimum: 1, description: "of a policy, for If-Match"}
+    PlacementRules:
+      type: object
+      required: [revision]
+      properties:
+        kind: {const: PlacementRules}
+        revision: {type: integer, minimum: 0}
+        policies: {type: object, description: by kind, additionalProperties: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash, default]}, role: {type: string}, exclude: {type: array, items: {type: string}}}}}
+        pins: {type: object, description: "nodes by the name of an actor, or by grain/KIND/NAME", additionalProperties: {type: string}}
+        weights: {type: object, description: by node, additionalProperties: {type: integer, minimum: 0, maximum: 1000}}
+        cordons: {type: object, description: by node, additionalProperties: {type: object, properties: {reason: {type: string}, by: {type: string}}}}
+        schedules: {type: object, description: by reference, additionalProperties: {type: object, required: [target, type], properties: {target: {type: string}, at: {type: string, format: date-time}, everyMs: {type: integer, minimum: 1}, cron: {type: string}, zone: {enum: [local, utc]}, paused: {type: boolean}, type: {type: string}, raw: {type: string, description: the message in base64}, meta: {type: object, additionalProperties: {type: string}}}}}
+    AppliedRules: {type: object, required: [revision, rules], properties: {revision: {type: integer}, rules: {type: array, items: {type: object, properties: {rule: {type: string}, before: {type: string}, after: {type: string}}}}}}
     PlacementList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Placement"}}}}
     NodeList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Node"}}, next: {type: string}}}
     Cluster:

@@ -4,6 +4,10 @@ find_package(tomlplusplus CONFIG REQUIRED)
 find_library(GOAKT_JQ jq REQUIRED)
 add_library(goakt_jq UNKNOWN IMPORTED GLOBAL)
 set_target_properties(goakt_jq PROPERTIES IMPORTED_LOCATION ${GOAKT_JQ})
+# The same holds for libyaml.
+find_library(GOAKT_YAML yaml REQUIRED)
+add_library(goakt_yaml UNKNOWN IMPORTED GLOBAL)
+set_target_properties(goakt_yaml PROPERTIES IMPORTED_LOCATION ${GOAKT_YAML})
 
 # `goaktctl completion SHELL` prints these files, so they are compiled into the program.
 set(completions ${PROJECT_SOURCE_DIR}/completions)
@@ -22,7 +26,7 @@ add_library(goakt_ctl STATIC ${sources})
 goakt_compile(goakt_ctl)
 set_target_properties(goakt_ctl PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
 target_link_libraries(goakt_ctl PUBLIC goakt_admin_client goakt_config
-                      PRIVATE CLI11::CLI11 tomlplusplus::tomlplusplus goakt_jq Threads::Threads)
+                      PRIVATE CLI11::CLI11 tomlplusplus::tomlplusplus goakt_jq goakt_yaml Threads::Threads)
 target_include_directories(goakt_ctl PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} PRIVATE ${generated})
 target_compile_definitions(goakt_ctl PUBLIC GOAKTCTL_VERSION="${PROJECT_VERSION}")
 # The program mostly waits for responses, so optimizing all of it would cost compile time only.

@@ -96,6 +96,7 @@ std::vector<Command> metric_commands();
 std::vector<Command> node_commands();
 std::vector<Command> operation_commands();
 std::vector<Command> placement_commands();
+std::vector<Command> placement_document_commands();
 std::vector<Command> quarantine_commands();
 std::vector<Command> projection_commands();
 std::vector<Command> schedule_commands();

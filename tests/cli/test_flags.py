@@ -38,6 +38,7 @@ UNOBSERVED = {
 }
 # For commands whose first example does not suit.
 LINES = {"reinstate": "reinstate a", "completion": "completion bash", "debug bundle": "debug bundle -f goaktd.toml",
+         "placement apply": "placement apply -f goaktd.toml",
          "move": "move --from n2", "wait": "wait op/a", "context use": "context use test", "config show": "config show"}
 CONTEXTS = 'current-context = "prod"\n[context.prod]\n[context.test]\n'
 

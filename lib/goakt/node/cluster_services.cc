@@ -35,6 +35,7 @@
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/internal/clustering.h"
+#include "goakt/node/internal/rules_backup.h"
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/hosting.h"
@@ -256,16 +257,44 @@ Status ClusterServices::open(Environment environment) {
   watch_->follow(environment_.members, states_);
   if (!directory_) return {};
   update_status();
+  GOAKT_CHECK(restore_rules());
   create_registry();
   if (environment_.resolver) GOAKT_CHECK(await_resolver());
   GOAKT_CHECK(await_lease());
   GOAKT_CHECK(await_same_store());
   open_directory();
-  rules_ = std::make_shared<cluster::SharedRules>(environment_.store);
   mover_ = std::make_unique<cluster::ActorMover>(system_, environment_.bulk, parts());
   placement_->open({*environment_.members, *environment_.client, *environment_.store, *rules_,
                     *directory_, *mover_, *grain_hand_over_});
   return {};
+}
+
+// Reads the backup before this node can get any work. If that fails, the node starts nevertheless,
+// and operations::Maintenance merges the backup later, as it does the rules of the other members.
+Status ClusterServices::restore_rules() {
+  rules_ = std::make_shared<cluster::SharedRules>(
+      environment_.store, cluster::OwnRules{self_.peers_address(), self_.name},
+      make_rules_backup(system_, settings_), environment_.bulk);
+  const auto read = Completion<>::of([this](auto done) { rules_->sync_backup(std::move(done)); });
+  GOAKT_CHECK(await("the placement rules", [&](std::string& reason) -> Result<bool> {
+    reason = "the state database has not responded yet";
+    return read->is_done();
+  }));
+  adopt_own_rules();
+  return {};
+}
+
+void ClusterServices::adopt_own_rules() {
+  const auto rules = rules_->cached();
+  const cluster::Cordon* const cordon = rules_->own().find(rules->cordons);
+  states_->change_own([&](cluster::MemberStatus& status) {
+    status.weight = rules_->own().weight(*rules);
+    if (cordon == nullptr) return;
+    status.state = cluster::NodeState::cordoned;
+    status.reason = cordon->reason;
+    status.by = cordon->by;
+    status.since = status.birthdate;
+  });
 }
 
 void ClusterServices::create_registry() {

@@ -51,8 +51,9 @@ std::string rule_text(const Cordon& cordon) {
 
 // Viewers see this text, so it only has a digest of the message.
 std::string rule_text(const ScheduleRule& schedule) {
-  std::string text =
-      schedule.type + " #" + stable_hash_text(schedule.raw, 6) + " to " + schedule.target;
+  std::string message = schedule.raw;
+  for (const auto& [key, value] : schedule.meta) message += " " + key + "=" + value;
+  std::string text = schedule.type + " #" + stable_hash_text(message, 6) + " to " + schedule.target;
   if (schedule.at_ms != 0) text += ", at " + std::to_string(schedule.at_ms);
   if (schedule.every_ms != 0) text += ", every " + std::to_string(schedule.every_ms) + " ms";
   if (!schedule.cron.empty()) text += ", cron " + schedule.cron;

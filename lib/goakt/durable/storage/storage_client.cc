@@ -337,6 +337,12 @@ void Client::try_write_if_due() {
   });
 }
 
+void Client::run_for_node(std::function<Status(Connection&)> request, Callback<void> done) {
+  // Without polls, no other request would notice the end of an outage.
+  if (Status available = health(); !available && is_polling_) return done(std::move(available));
+  send_background<void>(node_data_, std::move(request), std::move(done));
+}
+
 void Client::probe_if_silent() {
   try_write_if_due();
   const auto again_after = [this](Duration delay) {

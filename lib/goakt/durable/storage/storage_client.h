@@ -96,6 +96,9 @@ class GOAKT_INTERNAL_API Client {
   void query(IndexQuery query, Callback<IndexPage> done);
   void list_stale(StaleQuery query, Callback<std::vector<StaleRow>> done);
   void reindex(std::vector<Reindex> rows, Callback<std::int64_t> done);
+  // Runs a request for the node's own data on the next free connection, and then `done`, on any
+  // thread, but not after close(). Fails at once while the database is unavailable.
+  void run_for_node(std::function<Status(Connection&)> request, Callback<void> done);
   // Has no effect if the client is polling already.
   void start_polling();
   // Waits for the requests that can be sent at once.
@@ -181,6 +184,7 @@ class GOAKT_INTERNAL_API Client {
   // The mutex guards their members.
   BackgroundRequest event_reading_{"events cannot be read"};
   BackgroundRequest trial_write_{"this node cannot write"};
+  BackgroundRequest node_data_{"the data of the node cannot be stored"};
   BackgroundRequest poll_{
       "the poll fails, so reminders, retries of durable messages and the feed stall"};
   BackgroundRequest backlog_reading_{

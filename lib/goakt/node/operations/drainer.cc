@@ -132,6 +132,12 @@ std::string Drainer::name() const {
   return deps_.membership.name_of(deps_.id);
 }
 
+// A node starts cordoned only because of a rule.
+Drainer::Drainer(const Dependencies& deps, OperationRunner& runner)
+    : deps_(deps),
+      runner_(runner),
+      has_cordon_rule_(deps.placement.states()->own().state == NodeState::cordoned) {}
+
 OrProblem<void> Drainer::check_idle() const {
   return runner_.strand().access([this] { return check_no_drain(); });
 }
@@ -167,12 +173,35 @@ coro::Task<> Drainer::enter(NodeState state, const Cause& cause) {
   co_await deps_.placement.announce();
 }
 
+void Drainer::follow_cordon_rule() {
+  const auto rules = deps_.rules.cached();
+  const cluster::Cordon* const rule = deps_.rules.own().find(rules->cordons);
+  const bool had_rule = std::exchange(has_cordon_rule_, rule != nullptr);
+  if (!check_no_drain()) return;
+  const NodeState state = deps_.placement.states()->own().state;
+  if (rule != nullptr && state == NodeState::active)
+    set_state(NodeState::cordoned, {rule->by, rule->reason});
+  else if (rule == nullptr && had_rule && state == NodeState::cordoned)
+    set_state(NodeState::active, {});
+}
+
 coro::Task<OrProblem<void>> Drainer::set_cordoned(bool is_cordoned, const Cause& cause) {
   if (const auto idle = check_no_drain(); !idle) co_return idle;
-  if (!is_cordoned)
+  const cluster::SharedRules::Change change = [&](cluster::PlacementRules& rules) {
+    if (!is_cordoned) return deps_.rules.own().erase(rules.cordons);
+    if (deps_.rules.own().find(rules.cordons) != nullptr) return false;
+    rules.cordons[name()] = {cause.reason, cause.by};
+    return true;
+  };
+  const Result<bool> stored = co_await deps_.rules.apply(change);
+  // Ending the state after a drain does not need the store.
+  if (!stored && (is_cordoned || has_cordon_rule_)) co_return problem(stored.error());
+  if (!is_cordoned) {
+    // A drain may have begun meanwhile.
+    if (const auto idle = check_no_drain(); !idle) co_return idle;
     set_state(NodeState::active, cause);
-  else if (deps_.placement.accepts_actors())
-    set_state(NodeState::cordoned, cause);
+  }
+  follow_cordon_rule();
   co_await deps_.placement.announce();
   co_return OrProblem<void>();
 }
@@ -377,7 +406,8 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
   const bool is_complete = ended && operation.status().failed == 0;
   const bool leaves = request.leaves && (is_complete || request.is_forced);
   if (!(is_complete || leaves) || !operation.commit()) {
-    const NodeState after = request.keeps_cordoned ? NodeState::cordoned : NodeState::active;
+    const NodeState after =
+        request.keeps_cordoned || has_cordon_rule_ ? NodeState::cordoned : NodeState::active;
     co_await enter(after, request.cause);
   } else if (!leaves) {
     co_await enter(NodeState::drained, request.cause);

@@ -51,12 +51,16 @@ struct DrainRequest {
 class GOAKT_INTERNAL_API Drainer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.
-  Drainer(const Dependencies& deps, OperationRunner& runner) : deps_(deps), runner_(runner) {}
+  Drainer(const Dependencies& deps, OperationRunner& runner);
 
   [[nodiscard]] OrProblem<void> check_idle() const;
-  // Both succeed if there is nothing to change. A drained node counts as cordoned.
+  // Both succeed if there is nothing to change. A drained node counts as cordoned. Unlike the state
+  // after a drain, a cordon is a placement rule, and so survives restarts. Further errors: those of
+  // SharedRules::update.
   [[nodiscard]] OrProblem<void> cordon(const Cause& cause);
   [[nodiscard]] OrProblem<void> uncordon(const Cause& cause);
+  // Changes the state if the rules have gained or lost the cordon of this node. On the strand.
+  void follow_cordon_rule();
 
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
   // kind_not_registered, and wrong_state for a pin.
@@ -116,6 +120,7 @@ class GOAKT_INTERNAL_API Drainer {
   std::stop_source skipped_;
 
   // The rest belongs to the strand.
+  bool has_cordon_rule_;
   // The last operation. Until it has finished, only its work changes the state.
   OperationPtr operation_;
   std::optional<TimePoint> shutdown_began_;

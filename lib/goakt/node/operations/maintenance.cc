@@ -1,6 +1,7 @@
 #include "goakt/node/operations/maintenance.h"
 
 #include "goakt/base/async/block_on.h"
+#include "goakt/cluster/members/io/membership.h"
 
 #include <algorithm>
 #include <chrono>
@@ -29,23 +30,50 @@ Maintenance::~Maintenance() {
 coro::Task<> Maintenance::open() {
   // The first spawns already need both. After a failure, run() tries again.
   static_cast<void>(co_await rules().fetch());
+  adopt_own_rules();
   co_await placement().announce();
   runner_.strand().start(run());
   runner_.strand().start(schedules_.run());
+  runner_.strand().start(rules().keep_backup_current());
 }
 
 coro::Task<> Maintenance::run() {
   for (;;) {
     co_await runner_.strand().sleep(kMaintenanceInterval);
+    adopt_own_rules();
     co_await rules().repair();
     runner_.strand().output([this] { rules().refresh(); });
     co_await rebalancer_.tick();
   }
 }
 
-void Maintenance::set_weight(int weight) {
+void Maintenance::adopt_own_rules() {
+  const int weight = rules().own().weight(*rules().cached());
   placement().states()->change_own([&](cluster::MemberStatus& status) { status.weight = weight; });
+  drainer_.follow_cordon_rule();
+}
+
+void Maintenance::follow_rules() {
+  runner_.strand().run([this] { adopt_own_rules(); });
   runner_.block_on(placement().announce());
+}
+
+coro::Task<OrProblem<void>> Maintenance::store_weight(int weight) {
+  const cluster::SharedRules::Change change = [this, weight](cluster::PlacementRules& changed) {
+    rules().own().erase(changed.weights);
+    if (weight != cluster::MemberStatus().weight)
+      changed.set_weight(deps_.membership.name_of(deps_.id), weight);
+    return true;
+  };
+  const Result<bool> stored = co_await rules().apply(change);
+  if (!stored) co_return problem(stored.error());
+  co_return OrProblem<void>();
+}
+
+OrProblem<void> Maintenance::set_weight(int weight) {
+  OrProblem<void> stored = runner_.block_on(store_weight(weight));
+  if (stored) follow_rules();
+  return stored;
 }
 
 OrProblem<OperationPtr> Maintenance::start_moves(OperationRequest request, Evacuation evacuation,

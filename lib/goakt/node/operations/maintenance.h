@@ -34,8 +34,12 @@ class GOAKT_INTERNAL_API Maintenance {
 
   Rebalancer& rebalancer() { return rebalancer_; }
 
-  // Blocks until the other members know the weight, for a second at most.
-  void set_weight(int weight);
+  // Stores the weight of this node in the rules, and calls follow_rules(). Errors: those of
+  // SharedRules::update.
+  [[nodiscard]] OrProblem<void> set_weight(int weight);
+  // Gives this node the weight and the cordon that the rules have for it, which otherwise takes up
+  // to two seconds. Blocks until the other members know them, for a second at most.
+  void follow_rules();
 
   // Starts an operation that moves the actors as cluster::plan_evacuation() says.
   [[nodiscard]] OrProblem<OperationPtr> start_moves(OperationRequest request, Evacuation evacuation,
@@ -55,6 +59,8 @@ class GOAKT_INTERNAL_API Maintenance {
  private:
   coro::Task<> open();
   coro::Task<> run();
+  coro::Task<OrProblem<void>> store_weight(int weight);
+  void adopt_own_rules();
 
   const Dependencies deps_;
   OperationRunner runner_;

@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 
 #include "goakt/base/async/block_on.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
@@ -11,6 +12,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 namespace goakt::cluster {
@@ -20,15 +22,10 @@ namespace {
 constexpr const char* kRulesKey = "goaktd.placement";
 constexpr std::size_t kMaxRulesBytes = 512 << 10;
 constexpr int kUpdateAttempts = 10;
-
-// An invalid entry counts as empty, so that the next change repairs it.
-PlacementRules rules_in(const StoreEntry& entry) {
-  if (entry.version == 0) return {};
-  PlacementRules rules = PlacementRules::decode(entry.value).value_or(PlacementRules());
-  // Merges require that each rule has a stamp, and those that release 1.2 has written have none.
-  rules.stamp(PlacementRules(rules), {}, 1);
-  return rules;
-}
+constexpr std::chrono::seconds kRulesBackupTimeout{2};
+constexpr std::chrono::seconds kRulesBackupInterval{1};
+// A restore or a failover of the database replaces the backup without notice.
+constexpr std::chrono::minutes kRulesBackupRecheck{1};
 
 std::uint64_t wall_milliseconds() {
   const auto time = SystemClock::instance().wall().time_since_epoch();
@@ -36,6 +33,14 @@ std::uint64_t wall_milliseconds() {
 }
 
 }  // namespace
+
+PlacementRules stored_rules(std::string_view text) {
+  if (text.empty()) return {};
+  PlacementRules rules = PlacementRules::decode(text).value_or(PlacementRules());
+  // Merges require that each rule has a stamp, and those that release 1.2 has written have none.
+  rules.stamp(PlacementRules(rules), {}, 1);
+  return rules;
+}
 
 class SharedRules::Cache {
  public:
@@ -51,13 +56,39 @@ class SharedRules::Cache {
     if (previous != nullptr && previous != rules_.get()) return;
     if (entry != entry_) {
       entry_ = entry;
-      const PlacementRules stored = rules_in(entry);
+      const PlacementRules stored = stored_rules(entry.value);
       PlacementRules merged = stored;
       merged.merge(*rules_);
       is_ahead_ = merged != stored;
       rules_ = std::make_shared<const PlacementRules>(std::move(merged));
     }
     needs_repair = is_ahead_;
+  }
+
+  void merge_backup(const PlacementRules& backup) {
+    MutexLock lock(mutex_);
+    backup_revision_ = backup.revision;
+    backup_error_.clear();
+    PlacementRules merged = *rules_;
+    merged.merge(backup);
+    if (merged == *rules_) return;
+    is_ahead_ = true;
+    rules_ = std::make_shared<const PlacementRules>(std::move(merged));
+  }
+
+  void set_backup_error(const Error& error) {
+    MutexLock lock(mutex_);
+    backup_error_ = error.message();
+  }
+
+  bool is_backed_up() const {
+    MutexLock lock(mutex_);
+    return backup_revision_ == rules_->revision;
+  }
+
+  std::string backup_problem() const {
+    MutexLock lock(mutex_);
+    return backup_revision_.value_or(0) == rules_->revision ? "" : backup_error_;
   }
 
   std::atomic<bool> is_refreshing{false};
@@ -67,14 +98,21 @@ class SharedRules::Cache {
  private:
   mutable Mutex mutex_;
   StoreEntry entry_ GOAKT_GUARDED_BY(mutex_);
+  // No value until the backup has been read.
+  std::optional<std::uint64_t> backup_revision_ GOAKT_GUARDED_BY(mutex_);
+  std::string backup_error_ GOAKT_GUARDED_BY(mutex_);
   // `rules_` has changes that `entry_` lacks.
   bool is_ahead_ GOAKT_GUARDED_BY(mutex_) = false;
   std::shared_ptr<const PlacementRules> rules_ GOAKT_GUARDED_BY(mutex_) =
       std::make_shared<const PlacementRules>();
 };
 
-SharedRules::SharedRules(std::shared_ptr<Store> store)
+SharedRules::SharedRules(std::shared_ptr<Store> store, OwnRules own, RulesBackup backup,
+                         Executor timers)
     : store_(std::move(store)),
+      own_(std::move(own)),
+      backup_(std::move(backup)),
+      timers_(std::move(timers)),
       cache_(std::make_shared<Cache>()),
       writer_(std::to_string(Rng::entropy() >> 16)) {}
 
@@ -103,7 +141,7 @@ coro::Task<Result<PlacementRules>> SharedRules::fetch() {
 }
 
 PlacementRules SharedRules::merged_with(const StoreEntry& entry) const {
-  PlacementRules rules = rules_in(entry);
+  PlacementRules rules = stored_rules(entry.value);
   rules.merge(*cached());
   return rules;
 }
@@ -113,6 +151,43 @@ coro::Task<> SharedRules::repair() {
   const Change write_back = [](PlacementRules&) { return true; };
   // After a failure, the next refresh finds the difference again.
   static_cast<void>(co_await apply(write_back));
+}
+
+void SharedRules::sync_backup(Callback<void> done) {
+  const auto first = std::make_shared<Completion<>>(std::move(done));
+  timers_(kRulesBackupTimeout, [first] { first->finish(fail(ErrorCode::request_timeout)); });
+  backup_(cached(), [cache = cache_, first](Result<PlacementRules> backup) {
+    if (backup) {
+      cache->merge_backup(*backup);
+      first->finish({});
+    } else {
+      cache->set_backup_error(backup.error());
+      first->finish(unexpected(std::move(backup).error()));
+    }
+  });
+}
+
+coro::Task<> SharedRules::await_backup() {
+  auto exchange =
+      coro::Strand::current().call_posted<void>(std::bind_front(&SharedRules::sync_backup, this));
+  // backup_problem() reports a failure, and keep_backup_current() retries.
+  static_cast<void>(co_await exchange);
+}
+
+coro::Task<> SharedRules::keep_backup_current() {
+  coro::Strand& strand = coro::Strand::current();
+  TimePoint checked = strand.now();
+  for (;;) {
+    co_await strand.sleep(kRulesBackupInterval);
+    const bool rechecks = cached()->revision != 0 && strand.now() - checked >= kRulesBackupRecheck;
+    if (cache_->is_backed_up() && !rechecks) continue;
+    checked = strand.now();
+    co_await await_backup();
+  }
+}
+
+std::string SharedRules::backup_problem() const {
+  return cache_->backup_problem();
 }
 
 Result<bool> SharedRules::update(const Change& change) {
@@ -143,7 +218,9 @@ coro::Task<Result<bool>> SharedRules::apply(Change change) {
     if (!written) co_return unexpected(std::move(written).error());
     entry = written->entry;
     cache_->set(entry);
-    if (written->applied) co_return true;
+    if (!written->applied) continue;
+    if (rules.revision != before.revision) co_await await_backup();
+    co_return true;
   }
   co_return fail(ErrorCode::request_timeout, "other members keep changing the placement rules");
 }

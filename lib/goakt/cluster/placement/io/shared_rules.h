@@ -1,30 +1,45 @@
 #pragma once
 
+#include "goakt/base/async/executor.h"
 #include "goakt/base/async/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/placement/own_rules.h"
 #include "goakt/cluster/placement/placement_rules.h"
 
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
 namespace goakt::cluster {
 
 class Store;
 struct StoreEntry;
 
+// Decodes rules that were stored. An invalid text counts as empty, so that the next change repairs
+// it.
+PlacementRules stored_rules(std::string_view text);
+
+// Merges rules into a copy that survives a restart of the whole cluster, and returns that copy. The
+// callback runs on any thread.
+using RulesBackup =
+    std::function<void(std::shared_ptr<const PlacementRules>, Callback<PlacementRules>)>;
+
 // The placement rules in the store of the cluster, and a copy for spawns, which must not wait for
 // the store. Thread-safe.
 //
 // The store can replace or lose the entry: the map keeps only the later one when two clusters
 // merge, and etcd can be restored. So each member merges what it reads into its copy, and writes
-// back what the store lacks.
+// back what the store lacks. It does the same with the backup, so saving and restoring are one
+// step.
 class GOAKT_INTERNAL_API SharedRules {
  public:
   using Change = std::function<bool(PlacementRules&)>;
 
-  explicit SharedRules(std::shared_ptr<Store> store);
+  SharedRules(std::shared_ptr<Store> store, OwnRules own, RulesBackup backup, Executor timers);
+
+  const OwnRules& own() const { return own_; }
 
   // Returns the rules that were last read or written. Never null.
   std::shared_ptr<const PlacementRules> cached() const;
@@ -33,6 +48,14 @@ class GOAKT_INTERNAL_API SharedRules {
   // Writes the rules if the last read has found that the store lacks changes.
   coro::Task<> repair();
 
+  // Exchanges changes with the backup. After two seconds, `done` gets request_timeout, and the
+  // exchange continues.
+  void sync_backup(Callback<void> done);
+  // Calls sync_backup() whenever that is necessary. Never returns.
+  coro::Task<> keep_backup_current();
+  // Returns why the backup lacks changes, or an empty text.
+  std::string backup_problem() const;
+
   // Blocks. Errors: those of the store.
   [[nodiscard]] Result<PlacementRules> read();
   // As read(), for the coroutines of a strand.
@@ -40,6 +63,8 @@ class GOAKT_INTERNAL_API SharedRules {
   // Changes the rules atomically. `change` gets them with the next revision, again if another
   // member has changed them meanwhile, and returns false to leave them as they are. That is also
   // the result. Blocks. Errors: those of the store; invalid_argument if the rules become too large.
+  // It waits for the backup, but succeeds without it: operators must be able to act while the
+  // database is down.
   [[nodiscard]] Result<bool> update(const Change& change);
   // The same for the coroutines of a strand.
   coro::Task<Result<bool>> apply(Change change);
@@ -48,9 +73,13 @@ class GOAKT_INTERNAL_API SharedRules {
   class Cache;
 
   PlacementRules merged_with(const StoreEntry& entry) const;
+  coro::Task<> await_backup();
 
   const std::shared_ptr<Store> store_;
-  const std::shared_ptr<Cache> cache_;  // shared with calls of the store
+  const OwnRules own_;
+  const RulesBackup backup_;
+  const Executor timers_;
+  const std::shared_ptr<Cache> cache_;  // shared with calls of the store and the backup
   const std::string writer_;
 };
 

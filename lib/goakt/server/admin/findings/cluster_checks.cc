@@ -199,11 +199,17 @@ void inspect_relocation(MemberInspection& in, const operations::Registry& regist
 }
 
 void inspect_placement_rules(MemberInspection& in, const operations::Registry& registry) {
+  if (const std::string why = registry.maintenance.rules().backup_problem(); !why.empty())
+    in.add(FindingKind::rules_unsaved, in.node.name(),
+           in.node.name() +
+               " cannot save the placement rules, so a restart of all nodes may lose their latest "
+               "changes: " +
+               why);
   auto conflicts = registry.maintenance.rules().cached()->conflicts();
   conflicts.resize(std::min(conflicts.size(), kNamedActors));
   for (const auto& conflict : conflicts)
     in.add(FindingKind::rule_conflict, conflict.rule,
-           "merged clusters had different placement rules for " + conflict.rule +
+           "two copies of the placement rules differed for " + conflict.rule +
                "; kept: " + conflict.kept + "; discarded: " + conflict.discarded);
 }
 

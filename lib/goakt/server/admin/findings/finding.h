@@ -94,6 +94,8 @@ constexpr std::string_view severity_word(Severity severity) {
   X(congested, "congested", warning, "speed up that actor, or limit the rate of its senders")      \
   X(limit, "limit", warning, "look up that limit in docs/reference/limits.md")                     \
   X(cordoned, "cordoned", critical, "goaktctl uncordon NODE, or add a node")                       \
+  X(rules_unsaved, "rules-unsaved", warning,                                                       \
+    "make the state database or data.dir writable; the node retries")                              \
   X(rule_conflict, "rule-conflict", warning,                                                       \
     "set or remove the rule again with goaktctl placement")                                        \
   X(misplaced, "misplaced", warning,                                                               \

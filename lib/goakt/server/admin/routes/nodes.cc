@@ -48,6 +48,12 @@ std::uint64_t queued_messages(const operations::LocalNode& node) {
   return total;
 }
 
+int own_weight(const OwnNode& own) {
+  const operations::Registry* const registry = own.node.registry();
+  if (registry == nullptr) return own.attributes.weight;
+  return registry->maintenance.placement().states()->own().weight;
+}
+
 // This node. `details` are those that take time to collect.
 Json node_json(const OwnNode& own, const std::optional<cluster::MemberInfo>& view, bool details) {
   const operations::LocalNode& node = own.node;
@@ -67,7 +73,7 @@ Json node_json(const OwnNode& own, const std::optional<cluster::MemberInfo>& vie
   json.set("version", GOAKT_VERSION).set("system", node.system().name());
   json.set("uptimeSeconds", std::chrono::duration<double>(node.system().uptime()).count());
   json.set("actors", node.system().num_actors()).set("grains", GrainAccess(node.system()).count());
-  json.set("weight", own.attributes.weight.load());
+  json.set("weight", own_weight(own));
   json.set("logLevel", to_string(own.attributes.log_level.level()));
   add_datacenter(json, node);
   const DispatcherStats dispatcher = inspect_dispatcher(node.system());
@@ -152,11 +158,14 @@ HandlerResult get_node(const Request& request, const OwnNode& own) {
   return own_node_response(own);
 }
 
-void set_weight(const OwnNode& own, int weight) {
-  if (const operations::Registry* const registry = own.node.registry())
-    registry->maintenance.set_weight(weight);
-  own.attributes.weight = weight;
+OrProblem<void> set_weight(const OwnNode& own, int weight) {
+  if (const operations::Registry* const registry = own.node.registry()) {
+    if (auto stored = registry->maintenance.set_weight(weight); !stored) return stored;
+  } else {
+    own.attributes.weight = weight;
+  }
   ++own.attributes.version;
+  return {};
 }
 
 // JSON merge patch (RFC 7396): members that are not in the body stay as they are.
@@ -184,7 +193,10 @@ Prepared patch(const OwnNode& own, const Request& request) {
   return PlannedChange{"node.change", own.node.name(),
                        changes.empty() ? "would change nothing" : "would set " + changes,
                        [weight, level, time, own]() -> HandlerResult {
-                         if (weight) set_weight(own, static_cast<int>(*weight));
+                         if (weight) {
+                           const auto set = set_weight(own, static_cast<int>(*weight));
+                           if (!set) return problem(set.error());
+                         }
                          if (level) {
                            std::optional<std::chrono::milliseconds> duration;
                            if (time) duration = std::chrono::milliseconds(*time);

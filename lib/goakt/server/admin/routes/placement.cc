@@ -1,7 +1,6 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/placement/rule_check.h"
 #include "goakt/node/operations/local_node.h"
@@ -9,8 +8,10 @@
 #include "goakt/node/telemetry/event_log.h"
 #include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/resources/rules_document.h"
 #include "goakt/server/admin/routes/routes.h"
 
+#include <algorithm>
 #include <functional>
 #include <utility>
 
@@ -43,6 +44,18 @@ Json pin_json(const std::string& actor, const std::string& node_name) {
   return json;
 }
 
+// Adds the weights, cordons and schedules. Their scopes begin with these words.
+void list_other_rules(PlacementRules rules, Json& items) {
+  rules.policies.clear();
+  rules.pins.clear();
+  for (const auto& [scope, none, text] : rules.changes_since({})) {
+    const std::string word = scope.substr(0, scope.find('/'));
+    Json json = {{"kind", "Placement"}, {"scope", scope}, {"strategy", word}, {"detail", text}};
+    if (word != "schedule") json.set("node", scope.substr(word.size() + 1));
+    items.push_back(std::move(json));
+  }
+}
+
 HandlerResult list_rules(const operations::LocalNode& node, const Request& request,
                          const operations::Registry& registry) {
   const auto rules = registry.maintenance.rules().read();
@@ -54,6 +67,7 @@ HandlerResult list_rules(const operations::LocalNode& node, const Request& reque
       items.push_back(policy_json(kind, policy, node));
   if (wanted.empty())
     for (const auto& [actor, id] : rules->pins) items.push_back(pin_json(actor, node.name_of(id)));
+  if (wanted.empty()) list_other_rules(*rules, items);
   return json_response(list_json(std::move(items)));
 }
 
@@ -92,50 +106,82 @@ std::string policy_tag(const PlacementRules& rules, const std::string& kind) {
   return '"' + std::to_string(found == rules.policies.end() ? 0 : found->second.version) + '"';
 }
 
-// Sets the policy of the request's kind or, without one, removes it.
-Prepared change_policy(const operations::LocalNode& node,
-                       const std::optional<PlacementPolicy>& policy, const Request& request,
-                       Fields& fields, telemetry::EventLog& events, cluster::SharedRules& shared) {
-  const std::string kind = names::normalize_type(request.param("kind"));
-  const auto apply = [kind, policy, &request, &node](PlacementRules& rules) -> HandlerResult {
-    const std::string_view expected = request.header("if-match");
-    if (!expected.empty() && expected != "*" && expected != policy_tag(rules, kind))
-      return problem(Problem::version_mismatch,
-                     "the policy has changed; its version is " + policy_tag(rules, kind));
-    rules.policies.erase(kind);
-    if (!policy) return no_content();
-    PlacementPolicy stored = *policy;
-    stored.version = rules.revision;
-    rules.set_policy(kind, stored);
-    Response response = json_response(policy_json(kind, stored, node));
-    response.set_header("ETag", policy_tag(rules, kind));
-    return response;
-  };
-  return prepare_rule_change({policy ? "placement.set" : "placement.unset", kind,
-                              (policy ? "set the policy " : "remove the policy ") + kind, apply},
-                             fields, events, shared);
+OrProblem<void> check_policy_tag(const PlacementRules& rules, const std::string& kind,
+                                 const Request& request) {
+  const std::string_view expected = request.header("if-match");
+  if (expected.empty() || expected == "*" || expected == policy_tag(rules, kind)) return {};
+  return problem(Problem::version_mismatch,
+                 "the policy has changed; its version is " + policy_tag(rules, kind));
+}
+
+// What a request changes in a policy. It applies to the policy as it is at the time of the write,
+// so that two operators who change different fields both succeed.
+struct PolicyPatch {
+  PlacementPolicy values = {};
+  std::vector<std::string> fields = {};  // those of `values` that count
+
+  void apply_to(PlacementPolicy& policy) const {
+    if (std::ranges::count(fields, "strategy") != 0) policy.strategy = values.strategy;
+    if (std::ranges::count(fields, "role") != 0) policy.role = values.role;
+    if (std::ranges::count(fields, "exclude") != 0) policy.exclude = values.exclude;
+  }
+};
+
+PolicyPatch read_policy_patch(const Request& request, Fields& fields) {
+  PolicyPatch patch;
+  read_policy_fields(fields, patch.values);
+  auto reset = fields.texts("reset").value_or(std::vector<std::string>());
+  for (const char* field : {"strategy", "role", "exclude"})
+    if (fields.raw(field) || std::erase(reset, field) != 0 || request.method == "PUT")
+      patch.fields.emplace_back(field);
+  if (!reset.empty())
+    fields.add_error("reset", "must name strategy, role or exclude, and no field that is set");
+  return patch;
 }
 
 Prepared set_policy(const operations::LocalNode& node, telemetry::EventLog& events,
                     const Request& request, Fields& fields, operations::Maintenance& maintenance) {
-  PlacementPolicy policy{.role = fields.text("role").value_or("")};
-  if (const auto strategy = cluster::parse_strategy(fields.text("strategy").value_or("rr")))
-    policy.strategy = *strategy;
-  else
-    fields.add_error("strategy", "must be one of rr, random, local, least-load, weighted, hash");
-  for (const std::string& text : fields.texts("exclude").value_or(std::vector<std::string>())) {
-    // A member that is absent can be excluded by its full id.
-    const auto id = present_member_id(text, node);
-    if (!id && !parse_host_port(text)) return problem(id.error());
-    policy.exclude.push_back(id.value_or(text));
+  const std::string kind = names::normalize_type(request.param("kind"));
+  const bool is_forced = fields.flag("force").value_or(false);
+  PolicyPatch patch = read_policy_patch(request, fields);
+  for (std::string& excluded : patch.values.exclude) {
+    const auto id = present_member_id(excluded, node);
+    if (id)
+      excluded = node.name_of(*id);
+    else if (!is_forced)
+      return problem(ProblemDetails(id.error()).with_hint("see goaktctl members, or use --force"));
   }
-  return change_policy(node, policy, request, fields, events, maintenance.rules());
+  const auto hosts = coro::block_on([&] { return maintenance.placement().query_members(); });
+  if (!hosts) return problem(hosts.error());
+  const auto apply = [=, hosts = *hosts, &request, &node](PlacementRules& rules) -> HandlerResult {
+    if (const auto same = check_policy_tag(rules, kind, request); !same)
+      return problem(same.error());
+    PlacementPolicy policy = rules.policies[kind];
+    patch.apply_to(policy);
+    if (const auto valid = cluster::check_policy(kind, policy, hosts); !valid && !is_forced)
+      return problem(valid.error());
+    policy.version = rules.revision;
+    rules.set_policy(kind, policy);
+    Response response = json_response(policy_json(kind, policy, node));
+    response.set_header("ETag", policy_tag(rules, kind));
+    return response;
+  };
+  return prepare_rule_change({"placement.set", kind, "set the policy " + kind, apply}, fields,
+                             events, maintenance.rules());
 }
 
-Prepared unset_policy(const operations::LocalNode& node, telemetry::EventLog& events,
+Prepared unset_policy(const operations::LocalNode&, telemetry::EventLog& events,
                       const Request& request, Fields& fields,
                       operations::Maintenance& maintenance) {
-  return change_policy(node, std::nullopt, request, fields, events, maintenance.rules());
+  const std::string kind = names::normalize_type(request.param("kind"));
+  const auto apply = [kind, &request](PlacementRules& rules) -> HandlerResult {
+    if (const auto same = check_policy_tag(rules, kind, request); !same)
+      return problem(same.error());
+    rules.policies.erase(kind);
+    return no_content();
+  };
+  return prepare_rule_change({"placement.unset", kind, "remove the policy " + kind, apply}, fields,
+                             events, maintenance.rules());
 }
 
 // Returns the key of a pin: the name of an actor, or the text of a grain in its normal form.
@@ -169,8 +215,8 @@ Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& event
       !able && !is_forced)
     return problem(able.error());
   const std::string name = node.name_of(*id);
-  const auto apply = [actor, id = *id, name](PlacementRules& rules) {
-    rules.set_pin(actor, id);
+  const auto apply = [actor, name](PlacementRules& rules) {
+    rules.set_pin(actor, name);
     return json_response(pin_json(actor, name));
   };
   return prepare_rule_change({"placement.pin", actor, "pin " + actor + " to " + name, apply},
@@ -198,6 +244,7 @@ void add_placement_routes(Router& router, const operations::LocalNode& node,
   router.add("GET", "/v1/placement", Role::viewer,
              with_part(node, need_registry, std::bind_front(list_rules, std::cref(node))));
   router.change("PUT", "/v1/placement/{kind}", Role::operate, with(set_policy));
+  router.change("PATCH", "/v1/placement/{kind}", Role::operate, with(set_policy));
   router.change("DELETE", "/v1/placement/{kind}", Role::operate, with(unset_policy));
   router.change("PUT", "/v1/placement/pins/{actor}", Role::operate, with(pin_actor));
   router.change("DELETE", "/v1/placement/pins/{actor}", Role::operate, with(unpin_actor));

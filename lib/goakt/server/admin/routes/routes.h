@@ -123,6 +123,8 @@ void add_check_routes(Router& router, const operations::LocalNode& node, node::R
 void add_drain_routes(Router& router, const OwnNode& own);
 void add_move_routes(Router& router, const operations::LocalNode& node);
 void add_explanation_routes(Router& router, const operations::LocalNode& node);
+void add_placement_document_routes(Router& router, const operations::LocalNode& node,
+                                   telemetry::EventLog& events);
 void add_placement_routes(Router& router, const operations::LocalNode& node,
                           telemetry::EventLog& events);
 void add_quarantine_routes(Router& router, const operations::LocalNode& node);

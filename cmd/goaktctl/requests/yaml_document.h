@@ -1,0 +1,28 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+#include "goakt/base/result.h"
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace goaktctl {
+
+// A file in YAML or JSON as the body of a request. It remembers its lines, so that the errors of
+// the node can refer to them.
+struct YamlDocument {
+  goakt::Json value;
+  // By JSON pointer, from 1.
+  std::map<std::string, std::size_t> lines;
+
+  // Refuses aliases, duplicate keys and a second document. Error: invalid_argument, whose message
+  // begins with "LINE: ".
+  [[nodiscard]] static goakt::Result<YamlDocument> parse(std::string_view text);
+
+  // Returns the line of the value or, if it is missing, that of the nearest value around it.
+  std::size_t line_of(std::string pointer) const;
+};
+
+}  // namespace goaktctl

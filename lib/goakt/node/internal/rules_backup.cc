@@ -1,0 +1,105 @@
+#include "goakt/node/internal/rules_backup.h"
+
+#include "goakt/actor/system.h"
+#include "goakt/base/async/blocking_pool.h"
+#include "goakt/base/replace_file.h"
+#include "goakt/config/data_directory.h"
+#include "goakt/config/node_keys.h"
+#include "goakt/durable/storage/repair.h"
+#include "goakt/durable/storage/storage_client.h"
+#include "goakt/durable/transactions/state_access.h"
+
+#include <google/protobuf/wrappers.pb.h>
+
+#include <chrono>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <utility>
+
+namespace goakt::node {
+
+namespace {
+
+using cluster::PlacementRules;
+using RulesPtr = std::shared_ptr<const PlacementRules>;
+
+constexpr int kRulesRowAttempts = 4;
+constexpr std::chrono::seconds kRulesDiskTimeout{10};
+
+// Returns false if `copy` had all changes.
+bool add_changes(PlacementRules& copy, const PlacementRules& rules) {
+  const PlacementRules before = copy;
+  copy.merge(rules);
+  return copy != before;
+}
+
+// The row looks like the state of a grain, so backups and `goaktctl state get` cover it.
+Result<PlacementRules> merge_into_row(storage::Connection& database, const std::string& id,
+                                      const PlacementRules& rules) {
+  for (int attempt = 0; attempt < kRulesRowAttempts; ++attempt) {
+    GOAKT_TRY(const auto row, database.get_actor(id));
+    google::protobuf::StringValue text;
+    if (row && !text.ParseFromString(row->state.bytes)) text.Clear();
+    PlacementRules copy = cluster::stored_rules(text.value());
+    if (!add_changes(copy, rules)) return copy;
+    text.set_value(copy.encode());
+    const storage::Repair write = storage::put_state(
+        id, row ? row->version : 0, {std::string(text.GetTypeName()), text.SerializeAsString()});
+    GOAKT_TRY(const auto version, storage::apply_repair(database, write));
+    if (version) return copy;
+  }
+  return fail(ErrorCode::state_conflict, "other members keep changing " + id);
+}
+
+Result<PlacementRules> merge_into_file(const std::filesystem::path& path,
+                                       const PlacementRules& rules) {
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  PlacementRules copy = cluster::stored_rules(text.str());
+  if (!add_changes(copy, rules)) return copy;
+  std::error_code ignored;  // replace_file() reports a directory that is missing.
+  std::filesystem::create_directories(path.parent_path(), ignored);
+  GOAKT_CHECK(replace_file(path, copy.encode()));
+  return copy;
+}
+
+cluster::RulesBackup backup_in_row(storage::Client& client, const std::string& id) {
+  return [&client, id](const RulesPtr& rules, const Callback<PlacementRules>& done) {
+    const auto copy = std::make_shared<PlacementRules>();
+    const auto merge = [id, rules, copy](storage::Connection& database) -> Status {
+      GOAKT_TRY(*copy, merge_into_row(database, id, *rules));
+      return {};
+    };
+    client.run_for_node(merge, [copy, done](Status merged) {
+      if (!merged) return done(unexpected(std::move(merged).error()));
+      done(std::move(*copy));
+    });
+  };
+}
+
+cluster::RulesBackup backup_in_file(const std::string& path) {
+  const auto writer = std::make_shared<BlockingPool>("goakt-rules", 1, ThreadRole::shared);
+  return [writer, path](const RulesPtr& rules, const Callback<PlacementRules>& done) {
+    const auto merge = [path, rules, done] { done(merge_into_file(path, *rules)); };
+    // A node that starts only reads, so a cluster without rules needs no thread.
+    if (rules->revision == 0) return merge();
+    if (writer->saturated_for() > kRulesDiskTimeout)
+      return done(fail(ErrorCode::request_timeout, "the disk of " + path + " does not respond"));
+    writer->submit(merge);
+  };
+}
+
+}  // namespace
+
+cluster::RulesBackup make_rules_backup(ActorSystem& system, const config::Settings& settings) {
+  // Each datacenter is a cluster with its own rules, even if they share a database.
+  std::string cluster_name(system.name());
+  if (settings.get(config::kDatacenterEnabled))
+    cluster_name += "." + settings.get(config::kDatacenterName);
+  if (storage::Client* const client = state_client(system))
+    return backup_in_row(*client, "goaktd.placement/" + cluster_name);
+  return backup_in_file(config::data_directory(settings) + "/placement-" + cluster_name + ".json");
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,273 @@
+#include "goakt/server/admin/resources/rules_document.h"
+
+#include "goakt/actor/message/envelope.h"
+#include "goakt/base/formats/cron.h"
+#include "goakt/base/formats/json_pointer.h"
+#include "goakt/base/formats/timestamp.h"
+#include "goakt/base/formats/type_names.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/names.h"
+#include "goakt/base/text.h"
+#include "goakt/cluster/placement/rule_check.h"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <string>
+#include <utility>
+
+namespace goakt::admin {
+
+using cluster::Cordon;
+using cluster::PlacementPolicy;
+using cluster::PlacementRules;
+using cluster::ScheduleRule;
+
+namespace {
+
+constexpr std::size_t kShownDocumentErrors = 32;
+// A cordon travels in each status of its node.
+constexpr std::size_t kCordonTextBytes = 500;
+constexpr std::chrono::milliseconds kLongestRuleInterval = std::chrono::days(365);
+
+// -- Writing
+
+void set_unless_empty(Json& object, std::string_view key, const std::string& text) {
+  if (!text.empty()) object.set(key, text);
+}
+
+Json entry_of_rule(const Json& scalar) {
+  return scalar;
+}
+
+Json entry_of_rule(const PlacementPolicy& policy) {
+  Json json = {{"strategy", to_string(policy.strategy)}};
+  set_unless_empty(json, "role", policy.role);
+  if (!policy.exclude.empty()) json.set("exclude", policy.exclude);
+  return json;
+}
+
+Json entry_of_rule(const Cordon& cordon) {
+  Json json = Json::object();
+  set_unless_empty(json, "reason", cordon.reason);
+  set_unless_empty(json, "by", cordon.by);
+  return json;
+}
+
+Json entry_of_rule(const ScheduleRule& schedule) {
+  Json json = {{"target", schedule.target}};
+  if (schedule.at_ms != 0)
+    json.set("at", format_timestamp(WallTime(std::chrono::milliseconds(schedule.at_ms))));
+  if (schedule.every_ms != 0) json.set("everyMs", schedule.every_ms);
+  set_unless_empty(json, "cron", schedule.cron);
+  set_unless_empty(json, "zone", schedule.zone);
+  if (schedule.is_paused) json.set("paused", true);
+  json.set("type", schedule.type).set("raw", schedule.raw);
+  for (const auto& [key, value] : schedule.meta) json["meta"].set(key, value);
+  return json;
+}
+
+template <class Rule>
+Json section_of_rules(const std::map<std::string, Rule>& rules) {
+  std::vector<Json::Member> entries;
+  for (const auto& [name, rule] : rules) entries.push_back({name, entry_of_rule(rule)});
+  return Json::object(std::move(entries));
+}
+
+// -- Reading
+
+// Reads one document, and collects its errors.
+class RulesReader {
+ public:
+  explicit RulesReader(const RulesContext& context) : context_(context) {}
+
+  OrProblem<PlacementRules> read(const Json& document) && {
+    server::Fields fields(document);
+    fields.word("kind", {"PlacementRules"});
+    if (!fields.raw("revision"))
+      fields.add_error("revision", "is required; goaktctl placement get -o yaml prints it");
+    rules_.revision =
+        static_cast<std::uint64_t>(fields.integer("revision", 0, INT64_MAX).value_or(0));
+    const auto read_section = [&](const char* key, auto read_entry) {
+      if (!fields.raw(key)) return;
+      const Json& section = *document.find(key);
+      if (!section.is_object()) fields.add_error(key, "must map names to rules");
+      for (const auto& [name, value] : section.members()) {
+        const std::string at = json_pointer(json_pointer("", key), name);
+        if (name.empty()) refuse(at, "needs a name");
+        (this->*read_entry)(at, name, value.is_null() ? Json::object() : value);
+      }
+    };
+    read_section("policies", &RulesReader::read_policy);
+    read_section("pins", &RulesReader::read_pin);
+    read_section("weights", &RulesReader::read_weight);
+    read_section("cordons", &RulesReader::read_cordon);
+    read_section("schedules", &RulesReader::read_schedule);
+    finish("", fields);
+    if (!errors_.empty()) return problem(ProblemDetails::invalid(std::move(errors_)));
+    return std::move(rules_);
+  }
+
+ private:
+  void read_policy(const std::string& at, const std::string& name, const Json& value) {
+    const std::string kind = names::normalize_type(name);
+    const auto found = context_.current.policies.find(kind);
+    const bool is_new = found == context_.current.policies.end();
+    const PlacementPolicy old = is_new ? PlacementPolicy() : found->second;
+    PlacementPolicy policy{.version = old.version};
+    server::Fields fields(value);
+    read_policy_fields(fields, policy);
+    finish(at, fields);
+    for (std::size_t i = 0; i < policy.exclude.size(); ++i)
+      if (std::ranges::count(old.exclude, policy.exclude[i]) == 0)
+        check_node(at + "/exclude/" + std::to_string(i), policy.exclude[i]);
+    if (is_new || policy != old) check(at, cluster::check_policy(kind, policy, context_.hosts));
+    if (!rules_.policies.emplace(kind, policy).second) refuse(at, "occurs twice");
+  }
+
+  void read_pin(const std::string& at, const std::string& name, const Json& value) {
+    const std::string node = value.text();
+    if (!value.is_string() || node.empty()) return refuse(at, "must be the name of a node");
+    const std::string target = read_target(at, name);
+    if (!rules_.pins.emplace(target, node).second) refuse(at, "occurs twice");
+    if (context_.current.pin_of(target) == node) return;
+    const auto found = std::ranges::find(context_.actors, target, &cluster::PlacedActor::name);
+    const auto actor = found == context_.actors.end() ? cluster::PlacedActor() : *found;
+    if (actor.is_singleton) return refuse(at, "is a singleton, which cannot be pinned");
+    check(at, cluster::check_pin(target, node, context_.hosts, actor.kind, actor.role));
+  }
+
+  void read_weight(const std::string& at, const std::string& node, const Json& value) {
+    constexpr int kHighest = cluster::MemberStatus::kMaxWeight;
+    const std::int64_t weight = value.integer().value_or(-1);
+    if (weight < 0 || weight > kHighest)
+      return refuse(at, "must be a whole number from 0 to " + std::to_string(kHighest));
+    if (!context_.current.weights.contains(node)) check_node(at, node);
+    rules_.weights[node] = static_cast<int>(weight);
+  }
+
+  void read_cordon(const std::string& at, const std::string& node, const Json& value) {
+    server::Fields fields(value);
+    const auto short_text = [&](const char* key) {
+      std::string text = fields.text(key).value_or("");
+      if (text.size() > kCordonTextBytes)
+        fields.add_error(key, "must have at most " + std::to_string(kCordonTextBytes) + " bytes");
+      return text;
+    };
+    rules_.cordons[node] = {short_text("reason"), short_text("by")};
+    finish(at, fields);
+    if (!context_.current.cordons.contains(node)) check_node(at, node);
+  }
+
+  void read_schedule(const std::string& at, const std::string& reference, const Json& value) {
+    server::Fields fields(value);
+    ScheduleRule& schedule = rules_.schedules[reference];
+    schedule.target = fields.required_text("target");
+    read_times(fields, schedule);
+    schedule.is_paused = fields.flag("paused").value_or(false);
+    schedule.type = fields.required_text("type");
+    schedule.raw = fields.text("raw").value_or("");
+    const auto bytes = base64_decode(schedule.raw);
+    if (!bytes) fields.add_error("raw", "must be base64");
+    if (const auto meta = fields.text_map("meta")) schedule.meta = {meta->begin(), meta->end()};
+    finish(at, fields);
+    const auto old = context_.current.schedules.find(reference);
+    if (old != context_.current.schedules.end() && old->second == schedule) return;
+    if (const auto message = Message::parse(schedule.type, bytes.value_or("")); !message)
+      check(at + "/raw", problem(message.error()));
+    if (const auto grain = GrainId::from_text(read_target(at + "/target", schedule.target)))
+      check(at + "/target", cluster::check_policy(grain->kind(), {}, context_.hosts));
+  }
+
+  static void read_times(server::Fields& fields, ScheduleRule& schedule) {
+    if (const auto text = fields.text("at")) {
+      const auto time = parse_timestamp(*text).value_or(WallTime()).time_since_epoch();
+      schedule.at_ms = std::chrono::floor<std::chrono::milliseconds>(time).count();
+      if (schedule.at_ms <= 0)
+        fields.add_error("at", "must be a time such as 2030-01-02T03:04:05Z");
+    }
+    schedule.every_ms = fields.integer("everyMs", 1, kLongestRuleInterval.count()).value_or(0);
+    schedule.cron = fields.text("cron").value_or("");
+    schedule.zone = fields.word("zone", {"local", "utc"}).value_or("");
+    if (schedule.cron.empty()) {
+      if (schedule.at_ms == 0 && schedule.every_ms == 0)
+        fields.add_error("at", "or everyMs or cron is required");
+    } else if (schedule.every_ms != 0) {
+      fields.add_error("cron", "and everyMs exclude each other");
+    } else if (const auto cron = CronExpression::parse(schedule.cron); !cron) {
+      fields.add_error("cron", "is invalid: " + cron.error().message());
+    }
+  }
+
+  // Returns the name of an actor, or GrainId::text().
+  std::string read_target(const std::string& at, const std::string& text) {
+    auto grain = GrainId::from_text(text);
+    if (!grain && text.find('/') != std::string::npos) grain = GrainId(text);
+    const Status valid = grain ? grain->validate() : names::check_user_actor(text);
+    if (!valid) refuse(at, "must be the name of an actor, or grain/KIND/NAME");
+    return grain ? grain->text() : text;
+  }
+
+  void check_node(const std::string& at, const std::string& node) {
+    if (std::ranges::none_of(context_.hosts, [&](const auto& host) { return host.is_named(node); }))
+      check(at, problem(Problem::node_not_found, "\"" + node + "\" is not a present member"));
+  }
+
+  void check(const std::string& at, const OrProblem<void>& checked) {
+    if (!checked && !context_.is_forced) refuse(at, "needs --force: " + checked.error().detail());
+  }
+
+  void finish(const std::string& at, server::Fields& fields) {
+    for (const FieldError& error : fields.finish()) refuse(at + error.pointer, error.detail);
+  }
+
+  void refuse(const std::string& at, const std::string& detail) {
+    if (errors_.size() < kShownDocumentErrors) errors_.push_back({at, detail});
+  }
+
+  const RulesContext& context_;
+  PlacementRules rules_;
+  std::vector<FieldError> errors_;
+};
+
+}  // namespace
+
+void read_policy_fields(server::Fields& fields, PlacementPolicy& policy) {
+  if (const auto word = fields.word(
+          "strategy", {"rr", "random", "local", "least-load", "weighted", "hash", "default"}))
+    policy.strategy = *cluster::parse_strategy(*word);
+  policy.role = fields.text("role").value_or(policy.role);
+  policy.exclude = fields.texts("exclude").value_or(policy.exclude);
+}
+
+Json rules_document(const PlacementRules& rules) {
+  return {{"kind", "PlacementRules"},
+          {"revision", rules.revision},
+          {"policies", section_of_rules(rules.policies)},
+          {"pins", section_of_rules(rules.pins)},
+          {"weights", section_of_rules(rules.weights)},
+          {"cordons", section_of_rules(rules.cordons)},
+          {"schedules", section_of_rules(rules.schedules)}};
+}
+
+OrProblem<PlacementRules> read_rules_document(const Json& document, const RulesContext& context) {
+  return RulesReader(context).read(document);
+}
+
+std::vector<PlacementRules::Difference> replace_rules(PlacementRules& rules,
+                                                      PlacementRules wanted) {
+  for (auto& [kind, policy] : wanted.policies) {
+    const auto old = rules.policies.find(kind);
+    if (old == rules.policies.end() || old->second != policy) policy.version = rules.revision;
+  }
+  auto changes = wanted.changes_since(rules);
+  for (const auto& conflict : rules.conflicts()) rules.stamps.erase(conflict.rule);
+  rules.policies = std::move(wanted.policies);
+  rules.pins = std::move(wanted.pins);
+  rules.weights = std::move(wanted.weights);
+  rules.cordons = std::move(wanted.cordons);
+  rules.schedules = std::move(wanted.schedules);
+  return changes;
+}
+
+}  // namespace goakt::admin

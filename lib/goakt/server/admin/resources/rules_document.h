@@ -1,0 +1,39 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+#include "goakt/base/problem/problem_details.h"
+#include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/server/common/fields.h"
+
+#include <vector>
+
+// The placement rules as the document that operators read, edit and apply. Each error has a JSON
+// pointer, from which goaktctl derives the line. Pure.
+
+namespace goakt::admin {
+
+Json rules_document(const cluster::PlacementRules& rules);
+
+// Changes the members of the policy that the object has.
+void read_policy_fields(server::Fields& fields, cluster::PlacementPolicy& policy);
+
+// What the rules of a document are checked against.
+struct RulesContext {
+  // Rules that equal these are accepted, so that an absent node does not block other changes.
+  cluster::PlacementRules current = {};
+  std::vector<cluster::Host> hosts = {};
+  std::vector<cluster::PlacedActor> actors = {};
+  // Accepts unknown nodes and kinds, and rules that no member satisfies.
+  bool is_forced = false;
+};
+
+// Returns the rules and the revision of the document, without stamps. Problem: invalid_argument.
+OrProblem<cluster::PlacementRules> read_rules_document(const Json& document,
+                                                       const RulesContext& context);
+
+// Makes the rules those of a document, which settles their conflicts. Returns the differences.
+std::vector<cluster::PlacementRules::Difference> replace_rules(cluster::PlacementRules& rules,
+                                                               cluster::PlacementRules wanted);
+
+}  // namespace goakt::admin
