@@ -22,9 +22,9 @@ TEST_CASE("versions are ordered by their numbers") {
 }
 
 TEST_CASE("statuses and rules are read as they were written") {
-  const MemberStatus status{"a:1", "a:2",    3,        4,       NodeState::drained,
-                            5,     "1.2",    "kernel", "alice", 6,
-                            "db",  {"cart"}, {7},      true,    true};
+  const MemberStatus status{"a:1",    "a:2",   3, 4,    NodeState::drained, 5,        "1.2",
+                            "kernel", "alice", 6, "db", {"cart"},           {"cart"}, {7},
+                            true,     true};
   CHECK((MemberStatus::decode(status.encode()) == status));
   const PlacementRules rules{{{"cart", {Strategy::weighted, "api", {"a:1"}, 2}}},
                              {{"cart-7", "b:1"}},
