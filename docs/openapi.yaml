@@ -173,6 +173,9 @@ paths:
   /v1/grains/{kind}/{name}/deactivate:
     parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
     post: {tags: [grain], operationId: deactivateGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deactivates a grain and waits for that; 404 if it neither is active nor waits for a node", responses: {"200": {$ref: "#/components/responses/GrainOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/grains/{kind}/{name}/move:
+    parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
+    post: {tags: [grain], operationId: moveGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deactivates a grain and activates it on another node; 404 if it is not active", requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/MoveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/grains/{kind}/{name}/messages:
     parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
     post: {tags: [grain], operationId: tellGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}], summary: "Waits until the grain is active, and sends a message (tell)", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MessageBody"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: "the message is sent or, for a durable grain, committed", content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -428,11 +431,14 @@ paths:
     patch: {tags: [cluster], operationId: changePlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Changes the given fields of a policy, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PolicyRequest"}}}}, responses: {"200": {description: placement, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Placement"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     delete: {tags: [cluster], operationId: unsetPlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Restores the default policy, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: removed}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/placement/rebalance: {post: {tags: [cluster], operationId: rebalance, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Balances the load, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/RebalanceRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/placement/move: {post: {tags: [cluster], operationId: movePlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves many actors, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/BulkMoveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/placement/move: {post: {tags: [cluster], operationId: movePlacement, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Moves many actors and grains, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/BulkMoveRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/placement/pins/{actor}:
     parameters: [{name: actor, in: path, required: true, schema: {type: string}}]
-    put: {tags: [cluster], operationId: pin, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Pins an actor to a node, requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PinRequest"}}}}, responses: {"200": {description: placement, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Placement"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    put: {tags: [cluster], operationId: pin, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Pins an actor, or grain/KIND/NAME, to a node", requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/PinRequest"}}}}, responses: {"200": {description: placement, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Placement"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     delete: {tags: [cluster], operationId: unpin, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Removes a pin, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: removed}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/placement/explain/{target}:
+    parameters: [{name: target, in: path, required: true, schema: {type: string}, description: "the name of a running actor, grain/KIND/NAME or kind/KIND, percent-encoded"}]
+    get: {tags: [cluster], operationId: explainPlacement, x-role: viewer, summary: "Whether the target may run on each member, and why", responses: {"200": {description: verdicts, content: {application/json: {schema: {$ref: "#/components/schemas/PlacementVerdictList"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/dcs: {get: {tags: [cluster], operationId: listDcs, x-role: viewer, summary: "The active and the drained datacenters, as this node sees them", responses: {"200": {description: datacenters, content: {application/json: {schema: {$ref: "#/components/schemas/DatacenterList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/dcs/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [cluster], operationId: getDc, x-role: viewer, summary: "One datacenter, by its id or its name", responses: {"200": {description: the datacenter, content: {application/json: {schema: {$ref: "#/components/schemas/Datacenter"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/dcs/{id}/drain:
@@ -594,7 +600,7 @@ components:
         concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
         to: {type: array, items: {type: string}, description: the only possible targets}
         leave: {type: boolean, description: stop the node afterwards; needs the role admin}
-        force: {type: boolean, description: "skip the checks, move pinned actors, and leave even if actors remain"}
+        force: {type: boolean, description: "skip the checks, override pins and policies, and leave even if actors remain"}
         keepCordoned: {type: boolean, default: true, description: after a drain that has not succeeded}
     MoveRequest:
       type: object
@@ -613,6 +619,8 @@ components:
         concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
     PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash, default]}, role: {type: string}, exclude: {type: array, items: {type: string}}, reset: {type: array, items: {enum: [strategy, role, exclude]}}, force: {type: boolean}}}
     PinRequest: {type: object, required: [node], properties: {node: {type: string}}}
+    PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash]}, role: {type: string}, exclude: {type: array, items: {type: string}}}}
+    PinRequest: {type: object, required: [node], properties: {node: {type: string}, force: {type: boolean, description: pin it even if the node lacks its kind or role}}}
     Placement:
       type: object
       required: [kind, scope, strategy]
@@ -620,6 +628,8 @@ components:
         kind: {const: Placement}
         scope: {type: string, description: "a kind, default, actor/NAME for a pin, weight/NODE, cordon/NODE or schedule/REF"}
         strategy: {type: string, examples: [rr, random, local, least-load, weighted, hash, pin, weight, cordon, schedule]}
+        scope: {type: string, description: "a kind, default, or actor/NAME or grain/KIND/NAME for a pin"}
+        strategy: {type: string, examples: [rr, random, local, least-load, weighted, hash, pin]}
         role: {type: string}
         exclude: {type: array, items: {type: string}}
         node: {type: string, description: "of a pin, a weight or a cordon"}
@@ -638,6 +648,16 @@ components:
         schedules: {type: object, description: by reference, additionalProperties: {type: object, required: [target, type], properties: {target: {type: string}, at: {type: string, format: date-time}, everyMs: {type: integer, minimum: 1}, cron: {type: string}, zone: {enum: [local, utc]}, paused: {type: boolean}, type: {type: string}, raw: {type: string, description: the message in base64}, meta: {type: object, additionalProperties: {type: string}}}}}
     AppliedRules: {type: object, required: [revision, rules], properties: {revision: {type: integer}, rules: {type: array, items: {type: object, properties: {rule: {type: string}, before: {type: string}, after: {type: string}}}}}}
     PlacementList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Placement"}}}}
+    PlacementVerdict:
+      type: object
+      required: [kind, node, runsHere, verdict, reason]
+      properties:
+        kind: {const: PlacementVerdict}
+        node: {type: string}
+        runsHere: {type: boolean}
+        verdict: {enum: [preferred, possible, avoided, impossible]}
+        reason: {type: string}
+    PlacementVerdictList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/PlacementVerdict"}}}}
     NodeList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Node"}}, next: {type: string}}}
     Cluster:
       type: object

@@ -403,6 +403,15 @@ groups:
           description: Run goaktctl cluster check for both versions, and set the rule again.
           runbook_url: docs/operations/troubleshooting.md#rule-conflict
 
+      - alert: GoaktActorsMisplaced
+        expr: count by (job) (goakt_findings{check="misplaced"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Actors or grains of {{ $labels.job }} run against a placement rule."
+          description: Restore the preferred node or change the rule, then run goaktctl placement rebalance.
+          runbook_url: docs/operations/troubleshooting.md#misplaced
+
       - alert: GoaktActorsWaiting
         expr: count by (job) (goakt_findings{check="waiting"} > 0)
         for: 2m

@@ -226,7 +226,9 @@ def test_a_node_without_the_kind_passes_calls_on_and_activations_wait_for_the_qu
             assert "not a durable grain" in gateway.ctl(verb, "grain/grains.counter/1", "--type", "grains.Add", "--idempotency-key", "k", code=2)
         assert "backend" in here.call("backend/1")["detail"]
         owner.ctl("cordon", "self")
-        assert "is cordoned" in there.call("counter/3")["detail"]
+        assert there.ask("counter/4")["value"] == 1, "a cordon causes no outage"
+        owner.ctl("drain", "self", "--force", "-y")
+        assert "is drained" in there.call("counter/3")["detail"]
         assert there.call("unknown/1")["detail"].startswith("grain type is not registered")
         owner.ctl("uncordon", "self")
         gateway.stop()

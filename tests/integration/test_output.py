@@ -24,6 +24,7 @@ SHOWN_BY = {
     "Partition": [["cluster", "partitions"]],
     "DiscoveryProvider": [["cluster", "discovery"]],
     "Placement": [["placement", "get"]],
+    "PlacementVerdict": [["placement", "explain", "a"]],
     "Datacenter": [["dc", "list"]],
     "Kind": [["kinds"]],
     "Type": [["types"], ["types", "shop.Order"]],

@@ -269,7 +269,7 @@ def failing_node(site):
 # Actors and operations.
 
 
-@needed_by(r"(move|pin|--actor) order-7|(get|stop|ask|move) NAME( |$)|move --from|drain n2 --deadline|node leave \S")
+@needed_by(r"(move|pin|explain|--actor) order-7|(get|stop|ask|move|explain) NAME( |$)|move --from|drain n2 --deadline|node leave \S")
 def actor_on_second_node(site):
     site.first.ctl("stop", "order-7", "--if-exists", "-y")
     eventually("the actor runs", lambda: spawned(site.nodes[1], "order-7"))
