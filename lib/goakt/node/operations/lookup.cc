@@ -2,6 +2,7 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/async/block_on.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/names/io/actor_directory.h"
@@ -23,6 +24,13 @@ constexpr std::chrono::seconds kChildLookupTimeout{5};
 Result<Pid> find_here(const LocalNode& node, std::string_view name, NameMatch match) {
   auto pid = find_actor(node.system(), name, match);
   if (pid || !pid.error().is(ErrorCode::actor_not_found) || !pid.error().hint().empty()) return pid;
+  const GrainId grain = GrainId::from_text(name).value_or(GrainId(name));
+  if (const Kind* const kind = node.kinds().find(grain.kind());
+      kind != nullptr && kind->grain && grain.validate())
+    return unexpected(std::move(pid).error().with_hint(
+        grain.to_string() +
+        " is a grain, which its next message activates; to deactivate it: goaktctl passivate " +
+        grain.text()));
   return unexpected(std::move(pid).error().with_hint("names are case sensitive: goaktctl ls " +
                                                      std::string(name.substr(0, 3))));
 }
