@@ -192,8 +192,7 @@ void IsolatedRetries::proceed() {
   if (starting.empty() && handling.empty()) end_attempt();
 }
 
-// The note is that of this process, so the grain must start here, whatever its placement. If it
-// cannot, the wake-up finds it a place, or the reason why there is none.
+// The note is that of this process, so the grain must start here, whatever its placement.
 void IsolatedRetries::activate(const GrainId& id) {
   if (!admit_attempt(system_, id)) return static_cast<void>(waiting_.erase(id));
   attempt_->starting.insert(id);
@@ -204,10 +203,22 @@ void IsolatedRetries::activate(const GrainId& id) {
   });
   const auto wake_up =
       in_attempt([this, id, fetched] { send(id, [fetched](const Status&) { fetched(); }); });
-  if (const auto& directory = system_.ports.grains)
-    directory->activate_here(id, {}, [wake_up](const Result<Pid>&) { wake_up(); });
-  else
-    wake_up();
+  const auto& directory = system_.ports.grains;
+  if (!directory) return wake_up();
+  // The grain has not been tried, so its next wake-up needs an attempt again.
+  const auto leave_to_poll = in_attempt([this, id] {
+    attempt_->starting.erase(id);
+    waiting_.erase(id);
+    proceed();
+  });
+  directory->activate_here(id, {}, [wake_up, leave_to_poll](const Result<Pid>& grain) {
+    // If this node can never run it, the wake-up finds it a place.
+    if (grain || grain.error().is(ErrorCode::no_eligible_node) ||
+        grain.error().is(ErrorCode::type_not_registered))
+      wake_up();
+    else
+      leave_to_poll();
+  });
 }
 
 // Asks each grain whether it has passed, ever more rarely until the attempt ends.
@@ -242,7 +253,7 @@ void IsolatedRetries::pass(const GrainId& id) {
 void IsolatedRetries::end_attempt() {
   ++ended_attempts_;
   const Progress ended = *std::exchange(attempt_, std::nullopt);
-  for (const GrainId& id : ended.starting) pass(id);
+  for (const GrainId& id : ended.starting) waiting_.erase(id);
   for (const auto& [id, since] : ended.handling) pass(id);
   line_.insert(line_.begin(), ended.unstarted.begin(), ended.unstarted.end());
   if (!ended.is_alone) give_way();
