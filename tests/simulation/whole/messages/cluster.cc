@@ -1,9 +1,9 @@
-#include "tests/simulation/nodes/cluster.h"
+#include "tests/simulation/whole/messages/cluster.h"
 
 #include "goakt/actor/ports/remote.h"
-#include "goakt/base/logging/log_format.h"
+#include "tests/simulation/whole/history.h"
 #include "goakt/remote/wire/fields.h"
-#include "tests/simulation/nodes/situations.h"
+#include "tests/simulation/whole/messages/situations.h"
 
 #include <algorithm>
 #include <array>
@@ -13,7 +13,7 @@
 #include <utility>
 #include <variant>
 
-namespace sim::nodes {
+namespace sim::messages {
 
 using namespace std::chrono_literals;
 using goakt::Pid;
@@ -61,31 +61,13 @@ Pid handle_of(goakt::testkit::Process& process, const std::string& name) {
   return *actor;
 }
 
-class HistorySink final : public goakt::LogSink {
- public:
-  explicit HistorySink(std::ostream& history) : history_(history) {}
 
-  void write(const goakt::LogRecord& record) noexcept override {
-    std::string line;
-    goakt::format_log(record, goakt::LogFormat::text, line);
-    if (record.message != "dead letter") history_ << "  " << line << "\n";
-  }
-
- private:
-  std::ostream& history_;
-};
-
-goakt::TestClusterOptions options_of_nodes(std::ostream* history) {
-  if (history == nullptr) return {};
-  return {.log = goakt::Logger(std::make_shared<HistorySink>(*history),
-                               {.lines_per_site_and_second = 0})};
-}
 
 }  // namespace
 
 Cluster::Cluster(std::uint64_t seed, std::ostream* history)
     : history_(history),
-      site_(seed, options_of_nodes(history), std::bind_front(&Cluster::load_plugin, this)) {
+      site_(seed, {.log = logger_of(history)}, std::bind_front(&Cluster::load_plugin, this)) {
   site_.run->run_cluster = std::bind_front(&World::run_until, &world_);
   world_.set_connection_faults(faults_);
 }
@@ -267,4 +249,4 @@ void Cluster::add_watch(Machine node) {
   });
 }
 
-}  // namespace sim::nodes
+}  // namespace sim::messages

@@ -1,13 +1,13 @@
-#include "tests/simulation/nodes/ledger.h"
+#include "tests/simulation/whole/messages/ledger.h"
 
 #include "goakt/base/error.h"
-#include "tests/simulation/nodes/situations.h"
+#include "tests/simulation/whole/messages/situations.h"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-namespace sim::nodes {
+namespace sim::messages {
 
 using namespace std::chrono_literals;
 
@@ -284,4 +284,4 @@ void Ledger::finish() {
   if (!violation_) violation_ = find_unfinished();
 }
 
-}  // namespace sim::nodes
+}  // namespace sim::messages

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace sim::nodes {
+namespace sim::messages {
 
 using goakt::Duration;
 using goakt::TimePoint;
@@ -82,4 +82,4 @@ class Faults final : public goakt::testkit::ConnectionFaults {
   std::vector<Fault> faults_;
 };
 
-}  // namespace sim::nodes
+}  // namespace sim::messages

@@ -1,15 +1,15 @@
 #pragma once
 
 #include "goakt/actor/system.h"
-#include "tests/simulation/nodes/faults.h"
-#include "tests/simulation/nodes/ledger.h"
+#include "tests/simulation/whole/messages/faults.h"
+#include "tests/simulation/whole/messages/ledger.h"
 
 #include <cstddef>
 #include <functional>
 #include <map>
 #include <string>
 
-namespace sim::nodes {
+namespace sim::messages {
 
 struct Tell {
   Ledger::Id id;
@@ -85,4 +85,4 @@ class Party final : public goakt::Actor {
       goakt::handlers(&Party::on_tell, &Party::on_ask, &Party::on_job, &Party::on_terminated);
 };
 
-}  // namespace sim::nodes
+}  // namespace sim::messages

@@ -6,7 +6,7 @@
 #include <string_view>
 
 // The situations for which the simulation exists. A sweep fails if one of them has not occurred.
-namespace sim::nodes {
+namespace sim::messages {
 
 enum class Situation : std::uint8_t {
   reset_within_write,
@@ -40,4 +40,4 @@ inline void count(Situation situation) {
   ++situation_counts[static_cast<std::size_t>(situation)];
 }
 
-}  // namespace sim::nodes
+}  // namespace sim::messages

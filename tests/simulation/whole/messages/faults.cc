@@ -1,13 +1,13 @@
-#include "tests/simulation/nodes/faults.h"
+#include "tests/simulation/whole/messages/faults.h"
 
 #include "goakt/remote/duplex/frame.h"
-#include "tests/simulation/nodes/situations.h"
+#include "tests/simulation/whole/messages/situations.h"
 
 #include <algorithm>
 #include <array>
 #include <chrono>
 
-namespace sim::nodes {
+namespace sim::messages {
 
 using namespace std::chrono_literals;
 using Kind = Fault::Kind;
@@ -154,4 +154,4 @@ void Faults::print(std::ostream& out, TimePoint start) const {
         << (fault.last_effect - start) / 1ms << " ms\n";
 }
 
-}  // namespace sim::nodes
+}  // namespace sim::messages

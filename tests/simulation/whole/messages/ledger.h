@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "tests/simulation/nodes/faults.h"
+#include "tests/simulation/whole/messages/faults.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace sim::nodes {
+namespace sim::messages {
 
 // Of the bounded mailboxes.
 inline constexpr std::size_t kCapacity = 4;
@@ -148,4 +148,4 @@ class Ledger {
   std::uint64_t digest_ = 0;
 };
 
-}  // namespace sim::nodes
+}  // namespace sim::messages

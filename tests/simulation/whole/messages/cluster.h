@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/testkit/cluster/process.h"
-#include "tests/simulation/nodes/faults.h"
-#include "tests/simulation/nodes/ledger.h"
-#include "tests/simulation/nodes/party.h"
+#include "tests/simulation/whole/messages/faults.h"
+#include "tests/simulation/whole/messages/ledger.h"
+#include "tests/simulation/whole/messages/party.h"
 
 #include <cstdint>
 #include <functional>
@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace sim::nodes {
+namespace sim::messages {
 
 // One run of whole nodes, as in a TestCluster: with the runtime, remoting, registry and relocator
 // of goaktd, but without gossip, and with a model of etcd. Each node N begins with these actors:
@@ -72,4 +72,4 @@ class Cluster {
   std::vector<Process*> nodes_;
 };
 
-}  // namespace sim::nodes
+}  // namespace sim::messages
