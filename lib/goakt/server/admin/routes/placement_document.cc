@@ -5,6 +5,7 @@
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/rules_document.h"
 #include "goakt/server/admin/routes/routes.h"
+#include "goakt/server/common/query.h"
 
 #include <functional>
 #include <utility>
