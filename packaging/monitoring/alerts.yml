@@ -394,6 +394,15 @@ groups:
           description: Run goaktctl cluster check for the actor. Speed it up, or limit the rate of its senders.
           runbook_url: docs/operations/troubleshooting.md#congested
 
+      - alert: GoaktPlacementRulesUnsaved
+        expr: count by (job) (goakt_findings{check="rules-unsaved"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The placement rules of {{ $labels.job }} may not survive a restart of all nodes."
+          description: Run goaktctl cluster check for the reason, and make the database or data.dir writable.
+          runbook_url: docs/operations/troubleshooting.md#rules-unsaved
+
       - alert: GoaktPlacementRuleConflict
         expr: count by (job) (goakt_findings{check="rule-conflict"} > 0)
         for: 5m

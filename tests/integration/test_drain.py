@@ -125,17 +125,18 @@ def test_cordons_and_rules_decide_where_actors_start(folder):
 
         version = document(first, "placement", "set", "--kind", "demo.counter", "--strategy", "weighted")["version"]
         assert set(spawn(first, "heavy", 3).values()) == {ids[0]}, "12 of 1000 are less than 2 of 100"
-        change = ("placement", "set", "--kind", "demo.counter", "--exclude", ids[0], "--if-version", str(version))
+        change = ("placement", "set", "--kind", "demo.counter", "--strategy", "rr", "--exclude", ids[0], "--if-version", str(version))
         first.ctl(*change)
         assert "version-mismatch" in third.ctl(*change, code=4), "second change"
         first.ctl("placement", "pin", "ruled0", ids[2])
         assert spawn(first, "ruled", 3) == {"ruled0": ids[2], "ruled1": ids[1], "ruled2": ids[1]}
         eventually("the rules spread", lambda: "rules" in second.ctl("spawn", "x", "--kind", "demo.counter", "--dry-run"))
-        assert [rule["scope"] for rule in rows(second, "placement", "get")[0]] == ["demo.counter", "actor/ruled0"]
+        assert [rule["scope"] for rule in rows(second, "placement", "get")[0]] == ["demo.counter", "actor/ruled0", f"weight/{ids[0]}"]
         assert "the policy excludes its node" in second.ctl("placement", "rebalance", "--dry-run", *ANY_AGE)
         assert "it is pinned" in first.ctl("move", "ruled0", code=4)
         first.ctl("placement", "unpin", "ruled0")
         first.ctl("placement", "unset", "--kind", "demo.counter")
+        first.ctl("node", "set", "self", "--weight", "100")
         assert rows(second, "placement", "get")[0] == []
 
         for path in ("nodes/self/cordon", "nodes/self/drain", "nodes/self/leave", "actors/via0/move", "placement/move",

@@ -8,7 +8,7 @@ RULES = "goakt.registry/goakt/goaktd.placement"
 
 
 def set_role(node, kind, role):
-    node.ctl("placement", "set", "--kind", kind, "--strategy", "rr", "--role", role)
+    node.ctl("placement", "set", "--kind", kind, "--strategy", "rr", "--role", role, "--force")
 
 
 def wait_for_roles(node, expected):

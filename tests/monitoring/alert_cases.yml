@@ -110,6 +110,7 @@ tests:
       - {series: 'goakt_findings{job="goakt", instance="a", check="cordoned"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="congested"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="replication"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="rules-unsaved"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="rule-conflict"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="misplaced"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="state-unreadable"}', values: 0 1x11 0}
@@ -150,6 +151,7 @@ tests:
           - {value: 1, labels: '{alertname="GoaktAllMembersCordoned", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktActorCongested", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktReplicationFailing", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktPlacementRulesUnsaved", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktPlacementRuleConflict", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktActorsMisplaced", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktStateUnreadable", severity="critical", job="goakt"}'}

@@ -158,6 +158,16 @@ export interface MessageType {
   skeleton: unknown;
 }
 
+export interface PlacementRule {
+  scope: string;
+  strategy: string;
+  role?: string;
+  exclude?: string[];
+  node?: string;
+  detail?: string;
+  version?: number;
+}
+
 export interface Partition {
   id: number;
   owner: string;

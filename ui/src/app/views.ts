@@ -18,6 +18,7 @@ import { MemberConfiguration, MemberLog, MemberStatus } from "../views/members/M
 import { Operations } from "../views/Operations";
 import { Overview } from "../views/overview/Overview";
 import { Partitions } from "../views/Partitions";
+import { Placement } from "../views/Placement";
 import { ReplicatedData, ReplicatedValue } from "../views/ReplicatedData";
 import { Schedules } from "../views/Schedules";
 import { Search } from "../views/Search";
@@ -63,6 +64,7 @@ export const SECTIONS: Section[] = [
   },
   { title: "Replicated data", icon: "data", views: { data: ReplicatedData, key: ReplicatedValue } },
   { title: "Top", icon: "top", views: { top: Top } },
+  { title: "Placement", icon: "placement", views: { placement: Placement } },
   { title: "Partitions", icon: "partitions", views: { partitions: Partitions } },
   { title: "Events", icon: "events", views: { events: Events } },
   { title: "Dead letters", icon: "letters", views: { "dead-letters": DeadLetters } },

@@ -5,6 +5,7 @@ const SHAPES = {
   durable: "M4 6c0-4 16-4 16 0s-16 4-16 0v12c0 4 16 4 16 0V6M4 12c0 4 16 4 16 0",
   data: "M12 3 3 8l9 5 9-5zM3 12l9 5 9-5M3 16l9 5 9-5",
   top: "M3 12h4l3-8 4 16 3-8h4",
+  placement: "M12 21s7-6 7-11a7 7 0 0 0-14 0c0 5 7 11 7 11zM12 10h.01",
   partitions: "M4 4h16v16H4zM4 9.3h16M4 14.7h16M9.3 4v16M14.7 4v16",
   events: "M13 3 5 14h6l-1 7 8-11h-6z",
   letters: "M3 6h18v13H3zM3 7l9 7 9-7",

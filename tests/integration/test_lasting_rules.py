@@ -1,0 +1,116 @@
+"""The placement rules are one document, which operators can edit and which outlasts all nodes."""
+import concurrent.futures
+import contextlib
+import json
+import re
+
+import pytest
+import yaml
+
+from support.admin import request
+from support.cluster import PATIENT_MAP, Cluster, members, wait_for_partitions
+from support.findings import findings
+from support.waiting import eventually
+
+DOCUMENT = """\
+revision: 0
+policies:
+  demo.counter:
+    strategy: hash
+    exclude: [n1]
+pins:
+  sum: n1
+weights:
+  n1: 50
+cordons:
+  n1: {reason: new disk}
+schedules:
+  later: {target: sum, at: "2200-01-01T00:00:00.000Z", type: google.protobuf.Int64Value, raw: CAE=}
+"""
+
+
+@contextlib.contextmanager
+def named_pair(folder, *flags):
+    """Runs n1 and n2, with new addresses each time, and kills them at the end."""
+    cluster = Cluster(folder, 2, "--remoting.insecure=true", "--demo.kinds=true", *PATIENT_MAP, *flags)
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0, "--node.name=n1").ready() as first, cluster.start(1, "--node.name=n2").ready() as second:
+        eventually("both are members", lambda: len(members(first)) == len(members(second)) == 2)
+        wait_for_partitions(first, second)
+        yield first, second
+
+
+def rules(node):
+    return yaml.safe_load(node.ctl("placement", "get", "-o", "yaml"))
+
+
+def apply(node, text, *flags, code=0):
+    return node.ctl("placement", "apply", "-f", "-", *flags, stdin=text, code=code)
+
+
+def condition(node):
+    own = request(node, "GET", "/v1/nodes/self")[1]
+    return own["state"], own["weight"]
+
+
+@pytest.mark.parametrize("backup", ["file", "database"])
+def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
+    flags = ("--state.engine=sqlite", f"--state.sqlite.path={folder}/state.db") if backup == "database" else ()
+    with named_pair(folder, *flags) as (_, second):
+        apply(second, DOCUMENT, "--force")
+        before = rules(second)
+        assert before == {**yaml.safe_load(DOCUMENT), "kind": "PlacementRules", "revision": 1}
+        if backup == "file":
+            eventually("the copy", (folder / "1/data/placement-goakt.json").exists)
+        else:
+            eventually("the copy", lambda: "new disk" in second.try_ctl("state", "get", "goaktd.placement/goakt", "-o", "json").stdout)
+    # Without a database, the rules appear only when the second node joins.
+    (folder / "0/data/placement-goakt.json").unlink(missing_ok=True)
+
+    with named_pair(folder, *flags) as (first, _):
+        eventually("the rules apply to n1", lambda: condition(first) == ("cordoned", 50))
+        assert rules(first) == before
+        assert "later" in first.ctl("schedule", "list")
+        first.ctl("uncordon", "self")
+        assert rules(first)["cordons"] == {}
+        assert re.search(r"n1 .*exclude", first.ctl("placement", "explain", "kind/demo.counter"))
+
+
+def test_documents_are_checked_and_no_change_is_lost(folder):
+    with named_pair(folder) as (first, second):
+        empty = rules(first)
+        for right, wrong, line in (("demo.counter", "demo.countr", 3), ("strategy", "stratgy", 4), ("[n1]", "[n9]", 5),
+                                   ("sum: n1", "sum: n9", 7), ("n1: 50", "n9: 50", 9), ("cordons", "cordon", 10), ("CAE=", "CA==", 13)):
+            assert f" -:{line}: " in apply(first, DOCUMENT.replace(right, wrong), code=2), wrong
+        eventually("the plan", lambda: "+ weight/n1: weight 50\n" in first.try_ctl(
+            "placement", "apply", "-f", "-", "--dry-run", stdin=DOCUMENT).stdout)
+        assert rules(first) == empty
+
+        # Only the kinds of the other member can be unknown for a moment, so the rest is forced.
+        apply(first, DOCUMENT, "--force")
+        assert condition(first) == ("cordoned", 50)
+        assert apply(first, DOCUMENT) == apply(first, first.ctl("placement", "get", "-o", "yaml")) == "the rules have revision 1\n"
+        first.ctl("placement", "set", "--kind", "demo.counter", "--strategy", "random", "--force")
+        assert rules(first)["policies"] == {"demo.counter": {"strategy": "random", "exclude": ["n1"]}}
+        first.ctl("placement", "set", "--kind", "demo.counter", "--reset", "exclude", "--force")
+        assert rules(first)["policies"] == {"demo.counter": {"strategy": "random"}}
+        assert "version-mismatch" in apply(first, DOCUMENT, "--force", code=4)
+
+        def replace_all(node, weight):
+            return node.try_ctl("placement", "apply", "-f", "-", stdin=json.dumps({"revision": 3, "weights": {"n1": weight}})).returncode
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            codes = list(pool.map(replace_all, (first, second), (10, 11)))
+        assert sorted(codes) == [0, 4]
+        eventually("the accepted document applies", lambda: condition(first) == ("active", 10 + codes.index(0)))
+
+
+def test_rules_that_cannot_be_saved_are_a_finding(folder):
+    obstacle = folder / "0/data/placement-goakt.json"
+    obstacle.mkdir(parents=True)
+    with Cluster(folder, 1, *PATIENT_MAP).start(0).ready() as node:
+        def is_reported():
+            return any(one["check"] == "rules-unsaved" for one in findings(node))
+        node.ctl("node", "set", "self", "--weight", "7")
+        eventually("the finding", is_reported)
+        obstacle.rmdir()
+        eventually("the retry", lambda: obstacle.is_file() and not is_reported())
