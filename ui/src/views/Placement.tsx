@@ -48,12 +48,12 @@ const GROUPS: Group[] = [
   },
 ];
 
-function Rules({ group: { title, columns }, rules }: { group: Group; rules: PlacementRule[] }) {
+function Rules({ columns, rules }: { columns: Column<PlacementRule>[]; rules: PlacementRule[] }) {
   return (
-    <Card title={title} command={["placement", "get"]}>
+    <>
       <Table rows={rules.slice(0, ROWS)} rowKey={({ scope }) => scope} columns={columns} empty="None." />
       {rules.length > ROWS && <p class="footnote">And {count(rules.length - ROWS)} more.</p>}
-    </Card>
+    </>
   );
 }
 
@@ -64,11 +64,11 @@ export function Placement() {
       title="Placement"
       summary="What operators have decided. These rules survive a restart of all nodes."
     >
-      <Loaded from={rules}>
-        {({ items }) =>
-          GROUPS.map((group) => <Rules key={group.title} group={group} rules={items.filter(group.has)} />)
-        }
-      </Loaded>
+      {GROUPS.map(({ title, has, columns }) => (
+        <Card key={title} title={title} command={["placement", "get"]}>
+          <Loaded from={rules}>{({ items }) => <Rules columns={columns} rules={items.filter(has)} />}</Loaded>
+        </Card>
+      ))}
     </Page>
   );
 }
