@@ -14,7 +14,7 @@ def pytest_addoption(parser):
                      help="the build folder whose programs are tested (default: build/dev)")
     parser.addoption("--part", action="append", default=[], choices=sorted(parts.ALL),
                      help="only the tests of this part of scripts/test; can be repeated")
-    faults = parser.getgroup("the fault suite (-m faults)")
+    faults = parser.getgroup("the fault suite (-m faults) and the test of the whole (-m whole)")
     faults.addoption("--fault-seconds", metavar="N", type=int, default=80,
                      help="the time after which no further round of faults begins (default: 80)")
     faults.addoption("--fault-seed", metavar="N", type=int, help="repeats the faults of an earlier run (default: a new seed)")

@@ -106,7 +106,4 @@ class DurableCluster(FaultyCluster):
         self.standby.promote()
         self.standby.host.heal()
         self.primary, self.standby = self.standby, self.primary
-        self.standby.follow(self.primary)
-        self.standby.start()
-        self.standby.wait_until_ready()
-        self.primary.require_standby(self.standby)
+        self.standby.become_standby_of(self.primary)

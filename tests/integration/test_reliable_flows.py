@@ -1,7 +1,5 @@
 """Tests reliable delivery between processes. The kinds are in durable_plugin/flows.h."""
 import contextlib
-import random
-import time
 from urllib.parse import quote
 
 import pytest
@@ -208,19 +206,6 @@ def test_each_durable_message_takes_effect_once_while_either_node_is_killed(fold
         for endpoint in ("out", "in"):
             flow.kill_node_of(endpoint)
             flow.check(without)
-
-
-@pytest.mark.faults
-def test_each_durable_message_takes_effect_once_while_nodes_are_killed_at_random(folder):
-    with contextlib.ExitStack() as stack:
-        flow = DurableFlow(stack, folder)
-        start(flow.nodes[1], "out", "outbox", to="in")
-        start(flow.nodes[2], "in", "inbox", **{"from": "out"})
-        end = time.monotonic() + 10
-        while time.monotonic() < end:
-            flow.produce(random.randrange(300))
-            flow.kill_node_of(random.choice(["out", "in"]))
-        flow.check()
 
 
 @pytest.mark.slow(minutes=0.5)

@@ -21,7 +21,7 @@ class Etcd(Server):
         requires("etcdctl", "apt-get install etcd-client")
         client, peer = (f"{host.address if host else '127.0.0.1'}:{port}" for port in free_ports(2))
         self.endpoint, self.member = f"{scheme}://{client}", f"{name}=http://{peer}"
-        self.data = folder / name
+        self.host, self.data = host, folder / name
         self.identity = (f"--name={name}", f"--data-dir={self.data}", f"--initial-advertise-peer-urls=http://{peer}",
                          f"--initial-cluster={self.member}")
         # The flags of nodes that keep their names here.

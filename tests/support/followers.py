@@ -23,17 +23,26 @@ EVENT_ID = re.compile(rb"^id: ((\d+)\S*)\n", re.MULTILINE)
 class Follower:
     """Reads server-sent events as a browser does, but does not reconnect. The response's head has arrived when it is created."""
 
+    class Refused(AssertionError):
+        def __init__(self, response):
+            super().__init__(response.read())
+            self.status = response.status
+
     def __init__(self, api, grain, query="", last_id=""):
         self.last_id = last_id
         self.connection = api.send("GET", f"{grain_path(grain)}/events?{query}", None,
                                    {"Accept": "text/event-stream", **({"Last-Event-ID": last_id} if last_id else {})})
         self.response = self.connection.getresponse()
-        assert self.response.status == 200, self.response.read()
+        if self.response.status != 200:
+            raise self.Refused(self.response)
 
     def __enter__(self):
         return self
 
     def __exit__(self, *_):
+        self.close()
+
+    def close(self):
         self.response.close()
         self.connection.close()
 

@@ -152,6 +152,13 @@ class Postgres(Server):
         self.configure("synchronous_standby_names", f'"{standby.name}"')
         eventually("the standby is synchronous", lambda: "sync" in self.sql("SELECT sync_state FROM pg_stat_replication").split())
 
+    def become_standby_of(self, primary):
+        """Starts this server, which must not be running, as the synchronous standby of the other one."""
+        self.follow(primary)
+        self.start()
+        self.wait_until_ready()
+        primary.require_standby(self)
+
     def catch_up_with(self, primary):
         """Waits until this standby has replayed all that the primary has committed. Until then, even tables can be missing."""
         position = primary.sql("SELECT pg_current_wal_flush_lsn()")

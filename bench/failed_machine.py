@@ -1,0 +1,68 @@
+"""PYTHONPATH=tests /usr/bin/python3 bench/failed_machine.py [--build DIR] [--count N] [--lead SECONDS]
+
+Measures how soon the reminders of a failed machine's grains run again. One of three nodes on PostgreSQL has all grains. It is frozen just
+before their reminders become due, so it closes no connection. Requires a build with the plugins of the tests.
+"""
+import argparse
+import concurrent.futures
+import contextlib
+import pathlib
+import signal
+import tempfile
+import time
+
+from support import build, shop
+from support.admin import request
+from support.cluster import Cluster
+from support.postgres import Postgres
+from support.waiting import eventually
+
+GOAL = 15
+
+
+def set_reminders(node, count, due):
+    def remind(number):
+        eventually("the reminder is set", lambda: request(node, "POST", f"/v1/grains/{shop.CART}/{number}/ask", {
+            "type": "shop.Remind", "message": {"delayMs": int(1000 * (due - time.time()))}})[0] == 200)
+
+    with concurrent.futures.ThreadPoolExecutor(16) as pool:
+        list(pool.map(remind, range(count)))
+
+
+def measure(stack, folder, options):
+    database = stack.enter_context(Postgres(folder))
+    cluster = Cluster(folder, 3, *shop.node_flags(1, database), "--remoting.insecure=true", "--cluster.grain-rebalance-rate=0")
+    *survivors, victim = [stack.enter_context(cluster.start(number)).ready() for number in range(3)]
+    cluster.settled()
+    failure = time.time() + options.lead
+    set_reminders(victim, options.count, failure + 0.5)
+    assert time.time() < failure, "setting the reminders has taken longer than --lead"
+    assert shop.grain_counts([victim], shop.CART) == [options.count]
+    time.sleep(failure - time.time())
+    victim.send(signal.SIGSTOP)
+
+    eventually("the takeover", lambda: request(survivors[0], "GET", "/v1/cluster")[1]["members"]["active"] == len(survivors))
+    takeover = time.time()
+    print(f"the takeover began {takeover - failure:.1f} s after the failure")
+    # Each reminder commits one event.
+    for name, count in (("the first reminder", 1), ("half of the reminders", options.count // 2), (f"all {options.count}", options.count)):
+        eventually(name, lambda count=count: int(database.sql("SELECT count(*) FROM goakt.events")) >= count, deadline=600)
+        print(f"{name}: {time.time() - takeover:.1f} s after the takeover")
+    print(f"the goal is {GOAL} s; the survivors have {shop.grain_counts(survivors, shop.CART)} grains")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    add = parser.add_argument
+    add("--build", metavar="DIR", type=lambda text: pathlib.Path(text).absolute(), default=build.folder,
+        help="the build folder (default: build/dev)")
+    add("--count", metavar="N", type=int, default=10_000, help="the number of grains (default: 10000)")
+    add("--lead", metavar="SECONDS", type=float, default=60, help="the time for setting the reminders (default: 60)")
+    options = parser.parse_args()
+    build.folder = options.build
+    with tempfile.TemporaryDirectory(prefix="goakt-") as folder, contextlib.ExitStack() as stack:
+        measure(stack, pathlib.Path(folder), options)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,58 @@
+"""The cells of the table in which a feature does not simply continue, each with its published reason."""
+import dataclasses
+import enum
+
+from whole.deployment import REGISTRIES
+from whole.probes import FEATURES
+
+
+class Effect(enum.Enum):
+    RESETS = "The feature continues, but can lose state."
+    WAITS = "The feature can be unavailable while the event lasts. `goaktctl cluster check` must then fail."
+    ENDS = "The feature can stay away until the application starts it again."
+
+
+@dataclasses.dataclass(frozen=True)
+class Excuse:
+    effect: Effect
+    events: tuple
+    features: tuple
+    reason: str
+    registries: tuple = REGISTRIES
+
+
+DURABLE = ("DURABLE_GRAIN", "IDEMPOTENCY_KEY", "DURABLE_MESSAGE", "REMINDER", "TIME_TO_LIVE", "ACTIVITY", "INDEX", "PROJECTION", "FOLLOWER", "FLOW")
+# The probes of these features need a spawned actor.
+SPAWNED = ("ACTOR", "SINGLETON", "TOPIC", "STREAM", "FLOW", "REPLICATED_DATA")
+FAILOVERS = ("kill", "power-off", "freeze", "partition", "majority-lost", "etcd-cut")
+FULL_STOPS = ("long-outage", "full-restart", "restore")
+SHUTDOWNS = ("rolling-update", "rollback", "scaling")
+
+EXCUSES = (
+    Excuse(Effect.RESETS, FAILOVERS + FULL_STOPS, ("ACTOR", "SINGLETON", "GRAIN", "EAGER_GRAIN"),
+           "State in memory is lost with its node. Keep what matters in a durable grain."),
+    Excuse(Effect.RESETS, ("drain", "move", *SHUTDOWNS), ("GRAIN", "EAGER_GRAIN"),
+           "A grain that is not durable begins with an empty state on its new node."),
+    Excuse(Effect.RESETS, SHUTDOWNS, ("SINGLETON",), "A singleton stops with its node, and starts on another without a snapshot."),
+    Excuse(Effect.RESETS, FULL_STOPS, ("REPLICATED_DATA",),
+           "Replicated data outlasts a stop of all nodes only with `replication.snapshot-interval`."),
+    Excuse(Effect.RESETS, ("restore",), DURABLE, "A restore loses the changes after the backup. All earlier ones must be there."),
+    Excuse(Effect.WAITS, ("database-down",), DURABLE, "Nothing can be committed without the database."),
+    Excuse(Effect.WAITS, ("etcd-down",), FEATURES, "A node that cannot renew its lease pauses its actors.", ("etcd",)),
+    Excuse(Effect.WAITS, ("partition",), FEATURES,
+           "A node that reaches etcd keeps its actors, although the other nodes cannot call them.", ("etcd",)),
+    Excuse(Effect.WAITS, ("majority-lost",), FEATURES,
+           "One node of three has no quorum. It cannot tell the failure from a partition, because the database does not act as an arbiter."),
+    Excuse(Effect.ENDS, FULL_STOPS, (*SPAWNED, "EAGER_GRAIN"),
+           "The map is in the memory of the nodes, so it forgets the spawned actors and eager grains. "
+           "[Start them with the node](../operations/running-a-node.md#actors-that-start-with-the-node).", ("map",)),
+)
+
+
+def excuses(registry, *events):
+    return [excuse for excuse in EXCUSES if registry in excuse.registries and set(events) & set(excuse.events)]
+
+
+def excused(effect, registry, *events):
+    """Returns the features on which one of the events may have that effect."""
+    return {feature for excuse in excuses(registry, *events) if excuse.effect == effect for feature in excuse.features}

@@ -1,0 +1,140 @@
+"""The clients of the application's probes. application/whole.proto describes the requests and the readings."""
+import datetime
+import http.client
+import re
+import threading
+import time
+
+from support import build
+from support.admin import request
+from support.api import Api
+from support.followers import Follower
+from support.waiting import eventually
+from whole.deployment import API_PORT, BIG, EVENT_RETENTION
+
+FEATURES = tuple(re.findall(r"^  ([A-Z_]+) = \d+;", (build.SOURCE / "tests/whole/application/whole.proto").read_text(), re.MULTILINE))
+TIMEOUT = 10
+WEIGHT = 101
+
+
+class NoProgress(Exception):
+    """A use of a feature has failed, which by itself breaks no rule."""
+
+
+def ask_prober(member, message_type, **message):
+    node = member.node
+    status, document = request(node, "POST", f"/v1/grains/whole.prober/{member.name}-{node.process.pid}/ask",
+                               {"type": message_type, "message": message, "timeoutMs": 1000 * TIMEOUT}, TIMEOUT)
+    if status != 200:
+        raise NoProgress(f"{status} {document['detail'] if document else ''}")
+    return document["message"]
+
+
+def start_application(member):
+    """Spawns the actors and activates the eager grains, unless they run."""
+    def attempt():
+        try:
+            ask_prober(member, "whole.Setup")
+        except NoProgress as error:
+            raise AssertionError(error) from error
+    eventually(attempt)
+
+
+def configure(member):
+    """Makes the decisions of an operator. No event is a reason to make them again."""
+    def command(*words):
+        result = member.node.try_ctl(*words)
+        assert result.returncode == 0 or "exists" in result.stderr, result.stderr
+
+    eventually(lambda: command("placement", "set", "--kind=whole.placed", "--role=big"))
+    eventually(lambda: command("node", "set", BIG, f"--weight={WEIGHT}"))
+    eventually(lambda: command("schedule", "create", "whole.witness/schedule", "--every=2s", "--ref=beat", "--type=whole.Beat", "--json={}"))
+
+
+class Probe:
+    """Uses one feature, and reports each result to the judge."""
+
+    def __init__(self, feature, run):
+        self.feature, self.run = feature, run
+        self.round = 0
+        # Guards `last`, which is all that the client remembers.
+        self.lock, self.last = threading.Lock(), {}
+
+    def use(self, member):
+        judge, begin = self.run.judge, time.monotonic()
+        with self.lock:
+            try:
+                progress, goal = self.read(member)
+                judge.note_reading(self.feature, member.name, begin, time.monotonic(), progress, goal)
+            except NoProgress as error:
+                judge.note_error(self.feature, member.name, str(error))
+
+    def read(self, member):
+        """Returns the progress and the goal."""
+        self.round += 1
+        self.last["reading"] = reading = ask_prober(
+            member, "whole.Probe", feature=self.feature, round=self.round, last=self.last.get("reading", {}),
+            keepsMemory=self.run.keeps_memory(self.feature))
+        self.require(not reading.get("violation"), reading.get("violation"))
+        return int(reading.get("progress", 0)), int(reading.get("goal", 0))
+
+    def require(self, holds, violation):
+        if not holds:
+            self.run.judge.note_violation(self.feature, violation)
+
+
+class RuleProbe(Probe):
+    """During an event, the grain may run anywhere. At other times, the operator's decisions must be in force."""
+
+    def read(self, member):
+        result = super().read(member)
+        if not self.run.is_disturbed:
+            if (node := self.last["reading"]["instance"]["node"]) != BIG:
+                raise NoProgress(f"the grain was activated on {node}")
+            if (weight := (member.get(f"/v1/nodes/{BIG}") or {}).get("weight")) != WEIGHT:
+                raise NoProgress(f"{BIG} has the weight {weight}")
+        return result
+
+
+class ImpatientApi(Api):
+    def connect(self):
+        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=TIMEOUT / 2)
+
+
+class FollowerProbe(Probe):
+    """Also follows the events over HTTP. Like a browser, it keeps its connection until that fails."""
+    follower = None
+
+    def read(self, member):
+        progress, goal = super().read(member)
+        try:
+            self.follower = self.follower or self.connect(member)
+            while self.last.get("number", 0) < goal:
+                self.receive()
+        except (OSError, http.client.HTTPException, NoProgress) as error:
+            if self.follower:
+                self.follower.close()
+            self.follower = None
+            raise NoProgress(f"over HTTP: {error}") from error
+        return progress, goal
+
+    def connect(self, member):
+        try:
+            with member.host.entered():
+                return Follower(ImpatientApi(API_PORT), "whole.source/FOLLOWER", last_id=self.last.get("id", ""))
+        except Follower.Refused as refusal:
+            if refusal.status == 410:
+                self.require(time.time() - self.last["recorded"] >= EVENT_RETENTION, "an event has expired early")
+                self.last.update(id="", number=0)
+            raise NoProgress(refusal) from refusal
+
+    def receive(self):
+        event, previous = self.follower.next(), self.last.get("number")
+        if not event or "number" not in event:
+            raise NoProgress(f"the stream has ended with {event}")
+        self.require(not previous or event["number"] == previous + 1, f"event {event['number']} has followed {previous}")
+        self.last.update(id=self.follower.last_id, number=event["number"], recorded=datetime.datetime.fromisoformat(event["time"]).timestamp())
+
+
+def make_probes(run):
+    return [{"PLACEMENT_RULE": RuleProbe, "FOLLOWER": FollowerProbe}.get(feature, Probe)(feature, run) for feature in FEATURES]

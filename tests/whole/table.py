@@ -1,0 +1,48 @@
+"""PYTHONPATH=tests /usr/bin/python3 -m whole.table
+
+Writes the tables of features by events into the documentation, from the lists that test_whole.py runs and enforces.
+"""
+from support import build
+from whole.deployment import REGISTRIES
+from whole.events import EVENTS
+from whole.exceptions import EXCUSES, Effect, excuses
+from whole.probes import FEATURES
+
+PAGE = build.SOURCE / "docs/reference/features-and-events.md"
+MARK = "<!-- tests/whole/table.py generates the rest of this page. -->\n"
+
+
+def table(heading, rows):
+    return "\n".join(f"| {' | '.join(row)} |" for row in (heading, ["---"] * len(heading), *rows))
+
+
+def label(excuse):
+    return f"{excuse.effect.name.lower()} ({EXCUSES.index(excuse) + 1})"
+
+
+def cell(event, feature):
+    """Names the registry if an exception applies to only one."""
+    found = {excuse: None for registry in REGISTRIES for excuse in excuses(registry, event.name) if feature in excuse.features}
+    return ", ".join(("" if set(event.registries) <= set(excuse.registries) else f"`{excuse.registries[0]}`: ") + label(excuse)
+                     for excuse in found) or "✓"
+
+
+def sections():
+    yield table(["Cell", "Meaning"], [["✓", "The feature keeps its guarantees, and works during and after the event."],
+                                      *([effect.name.lower(), effect.value] for effect in Effect)])
+    for group in dict.fromkeys(event.group for event in EVENTS.values()):
+        events = [event for event in EVENTS.values() if event.group == group]
+        yield f"## {group}"
+        yield "\n".join(f"- **{event.name}**: {event.description}" for event in events)
+        yield table(["Feature", *(event.name for event in events)],
+                    [[feature.replace("_", " ").capitalize(), *(cell(event, feature) for event in events)] for feature in FEATURES])
+    yield "## Reasons for the exceptions"
+    yield "\n".join(f"{number}. {excuse.reason}" for number, excuse in enumerate(EXCUSES, 1))
+
+
+def page():
+    return PAGE.read_text(encoding="utf-8").partition(MARK)[0] + MARK + "\n" + "\n\n".join(sections()) + "\n"
+
+
+if __name__ == "__main__":
+    PAGE.write_text(page(), encoding="utf-8")
