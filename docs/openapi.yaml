@@ -618,18 +618,14 @@ components:
         minAgeMs: {type: integer, minimum: 0, maximum: 4294967295, default: 60000, description: actors that have started or moved within this time are skipped}
         concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
     PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash, default]}, role: {type: string}, exclude: {type: array, items: {type: string}}, reset: {type: array, items: {enum: [strategy, role, exclude]}}, force: {type: boolean}}}
-    PinRequest: {type: object, required: [node], properties: {node: {type: string}}}
-    PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash]}, role: {type: string}, exclude: {type: array, items: {type: string}}}}
     PinRequest: {type: object, required: [node], properties: {node: {type: string}, force: {type: boolean, description: pin it even if the node lacks its kind or role}}}
     Placement:
       type: object
       required: [kind, scope, strategy]
       properties:
         kind: {const: Placement}
-        scope: {type: string, description: "a kind, default, actor/NAME for a pin, weight/NODE, cordon/NODE or schedule/REF"}
+        scope: {type: string, description: "a kind, default, actor/NAME or grain/KIND/NAME for a pin, weight/NODE, cordon/NODE or schedule/REF"}
         strategy: {type: string, examples: [rr, random, local, least-load, weighted, hash, pin, weight, cordon, schedule]}
-        scope: {type: string, description: "a kind, default, or actor/NAME or grain/KIND/NAME for a pin"}
-        strategy: {type: string, examples: [rr, random, local, least-load, weighted, hash, pin]}
         role: {type: string}
         exclude: {type: array, items: {type: string}}
         node: {type: string, description: "of a pin, a weight or a cordon"}
