@@ -81,6 +81,8 @@ TEST_CASE_FIXTURE(Survivor, "work resumes on one node at a time, and alone if th
   CHECK(messages().size() == 100);
   quarantine.note_end({"other", 1});
   kit.advance(4s);
+  CHECK(messages().size() == 1);
+  kit.advance(kHoldOff + storage::kWakeInterval);
   CHECK(messages().empty());
   CHECK(blamed == std::vector<std::string>{"grain/sleeper/7"});
 }
@@ -91,7 +93,7 @@ TEST_CASE_FIXTURE(Survivor, "a projection is not blamed if all nodes die while t
   CHECK(blamed.empty());
   for (const char* const node : {"a", "b", "c"}) in_registry.add(note_of(node, resumed, true));
   quarantine.merge(CrashLog::decode(in_registry.encode()));
-  CHECK(quarantine.verdicts().empty());
+  CHECK(quarantine.admit("grain/idle/main").has_value());
   CHECK(quarantine.suspects().may_contain("grain/idle/main"));
 }
 

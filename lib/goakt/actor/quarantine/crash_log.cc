@@ -186,9 +186,12 @@ std::vector<Verdict> CrashLog::verdicts(const std::string& here, WallTime now) c
     if (!verdict.until || *verdict.until > now) found.push_back(std::move(verdict));
   };
   for (const CrashNote& note : notes_) {
-    if (note.has_ended && note.takeovers != 0 && !note.are_takeovers_released)
+    if (note.has_ended && (note.takeovers != 0 || !note.resumed.empty()) &&
+        !note.are_takeovers_released)
       add_verdict({Scope::takeovers, node_name_of(note),
-                   end_of_takeover_delay(note, note.takeovers, here), note});
+                   note.takeovers != 0 ? end_of_takeover_delay(note, note.takeovers, here)
+                                       : end_of_hold_off(note, here),
+                   note});
     if (counts_for_actor(note)) {
       std::optional<WallTime> until;
       if (!is_repeated(note, counts_for_actor)) until = end_of_hold_off(note, here);

@@ -134,7 +134,7 @@ Status Quarantine::admit_taken_over(const NodeProcess& process, std::uint32_t co
   MutexLock lock(mutex_);
   for (const Verdict& verdict : *verdicts_)
     if (verdict.scope == Verdict::Scope::takeovers && verdict.note.process == process &&
-        time >= verdict.note.takeovers_since &&
+        verdict.note.takeovers != 0 && time >= verdict.note.takeovers_since &&
         clock_.wall() < end_of_takeover_delay(verdict.note, count, store_.here))
       return unexpected(verdict.error());
   return {};

@@ -42,6 +42,9 @@ constexpr auto kFirstAttemptCheck = std::chrono::milliseconds(2);
 Status admit_attempt(const System& system, const GrainId& id) {
   if (system.pause.has_begun()) return fail(ErrorCode::held_off);
   GOAKT_CHECK(state_client(*system.facade)->health());
+  // Suspects may have ended two nodes already, so the second one should be back first.
+  for (const Verdict& verdict : quarantine_of(*system.facade).verdicts())
+    if (verdict.note.resumed.may_contain(id.text())) return unexpected(verdict.error());
   return admit_activation(*grains_of(system).find_kind(id.kind()), id, {});
 }
 
