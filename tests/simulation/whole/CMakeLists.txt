@@ -8,6 +8,16 @@ goakt_protobuf(goakt_simulation_whole ${application}/whole.proto)
 goakt_link(test_sim_whole server)  # for its findings
 goakt_sweep(sim.whole.messages whole 100 --messages)
 
+# Each rule finds these by itself.
+goakt_planted_fault(flow-without-keys remote/reliable/consumer_endpoint.cc
+  "key_of(delivery().peer, current_->received.id)" "std::string()" --safety)
+goakt_planted_fault(outbox-stays-without-database cluster/placement/io/evacuator.cc
+  "flow.needs_database" "false" --recovery)
+goakt_planted_fault(eager-grain-given-up-silently cluster/placement/grain_keeper.cc
+  "settled && !kept.is_outdated" "true" --honesty)
+goakt_planted_fault(drain-counts-departures cluster/placement/grain_keeper.cc
+  "cause == Cause::displaced" "false" --honesty)
+
 # Connections that break.
 set(receiver remote/internal/handlers/message_requests.cc)
 goakt_planted_fault(older-connection-accepted ${receiver}

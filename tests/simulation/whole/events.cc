@@ -34,7 +34,8 @@ class BrokenConnections final : public goakt::testkit::ConnectionFaults {
 
   Write on_write(Machine from, Machine to, std::string_view bytes) override {
     goakt::Rng& random = world_.random();
-    if ((from != node_ && to != node_) || world_.clock().now() >= end_ || !random.chance(0.15)) return {};
+    if ((from != node_ && to != node_) || world_.clock().now() >= end_ || !random.chance(0.15))
+      return {};
     if (random.chance(0.2)) return {.stall = up_to(world_, kLongestStall)};
     return {.reset_after = random.chance(0.5) ? bytes.size() : random.below(bytes.size())};
   }
@@ -60,6 +61,7 @@ std::span<const Event> Events::all() {
       {"machine-lost", failure, &Events::lose_machine},
       {"freeze", failure, &Events::freeze},
       {"partition", disturbance, &Events::partition},
+      {"lasting-split", failure, &Events::split},
       {"isolation", failure, &Events::isolate},
       {"connections", disturbance, &Events::break_connections},
       {"registry-one", failure, &Events::cut_one<kRegistryServer>},
@@ -84,7 +86,7 @@ bool Events::keep_memory() const {
 }
 
 bool Events::are_operations() const {
- return keep_memory() && first_.nature == Event::Nature::operation;
+  return keep_memory() && first_.nature == Event::Nature::operation;
 }
 
 void Events::prepare() {
@@ -103,7 +105,8 @@ void Events::run() {
   world_.after(onset + up_to(world_, kGaps[world_.random().below(kGaps.size())]),
                [=, this] { begin(second_, hold); });
   for (int steps = 0; hold.use_count() > 1; ++steps) {
-    if (steps == 200 || !world_.run_until([&] { return !agenda_.empty() || hold.use_count() == 1; }, 10min))
+    if (steps == 200 ||
+        !world_.run_until([&] { return !agenda_.empty() || hold.use_count() == 1; }, 10min))
       cluster_.fail("the events do not end");
     if (agenda_.empty()) break;
     agenda_.front()();
@@ -161,9 +164,8 @@ void Events::kill(Machine node, const Hold& hold) {
 // Unlike after a kill, nothing resets the connections.
 void Events::lose_machine(Machine node, const Hold& hold) {
   strike(node, hold, [=, this] {
-    for (const auto& [a, b] : links_to_nodes(node)) world_.disconnect(a, b);
+    split(node, hold);
     deployment_.process(node).crash();
-    retire(node, hold);
   });
 }
 
@@ -181,6 +183,11 @@ void Events::partition(Machine node, const Hold& hold) {
   cut(links_to_nodes(node), hold);
 }
 
+void Events::split(Machine node, const Hold& hold) {
+  for (const auto& [a, b] : links_to_nodes(node)) world_.disconnect(a, b);
+  retire(node, hold);
+}
+
 void Events::isolate(Machine node, const Hold& hold) {
   Links links = links_to_nodes(node);
   links.emplace_back(node, kServers);
@@ -189,7 +196,8 @@ void Events::isolate(Machine node, const Hold& hold) {
 
 void Events::break_connections(Machine node, const Hold& hold) {
   const Duration time = up_to(world_, 8s);
-  world_.set_connection_faults(std::make_shared<BrokenConnections>(world_, node, deployment_.now() + time));
+  world_.set_connection_faults(
+      std::make_shared<BrokenConnections>(world_, node, deployment_.now() + time));
   world_.after(time + BrokenConnections::kLongestStall, [hold] {});
 }
 
@@ -247,7 +255,8 @@ void Events::start(Machine node, const Hold& hold, const Step& then) {
 
 void Events::scale_out(Machine, const Hold& hold) {
   // It includes the rebalance after cluster.grain-rebalance-delay.
-  operate({}, hold, [=, this] { start(cluster_.size(), hold, [=, this] { world_.after(16s, [hold] {}); }); });
+  operate({}, hold,
+          [=, this] { start(cluster_.size(), hold, [=, this] { world_.after(16s, [hold] {}); }); });
 }
 
 void Events::scale_in(Machine node, const Hold& hold) {
@@ -277,13 +286,13 @@ void Events::restart_all(Machine, const Hold& hold) {
 void Events::restart_without_registry(Machine, const Hold& hold) {
   take_all_down({}, hold, [=, this] {
     deployment_.site.servers.clear_registry();
-    start_application(hold);
+    start_application(30, hold);
   });
 }
 
-void Events::start_application(const Hold& hold) {
+void Events::start_application(int attempts, const Hold& hold) {
   operate(3s, hold, [=, this] {
-    if (!deployment_.start_application()) start_application(hold);
+    if (!deployment_.start_application() && attempts > 1) start_application(attempts - 1, hold);
   });
 }
 
@@ -299,7 +308,8 @@ void Events::suffer_outage(Machine, const Hold& hold) {
 std::vector<goakt::GrainId> Events::eager_grains_of(Machine node) {
   std::vector<goakt::GrainId> grains;
   for (int i = 0; i < whole::kEagerGrains; ++i)
-    if (const goakt::GrainId grain(whole::kEagerKind, std::to_string(i)); cluster_.node_of(grain) == node)
+    if (const goakt::GrainId grain(whole::kEagerKind, std::to_string(i));
+        cluster_.node_of(grain) == node)
       grains.push_back(grain);
   return grains;
 }
@@ -327,7 +337,8 @@ void Events::replace(std::vector<std::pair<Machine, std::string>> versions, cons
     if (are_operations() && std::ranges::any_of(deployment_.serving(), is_updated))
       for (const goakt::GrainId& grain : grains)
         if (!is_updated(cluster_.node_of(grain)))
-          deployment_.verdict.violate(kSafety, whole::EAGER_GRAIN, grain.text() + " has not moved to an updated node");
+          deployment_.verdict.violate(kSafety, whole::EAGER_GRAIN,
+                                      grain.text() + " has not moved to an updated node");
     deployed[node] = {version, deployment_.site.plugin};
     start(node, hold, [=, this] { world_.after(2s, [=, this] { replace(versions, hold); }); });
   });
@@ -353,16 +364,20 @@ void Events::follow_drain(Machine node, const goakt::operations::OperationPtr& o
   if (!cluster_.is_up(node)) return retire(node, hold);
   for (Machine other = 0; other < cluster_.size(); ++other)
     if (other != node && cluster_.is_up(other))
-      std::erase_if(awaited, [&](const auto& grain) { return cluster_.node(other).is_active(grain); });
+      std::erase_if(awaited,
+                    [&](const auto& grain) { return cluster_.node(other).is_active(grain); });
   if (!operation->has_finished())
-    return world_.after(awaited.empty() ? 100ms : 2ms, [=, this] { follow_drain(node, operation, awaited, hold); });
+    return world_.after(awaited.empty() ? 100ms : 2ms,
+                        [=, this] { follow_drain(node, operation, awaited, hold); });
   const goakt::operations::OperationState state = operation->status().state;
   note(node, "the drain has ended: " + std::string(to_string(state)));
   if (state != goakt::operations::OperationState::succeeded) return;
   for (const goakt::GrainId& grain : awaited)
-    deployment_.verdict.violate(kHonesty, whole::EAGER_GRAIN, "a drain has succeeded, but " + grain.text() + " has not arrived");
+    deployment_.verdict.violate(kHonesty, whole::EAGER_GRAIN,
+                                "a drain has succeeded, but " + grain.text() + " has not arrived");
   if (cluster_.node_of("parent") == node)
-    deployment_.verdict.violate(kHonesty, whole::ACTOR, "a drain has succeeded, but has left an actor");
+    deployment_.verdict.violate(kHonesty, whole::ACTOR,
+                                "a drain has succeeded, but has left an actor");
 }
 
 }  // namespace sim::features

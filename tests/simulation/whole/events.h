@@ -38,8 +38,8 @@ struct Event {
 
 // Lets events happen to a deployment, at the same time if they overlap.
 //
-// Faults strike at any moment. The steps of the operator, such as a start or a stop, block while the
-// world runs, so they take turns.
+// Faults strike at any moment. The steps of the operator, such as a start or a stop, block while
+// the world runs, so they take turns.
 class Events {
  public:
   static std::span<const Event> all();
@@ -66,6 +66,7 @@ class Events {
   void lose_machine(Machine node, const Hold& hold);
   void freeze(Machine node, const Hold& hold);
   void partition(Machine node, const Hold& hold);
+  void split(Machine node, const Hold& hold);
   void isolate(Machine node, const Hold& hold);
   void break_connections(Machine node, const Hold& hold);
   template <Machine kServer>
@@ -93,9 +94,10 @@ class Events {
   void retire(Machine node, const Hold& hold);
   void stop(Machine node);
   // Tries again after a failure, as a service manager does.
-  void start(Machine node, const Hold& hold, const Step& then = [] {});
+  void start(
+      Machine node, const Hold& hold, const Step& then = [] {});
   void take_all_down(Duration time, const Hold& hold, const Step& meanwhile);
-  void start_application(const Hold& hold);
+  void start_application(int attempts, const Hold& hold);
   // Replaces the processes of the nodes with those versions, one after the other.
   void replace(std::vector<std::pair<Machine, std::string>> versions, const Hold& hold);
   std::vector<goakt::GrainId> eager_grains_of(Machine node);
@@ -109,7 +111,7 @@ class Events {
   const Event& first_;
   const Event& second_;
   const TimePoint born_ = deployment_.now();
-  std::deque<Step> agenda_;         // the steps of the operator that are due
+  std::deque<Step> agenda_;  // the steps of the operator that are due
 };
 
 }  // namespace sim::features

@@ -10,17 +10,23 @@ namespace sim::features {
 
 namespace {
 
-// A violation that an event is known to cause.
+// A rule that an event is known to violate.
 struct Exception {
-  whole::Feature feature;
   std::string_view event;
-  std::string_view what;  // a part of Violation::what
+  std::string_view rule;
   std::string_view reason;
 };
 
 constexpr auto kExceptions = std::to_array<Exception>({
-    {whole::ACTOR, "", "", ""},
+    {"lasting-split", kRecovery,
+     "A node that reaches etcd keeps its actors, although no other node can call them."},
 });
+
+// The runs do not demand these, so they cause no violations.
+constexpr std::string_view kInherent =
+    "State in memory is lost with its node. After empty-registry, the application starts its "
+    "spawned actors and eager grains again. After long-outage, a follower may be told that its "
+    "cursor has expired.";
 
 }  // namespace
 
@@ -30,18 +36,18 @@ std::string feature_name(int feature) {
   return name;
 }
 
-std::vector<Violation> Table::add(const Event& first, const Event& second, std::vector<Violation> violations) {
+std::vector<Violation> Table::add(const Event& first, const Event& second,
+                                  std::vector<Violation> violations) {
   ++runs_[first.name];
   if (&second != &first) ++runs_[second.name];
   for (std::size_t i = 0; i < kExceptions.size(); ++i) {
     const Exception& known = kExceptions[i];
-    const auto is_known = [&](const Violation& one) {
-      return one.feature == known.feature && one.what.find(known.what) != std::string::npos;
-    };
     if (known.event != first.name && known.event != second.name) continue;
-    if (std::erase_if(violations, is_known) == 0) continue;
-    ++expected_[i];
-    cells_.try_emplace({known.feature, known.event}, "(" + std::to_string(i + 1) + ")");
+    const auto is_known = [&](const Violation& one) { return one.rule == known.rule; };
+    for (const Violation& one : violations)
+      if (is_known(one))
+        cells_.try_emplace({one.feature, known.event}, "(" + std::to_string(i + 1) + ")");
+    if (std::erase_if(violations, is_known) > 0) ++expected_[i];
   }
   for (const Violation& violation : violations)
     for (const Event* event : {&first, &second}) cells_[{violation.feature, event->name}] = "FAILS";
@@ -63,8 +69,10 @@ void Table::print(std::ostream& out) const {
       return cell == cells_.end() ? "ok" : cell->second;
     });
   print_row("runs", [&](std::string_view event) { return runs_.at(event); });
+  out << "\n" << kInherent << "\n";
   for (const auto& [i, runs] : expected_)
-    out << "\n(" << i + 1 << ") Expected, and seen in " << runs << " of the runs. " << kExceptions[i].reason << "\n";
+    out << "\n(" << i + 1 << ") Expected, and seen in " << runs << " of the runs. "
+        << kExceptions[i].reason << "\n";
 }
 
 }  // namespace sim::features

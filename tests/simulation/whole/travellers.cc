@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <sstream>
 #include <string_view>
 #include <utility>
 
@@ -16,16 +17,17 @@ using namespace std::chrono_literals;
 
 class Travellers::Traveller final : public goakt::Actor {
  public:
-  explicit Traveller(Travellers* all) : all_(*all) {}
+  Traveller(Travellers* all, int process) : all_(*all), process_(process) {}
 
   std::optional<std::string> save_snapshot() const override {
-    return std::to_string(handled_) + " " + name_;
+    return std::to_string(handled_) + " " + name_ + " " + std::to_string(process_);
   }
 
   goakt::Status restore_snapshot(std::string_view snapshot) override {
-    handled_ = std::stoul(std::string(snapshot));
-    Itinerary& own = all_.actors_.at(std::string(snapshot.substr(snapshot.find(' ') + 1)));
-    if (!std::exchange(own.refuses_to_arrive, false)) return {};
+    int source = 0;
+    std::istringstream(std::string(snapshot)) >> handled_ >> name_ >> source;
+    if (source == process_ || !std::exchange(all_.actors_.at(name_).refuses_to_arrive, false))
+      return {};
     return goakt::fail("sim.Refused", "it does not start here");
   }
 
@@ -43,12 +45,16 @@ class Travellers::Traveller final : public goakt::Actor {
     Itinerary& own = all_.actors_.at(name_);
     all_.require(instance_ >= std::exchange(own.last_instance, instance_), name_, "runs twice");
     all_.require(!std::exchange(tell.is_handled, true), name_, "has handled a tell twice");
-    all_.require(++handled_ == ++own.handled || !all_.promises_.keeps_memory, name_, "has lost state without a failure");
-    all_.require(id >= std::exchange(own.last_tell[tell.sender], id) || !all_.promises_.keeps_messages, name_, "has got tells out of order");
+    all_.require(++handled_ == ++own.handled || !all_.promises_.keeps_memory, name_,
+                 "has lost state without a failure");
+    all_.require(
+        id >= std::exchange(own.last_tell[tell.sender], id) || !all_.promises_.keeps_messages,
+        name_, "has got tells out of order");
     own.caught_up_with = std::max(own.caught_up_with, tell.sent);
   }
 
   Travellers& all_;
+  const int process_;
   std::string name_;
   int instance_ = 0;
   std::size_t handled_ = 0;
@@ -79,7 +85,7 @@ class Travellers::Sender final : public goakt::Actor {
 };
 
 void Travellers::register_kinds(goakt::Plugin& plugin) {
-  plugin.actor<Traveller>(Traveller::kind, {.long_lived = true}, this);
+  plugin.actor<Traveller>(Traveller::kind, {.long_lived = true}, this, ++processes_);
   plugin.grain<Sender>({}, this);
 }
 
@@ -88,7 +94,8 @@ bool Travellers::spawn(Deployment& deployment) {
   return std::ranges::all_of(actors_, [&](const auto& actor) {
     const std::vector<Machine> nodes = deployment.serving();
     if (nodes.empty()) return false;
-    const auto pid = deployment.cluster.node(nodes[0]).system().spawn_on(actor.first, Traveller::kind);
+    const auto pid =
+        deployment.cluster.node(nodes[0]).system().spawn_on(actor.first, Traveller::kind);
     return pid || pid.error().is(goakt::ErrorCode::actor_already_exists);
   });
 }
@@ -124,12 +131,15 @@ void Travellers::move(const std::string& name) {
   const Machine target = nodes[random.below(nodes.size())];
   Itinerary& own = actors_.at(name);
   own.refuses_to_arrive = random.chance(0.25);
-  deployment_->verdict.note(name + " is to move to n" + std::to_string(target) + (own.refuses_to_arrive ? ", in vain" : ""));
-  deployment_->process(*source).move({name}, target, [this, name, &own, before = own.instances](const auto& results) {
-    own.refuses_to_arrive = false;
-    if (results && results->at(0) && own.instances == before)
-      deployment_->verdict.violate(kHonesty, whole::ACTOR, "a move has succeeded, but " + name + " has not arrived");
-  });
+  deployment_->verdict.note(name + " is to move to n" + std::to_string(target) +
+                            (own.refuses_to_arrive ? ", in vain" : ""));
+  deployment_->process(*source).move(
+      {name}, target, [this, name, &own, before = own.instances](const auto& results) {
+        own.refuses_to_arrive = false;
+        if (results && results->at(0) && own.instances == before)
+          deployment_->verdict.violate(kHonesty, whole::ACTOR,
+                                       "a move has succeeded, but " + name + " has not arrived");
+      });
 }
 
 void Travellers::settle() {
@@ -138,11 +148,13 @@ void Travellers::settle() {
 
 void Travellers::finish() {
   for (const auto& actor : actors_)
-    if (!deployment_->world.run_until([&] { return actor.second.caught_up_with >= settled_; },
-                                      std::max<Duration>(settled_ + kPatience - deployment_->now(), {})))
+    if (!deployment_->world.run_until(
+            [&] { return actor.second.caught_up_with >= settled_; },
+            std::max<Duration>(settled_ + kPatience - deployment_->now(), {})))
       deployment_->verdict.violate(kRecovery, whole::ACTOR, actor.first + " gets no tells");
   if (!promises_.keeps_messages) return;
-  for (const Tell& tell : tells_) require(tell.is_handled || tell.sent >= settled_, "a tell", "is lost without a fault");
+  for (const Tell& tell : tells_)
+    require(tell.is_handled || tell.sent >= settled_, "a tell", "is lost without a fault");
 }
 
 void Travellers::require(bool holds, const std::string& subject, const char* violation) {

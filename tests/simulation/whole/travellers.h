@@ -67,6 +67,7 @@ class Travellers {
   Promises promises_;
   std::map<std::string, Itinerary> actors_{{"traveller-0", {}}, {"traveller-1", {}}};
   std::vector<Tell> tells_;
+  int processes_ = 0;
   int senders_ = 0;
   goakt::TimePoint settled_ = goakt::TimePoint::max();
 };
