@@ -50,9 +50,9 @@ class Member:
 class Deployment(contextlib.ExitStack):
     """Two events can use it at once, each on its own thread."""
 
-    def __init__(self, folder, registry):
+    def __init__(self, folder, registry, *flags):
         super().__init__()
-        self.folder, self.registry = folder, registry
+        self.folder, self.registry, self.flags = folder, registry, flags
         first, second, third, *self.hosts = self.enter_context(Network(3 + len(NAMES) + 2)).hosts
         self.primary = self.enter_context(Postgres(folder, name="first", host=first))
         self.standby = self.enter_context(Postgres(folder, name="second", host=second, standby_of=self.primary))
@@ -75,7 +75,7 @@ class Deployment(contextlib.ExitStack):
             f"--remoting.bind={member.host.address}", "--remoting.insecure=true", f"--api.listen=127.0.0.1:{API_PORT}",
             "--discovery.static.hosts=" + ",".join(f"{each.host.address}:3322" for each in self.members),
             "--state.engine=postgres", f"--state.postgres.url={url_of(self.primary, self.standby)}",
-            f"--state.event-retention={EVENT_RETENTION}s", "--shutdown.drain-timeout=20s", preexec_fn=member.host.enter))
+            f"--state.event-retention={EVENT_RETENTION}s", "--shutdown.drain-timeout=20s", *self.flags, preexec_fn=member.host.enter))
 
     def supervise(self):
         """Starts the nodes that have ended, as a service manager does. A crash fails the test."""

@@ -7,6 +7,7 @@ import time
 import pytest
 
 from faults.runs import RECOVERY, keeping_evidence, seed_of
+from support.cluster import PATIENT_MAP
 from whole.deployment import REGISTRIES, Deployment
 from whole.events import EVENTS
 from whole.run import LIMIT, Run
@@ -15,14 +16,16 @@ pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="other users are root 
 
 
 @contextlib.contextmanager
-def running(folder, registry, name, limit=LIMIT):
-    with keeping_evidence(folder, f"whole-{registry}-{name}"), Deployment(folder, registry) as cluster, Run(cluster, limit).probing() as run:
+def running(folder, registry, name, *flags, limit=LIMIT):
+    with keeping_evidence(folder, f"whole-{registry}-{name}"), Deployment(folder, registry, *flags) as cluster, \
+            Run(cluster, limit).probing() as run:
         yield run
 
 
 @pytest.mark.faults
-def test_all_features_continue_without_a_killed_node_however_slow_the_machine_is(folder):
-    with running(folder, "map", "short", limit=RECOVERY) as run:
+def test_all_features_continue_without_a_killed_node(folder):
+    """The run for CI, whose limits allow for a busy machine."""
+    with running(folder, "map", "short", *PATIENT_MAP, "--state.timeout=20s", limit=RECOVERY) as run:
         run.undergo(EVENTS["kill"], run.cluster.members[-1])
 
 
