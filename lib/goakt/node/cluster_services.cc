@@ -35,6 +35,7 @@
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/internal/clustering.h"
+#include "goakt/node/internal/paused_members.h"
 #include "goakt/node/internal/rules_backup.h"
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
@@ -91,13 +92,13 @@ void give_up_name(ActorSystem& system, const std::string& name) {
   if (const Pid actor = starting ? starting : local_actors.find({}, name)) stop_on_this_node(actor);
 }
 
-// A machine that fails resets no connection, so its callers would wait for their timeouts.
-void fail_calls_to(ActorSystem& system, const cluster::MembershipEvent& failed) {
+// Neither a machine that fails nor a node that pauses resets its connections, so its callers would
+// wait for their timeouts.
+void fail_calls_to(ActorSystem& system, const NodeAddress& member, const std::string& why) {
   const auto client = remote::ClientRemoteNodes::client_of(system);
-  const auto node = parse_host_port(failed.remoting.text());
+  const auto node = parse_host_port(member.text());
   if (!client || !node) return;
-  client->fail_open_calls(
-      *node, Error(ErrorCode::connection_lost, "the member " + failed.name + " has failed"));
+  client->fail_open_calls(*node, Error(ErrorCode::connection_lost, "the member " + why));
 }
 
 NodeMeta describe_system(ActorSystem& system, const config::Settings& settings) {
@@ -155,7 +156,7 @@ void report_membership(ActorSystem& system, const cluster::MembershipEvent& even
   const RemoteAccess runtime(system);
   if (event.kind == Kind::left || event.kind == Kind::failed)
     runtime.handles().node_left(event.remoting.text());
-  if (event.kind == Kind::failed) fail_calls_to(system, event);
+  if (event.kind == Kind::failed) fail_calls_to(system, event.remoting, event.name + " has failed");
   const WallTime now = runtime.clock().wall();
   switch (event.kind) {
     case Kind::joined:
@@ -486,7 +487,14 @@ void ClusterServices::start_placement() {
   else
     placer_->open({environment_.members, environment_.client});
   report_status();
-  post_repeatedly(environment_.bulk, cluster::kStatusInterval, [this] { report_status(); });
+  const auto paused = std::make_shared<PausedMembers>();
+  post_repeatedly(environment_.bulk, cluster::kStatusInterval, [this, paused] {
+    report_status();
+    if (is_closed_) return;
+    for (const auto& member : paused->update(*environment_.members->present(), clock_.now()))
+      fail_calls_to(system_, member.node->remoting_address(),
+                    member.name() + " has lost the actor registry");
+  });
 }
 
 void ClusterServices::start_placement_by_registry() {

@@ -127,4 +127,15 @@ TEST_CASE_FIXTURE(Shops, "open asks fail with their member, so an outbox's flow 
   expect_after(18s, 2);
 }
 
+TEST_CASE_FIXTURE(Shops, "a flow does not wait for a grain whose node has lost the registry") {
+  cluster.disconnect_registry(of_account);
+  // One of these arrives when the node has paused, but still has its lease.
+  for (int i = 0; i < 20; ++i) {
+    order();
+    cluster.advance(500ms);
+  }
+  expect_after(20s, 21);
+  cluster.heal();
+}
+
 }  // namespace testkit_outbox_test

@@ -1,0 +1,41 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/timing.h"
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::node {
+
+// Finds the members that have been without a session for so long that others take their actors
+// over. Such a member keeps its connections, but does not answer the asks in its mailboxes. Not
+// thread-safe.
+class PausedMembers {
+ public:
+  // Returns each of them once for each pause.
+  std::vector<cluster::MemberInfo> update(const std::vector<cluster::MemberInfo>& members,
+                                          TimePoint now) {
+    std::vector<cluster::MemberInfo> overdue;
+    auto earlier = std::exchange(deadlines_, {});
+    for (const cluster::MemberInfo& member : members) {
+      if (!member.is_other_goaktd() || member.health != cluster::MemberHealth::no_session) continue;
+      TimePoint deadline =
+          earlier.try_emplace(member.id, now + cluster::kLostSessionGrace).first->second;
+      if (deadline <= now) {
+        overdue.push_back(member);
+        deadline = TimePoint::max();
+      }
+      deadlines_[member.id] = deadline;
+    }
+    return overdue;
+  }
+
+ private:
+  std::map<std::string, TimePoint> deadlines_;  // by id
+};
+
+}  // namespace goakt::node
