@@ -6,9 +6,9 @@
     /v1/actors/slow       no answer
     /v1/actors/page       a proxy's page instead of an answer
     /v1/actors/broken     200 with something that is no JSON
-    /v1/actors/STATUS.CODE  that problem, with Retry-After; also below /v1/dcs
+    /v1/actors/STATUS.CODE  that problem, with Retry-After; also below /v1/dcs and /v1/placement/explain
     /v1/operations/OP     runs the first two times, then is what its name says
-    any POST              the operation or the problem STATUS.CODE that its path or body names
+    any POST or PUT       the operation or the problem STATUS.CODE that its path or body names
     /v1/cluster           a cluster of three
     PATH?nodes=...        three nodes: one responds, one does not, and one runs GoAkt (Go)
     /v1/partitions/lookup no such actor
@@ -133,7 +133,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.answer(502, "<html>bad gateway</html>", "text/html")
         elif path == "/v1/actors/broken":
             self.answer(200, "not json")
-        elif found := re.fullmatch(r"/v1/(?:actors|dcs)/(\d{3})\.([a-z-]+)", path):
+        elif found := re.fullmatch(r"/v1/(?:actors|dcs|placement/explain)/(\d{3})\.([a-z-]+)", path):
             self.answer(int(found[1]), json.dumps({"code": found[2], "detail": "as wished"}),
                         "application/problem+json")
         elif path.startswith("/v1/operations/"):
@@ -151,6 +151,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.answer(200, "{}")
         else:
             self.do_GET()
+
+    do_PUT = do_POST
 
 
 server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)

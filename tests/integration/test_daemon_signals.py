@@ -1,4 +1,5 @@
 """Tests goaktd as a process: signals, notifications to the service manager, and exit codes."""
+import concurrent.futures
 import fcntl
 import json
 import os
@@ -23,15 +24,18 @@ def test_the_service_manager_is_notified_of_each_step(folder):
     manager = ServiceManager(folder)
     heard, hear, listen = manager.heard, manager.hear, manager.listen
     environment = {"NOTIFY_SOCKET": manager.path, "WATCHDOG_USEC": "200000"}
-    with Node(folder, environment=environment) as node:
+    with Node(folder, environment=environment) as node, concurrent.futures.ThreadPoolExecutor() as pool:
         ready = hear("READY=1\nSTATUS=running")
         assert ready == 0, "the first word"
         hear("WATCHDOG=1", hear("WATCHDOG=1") + 1)
         for reload in (lambda: node.send(signal.SIGHUP), lambda: node.ctl("config", "reload")):
             begin = len(heard)
-            reload()
+            # The socket holds only ten datagrams, so this thread must keep reading those of the watchdog.
+            reloading = pool.submit(reload)
             again = hear("RELOADING=1\nMONOTONIC_USEC=", begin)
             hear("READY=1", again)
+            eventually("the reload has ended", lambda: listen() or reloading.done())
+            reloading.result()
         begin = len(heard)
         hear("WATCHDOG=1", begin)
         node.send(signal.SIGTERM)

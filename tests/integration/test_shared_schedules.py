@@ -40,7 +40,7 @@ def test_runs_that_are_due_together_fire_once_and_share_their_leases(folder, etc
         def fired():
             return int(json.loads(nodes[0].ctl("ask", "clock/runs", "--int", "0")))
 
-        eventually("all runs have fired", lambda: fired() >= len(made), deadline=120)
+        eventually("all runs have fired", lambda: fired() >= len(made), deadline=120 + max(0, (due - after(0)).total_seconds()))
         assert len(etcd.ctl("lease", "list").stdout.splitlines()) < 20
         for node in nodes:
             eventually("all claims have ended", lambda node=node: metric(node, "goakt_schedule_runs_waiting") == 0)

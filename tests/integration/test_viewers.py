@@ -18,7 +18,8 @@ TEXT = {"type": "google.protobuf.StringValue", "message": MARKER, "meta": {"note
 BYTES = {"type": "google.protobuf.BytesValue", "message": base64.b64encode(MARKER.encode()).decode()}
 
 # The values of a parameter in a path, by the segment before it. A route with a new one needs an entry.
-NAMES = {"actors": ["holder", "broken", "keeper%2Fa"], "grains": ["keeper"], "{kind}": ["a", "other"], "kinds": ["keeper"],
+NAMES = {"explain": ["holder", "keeper%2Fa"],
+         "actors": ["holder", "broken", "keeper%2Fa"], "grains": ["keeper"], "{kind}": ["a", "other"], "kinds": ["keeper"],
          "schemas": ["Actor"], "nodes": ["self"], "types": [TEXT["type"]], "schedules": ["later"], "projections": ["digest"],
          "data": ["texts"], "topics": ["news"], "partitions": ["0"], "dcs": ["none"]}
 
