@@ -72,9 +72,12 @@ TEST_CASE("eager grains: they wait until a member has their kind") {
 
 TEST_CASE("eager grains: a rolling update moves them to a node that has been updated") {
   TestCluster cluster(
-      1, {.node_versions = {{0, {"1", sentinels}}, {1, {"1", sentinels}}, {2, {"2", sentinels}}}},
+      1, {.node_versions = {{0, {"1", sentinels}}, {1, {"1", sentinels}}, {2, {"1", sentinels}}}},
       sentinels);
   activate_on(cluster, 1);
+  cluster.replace(2, {"2", sentinels});
+  cluster.advance(2s);  // The members exchange their versions.
+  REQUIRE(count_on(cluster, 1) == kGrains);
   cluster.stop(1);
   CHECK(count_on(cluster, 2) == kGrains);
 }
