@@ -155,7 +155,12 @@ coro::Task<> SharedRules::repair() {
 
 void SharedRules::sync_backup(Callback<void> done) {
   const auto first = std::make_shared<Completion<>>(std::move(done));
-  timers_(kRulesBackupTimeout, [first] { first->finish(fail(ErrorCode::request_timeout)); });
+  timers_(kRulesBackupTimeout, [cache = cache_, first] {
+    if (first->is_done()) return;
+    cache->set_backup_error(
+        Error(ErrorCode::request_timeout, "the database or the disk does not respond"));
+    first->finish(fail(ErrorCode::request_timeout));
+  });
   backup_(cached(), [cache = cache_, first](Result<PlacementRules> backup) {
     if (backup) {
       cache->merge_backup(*backup);
