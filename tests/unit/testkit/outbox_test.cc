@@ -22,9 +22,10 @@ using Count = google::protobuf::Int64Value;
 using Order = google::protobuf::StringValue;
 
 class Shop final : public Durable<Count> {
-  void take(const Order& order) {
+  Status take(const Order& order) {
     produce("orders", order);
     record(order);
+    return {};
   }
 
  public:
