@@ -500,6 +500,11 @@ void Ledger::on_verify(const db::Verify& verify, bool is_verified) {
 
 void Ledger::on_prune() {
   log("prune");
+  // A history of which nothing else is left counts from 1 again.
+  std::erase_if(last_numbers_, [this](const auto& history) {
+    return !connection_->get_actor(history.first)->has_value() &&
+           connection_->list_events({history.first})->rows.empty();
+  });
   for (Actor& actor : actors_)
     if (actor.history.back() == 0 && actor.expired == 0) actor.token.reset();
 }
