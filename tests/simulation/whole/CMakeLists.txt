@@ -13,10 +13,11 @@ goakt_planted_fault(flow-without-keys remote/reliable/consumer_endpoint.cc
   "key_of(delivery().peer, current_->received.id)" "std::string()" --safety)
 goakt_planted_fault(outbox-stays-without-database cluster/placement/io/evacuator.cc
   "flow.needs_database" "false" --recovery)
-goakt_planted_fault(eager-grain-given-up-silently cluster/placement/grain_keeper.cc
-  "settled && !kept.is_outdated" "true" --honesty)
-goakt_planted_fault(drain-counts-departures cluster/placement/grain_keeper.cc
-  "cause == Cause::displaced" "false" --honesty)
+goakt_planted_fault(flow-stalls-silently remote/reliable/consumer_endpoint.cc
+  "now() + delay" "TimePoint::max()" --honesty)
+# With this fault of ../moves, a move reports a success that has not happened.
+list(APPEND faults failed-start-ignored)
+set(options_of_failed-start-ignored --honesty)
 
 # Connections that break.
 set(receiver remote/internal/handlers/message_requests.cc)

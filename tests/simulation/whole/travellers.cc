@@ -26,8 +26,11 @@ class Travellers::Traveller final : public goakt::Actor {
   goakt::Status restore_snapshot(std::string_view snapshot) override {
     int source = 0;
     std::istringstream(std::string(snapshot)) >> handled_ >> name_ >> source;
-    if (source == process_ || !std::exchange(all_.actors_.at(name_).refuses_to_arrive, false))
-      return {};
+    if (source == process_) return {};
+    Itinerary& own = all_.actors_.at(name_);
+    const TimePoint now = own.left[source] = all_.deployment_->now();
+    if (own.left.contains(process_) && now - own.left[process_] < 200ms) own.returned_at_once = now;
+    if (!std::exchange(own.refuses_to_arrive, false)) return {};
     return goakt::fail("sim.Refused", "it does not start here");
   }
 
@@ -47,9 +50,9 @@ class Travellers::Traveller final : public goakt::Actor {
     all_.require(!std::exchange(tell.is_handled, true), name_, "has handled a tell twice");
     all_.require(++handled_ == ++own.handled || !all_.promises_.keeps_memory, name_,
                  "has lost state without a failure");
-    all_.require(
-        id >= std::exchange(own.last_tell[tell.sender], id) || !all_.promises_.keeps_messages,
-        name_, "has got tells out of order");
+    all_.require(id >= std::exchange(own.last_tell[tell.sender], id) ||
+                     tell.sent <= own.returned_at_once || !all_.promises_.keeps_messages,
+                 name_, "has got tells out of order");
     own.caught_up_with = std::max(own.caught_up_with, tell.sent);
   }
 

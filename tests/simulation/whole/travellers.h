@@ -21,7 +21,9 @@ class Deployment;
 //
 // - No instance handles a message after its successor has done so, and none is handled twice.
 // - Unless a node fails, each instance continues from the last state of its predecessor.
-// - Without any fault, each tell is handled, and those of one sender keep their order.
+// - Without any fault, each tell is handled, and those of one sender keep their order. The
+// exception is an actor that returns to a node while tells that the node has forwarded are on their
+// way.
 // - After the events, each actor handles tells again.
 class Travellers {
  public:
@@ -49,6 +51,8 @@ class Travellers {
     std::size_t handled = 0;
     bool refuses_to_arrive = false;
     std::map<int, std::size_t> last_tell;  // by sender
+    std::map<int, goakt::TimePoint> left;  // by process
+    goakt::TimePoint returned_at_once;
     goakt::TimePoint caught_up_with;
   };
 
