@@ -581,6 +581,7 @@ void ClusterServices::close() {
   if (relocator_) relocator_->stop();
   if (balancer_) balancer_->close();
   if (evacuator_) evacuator_->close();
+  grain_hand_over_->keeper().close();  // A start that has failed leaves no relocator to do it.
   grains_->close();
   const auto released = Completion<>::of([this](auto done) { registry_->stop(std::move(done)); });
   const TimePoint begun = clock_.now();

@@ -1,4 +1,6 @@
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>
@@ -166,6 +168,23 @@ TEST_CASE("a durable grain does not ignore a field that a newer member may know"
     extended.GetReflection()->MutableUnknownFields(&extended)->AddVarint(2, 1);
     CHECK(cluster.node(1).ask<Word>(kDiary, extended).value() == "ab");
     CHECK(cluster.node_of(kDiary) == kNew);
+  });
+}
+
+TEST_CASE("a newer member that is cordoned takes only the grains that need its version") {
+  with_canary([](TestCluster& cluster) {
+    auto& drainer = goakt::testkit::ClusterAccess::process(cluster, kNew).maintenance().drainer();
+    REQUIRE(drainer.cordon({"ada", "canary"}).has_value());
+    cluster.advance(2s);
+    CHECK(append(cluster, kNew, kDiary, "a") == "a");
+    CHECK(cluster.node_of(kDiary) != kNew);
+    CHECK(cluster.node(0).ask<Word>(kDiary, wrap<Digit>(1)).value() == "a1");
+    CHECK(cluster.node_of(kDiary) == kNew);
+
+    // Now it is the state that needs the version.
+    cluster.node(kNew).deactivate(kDiary);
+    cluster.advance(10s);
+    CHECK(append(cluster, 0, kDiary, "b") == "a1b");
   });
 }
 

@@ -22,7 +22,7 @@ namespace {
 const MemberStatus* newest_with_handler(const PlacedActor& grain, const std::vector<Host>& hosts) {
   const MemberStatus* newest = nullptr;
   for (const Host& host : hosts)
-    if (host.is_active() && !host.status.app_version.empty() &&
+    if (host.is_in_service() && !host.status.app_version.empty() &&
         host.status.handles(grain.kind, grain.message_type) &&
         (newest == nullptr || newest->is_outdated_by(host.status)))
       newest = &host.status;

@@ -50,7 +50,7 @@ static auto to_json_text(Strategy strategy) {
 }
 
 static void from_json_text(const std::string& text, Strategy& strategy) {
-  strategy = parse_strategy(text).value_or(Strategy::round_robin);
+  strategy = parse_strategy(text).value_or(Strategy::unset);
 }
 
 static std::string to_json_text(const NodeAddress& node) {
@@ -189,7 +189,15 @@ std::string PlacementRules::encode() const {
 }
 
 std::optional<PlacementRules> PlacementRules::decode(std::string_view text) {
-  return json_struct::parse<PlacementRules>(text);
+  auto rules = json_struct::parse<PlacementRules>(text);
+  if (!rules) return std::nullopt;
+  // Up to release 2.0, whose stamps have no revision, `rr` was the default and had no effect.
+  for (auto& [kind, policy] : rules->policies) {
+    const auto set = rules->stamps.find("kind/" + kind);
+    const bool is_old = set == rules->stamps.end() || set->second.revision == 0;
+    if (is_old && policy.strategy == Strategy::round_robin) policy.strategy = Strategy::unset;
+  }
+  return rules;
 }
 
 std::string JournalEntry::encode() const {

@@ -7,6 +7,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 
@@ -35,8 +36,8 @@ Duration duration_in_rule(std::int64_t milliseconds) {
 }
 
 Ref target_of_rule(const cluster::ScheduleRule& rule) {
-  if (const auto grain = GrainId::from_text(rule.target)) return *grain;
-  return rule.target.find('/') == std::string::npos ? Ref(rule.target) : Ref(GrainId(rule.target));
+  if (const auto grain = cluster::grain_of_target(rule.target)) return *grain;
+  return Ref(rule.target);
 }
 
 Result<Message> message_of_rule(const cluster::ScheduleRule& rule) {

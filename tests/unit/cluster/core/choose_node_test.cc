@@ -147,6 +147,12 @@ TEST_CASE_FIXTURE(Fleet, "a grain avoids the versions that are too old for it, a
   CHECK(choose() == "c");
   actor.newer_than = "2";
   CHECK(choose() == "no member with a newer version of the application can take the grain");
+
+  hosts[2].status.state = NodeState::cordoned;
+  actor.newer_than = "";
+  CHECK(choose({UseExcluded::if_others_fail}) == "a");
+  actor.message_type = "shop.New";
+  CHECK(choose({UseExcluded::if_others_fail}) == "c");
 }
 
 TEST_CASE_FIXTURE(Fleet, "the hash spreads names evenly, and only those of a lost host move") {
@@ -189,17 +195,18 @@ TEST_CASE_FIXTURE(Fleet, "each host gets the first reason that speaks against it
   hosts[2].status.state = NodeState::cordoned;
   rules.policies["cart"].exclude = {"a", "d"};
   hosts[4].status.is_overloaded = true;
-  const NodeChoice choice =
-      choose_node(actor, hosts, rules, {.use_excluded = UseExcluded::if_no_other, .explains = true});
+  const NodeChoice choice = choose_node(
+      actor, hosts, rules, {.use_excluded = UseExcluded::if_no_other, .explains = true});
   std::string text;
   for (const auto& [rank, reason] : choice.verdicts)
     text += std::string(to_string(rank)) + ": " + reason + "\n";
-  CHECK(text == "impossible: the node is drained\n"
-                "impossible: the node lacks the kind\n"
-                "avoided: the node is cordoned\n"
-                "avoided: the policy excludes the node\n"
-                "possible: the node is overloaded\n"
-                "preferred: \n");
+  CHECK(text ==
+        "impossible: the node is drained\n"
+        "impossible: the node lacks the kind\n"
+        "avoided: the node is cordoned\n"
+        "avoided: the policy excludes the node\n"
+        "possible: the node is overloaded\n"
+        "preferred: \n");
 }
 
 TEST_CASE_FIXTURE(Fleet, "an activation gives up one preference after another, but no constraint") {
@@ -239,7 +246,9 @@ TEST_CASE_FIXTURE(Fleet, "a rule is refused unless a member that has the kind sa
 }
 
 TEST_CASE_FIXTURE(Fleet, "a drain must leave each kind of grain a node, and a preferred one") {
-  const auto may_drain = [&](const char* id) { return check_drain_of_grains(id, hosts, rules).has_value(); };
+  const auto may_drain = [&](const char* id) {
+    return check_drain_of_grains(id, hosts, rules).has_value();
+  };
   for (Host& host : hosts) host.status.sequence = 1;
   hosts[0].status.grain_kinds = {"account"};
   CHECK_FALSE(may_drain("a"));

@@ -55,6 +55,19 @@ TEST_CASE("stored placement rules keep their JSON form, and numbers that do not 
     CHECK_FALSE(PlacementRules::decode(text));
 }
 
+TEST_CASE("the default strategy of a policy of release 2.0 leaves the choice to the kind") {
+  const char* const stored = R"({"policies":{"a":{"strategy":"rr"},"b":{"strategy":"hash"}},)"
+                             R"("stamps":{"kind/a":{"time":1},"kind/b":{"time":1}}})";
+  const PlacementRules old = PlacementRules::decode(stored).value();
+  CHECK((old.policies.at("a").strategy == Strategy::unset));
+  CHECK((old.policies.at("b").strategy == Strategy::hash));
+
+  PlacementRules chosen = old;
+  chosen.set_policy("a", {Strategy::round_robin});
+  chosen.stamp(old, "writer", 2);
+  CHECK((PlacementRules::decode(chosen.encode()) == chosen));
+}
+
 TEST_CASE("an array of many objects from another node is parsed in linear time") {
   std::string text = R"({"id":"a","unknown":[{})";
   for (int i = 0; i < 200'000; ++i) text += ",{}";

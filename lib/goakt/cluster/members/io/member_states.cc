@@ -103,7 +103,7 @@ bool MemberStates::newer_handles(std::string_view kind, std::string_view type) c
   if (!is_outdated_) return false;
   MutexLock lock(mutex_);
   for (const auto& [id, other] : others_)
-    if (other.status.state == NodeState::active && own_.is_outdated_by(other.status) &&
+    if (other.status.state < NodeState::draining && own_.is_outdated_by(other.status) &&
         other.status.handles(kind, type))
       return true;
   return false;

@@ -42,8 +42,8 @@ class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<Memb
   bool any_other(const std::function<bool(const MemberStatus&)>& matches) const;
   // Returns the last reports of the nodes with a newer version of the application than this one's.
   std::vector<MemberStatus> newer() const;
-  // Returns true if one of those is active and handles the type; see MemberStatus::handles. Outside
-  // an update, it takes no lock.
+  // Returns true if one of those is active or cordoned, and handles the type; see
+  // MemberStatus::handles. Outside an update, it takes no lock.
   bool newer_handles(std::string_view kind, std::string_view type) const;
 
   // Takes the encoded status of another member, and returns that of this node. Ignores an invalid

@@ -126,7 +126,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   bool is_eligible(const GrainId& id) const {
     const MemberStatus own = cluster.states->own_condition();
-    return is_allowed(own, id, *cluster.rules->cached()) || is_last_resort(id);
+    return is_allowed(own, id, *cluster.rules->cached()) || is_last_resort(id, Rivals::all);
   }
 
   void release(const GrainId& id, GrainEnd end) const {
@@ -188,6 +188,9 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     std::shared_ptr<coro::Strand> strand;
     Rng random{0};
   };
+
+  // The members with which is_last_resort() compares this one.
+  enum class Rivals { all, not_older };
 
   // The results of the members that were asked to activate a grain.
   struct Attempts {
@@ -392,8 +395,11 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const GrainOptions* const options = grains_.options_of(id.kind());
     if (options == nullptr || !has_role(self_.roles, options->actor.role))
       return fail(ErrorCode::type_not_registered);
+    // Only an older member knows whether it can read the message and the state. It asks a cordoned
+    // one last, so its request shows that it cannot take the grain.
     if (const NodeState state = cluster.states->own_condition().state;
-        state != NodeState::active && (state != NodeState::cordoned || !is_last_resort(id)))
+        state != NodeState::active &&
+        (state != NodeState::cordoned || !is_last_resort(id, Rivals::not_older)))
       return fail(ErrorCode::no_eligible_node,
                   self_.name() + " is " + std::string(to_string(state)));
     return grains_.admit(id, cause);
@@ -418,7 +424,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
              !other.is_impaired(is_durable);
     };
     if (own.is_impaired(is_durable) && cluster.states->any_other(is_better)) return false;
-    if (has_record) return true;
+    if (has_record) return own.state == NodeState::active;
     if (grains_.options_of(id.kind())->eager && cluster.states->newer_handles(id.kind(), {}))
       return false;
     const auto rules = cluster.rules->cached();
@@ -433,11 +439,13 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
            broken_preference(placed_grain(id, grains_), self_, rules).empty();
   }
 
-  // Returns true if this node can run the grain, and no member satisfies the preferences better.
-  bool is_last_resort(const GrainId& id) const {
+  // Returns true if this node can run the grain, and no rival satisfies the preferences better.
+  bool is_last_resort(const GrainId& id, Rivals rivals) const {
     std::vector<Host> hosts;
     for (KnownMember& member : known_members(*cluster.membership->present(), cluster.states.get()))
-      if (member.is_working()) hosts.push_back(std::move(member.host));
+      if (member.is_working() &&
+          (rivals == Rivals::all || !member.host.status.is_outdated_by(self_.status)))
+        hosts.push_back(std::move(member.host));
     const NodeChoice choice = choose_node(placed_grain(id, grains_), hosts,
                                           *cluster.rules->cached(), {UseExcluded::if_no_other});
     return std::ranges::any_of(choice.eligible,
@@ -541,10 +549,17 @@ bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type)
 bool GrainPlacer::has_ready_newer_member(std::string_view kind, std::string_view type,
                                          bool is_durable) {
   const MemberStates* const states = states_;
-  return states != nullptr && std::ranges::any_of(states->newer(), [&](const MemberStatus& newer) {
-           return newer.state == NodeState::active && !newer.is_impaired(is_durable) &&
-                  newer.handles(kind, type);
-         });
+  if (states == nullptr) return false;
+  std::vector<MemberStatus> able = states->newer();
+  std::erase_if(able, [&](const MemberStatus& newer) {
+    return !newer.handles(kind, type) || (is_durable && newer.lacks_database);
+  });
+  // A cordoned member does not stand in for one that is merely overloaded.
+  const bool has_active = std::ranges::count(able, NodeState::active, &MemberStatus::state) != 0;
+  const NodeState wanted = has_active ? NodeState::active : NodeState::cordoned;
+  return std::ranges::any_of(able, [&](const MemberStatus& newer) {
+    return newer.state == wanted && !newer.is_overloaded;
+  });
 }
 
 void GrainPlacer::locate(const GrainId& id, const ActivationCause& cause,

@@ -2,6 +2,11 @@
 
 namespace goakt::cluster {
 
+std::optional<GrainId> grain_of_target(std::string_view target) {
+  if (target.find('/') == std::string_view::npos) return std::nullopt;
+  return GrainId::from_text(target).value_or(GrainId(target));
+}
+
 PlacedActor placed_grain(const GrainId& id, const GrainAccess& grains) {
   // A kind that this node lacks may be durable.
   PlacedActor grain{.name = id.text(), .kind = id.kind(), .is_grain = true, .is_durable = true};

@@ -200,6 +200,7 @@ Result<bool> SharedRules::update(const Change& change) {
 }
 
 coro::Task<Result<bool>> SharedRules::apply(Change change) {
+  const auto previous = cached();
   auto stored = co_await store_->get(kRulesKey);
   if (!stored) co_return unexpected(std::move(stored).error());
   StoreEntry entry = stored->value_or(StoreEntry());
@@ -208,7 +209,11 @@ coro::Task<Result<bool>> SharedRules::apply(Change change) {
     PlacementRules rules = before;
     ++rules.revision;
     const std::size_t limit = std::max(kMaxRulesBytes, rules.encode().size());
-    if (!change(rules)) co_return false;
+    if (!change(rules)) {
+      // Another member may have made this very change, and the caller goes on with cached().
+      cache_->set(entry, previous.get());
+      co_return false;
+    }
     rules.stamp(before, writer_, wall_milliseconds());
     const std::string value = rules.encode();
     // A merge may exceed the limit. It must still be possible to store it, and to remove rules.

@@ -8,6 +8,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/rule_check.h"
 
 #include <algorithm>
@@ -201,8 +202,7 @@ class RulesReader {
 
   // Returns the name of an actor, or GrainId::text().
   std::string read_target(const std::string& at, const std::string& text) {
-    auto grain = GrainId::from_text(text);
-    if (!grain && text.find('/') != std::string::npos) grain = GrainId(text);
+    const auto grain = cluster::grain_of_target(text);
     const Status valid = grain ? grain->validate() : names::check_user_actor(text);
     if (!valid) refuse(at, "must be the name of an actor, or grain/KIND/NAME");
     return grain ? grain->text() : text;

@@ -2,6 +2,7 @@
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
+#include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/rule_check.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
@@ -187,8 +188,8 @@ Prepared unset_policy(const operations::LocalNode&, telemetry::EventLog& events,
 // Returns the key of a pin: the name of an actor, or the text of a grain in its normal form.
 std::string pinned_target(const Request& request) {
   const std::string_view text = request.param("actor");
-  if (text.find('/') == std::string_view::npos) return std::string(text);
-  return GrainId::from_text(text).value_or(GrainId(text)).text();
+  const auto grain = cluster::grain_of_target(text);
+  return grain ? grain->text() : std::string(text);
 }
 
 Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& events,
