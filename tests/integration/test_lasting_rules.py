@@ -64,6 +64,8 @@ def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
             eventually("the copy", (folder / "1/data/placement-goakt.json").exists)
         else:
             eventually("the copy", lambda: "new disk" in second.try_ctl("state", "get", "goaktd.placement/goakt", "-o", "json").stdout)
+            for row in ("goaktd.placement/goakt", "goakt.trial/write"):
+                assert "is reserved" in second.ctl("state", "delete", row, "-y", code=2)
     # Without a database, the rules appear only when the second node joins.
     (folder / "0/data/placement-goakt.json").unlink(missing_ok=True)
 
@@ -82,6 +84,10 @@ def test_documents_are_checked_and_no_change_is_lost(folder):
         for right, wrong, line in (("demo.counter", "demo.countr", 3), ("strategy", "stratgy", 4), ("[n1]", "[n9]", 5),
                                    ("sum: n1", "sum: n9", 7), ("n1: 50", "n9: 50", 9), ("cordons", "cordon", 10), ("CAE=", "CA==", 13)):
             assert f" -:{line}: " in apply(first, DOCUMENT.replace(right, wrong), code=2), wrong
+        for right, wrong, error in (("Int64Value", "Int65Value", "schedules/later/type needs --force"),
+                                    ('at: "2200-01-01T00:00:00.000Z"', 'cron: "0 0 0 31 2 *"', "matches no date"),
+                                    ("sum: n1", "grain/nope/t1: n9", "pins/grain/nope/t1 needs --force")):
+            assert error in apply(first, DOCUMENT.replace(right, wrong), code=2)
         eventually("the plan", lambda: "+ weight/n1: weight 50\n" in first.try_ctl(
             "placement", "apply", "-f", "-", "--dry-run", stdin=DOCUMENT).stdout)
         assert rules(first) == empty

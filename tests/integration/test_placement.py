@@ -106,6 +106,7 @@ def test_rules_place_grains_and_yield_when_no_node_satisfies_them(folder):
         assert verdicts(second, f"kind/{PLAIN}") == {"n1": "avoided", "n2": "avoided", "n3": "preferred"}
         assert activate(first, f"{PLAIN}/big") == "n3"
         assert "would run against a preference" in first.ctl("drain", "n3", "-y", code=4)
+        assert "cannot move" in first.ctl("drain", "n3", "--to", "n2", "-y", code=4)
         first.ctl("drain", "n3", "--force", "--to", "n2", "-y")
         assert node_of(first, f"{PLAIN}/big") == "n2"
         assert activate(first, f"{PLAIN}/meanwhile") != "n3"

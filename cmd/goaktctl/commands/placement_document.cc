@@ -1,3 +1,4 @@
+#include "command.h"
 #include "exit_codes.h"
 #include "output/text.h"
 #include "requests/query.h"
@@ -30,6 +31,15 @@ int show_placement_rules(Session& session, const std::string& kind) {
   return exit;
 }
 
+// Returns what a JSON pointer refers to, with the keys as the user has written them.
+std::string subject_of_pointer(const std::string& pointer) {
+  if (pointer.empty()) return "the document";
+  std::string path = pointer.substr(1);
+  for (auto at = path.find('~'); at != std::string::npos; at = path.find('~', at + 1))
+    path.replace(at, 2, 1, path[at + 1] == '1' ? '/' : '~');
+  return path;
+}
+
 // Reports the errors in the document as FILE:LINE, as compilers do.
 int report_by_line(Session& session, goakt::admin::CallFailure failure, const std::string& file,
                    const YamlDocument& document) {
@@ -38,7 +48,7 @@ int report_by_line(Session& session, goakt::admin::CallFailure failure, const st
   failure.detail = "no rule was changed";
   for (const Json& error : problem.items("errors")) {
     const std::string pointer = error.text("pointer");
-    const std::string subject = pointer.empty() ? "the document" : pointer.substr(1);
+    const std::string subject = subject_of_pointer(pointer);
     failure.detail += "\n  " + file + ":" + std::to_string(document.line_of(pointer)) + ": " +
                       printable(subject + " " + error.text("detail"));
   }

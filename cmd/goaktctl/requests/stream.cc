@@ -64,6 +64,8 @@ int report_stream_end(Session& session, std::string_view reason) {
                         "the stream has ended, because the node stops");
   if (reason.empty())
     return session.fail(Exit::not_applied, "connection-lost", "the stream has ended unexpectedly");
+  if (reason == "actor-stopped")
+    session.info("-- the trace has ended, because its actor or grain has stopped or moved --");
   return Exit::ok;
 }
 

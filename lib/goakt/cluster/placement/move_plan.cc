@@ -129,8 +129,8 @@ MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Hos
     if (!options.to.empty() && std::ranges::count(options.to, host.id()) == 0)
       host.responds = false;
   ChoiceOptions how{.is_live_move = true, .moves_pinned = options.moves_pinned};
-  if (options.may_break_rules) how.use_excluded = UseExcluded::if_no_other;
-  if (!options.to.empty()) how.use_excluded = UseExcluded::like_any_other;
+  if (options.may_break_rules)
+    how.use_excluded = options.to.empty() ? UseExcluded::if_no_other : UseExcluded::like_any_other;
   MovePlan plan;
   for (const PlacedActor& actor : actors) {
     if (actor.is_singleton && !options.moves_singletons) {

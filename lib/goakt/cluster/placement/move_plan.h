@@ -34,12 +34,13 @@ struct MovePlan {
 };
 
 struct EvacuationOptions {
-  // The ids of the only possible targets. If there are any, policies and weights exclude none.
+  // The ids of the only possible targets.
   std::vector<std::string> to = {};
   bool moves_pinned = false;
   // For a node that leaves. Singletons move to the oldest goaktd that can run them.
   bool moves_singletons = false;
-  // For a forced drain. If policies and weights exclude all targets, one of these is chosen.
+  // For a forced drain, or a move to a named node. Policies and weights then exclude none of `to`;
+  // without `to`, they are broken only if they exclude all targets.
   bool may_break_rules = false;
 };
 

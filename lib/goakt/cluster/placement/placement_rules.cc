@@ -1,10 +1,11 @@
 #include "goakt/cluster/placement/placement_rules.h"
 
+#include "goakt/base/formats/timestamp.h"
 #include "goakt/base/formats/type_names.h"
-#include "goakt/base/hash.h"
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <functional>
 #include <set>
 #include <tuple>
@@ -49,16 +50,28 @@ std::string rule_text(const Cordon& cordon) {
   return cordon.reason.empty() ? "cordon" : "cordon (" + cordon.reason + ")";
 }
 
-// Viewers see this text, so it only has a digest of the message.
+// Viewers see this text, so it reveals only the type of the message.
 std::string rule_text(const ScheduleRule& schedule) {
-  std::string message = schedule.raw;
-  for (const auto& [key, value] : schedule.meta) message += " " + key + "=" + value;
-  std::string text = schedule.type + " #" + stable_hash_text(message, 6) + " to " + schedule.target;
-  if (schedule.at_ms != 0) text += ", at " + std::to_string(schedule.at_ms);
+  std::string text = schedule.type + " to " + schedule.target;
+  constexpr std::int64_t kLatest = Duration::max() / std::chrono::milliseconds(1);
+  if (schedule.at_ms > 0)
+    text += ", at " + format_timestamp(
+                          WallTime(std::chrono::milliseconds(std::min(schedule.at_ms, kLatest))));
   if (schedule.every_ms != 0) text += ", every " + std::to_string(schedule.every_ms) + " ms";
   if (!schedule.cron.empty()) text += ", cron " + schedule.cron;
   if (!schedule.zone.empty()) text += ", zone " + schedule.zone;
   return schedule.is_paused ? text + ", paused" : text;
+}
+
+// Describes a rule that is shown next to another version of it.
+template <class Rule>
+std::string rule_text_beside(const Rule& rule, const Rule&) {
+  return rule_text(rule);
+}
+
+std::string rule_text_beside(const ScheduleRule& schedule, const ScheduleRule& other) {
+  const bool has_same_message = schedule.raw == other.raw && schedule.meta == other.meta;
+  return rule_text(schedule) + (has_same_message ? "" : ", another message");
 }
 
 bool knows_change(const PlacementRules& rules, const RuleStamp& stamp) {
@@ -87,12 +100,15 @@ void merge_rules(PlacementRules& own, const PlacementRules& other,
       continue;
     }
     RuleStamp& ours = own.stamps.at(key);
-    const bool is_concurrent = !knows_change(own, theirs) && !knows_change(other, ours);
+    const bool we_know = knows_change(own, theirs);
+    const bool they_know = knows_change(other, ours);
+    const bool is_concurrent = !we_know && !they_know;
     Rule& kept = (own.*table)[name];
-    std::string discarded = rule_text(rule);
-    if (std::tie(ours.revision, ours.time, ours.writer, ours.discarded) <
-        std::tie(theirs.revision, theirs.time, theirs.writer, theirs.discarded)) {
-      discarded = rule_text(std::exchange(kept, rule));
+    std::string discarded = rule_text_beside(rule, kept);
+    // A copy that alone knows both changes decides, because stamps of release 2.0 have no revision.
+    if (std::tie(we_know, ours.revision, ours.time, ours.writer, ours.discarded) <
+        std::tie(they_know, theirs.revision, theirs.time, theirs.writer, theirs.discarded)) {
+      discarded = rule_text_beside(std::exchange(kept, rule), rule);
       ours = theirs;
     }
     if (is_concurrent && discarded != rule_text(kept)) ours.discarded = std::move(discarded);
@@ -121,6 +137,10 @@ std::optional<Strategy> parse_strategy(std::string_view word) {
   const auto found = std::find(kStrategyWords.begin(), kStrategyWords.end(), word);
   if (found == kStrategyWords.end()) return std::nullopt;
   return static_cast<Strategy>(found - kStrategyWords.begin());
+}
+
+std::string PlacementRules::shown_key(const std::string& key) {
+  return key.starts_with(kPinScope + "grain/") ? key.substr(kPinScope.size()) : key;
 }
 
 const PlacementPolicy* PlacementRules::policy_of(std::string_view kind) const {
@@ -159,8 +179,10 @@ void PlacementRules::stamp(const PlacementRules& before, const std::string& writ
     if (auto unchanged = earlier.extract(key)) {
       stamps.insert(std::move(unchanged));
     } else {
-      stamps[key] = {.time = now, .writer = writer, .revision = before.revision + 1};
-      writers[writer].changed = now;
+      const bool is_extended = !key.starts_with(kPolicyScope) && !key.starts_with(kPinScope);
+      const std::string id = is_extended ? writer + kExtendedWriter : writer;
+      stamps[key] = {.time = now, .writer = id, .revision = before.revision + 1};
+      writers[id].changed = now;
     }
   };
   for_each_rule_table([&](auto table, const std::string& scope) {
@@ -206,7 +228,8 @@ std::vector<PlacementRules::Difference> PlacementRules::changes_since(
       if (old == (before.*table).end())
         found.push_back({scope + name, "", rule_text(rule)});
       else if (old->second != rule)
-        found.push_back({scope + name, rule_text(old->second), rule_text(rule)});
+        found.push_back(
+            {scope + name, rule_text(old->second), rule_text_beside(rule, old->second)});
     }
   });
   return found;

@@ -137,6 +137,12 @@ struct GOAKT_INTERNAL_API PlacementRules {
   static constexpr std::size_t kMaxIdleWriters = 256;
   // The policy under this name applies to all kinds without one of their own.
   static constexpr const char* kDefault = "default";
+  // Begins the id of the row of the state database that has a copy of the rules.
+  static constexpr const char* kRowPrefix = "goaktd.placement/";
+  // Release 2.0 drops weights, cordons and schedules when it writes the rules. A process therefore
+  // changes them as a second writer, whose id has this suffix, and encode() hides such writers from
+  // that release. Its copies then do not know these changes, and so cannot remove them.
+  static constexpr const char* kExtendedWriter = "+";
 
   // By kind, in lower case.
   std::map<std::string, PlacementPolicy> policies = {};
@@ -184,6 +190,9 @@ struct GOAKT_INTERNAL_API PlacementRules {
   };
 
   std::vector<Difference> changes_since(const PlacementRules& before) const;
+
+  // Returns a key of `stamps` as operators see it: the pin of a grain is "grain/KIND/NAME".
+  static std::string shown_key(const std::string& key);
 
   // Returns null if no policy applies.
   const PlacementPolicy* policy_of(std::string_view kind) const;

@@ -98,7 +98,7 @@ cluster::RulesBackup make_rules_backup(ActorSystem& system, const config::Settin
   if (settings.get(config::kDatacenterEnabled))
     cluster_name += "." + settings.get(config::kDatacenterName);
   if (storage::Client* const client = state_client(system))
-    return backup_in_row(*client, "goaktd.placement/" + cluster_name);
+    return backup_in_row(*client, PlacementRules::kRowPrefix + cluster_name);
   return backup_in_file(config::data_directory(settings) + "/placement-" + cluster_name + ".json");
 }
 

@@ -114,6 +114,8 @@ TEST_CASE_FIXTURE(Fleet,
   CHECK(targets(evacuation({.may_break_rules = true})) == "c=2");
   rules.policies["cart"].exclude = {"c"};
   CHECK(evacuation().moves.empty());
+  CHECK(evacuation({.to = {"c"}}).blocked.size() == 2);
+  CHECK(targets(evacuation({.to = {"c"}, .may_break_rules = true})) == "c=2");
   CHECK(evacuation({.may_break_rules = true}).moves.size() == 2);
   hosts[2].status.weight = 0;
   CHECK(evacuation({.may_break_rules = true}).moves.size() == 2);

@@ -1,5 +1,7 @@
 #include "goakt/cluster/placement/placement_rules.h"
 
+#include "goakt/base/formats/json.h"
+
 #include <doctest/doctest.h>
 
 #include <cstdint>
@@ -108,6 +110,42 @@ TEST_CASE("only the change of a rule is a new revision, and an older copy does n
   rules.stamp(before, "a", 300);
   CHECK(rules.revision == before.revision + 1);
   CHECK((merged(rules, before) == rules));
+}
+
+TEST_CASE("a change by release 2.0 takes effect, and removes no rule that it cannot read") {
+  PlacementRules rules{.pins = {{"changed", "1"}, {"removed", "1"}},
+                       .weights = {{"n1", 50}},
+                       .cordons = {{"n2", {}}},
+                       .schedules = {{"tick", {}}}};
+  commit(rules, "new", 100);
+  goakt::Json whole = *goakt::Json::parse(rules.encode());
+  goakt::Json known;
+  for (const char* key : {"pins", "revision", "stamps", "writers"}) known.set(key, whole[key]);
+  PlacementRules old = PlacementRules::decode(known.dump()).value();
+  old.pins.erase("removed");
+  old.set_pin("changed", "2");
+  commit(old, "old", 200);
+  old.stamps.at("actor/changed").revision = 0;
+  // A new node that has seen only this copy changes it further.
+  old.set_weight("n3", 70);
+  commit(old, "joined", 300);
+
+  const PlacementRules both = merged(rules, old);
+  CHECK((both.pins == Pins{{"changed", "2"}}));
+  CHECK(both.weights.size() == 2);
+  CHECK(both.cordons.contains("n2"));
+  CHECK(both.schedules.contains("tick"));
+}
+
+TEST_CASE(
+    "the text of a schedule says that its message has changed, and nothing about its content") {
+  const PlacementRules before{
+      .schedules = {{"tick", {.target = "sum", .at_ms = 1'000, .type = "T", .raw = "CAE="}}}};
+  PlacementRules rules = before;
+  rules.schedules.at("tick").raw = "CAI=";
+  const auto change = rules.changes_since(before).at(0);
+  CHECK(change.before == "T to sum, at 1970-01-01T00:00:01.000Z");
+  CHECK(change.after == change.before + ", another message");
 }
 
 TEST_CASE("writers without rules are forgotten, but not one whose rule has just been removed") {

@@ -207,10 +207,12 @@ void inspect_placement_rules(MemberInspection& in, const operations::Registry& r
                why);
   auto conflicts = registry.maintenance.rules().cached()->conflicts();
   conflicts.resize(std::min(conflicts.size(), kNamedActors));
-  for (const auto& conflict : conflicts)
-    in.add(FindingKind::rule_conflict, conflict.rule,
-           "two copies of the placement rules differed for " + conflict.rule +
-               "; kept: " + conflict.kept + "; discarded: " + conflict.discarded);
+  for (const auto& conflict : conflicts) {
+    const std::string rule = cluster::PlacementRules::shown_key(conflict.rule);
+    in.add(FindingKind::rule_conflict, rule,
+           "two copies of the placement rules differed for " + rule + "; kept: " + conflict.kept +
+               "; discarded: " + conflict.discarded);
+  }
 }
 
 void inspect_discovery(MemberInspection& in) {

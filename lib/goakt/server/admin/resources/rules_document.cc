@@ -10,6 +10,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/rule_check.h"
+#include "goakt/node/operations/stored_schedules.h"
 
 #include <algorithm>
 #include <chrono>
@@ -174,8 +175,13 @@ class RulesReader {
     finish(at, fields);
     const auto old = context_.current.schedules.find(reference);
     if (old != context_.current.schedules.end() && old->second == schedule) return;
+    if (CronExpression::parse(schedule.cron) && !operations::next_run(schedule, context_.now))
+      refuse(at + "/cron", "matches no date in the future");
     if (const auto message = Message::parse(schedule.type, bytes.value_or("")); !message)
       check(at + "/raw", problem(message.error()));
+    else if (message->is<UnknownMessage>() && context_.types->find(schedule.type) == nullptr)
+      check(at + "/type", problem(Problem::invalid_message,
+                                  "the message type \"" + schedule.type + "\" is unknown"));
     if (const auto grain = GrainId::from_text(read_target(at + "/target", schedule.target)))
       check(at + "/target", cluster::check_policy(grain->kind(), {}, context_.hosts));
   }

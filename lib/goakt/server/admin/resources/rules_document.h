@@ -1,11 +1,14 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/problem/problem_details.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/common/fields.h"
 
+#include <memory>
 #include <vector>
 
 // The placement rules as the document that operators read, edit and apply. Each error has a JSON
@@ -24,7 +27,9 @@ struct RulesContext {
   cluster::PlacementRules current = {};
   std::vector<cluster::Host> hosts = {};
   std::vector<cluster::PlacedActor> actors = {};
-  // Accepts unknown nodes and kinds, and rules that no member satisfies.
+  std::shared_ptr<const schema::MessageTypes> types = {};
+  WallTime now = {};
+  // Accepts unknown nodes, kinds and types, and rules that no member satisfies.
   bool is_forced = false;
 };
 

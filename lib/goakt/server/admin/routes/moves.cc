@@ -57,7 +57,7 @@ Prepared prepare_move(ChosenMove move, const std::string& from, const operations
     if (*id == from)
       return problem(Problem::wrong_state,
                      node.name_of(from) + " is both the source and the target");
-    options.to = {*id};
+    options = {.to = {*id}, .may_break_rules = true};
   }
 
   const operations::Evacuation evacuation{std::move(move.actors), options};

@@ -29,7 +29,8 @@ HandlerResult get_rules_document(const Request&, const operations::Registry& reg
 Json rule_differences_json(const RuleDifferences& changes) {
   Json items = Json::array();
   for (const auto& [rule, before, after] : changes)
-    items.push_back({{"rule", rule}, {"before", before}, {"after", after}});
+    items.push_back(
+        {{"rule", PlacementRules::shown_key(rule)}, {"before", before}, {"after", after}});
   return {{"rules", std::move(items)}};
 }
 
@@ -78,13 +79,15 @@ HandlerResult write_rules_document(const PlacementRules& wanted,
   return json_response(rule_differences_json(changes).set("revision", revision));
 }
 
-Prepared put_rules_document(telemetry::EventLog& events, const Request& request,
-                            const operations::Registry& registry) {
+Prepared put_rules_document(const schema::CurrentTypes& types, telemetry::EventLog& events,
+                            const Request& request, const operations::Registry& registry) {
   operations::Maintenance& maintenance = registry.maintenance;
   const auto document = Json::parse(request.body);
   if (!document) return problem(document.error());
   auto context = collect_rules_context(*document, maintenance);
   if (!context) return problem(context.error());
+  context->types = types.get();
+  context->now = SystemClock::instance().wall();
   context->is_forced = query_flag(request, "force");
   const auto wanted = read_rules_document(*document, *context);
   if (!wanted) return problem(wanted.error());
@@ -102,13 +105,13 @@ Prepared put_rules_document(telemetry::EventLog& events, const Request& request,
 }  // namespace
 
 void add_placement_document_routes(Router& router, const operations::LocalNode& node,
-                                   telemetry::EventLog& events) {
+                                   const schema::CurrentTypes& types, telemetry::EventLog& events) {
   // Viewers may not read the messages of schedules.
   router.add("GET", "/v1/placement-rules", Role::operate,
              with_part(node, need_registry, get_rules_document));
-  router.change(
-      "PUT", "/v1/placement-rules", Role::operate,
-      with_part(node, need_registry, std::bind_front(put_rules_document, std::ref(events))));
+  router.change("PUT", "/v1/placement-rules", Role::operate,
+                with_part(node, need_registry,
+                          std::bind_front(put_rules_document, std::cref(types), std::ref(events))));
 }
 
 }  // namespace goakt::admin

@@ -124,7 +124,7 @@ void add_drain_routes(Router& router, const OwnNode& own);
 void add_move_routes(Router& router, const operations::LocalNode& node);
 void add_explanation_routes(Router& router, const operations::LocalNode& node);
 void add_placement_document_routes(Router& router, const operations::LocalNode& node,
-                                   telemetry::EventLog& events);
+                                   const schema::CurrentTypes& types, telemetry::EventLog& events);
 void add_placement_routes(Router& router, const operations::LocalNode& node,
                           telemetry::EventLog& events);
 void add_quarantine_routes(Router& router, const operations::LocalNode& node);

@@ -1,8 +1,10 @@
 #include "goakt/base/async/completion.h"
+#include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
 #include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/storage_client.h"
+#include "goakt/durable/storage/write_check.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/operations.h"
@@ -146,6 +148,17 @@ ProblemDetails no_state(const std::string& id) {
       .with_hint("ids have the form KIND/NAME; see goaktctl state list");
 }
 
+// The nodes keep some rows for themselves, which only look like the states of grains.
+OrProblem<void> check_not_reserved_row(const std::string& id) {
+  if (id.starts_with(cluster::PlacementRules::kRowPrefix))
+    return problem(Problem::invalid_argument,
+                   id + " is reserved for the copy of the placement rules",
+                   "change the rules with goaktctl placement apply");
+  if (id == storage::WriteCheck::kTrialId)
+    return problem(Problem::invalid_argument, id + " is reserved for the nodes' trial writes");
+  return {};
+}
+
 HandlerResult list_states(const Request& request, const StateStore& store) {
   const auto page = IdPage::of(request);
   if (!page) return problem(page.error());
@@ -192,6 +205,7 @@ OrProblem<storage::Value> encode_state(const StateStore& store, std::string type
 // {"ifVersion", "type", "state"}
 Prepared replace_state(const Request& request, const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
+  if (const auto allowed = check_not_reserved_row(id); !allowed) return problem(allowed.error());
   if (const Status valid = GrainId(id).validate(); !valid)
     return problem(Problem::invalid_argument, valid.error().message());
   const auto body = Json::parse(request.body);
@@ -227,6 +241,7 @@ Prepared replace_state(const Request& request, const StateStore& store) {
 
 Prepared remove_state(const Request& request, const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
+  if (const auto allowed = check_not_reserved_row(id); !allowed) return problem(allowed.error());
   const bool with_events = query_flag(request, "events");
   const storage::Repair repair = storage::delete_state(id);
   const auto run = [=]() -> HandlerResult {
