@@ -322,7 +322,7 @@ def refused_type(site):
 # Durable state.
 
 
-@needed_by(r"(state get|state delete|list|passivate|ask|get) (account/|cart/|KIND/NAME)")
+@needed_by(r"(state get|state delete|list|passivate|ask|get) (grain/)?(account/|cart/|KIND/NAME)")
 def active_accounts(site):
     for name in ("4711", "ada@example.com"):
         eventually("the account is active", lambda: site.first.try_ctl(
