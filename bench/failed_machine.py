@@ -4,8 +4,9 @@ Measures how soon the reminders of a failed machine's grains run again. One of t
 before their reminders become due, so it closes no connection. Requires a build with the plugins of the tests.
 """
 import argparse
-import concurrent.futures
+import asyncio
 import contextlib
+import json
 import pathlib
 import signal
 import tempfile
@@ -14,28 +15,39 @@ import time
 from support import build, shop
 from support.admin import request
 from support.cluster import Cluster
+from support.connections import Connections
+from support.ports import free_ports
 from support.postgres import Postgres
 from support.waiting import eventually
 
 GOAL = 15
 
 
-def set_reminders(node, count, due):
-    def remind(number):
-        eventually("the reminder is set", lambda: request(node, "POST", f"/v1/grains/{shop.CART}/{number}/ask", {
-            "type": "shop.Remind", "message": {"delayMs": int(1000 * (due - time.time()))}})[0] == 200)
+async def set_reminders(port, count, due):
+    async def remind(number):
+        assert time.time() < due, f"only {number} reminders were set within --lead"
+        body = json.dumps({"type": "shop.Remind", "message": {"delayMs": int(1000 * (due - time.time()))}}).encode()
+        return (await connections.post(f"/v1/grains/{shop.CART}/{number}/ask", {}, body))[0] == 200
 
-    with concurrent.futures.ThreadPoolExecutor(16) as pool:
-        list(pool.map(remind, range(count)))
+    async def client():
+        for number in numbers:
+            while not await remind(number):
+                await asyncio.sleep(0.1)
+
+    numbers = iter(range(count))
+    with contextlib.closing(Connections(port)) as connections:
+        await asyncio.gather(*(client() for _ in range(128)))
 
 
 def measure(stack, folder, options):
     database = stack.enter_context(Postgres(folder))
     cluster = Cluster(folder, 3, *shop.node_flags(1, database), "--remoting.insecure=true", "--cluster.grain-rebalance-rate=0")
-    *survivors, victim = [stack.enter_context(cluster.start(number)).ready() for number in range(3)]
+    ports = free_ports(3)
+    *survivors, victim = [stack.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{port}")).ready()
+                          for number, port in enumerate(ports)]
     cluster.settled()
     failure = time.time() + options.lead
-    set_reminders(victim, options.count, failure + 0.5)
+    asyncio.run(set_reminders(ports[-1], options.count, failure + 0.5))
     assert time.time() < failure, "setting the reminders has taken longer than --lead"
     assert shop.grain_counts([victim], shop.CART) == [options.count]
     time.sleep(failure - time.time())
