@@ -368,6 +368,18 @@ def stopped_projection(site):
     yield {"NAME": projections.NAME, "POSITION": str(failure["position"])}
 
 
+@needed_by(r"projection drop NAME")
+def abandoned_projection(site):
+    projections.record(site.first, 1)
+    eventually("the projection has a position", lambda: projections.status(site.first)["position"] > 0)
+    site.first.stop()
+    with Node(site.first.folder, *plugins("durable_plugin")) as node:
+        eventually("the node is ready", lambda: is_ready(node))
+        yield {"NAME": projections.NAME}
+        node.stop()
+    site.start(0)
+
+
 @needed_by(r"NAME/main")
 def active_projection(site):
     site.first.ctl("activate", f"grain/{projections.NAME}/main")

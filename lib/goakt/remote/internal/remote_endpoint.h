@@ -50,7 +50,7 @@ class RemoteEndpoint final : public RemoteRoute {
 
   // See Client::fail_open_calls.
   void fail_open_calls(const Error& why) {
-    for (const auto& link : {legacy_calls_, asks_, requests_}) link->break_off(why);
+    for (const auto& link : {legacy_calls_, asks_}) link->break_off(why);
   }
 
   // See Client::lost_connections.
