@@ -370,8 +370,8 @@ def stopped_projection(site):
 
 @needed_by(r"projection drop NAME")
 def abandoned_projection(site):
-    projections.record(site.first, 1)
-    eventually("the projection has a position", lambda: projections.status(site.first)["position"] > 0)
+    projections.record(site.first, -1)
+    eventually("the projection has stored its position", lambda: projections.status(site.first).get("failure"))
     site.first.stop()
     with Node(site.first.folder, *plugins("durable_plugin")) as node:
         eventually("the node is ready", lambda: is_ready(node))
