@@ -13,14 +13,14 @@ import tempfile
 import time
 
 from support import build, shop
-from support.admin import request
 from support.cluster import Cluster
 from support.connections import Connections
 from support.ports import free_ports
 from support.postgres import Postgres
 from support.waiting import eventually
 
-GOAL = 15
+# The documented time until the others take over, and the goal from then on.
+TAKEOVER, GOAL = 6, 15
 
 
 async def set_reminders(port, count, due):
@@ -53,14 +53,11 @@ def measure(stack, folder, options):
     time.sleep(failure - time.time())
     victim.send(signal.SIGSTOP)
 
-    eventually("the takeover", lambda: request(survivors[0], "GET", "/v1/cluster")[1]["members"]["active"] == len(survivors))
-    takeover = time.time()
-    print(f"the takeover began {takeover - failure:.1f} s after the failure")
     # Each reminder commits one event.
     for name, count in (("the first reminder", 1), ("half of the reminders", options.count // 2), (f"all {options.count}", options.count)):
         eventually(name, lambda count=count: int(database.sql("SELECT count(*) FROM goakt.events")) >= count, deadline=600)
-        print(f"{name}: {time.time() - takeover:.1f} s after the takeover")
-    print(f"the goal is {GOAL} s; the survivors have {shop.grain_counts(survivors, shop.CART)} grains")
+        print(f"{name}: {time.time() - failure:.1f} s after the failure")
+    print(f"the goal is {TAKEOVER + GOAL} s; the survivors have {shop.grain_counts(survivors, shop.CART)} grains")
 
 
 def main():
