@@ -1,8 +1,8 @@
 #include "tests/simulation/whole/messages/cluster.h"
 
 #include "goakt/actor/ports/remote.h"
-#include "tests/simulation/whole/history.h"
 #include "goakt/remote/wire/fields.h"
+#include "tests/simulation/whole/history.h"
 #include "tests/simulation/whole/messages/situations.h"
 
 #include <algorithm>
@@ -61,8 +61,6 @@ Pid handle_of(goakt::testkit::Process& process, const std::string& name) {
   return *actor;
 }
 
-
-
 }  // namespace
 
 Cluster::Cluster(std::uint64_t seed, std::ostream* history)
@@ -93,6 +91,7 @@ void Cluster::run() {
     add_sender(node, name_of("sender", node));
     add_watch(node);
   }
+  if (world_.random().chance(0.25)) add_flood();
   keep_inspecting();
   faults_->plan(nodes_.size(), kLoadTime);
   if (const auto fault = faults_->of_node(); fault && fault->kind == Fault::Kind::crash) {
@@ -161,6 +160,10 @@ Cluster::Actor Cluster::spawn(Machine node, const std::string& name, const std::
 void Cluster::keep_inspecting() {
   for (Machine node = 0; node < nodes_.size(); ++node)
     if (nodes_[node]->is_up() && nodes_[node]->is_paused()) ledger_.on_pause(node);
+  for (Machine node = 0; node < nodes_.size(); ++node)
+    if (nodes_[node]->is_up())
+      if (const auto leader = nodes_[node]->kit().system().cluster_state().leader)
+        ledger_.on_leader(node, leader->address);
   world_.after(250ms, [this] { keep_inspecting(); });
 }
 
@@ -226,6 +229,23 @@ void Cluster::send(ReceiveContext& ctx, Ledger::Flow& flow, const Pid& handle,
     else
       ctx.tell(flow.receiver, tell);
   }
+}
+
+// Only a full frame is sent before the previous one is acknowledged. Its tell for the slow actor
+// then arrives while earlier ones are on their way back.
+void Cluster::add_flood() {
+  constexpr std::uint64_t kTellsPerFrame = 256;
+  const Actor sender = spawn(0, "flood", "resident");
+  const Pid slow = handle_of(*sender.process, "slow-1"),
+            idle = handle_of(*sender.process, "idle-1");
+  Ledger::Flow& to_slow = ledger_.add_flow("flood", "slow-1", 0, true);
+  Ledger::Flow& to_idle = ledger_.add_flow("flood", "idle-1", 0, true);
+  after(up_to(world_, 1s), sender, [=, this, &to_slow, &to_idle](ReceiveContext& ctx) {
+    for (int frame = 0; frame < 2; ++frame) {
+      send(ctx, to_slow, slow, 2 * kCapacity);
+      send(ctx, to_idle, idle, kTellsPerFrame - 2 * kCapacity);
+    }
+  });
 }
 
 void Cluster::add_watch(Machine node) {

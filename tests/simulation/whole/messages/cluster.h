@@ -52,6 +52,7 @@ class Cluster {
   void keep_sending(const Actor& sender, Ledger::Flow& flow, const goakt::Pid& handle);
   void send(goakt::ReceiveContext& ctx, Ledger::Flow& flow, const goakt::Pid& handle,
             std::uint64_t tells);
+  void add_flood();
   void add_watch(Machine node);
   // Has no effect if the actor has ended by then, or if its mailbox is full.
   void after(Duration delay, const Actor& actor, std::function<void(goakt::ReceiveContext&)> job);

@@ -1,6 +1,7 @@
 #include "tests/simulation/whole/messages/ledger.h"
 
 #include "goakt/base/error.h"
+#include "goakt/testkit/cluster/process.h"
 #include "tests/simulation/whole/messages/situations.h"
 
 #include <algorithm>
@@ -77,6 +78,13 @@ void Ledger::on_restart(Machine node) {
 void Ledger::on_pause(Machine node) {
   if (faults_.disturb(node, node, now(), now())) return count(Situation::paused);
   violate("no-pause", "the actors" + on_node(node) + " are paused");
+}
+
+void Ledger::on_leader(Machine observer, std::string_view address) {
+  const std::optional<Fault> fault = faults_.of_node();
+  if (fault && fault->is_active(now()) && now() > fault->begin + kFailoverTime &&
+      observer != fault->node && address == goakt::testkit::address_of(fault->node))
+    violate("leader", "the node with the fault is still the leader" + on_node(observer));
 }
 
 std::size_t Ledger::on_start(const std::string& name, Machine node) {

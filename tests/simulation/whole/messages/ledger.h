@@ -34,6 +34,7 @@ inline constexpr std::size_t kCapacity = 4;
 //   terminated  A watcher gets exactly one Terminated for an actor that has ended. Unless their
 //               nodes were separated, it comes after the end, and after the actor's earlier tells.
 //   no-pause    A node that reaches the store does not pause its actors.
+//   leader      A node that has lost the store does not remain the leader of the others.
 class Ledger {
  public:
   // The number of a message. Later ones have greater numbers.
@@ -63,6 +64,7 @@ class Ledger {
   void on_crash(Machine node);
   void on_restart(Machine node);
   void on_pause(Machine node);
+  void on_leader(Machine observer, std::string_view address);
   // Returns the index of the new incarnation of that name.
   std::size_t on_start(const std::string& name, Machine node);
   void on_stop(const std::string& name, std::size_t incarnation);
