@@ -99,6 +99,7 @@ def test_common_exit_codes(folder, path):
     example = next((each for each in command.examples if each.startswith("goaktctl ")), None)
     assert example, "its help has no example"
     shell = Shell(folder, GOAKTCTL_YES="1")
+    (folder / "rules.yaml").write_text("revision: 0\n")
     # The listener accepts connections but never responds.
     with shell.node("--admin.rate=0"), socket.create_server(("127.0.0.1", 0)) as silent:
         for code, flags, variables in (

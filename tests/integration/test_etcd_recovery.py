@@ -13,8 +13,8 @@ from support.waiting import eventually
 REPAIR = 2 * 15
 
 
-def spawn_with_state(node, name):
-    node.ctl("spawn", name, "--kind", "demo.counter")
+def spawn_with_state(node, name, *flags):
+    node.ctl("spawn", name, "--kind", "demo.counter", *flags)
     assert node.ctl("ask", name, "--int", "50").strip() == '"50"', name
 
 
@@ -104,9 +104,9 @@ def test_a_node_whose_session_is_deleted_in_etcd_begins_another_one(folder, etcd
 def test_a_node_that_stops_keeps_the_records_of_a_node_that_has_lost_etcd(folder, network):
     hosts, store = network.hosts[:2], network.hosts[-1]
     flags = ("--demo.kinds=true", NO_DRAIN)
-    # The node that loses etcd is the leader, so that the other one does not relocate its actors.
-    with Etcd(folder, host=store) as etcd, start_node(folder, hosts[:1], 0, etcd, flags) as cut_off:
-        spawn_with_state(cut_off.ready(), "kept")
+    # Without the role, the other node would relocate the actor if it took longer than the grace period to stop.
+    with Etcd(folder, host=store) as etcd, start_node(folder, hosts[:1], 0, etcd, (*flags, "--cluster.roles=home")) as cut_off:
+        spawn_with_state(cut_off.ready(), "kept", "--role", "home")
         with start_node(folder, hosts, 1, etcd, flags) as stopping:
             spawn_with_state(stopping.ready(), "own")
             store.drop(hosts[0])
