@@ -36,7 +36,8 @@ goakt::TestClusterOptions options_of_nodes(Machine big_node, std::ostream* histo
 // Runs the checks of goaktd that need neither gossip nor sockets.
 std::string check_workload(Process& process) {
   const goakt::cluster::NodeNames names;
-  const goakt::operations::LocalNode node(process.kit().system(), process.kinds(), "", names, {}, nullptr);
+  const goakt::operations::LocalNode node(process.kit().system(), process.kinds(), "", names, {},
+                                          nullptr);
   const goakt::operations::Lifecycle lifecycle;
   const goakt::operations::Health health(node, lifecycle, process.application());
   for (const goakt::admin::Finding& finding : goakt::admin::run_standalone_checks(node, health))
@@ -49,7 +50,11 @@ std::string check_workload(Process& process) {
 
 Deployment::Deployment(std::uint64_t seed, std::ostream* history)
     : big_node(goakt::Rng(seed).below(3)),
-      cluster(seed, options_of_nodes(big_node, history), [this](goakt::Plugin& plugin) { whole::register_application(plugin); travellers.register_kinds(plugin); }),
+      cluster(seed, options_of_nodes(big_node, history),
+              [this](goakt::Plugin& plugin) {
+                whole::register_application(plugin);
+                travellers.register_kinds(plugin);
+              }),
       verdict(world.clock(), history) {
   // A grain fails when it is fenced, for example. The probes judge the effects.
   cluster.node(0).allow_failures();
@@ -70,8 +75,9 @@ std::vector<Machine> Deployment::serving() {
 
 goakt::GrainId Deployment::prober_of(Machine node) {
   if (std::ranges::count(probed_, &process(node)) == 0) probed_.push_back(&process(node));
-  return goakt::GrainId(whole::kProberKind,
-          std::to_string(std::ranges::find(probed_, &process(node)) - probed_.begin()));
+  return goakt::GrainId(
+      whole::kProberKind,
+      std::to_string(std::ranges::find(probed_, &process(node)) - probed_.begin()));
 }
 
 bool Deployment::start_application() {

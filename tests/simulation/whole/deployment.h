@@ -6,8 +6,8 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <ostream>
 #include <optional>
+#include <ostream>
 #include <set>
 #include <string>
 #include <vector>

@@ -7,21 +7,21 @@
 //   --safety, --recovery, --honesty
 //                reports only the violations of that rule
 
-#include "tests/simulation/whole/events.h"
-#include "tests/simulation/whole/probes.h"
-#include "tests/simulation/whole/table.h"
 #include "goakt/testkit/failure.h"
-#include "tests/simulation/whole/messages/cluster.h"
-#include "tests/simulation/whole/messages/situations.h"
 #include "tests/simulation/planted_fault.h"
 #include "tests/simulation/sweep.h"
+#include "tests/simulation/whole/events.h"
+#include "tests/simulation/whole/messages/cluster.h"
+#include "tests/simulation/whole/messages/situations.h"
+#include "tests/simulation/whole/probes.h"
+#include "tests/simulation/whole/table.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <iostream>
 #include <optional>
-#include <chrono>
 #include <set>
 #include <string>
 #include <string_view>
@@ -55,14 +55,16 @@ std::optional<std::uint64_t> run_messages(std::uint64_t seed, bool prints_histor
   return std::nullopt;
 }
 
-std::optional<std::uint64_t> run_features(std::uint64_t seed, bool prints_history, std::string_view only_rule, Table& table) {
+std::optional<std::uint64_t> run_features(std::uint64_t seed, bool prints_history,
+                                          std::string_view only_rule, Table& table) {
   // Consecutive seeds go through all ordered pairs.
   const auto all = Events::all();
   const Event& first = all[seed % all.size()];
   const Event& second = all[(seed / all.size() + 7 * seed) % all.size()];
   bool has_passed = true;
   const auto report = [&](const std::string& what) {
-    std::cout << "--seed " << seed << " --history: " << first.name << " and " << second.name << ": " << what << std::endl;
+    std::cout << "--seed " << seed << " --history: " << first.name << " and " << second.name << ": "
+              << what << std::endl;
     has_passed = false;
   };
   Deployment deployment(seed, prints_history ? &std::cout : nullptr);
@@ -72,7 +74,8 @@ std::optional<std::uint64_t> run_features(std::uint64_t seed, bool prints_histor
     if (!deployment.start_application()) deployment.cluster.fail("the application has not started");
     deployment.set_rules();
     Probes probes(deployment, events.keep_memory());
-    deployment.travellers.begin({.keeps_memory = events.keep_memory(), .keeps_messages = events.are_operations()});
+    deployment.travellers.begin(
+        {.keeps_memory = events.keep_memory(), .keeps_messages = events.are_operations()});
     deployment.pass(std::chrono::seconds(4));
     events.run();
     deployment.travellers.settle();
@@ -82,7 +85,8 @@ std::optional<std::uint64_t> run_features(std::uint64_t seed, bool prints_histor
     report(failure.what());
     return std::nullopt;
   }
-  for (const auto& [rule, feature, what] : table.add(first, second, deployment.verdict.violations()))
+  for (const auto& [rule, feature, what] :
+       table.add(first, second, deployment.verdict.violations()))
     if (only_rule.empty() || rule == only_rule)
       report(std::string(rule) + " of " + feature_name(feature) + ": " + what);
   return has_passed ? std::optional(deployment.verdict.digest()) : std::nullopt;

@@ -41,7 +41,8 @@ void Probes::send(Track& track, Machine node) {
   track.probe.set_round(round);
   track.is_open = true;
   track.asked = deployment_.now();
-  const auto done = [=, this, &track, life = std::weak_ptr(life_)](goakt::Result<whole::Reading> reading) {
+  const auto done = [=, this, &track,
+                     life = std::weak_ptr(life_)](goakt::Result<whole::Reading> reading) {
     if (life.expired() || round != track.probe.round()) return;
     track.is_open = false;
     if (reading)
@@ -57,7 +58,8 @@ void Probes::send(Track& track, Machine node) {
 
 void Probes::judge(Track& track, const whole::Reading& reading) {
   const whole::Feature feature = track.probe.feature();
-  if (!reading.violation().empty()) deployment_.verdict.violate(kSafety, feature, reading.violation());
+  if (!reading.violation().empty())
+    deployment_.verdict.violate(kSafety, feature, reading.violation());
   if (reading.progress() != track.probe.last().progress()) track.progressed = deployment_.now();
   *track.probe.mutable_last() = reading;
   track.state = std::to_string(reading.progress()) + " of " + std::to_string(reading.goal());
@@ -94,7 +96,8 @@ void Probes::expect_recovery() {
   wait();
   for (const Track& track : tracks_)
     if (is_behind(track))
-      deployment_.verdict.violate(kRecovery, track.probe.feature(), "it has not caught up: " + track.state);
+      deployment_.verdict.violate(kRecovery, track.probe.feature(),
+                                  "it has not caught up: " + track.state);
   wait();  // shows whether the cluster admits it
 }
 

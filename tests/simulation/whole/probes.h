@@ -15,7 +15,8 @@ namespace sim::features {
 // verdict.h.
 class Probes {
  public:
-  // The world must not run after this object has been destroyed. For `keeps_memory`, see whole.proto.
+  // The world must not run after this object has been destroyed. For `keeps_memory`, see
+  // whole.proto.
   Probes(Deployment& deployment, bool keeps_memory);
 
   // Runs the world until all features have caught up with a probe that begins from now on.

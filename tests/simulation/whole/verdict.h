@@ -37,7 +37,8 @@ class Verdict {
 
   void note(const std::string& text) {
     const auto time = (clock_.now() - start_) / std::chrono::milliseconds(1);
-    digest_ = digest_ * 0x100000001b3 + std::hash<std::string>()(text) + static_cast<std::uint64_t>(time);
+    digest_ =
+        digest_ * 0x100000001b3 + std::hash<std::string>()(text) + static_cast<std::uint64_t>(time);
     if (history_ != nullptr) *history_ << time << " ms: " << text << "\n";
   }
 

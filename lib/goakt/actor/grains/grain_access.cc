@@ -107,8 +107,7 @@ void GrainAccess::deactivate(const GrainId& id, Duration grace) const {
 }
 
 void GrainAccess::reactivate(const GrainId& id, Duration grace) const {
-  if (const Pid grain = find(id))
-    internal::reactivate_grain(grain, grace);
+  if (const Pid grain = find(id)) internal::reactivate_grain(grain, grace);
 }
 
 void GrainAccess::give_up(const GrainId& id) const {

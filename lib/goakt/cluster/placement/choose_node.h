@@ -98,10 +98,10 @@ struct NodeChoice {
 //    no database may use the others.
 // 3. Hosts on which the actor has not failed are preferred.
 // 4. Then, in this order: the host of the pin, goaktd in a live move, hosts that are not
-// overloaded,
-//    the destination of a grain, and hosts whose version is not outdated, because a rolling update
-//    would move the actor again. Grains that are not eager ignore versions, so that a single canary
-//    does not get all of them.
+//    overloaded, the destination of a grain, and hosts whose version is not outdated, because a
+//    rolling update would move the actor again. Grains that are not eager ignore the versions of
+//    the hosts. Otherwise a single canary would get all of them, and with them the whole load of
+//    the cluster.
 // 5. The lowest load for the weight wins, and among equals the oldest host. With the strategy
 //    `hash`, the highest hash of the actor's name and the host's id wins (rendezvous hashing), so a
 //    host that comes or goes changes the choice only for the names that it wins.

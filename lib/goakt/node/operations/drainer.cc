@@ -362,7 +362,8 @@ coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& requ
   const unsigned attempts = request.is_forced ? 1 : cluster::MoveProgress::kAttempts;
   co_await await_eager_grains(operation, deps_, attempts,
                               time_after(began, request.limits.deadline));
-  if (active_grains != 0 || !deps_.placement.unplaced_grains().empty()) report_grains(operation, deps_, active_grains);
+  if (active_grains != 0 || !deps_.placement.unplaced_grains().empty())
+    report_grains(operation, deps_, active_grains);
   log_end(operation, ended, tells);
   co_return std::move(ended);
 }

@@ -4,6 +4,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
+#include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
@@ -12,7 +13,6 @@
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
-#include "goakt/cluster/members/io/membership.h"
 
 #include <chrono>
 #include <functional>
