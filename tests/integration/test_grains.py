@@ -14,7 +14,7 @@ from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes, 
 from support.etcd import SHORT_LEASE, Etcd
 from support.findings import check_says, findings
 from support.map_client import MapClient
-from support.waiting import DEADLINE, eventually, invariant
+from support.waiting import DEADLINE, becomes, eventually, invariant
 
 PLUGIN = f"--plugin={build.plugin('grain_plugin')}"
 BACKEND = "--cluster.roles=backend"
@@ -176,6 +176,7 @@ def test_a_frozen_owner_gives_up_its_grain(folder):
 def test_an_eager_grain_without_a_node_is_a_finding_until_it_runs_or_is_deactivated(folder):
     cluster = Cluster(folder, 2, *FLAGS, "--shutdown.drain=false")
     with cluster.start(0) as first:
+        first.ready()
         with cluster.start(1, BACKEND) as backend:
             cluster.settled()
             for name in ("kept", "dropped"):
@@ -185,7 +186,7 @@ def test_an_eager_grain_without_a_node_is_a_finding_until_it_runs_or_is_deactiva
         check_says(first, {"waiting": "1 actor has no node: grain/grains.eager/kept"}, deadline=CRASH_DETECTION)
         with cluster.start(1, BACKEND) as backend:
             eventually("no grain waits", lambda: all(one["check"] != "waiting" for one in findings(first)), CRASH_DETECTION)
-            assert [request(backend, "GET", f"/v1/grains/grains.eager/{name}")[0] for name in ("kept", "dropped")] == [200, 404]
+            becomes(lambda: [request(backend, "GET", f"/v1/grains/grains.eager/{name}")[0] for name in ("kept", "dropped")], [200, 404])
 
 
 def test_a_node_that_stops_fails_no_call(folder):

@@ -34,6 +34,9 @@ def named_pair(folder, *flags):
     """Runs n1 and n2, with new addresses each time, and kills them at the end."""
     cluster = Cluster(folder, 2, "--remoting.insecure=true", "--demo.kinds=true", *PATIENT_MAP, *flags)
     cluster.seeds = cluster.gossip[:1]
+    # Otherwise, ready() would find the line of the previous process.
+    for log in folder.glob("*/node.log"):
+        log.unlink()
     with cluster.start(0, "--node.name=n1").ready() as first, cluster.start(1, "--node.name=n2").ready() as second:
         eventually("both are members", lambda: len(members(first)) == len(members(second)) == 2)
         wait_for_partitions(first, second)
@@ -61,7 +64,8 @@ def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
         before = rules(second)
         assert before == {**yaml.safe_load(DOCUMENT), "kind": "PlacementRules", "revision": 1}
         if backup == "file":
-            eventually("the copy", (folder / "1/data/placement-goakt.json").exists)
+            copy = folder / "1/data/placement-goakt.json"
+            eventually("the copy", lambda: copy.exists() and b"new disk" in copy.read_bytes())
         else:
             eventually("the copy", lambda: "new disk" in second.try_ctl("state", "get", "goaktd.placement/goakt", "-o", "json").stdout)
             for row in ("goaktd.placement/goakt", "goakt.trial/write"):
@@ -75,7 +79,7 @@ def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
         assert "later" in first.ctl("schedule", "list")
         first.ctl("uncordon", "self")
         assert rules(first)["cordons"] == {}
-        assert re.search(r"n1 .*exclude", first.ctl("placement", "explain", "kind/demo.counter"))
+        eventually("the policy applies", lambda: re.search(r"n1 .*exclude", first.ctl("placement", "explain", "kind/demo.counter")))
 
 
 def test_documents_are_checked_and_no_change_is_lost(folder):

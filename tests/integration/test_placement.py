@@ -9,7 +9,7 @@ from support import build
 from support.admin import request
 from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, rows, three_nodes
 from support.findings import check_says, findings
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 TABLE = pathlib.Path(__file__).parents[2] / "docs/reference/commands-by-target.md"
 PLAIN, DURABLE = "grains.counter", "durable.counter"
@@ -103,7 +103,8 @@ def test_rules_place_grains_and_yield_when_no_node_satisfies_them(folder):
 
         # The only node with the role is drained.
         first.ctl("placement", "set", "--kind", PLAIN, "--role", "big")
-        assert verdicts(second, f"kind/{PLAIN}") == {"n1": "avoided", "n2": "avoided", "n3": "preferred"}
+        for node in (first, second, third):
+            becomes(lambda node=node: verdicts(node, f"kind/{PLAIN}"), {"n1": "avoided", "n2": "avoided", "n3": "preferred"})
         assert activate(first, f"{PLAIN}/big") == "n3"
         assert "would run against a preference" in first.ctl("drain", "n3", "-y", code=4)
         assert "cannot move" in first.ctl("drain", "n3", "--to", "n2", "-y", code=4)

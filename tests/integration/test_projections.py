@@ -118,12 +118,14 @@ def test_expired_events_stop_a_projection_and_a_reset_must_be_forced(folder):
 def test_a_projection_that_no_node_has_retains_its_events_until_it_is_dropped(folder):
     flags = ("--state.engine=sqlite", f"--state.sqlite.path={folder}/state.db", "--state.event-retention=1s")
     with Node(folder / "before", plugin_flag(), *flags) as node:
-        record(node.ready(), -1)
+        node.ready()
+        eventually("the projection runs", lambda: status(node)["status"] == "running")
+        record(node, -1)
         wait_for_failure(node, 1)
         assert "would start it again" in node.ctl("projection", "drop", NAME, "-y", code=4)
     with Node(folder / "after", *flags) as node:
         check_says(node.ready(), {"retention-blocked": NAME})
-        assert metric(node, "goakt_projections_blocking_retention") == 1
+        becomes(lambda: metric(node, "goakt_projections_blocking_retention"), 1)
         assert status(node)["status"] == "abandoned"
         assert "dropped" in node.ctl("projection", "drop", NAME, "-y")
         node.ctl("projection", "drop", NAME, "-y", code=3)

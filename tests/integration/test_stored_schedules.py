@@ -4,7 +4,7 @@ import json
 
 from support.admin import create_actor, post
 from support.cluster import PATIENT_MAP, Cluster, rows
-from support.waiting import eventually
+from support.waiting import becomes, eventually
 
 HOUR = 3_600_000
 
@@ -35,7 +35,8 @@ def test_schedules_outlive_their_node_and_a_restart_of_all_nodes(folder):
         assert add(second, "sum/part", ref="child", everyMs=HOUR) == 201
         first.ctl("schedule", "pause", "held")
         stored = [("held", True, True), ("tick", True, False)]
-        assert schedules(first) == schedules(second) == [("child", False, False), *stored]
+        for node in (first, second):
+            becomes(lambda node=node: schedules(node), [("child", False, False), *stored])
 
         assert "1 schedule would end with the node" in second.ctl("drain", "self", "--dry-run")
         second.stop()
