@@ -114,8 +114,8 @@ class GOAKT_INTERNAL_API Client final : public wire::RpcClient {
   // node's process ends, if its machine and the network still work.
   std::uint64_t lost_connections(const std::string& host, std::uint16_t port);
 
-  // Lets the asks that have been sent to that node fail with that error. Tells and requests keep
-  // their own timeouts: a node that has paused its actors still serves requests. Does not block.
+  // Lets the asks that have been sent to that node fail with that error, and its open requests time
+  // out now. Tells have a timeout of their own. Does not block.
   void fail_open_calls(const HostPort& node, const Error& why);
 
   // Returns the sums for all nodes.

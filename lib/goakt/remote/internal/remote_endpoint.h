@@ -51,6 +51,7 @@ class RemoteEndpoint final : public RemoteRoute {
   // See Client::fail_open_calls.
   void fail_open_calls(const Error& why) {
     for (const auto& link : {legacy_calls_, asks_}) link->break_off(why);
+    requests_->break_off(Error(ErrorCode::request_timeout, why.message()));
   }
 
   // See Client::lost_connections.
