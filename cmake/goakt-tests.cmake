@@ -5,7 +5,7 @@
 #   SLOW             takes long, or needs root: runs in the part `slow-programs` (label `slow`)
 #   PEERS            needs a peer that is written in Go: runs in the part `peers` (label `peers`)
 #   LONG             runs only in `scripts/test full` (label `long`)
-#   TIMEOUT seconds  default: 300; three times as long with a sanitizer
+#   TIMEOUT seconds  default: 300; five times as long with a sanitizer
 include_guard(GLOBAL)
 
 find_package(doctest CONFIG QUIET)
@@ -46,7 +46,7 @@ function(goakt_command_test)
     set(arg_TIMEOUT 300)
   endif()
   if(GOAKT_SANITIZE)  # Tests take up to ten times as long, and the limit is only for those that hang.
-    math(EXPR arg_TIMEOUT "3 * ${arg_TIMEOUT}")
+    math(EXPR arg_TIMEOUT "5 * ${arg_TIMEOUT}")
   endif()
   set(environment
       "UBSAN_OPTIONS=print_stacktrace=1"
