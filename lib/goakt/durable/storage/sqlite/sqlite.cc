@@ -285,8 +285,7 @@ class FileConnection final : public Connection {
   }
 
   Status reassign(std::string_view system) override {
-    GOAKT_CHECK(write<std::int64_t>(
-        [&](Database& db) { return db.run("UPDATE meta SET system = ?", system); }));
+    GOAKT_CHECK(write<std::int64_t>([&](Database& db) { return db.run("meta.reassign", system); }));
     return {};
   }
 

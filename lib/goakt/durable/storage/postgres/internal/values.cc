@@ -4,9 +4,11 @@
 #include "goakt/base/formats/big_endian.h"
 #include "goakt/base/text.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <libpq-fe.h>
+#include <limits>
 #include <utility>
 
 namespace goakt::storage::postgres {
@@ -34,6 +36,15 @@ Parameter bigint(std::int64_t value) {
   Parameter parameter{Type::bigint, {}};
   append_big_endian(parameter.bytes, value);
   return parameter;
+}
+
+Parameter row_limit(std::size_t limit) {
+  return bigint(static_cast<std::int64_t>(
+      std::min<std::size_t>(limit, std::numeric_limits<std::int64_t>::max())));
+}
+
+Parameter bytea(std::string bytes) {
+  return {Type::bytea, std::move(bytes)};
 }
 
 Parameter text(std::string_view value) {

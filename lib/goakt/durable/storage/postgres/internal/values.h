@@ -37,6 +37,8 @@ struct Parameter {
 
 Parameter boolean(bool value);
 Parameter bigint(std::int64_t value);
+Parameter row_limit(std::size_t limit);
+Parameter bytea(std::string bytes);
 Parameter text(std::string_view value);
 Parameter uuid(Uuid value);
 

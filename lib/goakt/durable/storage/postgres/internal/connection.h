@@ -1,0 +1,116 @@
+#pragma once
+
+#include "goakt/base/checked_time.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/postgres/internal/columns.h"
+#include "goakt/durable/storage/postgres/internal/store.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace goakt::storage::postgres {
+
+// Turns the requests of a node into calls of the functions in sql/functions. In each statement, $1
+// is the caller().
+class ServerConnection final : public Connection {
+ public:
+  ServerConnection(std::shared_ptr<Store> store, std::string_view system,
+                   const EngineOptions& options)
+      : store_(std::move(store)), system_(system), options_(options) {}
+
+  // actors.cc
+  Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override;
+  Result<std::vector<Saved>> save(std::span<const Save* const> saves) override;
+  Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override;
+  Result<std::int64_t> acknowledge_losses() override;
+
+  // messages.cc
+  Result<std::vector<DueActor>> poll(const Poll& poll) override;
+  Result<Backlog> backlog() override;
+  Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override;
+  Result<bool> retry_message(std::string_view id, std::int64_t number) override;
+
+  // replies.cc
+  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override;
+
+  // events.cc
+  Result<EventRows> list_events(const EventRange& range) override;
+  Result<std::int64_t> delete_events(std::string_view id) override;
+
+  // indexes.cc
+  Result<IndexPage> query(const IndexQuery& query) override;
+  Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) override;
+  Result<std::int64_t> reindex(std::span<const Reindex> rows) override;
+
+  // maintenance.cc
+  Result<StoreStatus> status() override;
+  Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
+                                            std::size_t limit) override;
+  Result<std::optional<ActorRow>> get_actor(std::string_view id) override;
+  Result<std::int64_t> prune() override;
+  Status backup(const std::string&) override;
+
+  // meta.cc
+  Result<Uuid> store_id() override;
+  Result<std::string> owner() override;
+  Status reassign(std::string_view system) override;
+
+ private:
+  // actors.cc
+  static tl::unexpected<Error> failure_after_fence(const Error& error);
+  Status read_waiting(std::span<const std::string_view> ids, std::vector<Loaded>& loaded,
+                      TimePoint end);
+
+  // messages.cc
+  Result<std::int64_t> passed_position(const Poll& poll);
+  static DueMessage message_of(const Table& rows, int i);
+
+  // indexes.cc
+  static IndexPage page_of(const IndexQuery& query, const Table& rows);
+
+  // maintenance.cc
+  static ActorRow actor_of(const Table& rows, int i);
+
+  static Status check_rows(const Table& table, std::size_t expected) {
+    if (std::cmp_equal(table.rows(), expected)) return {};
+    return wrong_number_of_rows();
+  }
+
+  static tl::unexpected<Error> wrong_number_of_rows() {
+    return fail(ErrorCode::state_outcome_unknown, "PostgreSQL has returned a wrong number of rows");
+  }
+
+  TimePoint deadline() const { return time_after(SystemClock::instance().now(), options_.timeout); }
+
+  template <class... Parameters>
+  Result<Table> execute(const char* sql, Parameters... parameters) {
+    return execute_until(deadline(), sql, std::move(parameters)...);
+  }
+
+  // The columns follow the other parameters.
+  template <class... Parameters>
+  Result<Table> execute_with(TimePoint end, const char* sql, IndexColumns index,
+                             Parameters... parameters) {
+    return execute_until(end, sql, std::move(parameters)..., std::move(index.stamps).finish(),
+                         std::move(index.digests).finish(), std::move(index.owners).finish(),
+                         std::move(index.fields).finish(), std::move(index.values).finish());
+  }
+
+  template <class... Parameters>
+  Result<Table> execute_until(TimePoint end, const char* sql, Parameters... parameters) {
+    if (session_ && !session_->is_open()) session_.reset();
+    if (!session_) {
+      GOAKT_TRY(session_, store_->open_session(system_, Store::Purpose::requests, end));
+    }
+    const Parameter all[] = {caller(store_->id(), system_), std::move(parameters)...};
+    return store_->execute(*session_, sql, all, end);
+  }
+
+  const std::shared_ptr<Store> store_;
+  const std::string system_;
+  const EngineOptions options_;
+  std::unique_ptr<Session> session_;
+};
+
+}  // namespace goakt::storage::postgres

@@ -1,0 +1,110 @@
+-- The tables of the current schema version. A new store is made from this file, and a test compares it
+-- with the result of the migrations.
+--
+-- Each table needs a primary key. Without one, PostgreSQL refuses to update or delete its rows as soon
+-- as a publication includes it.
+
+CREATE TABLE meta (
+  store uuid PRIMARY KEY,
+  layout int,
+  oldest_version int NOT NULL DEFAULT 6,
+  system text NOT NULL DEFAULT '',
+  last_event bigint,
+  forgotten bigint NOT NULL DEFAULT 0
+);
+
+CREATE TABLE actors (
+  id text COLLATE "C" PRIMARY KEY,
+  token uuid,
+  version bigint DEFAULT 0,
+  type text DEFAULT '',
+  state bytea DEFAULT '',
+  created bigint NOT NULL DEFAULT 0,
+  stamp text COLLATE "C" NOT NULL DEFAULT '',
+  digest bigint NOT NULL DEFAULT 0,
+  state_version bigint NOT NULL DEFAULT 0,
+  has_new_digest bool
+) WITH (fillfactor = 70);
+
+CREATE TABLE tombstones (
+  id text COLLATE "C",
+  created bigint,
+  expires timestamptz,
+  PRIMARY KEY (id, created)
+);
+CREATE INDEX tombstones_expires_idx ON tombstones (expires);
+
+CREATE TABLE losses (
+  id text COLLATE "C" PRIMARY KEY,
+  version bigint,
+  at timestamptz
+);
+
+CREATE TABLE messages (
+  id text COLLATE "C",
+  n bigserial,
+  name text COLLATE "C",
+  body bytea,
+  due timestamptz,
+  attempts int DEFAULT 0,
+  error text,
+  schedule text,
+  dead bool NOT NULL DEFAULT false,
+  PRIMARY KEY (id, n)
+);
+CREATE INDEX reminders ON messages (id COLLATE "POSIX", name) WHERE name IS NOT NULL;
+CREATE INDEX reminder_queue ON messages (id COLLATE "POSIX", due, n) WHERE name IS NOT NULL AND attempts = 0;
+CREATE INDEX sent_queue ON messages (id COLLATE "POSIX", n) WHERE name IS NULL AND attempts = 0;
+CREATE INDEX retry_queue ON messages (id COLLATE "POSIX", due, n) WHERE attempts > 0 AND NOT dead;
+CREATE INDEX dead_letters ON messages (id, n) WHERE dead;
+
+CREATE TABLE wake_ups (
+  id text COLLATE "C",
+  n bigint GENERATED ALWAYS AS IDENTITY,
+  kind text COLLATE "C" NOT NULL,
+  at timestamptz NOT NULL,
+  is_reminder bool NOT NULL DEFAULT false,
+  was_taken bool NOT NULL DEFAULT false,
+  PRIMARY KEY (id, n)
+) WITH (autovacuum_vacuum_scale_factor = 0.02);
+CREATE INDEX wake_ups_by_time ON wake_ups (kind, at);
+CREATE INDEX wake_ups_of_reminders ON wake_ups (kind COLLATE "POSIX", at) WHERE is_reminder;
+
+CREATE TABLE replies (
+  id text COLLATE "C",
+  key text COLLATE "C",
+  body bytea,
+  expires timestamptz,
+  PRIMARY KEY (id, key)
+);
+CREATE INDEX replies_expires_idx ON replies (expires);
+
+CREATE TABLE events (
+  n bigserial PRIMARY KEY,
+  position bigint,
+  id text COLLATE "C",
+  type text,
+  body bytea,
+  at timestamptz,
+  number bigint NOT NULL DEFAULT 0,
+  tag bigint NOT NULL DEFAULT 0
+);
+CREATE INDEX events_position_n_idx ON events (position, n);
+CREATE INDEX histories ON events (id, number);
+
+CREATE TABLE horizons (
+  id text COLLATE "C" PRIMARY KEY,
+  number bigint NOT NULL,
+  tag bigint NOT NULL
+);
+
+CREATE TABLE index_entries (
+  id text COLLATE "C",
+  field text COLLATE "C",
+  value bytea,
+  kind text COLLATE "C" NOT NULL,
+  PRIMARY KEY (id, field, value)
+) WITH (autovacuum_vacuum_scale_factor = 0.02, autovacuum_vacuum_insert_scale_factor = 0.02);
+CREATE INDEX entries_by_value ON index_entries (kind, field, value, id COLLATE "POSIX");
+
+CREATE INDEX stamps ON actors (split_part(id, '/', 1), stamp, id COLLATE "POSIX") WHERE type <> '';

@@ -1,0 +1,103 @@
+-- The tables of the current schema version. A new store is made from this file, and a test compares it
+-- with the result of the migrations.
+--
+-- Times are nanoseconds since 1970. AUTOINCREMENT never uses a number again.
+
+CREATE TABLE meta (
+  store TEXT NOT NULL,
+  layout INTEGER NOT NULL,
+  oldest_version INTEGER NOT NULL DEFAULT 6,
+  system TEXT NOT NULL DEFAULT '',
+  forgotten INTEGER NOT NULL DEFAULT 0
+);
+
+CREATE TABLE actors (
+  id TEXT PRIMARY KEY,
+  token TEXT NOT NULL,
+  version INTEGER NOT NULL DEFAULT 0,
+  type TEXT NOT NULL DEFAULT '',
+  state BLOB NOT NULL DEFAULT x'',
+  created INTEGER NOT NULL DEFAULT 0,
+  stamp TEXT NOT NULL DEFAULT '',
+  digest INTEGER NOT NULL DEFAULT 0,
+  state_version INTEGER NOT NULL DEFAULT 0
+);
+
+CREATE TABLE tombstones (
+  id TEXT NOT NULL,
+  created INTEGER NOT NULL,
+  expires INTEGER NOT NULL,
+  PRIMARY KEY (id, created)
+);
+CREATE INDEX tombstones_by_expiry ON tombstones (expires);
+
+CREATE TABLE losses (
+  id TEXT PRIMARY KEY,
+  version INTEGER NOT NULL,
+  at INTEGER NOT NULL
+);
+
+CREATE TABLE messages (
+  n INTEGER PRIMARY KEY AUTOINCREMENT,
+  id TEXT NOT NULL,
+  name TEXT NOT NULL,
+  due INTEGER NOT NULL,
+  attempts INTEGER NOT NULL DEFAULT 0,
+  error TEXT NOT NULL DEFAULT '',
+  body BLOB NOT NULL,
+  schedule TEXT NOT NULL DEFAULT '',
+  dead INTEGER NOT NULL DEFAULT 0
+);
+CREATE INDEX messages_by_id ON messages (id);
+CREATE INDEX reminders ON messages (id, name) WHERE name <> '';
+CREATE INDEX reminder_queue ON messages (id, due) WHERE name <> '' AND attempts = 0;
+CREATE INDEX sent_queue ON messages (id) WHERE name = '' AND attempts = 0;
+CREATE INDEX retry_queue ON messages (id, due) WHERE attempts > 0 AND dead = 0;
+CREATE INDEX dead_letters ON messages (id) WHERE dead;
+
+CREATE TABLE wake_ups (
+  id TEXT PRIMARY KEY,
+  kind TEXT NOT NULL,
+  at INTEGER NOT NULL,
+  is_reminder INTEGER NOT NULL DEFAULT 0,
+  was_taken INTEGER NOT NULL DEFAULT 0
+) WITHOUT ROWID;
+CREATE INDEX wake_ups_by_time ON wake_ups (kind, at);
+CREATE INDEX wake_ups_of_reminders ON wake_ups (kind, at) WHERE is_reminder;
+
+CREATE TABLE replies (
+  id TEXT NOT NULL,
+  key TEXT NOT NULL,
+  expires INTEGER NOT NULL,
+  body BLOB NOT NULL,
+  PRIMARY KEY (id, key)
+);
+CREATE INDEX replies_by_expiry ON replies (expires);
+
+CREATE TABLE events (
+  position INTEGER PRIMARY KEY AUTOINCREMENT,
+  id TEXT NOT NULL,
+  at INTEGER NOT NULL,
+  type TEXT NOT NULL,
+  body BLOB NOT NULL,
+  number INTEGER NOT NULL DEFAULT 0,
+  tag INTEGER NOT NULL DEFAULT 0
+);
+CREATE INDEX histories ON events (id, number);
+
+CREATE TABLE horizons (
+  id TEXT PRIMARY KEY,
+  number INTEGER NOT NULL,
+  tag INTEGER NOT NULL
+) WITHOUT ROWID;
+
+CREATE TABLE index_entries (
+  id TEXT NOT NULL,
+  field TEXT NOT NULL,
+  value BLOB NOT NULL,
+  kind TEXT NOT NULL,
+  PRIMARY KEY (id, field, value)
+) WITHOUT ROWID;
+CREATE INDEX entries_by_value ON index_entries (kind, field, value, id);
+
+CREATE INDEX stamps ON actors (substr(id, 1, instr(id, '/') - 1), stamp, id) WHERE type <> '';

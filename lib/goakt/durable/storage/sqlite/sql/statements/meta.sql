@@ -1,0 +1,2 @@
+-- name: reassign(system)
+UPDATE meta SET system = :system;
