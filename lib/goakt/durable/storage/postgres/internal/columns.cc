@@ -40,10 +40,6 @@ Parameter number_of(const Effect& effect) {
 
 }  // namespace
 
-Parameter in_milliseconds(Duration duration) {
-  return bigint(std::chrono::ceil<std::chrono::milliseconds>(duration).count());
-}
-
 void IndexColumns::add(const Parameter& id, const Indexed& indexed) {
   stamps.add(text(indexed.stamp));
   digests.add(bigint(indexed.digest()));

@@ -8,9 +8,6 @@
 // The functions of a store take a batch as one array for each column.
 namespace goakt::storage::postgres {
 
-// Rounds up.
-Parameter in_milliseconds(Duration duration);
-
 // The last arguments of the functions `save` and `reindex`.
 struct IndexColumns {
   void add(const Parameter& id, const Indexed& indexed);

@@ -20,6 +20,7 @@ constexpr char kHighEscape = 127;
 constexpr std::size_t kArrayHeaderSize = 20;
 
 Type array_of(Type element) {
+  if (element == Type::inferred) return element;
   return element == Type::bytea    ? Type::bytea_array
          : element == Type::text   ? Type::text_array
          : element == Type::bigint ? Type::bigint_array
@@ -69,6 +70,10 @@ Parameter uuid(Uuid value) {
   return parameter;
 }
 
+Parameter in_milliseconds(Duration duration) {
+  return bigint(std::chrono::ceil<std::chrono::milliseconds>(duration).count());
+}
+
 Array::Array(Type element) : element_(element), bytes_(kArrayHeaderSize, '\0') {}
 
 void Array::add_bytes(std::string_view bytes) {
@@ -89,6 +94,28 @@ Parameter Array::finish() && {
     append_big_endian(header, field);
   header.copy(bytes_.data(), kArrayHeaderSize);
   return {array_of(element_), std::move(bytes_)};
+}
+
+Record& Record::add_bytes(Type type, std::string_view bytes) {
+  ++size_;
+  append_big_endian(bytes_, static_cast<std::uint32_t>(type));
+  append_big_endian(bytes_, static_cast<std::uint32_t>(bytes.size()));
+  bytes_ += bytes;
+  return *this;
+}
+
+Record& Record::add_null(Type type) {
+  ++size_;
+  append_big_endian(bytes_, static_cast<std::uint32_t>(type));
+  append_big_endian(bytes_, std::int32_t{-1});
+  return *this;
+}
+
+Parameter Record::finish() {
+  std::string header;
+  append_big_endian(header, size_);
+  header.copy(bytes_.data(), header.size());
+  return {Type::inferred, std::move(bytes_)};
 }
 
 void Table::Clear::operator()(pg_result* result) const {

@@ -19,6 +19,7 @@ namespace goakt::storage::postgres {
 
 // The object ids of the built-in types.
 enum class Type : unsigned {
+  inferred = 0,  // from the statement: a composite type of the store, or an array of one
   boolean = 16,
   bytea = 17,
   bigint = 20,
@@ -41,6 +42,8 @@ Parameter row_limit(std::size_t limit);
 Parameter bytea(std::string bytes);
 Parameter text(std::string_view value);
 Parameter uuid(Uuid value);
+// Rounds up.
+Parameter in_milliseconds(Duration duration);
 
 // Builds an array of one dimension. All elements must have its type.
 class Array {
@@ -57,6 +60,21 @@ class Array {
   const Type element_;
   std::uint32_t size_ = 0;
   std::string bytes_;
+};
+
+// Builds a value of a composite type, with the fields in the order of its declaration.
+class Record {
+ public:
+  Record& add(const Parameter& field) { return add_bytes(field.type, field.bytes); }
+
+  Record& add_bytes(Type type, std::string_view bytes);
+  Record& add_null(Type type);
+  // Must be the last call.
+  Parameter finish();
+
+ private:
+  std::uint32_t size_ = 0;
+  std::string bytes_ = std::string(sizeof(size_), '\0');
 };
 
 // The rows that a statement has returned. NULL reads as 0 or as empty.
