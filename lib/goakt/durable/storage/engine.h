@@ -31,7 +31,9 @@
 //
 // Each event is in two sequences without gaps: the history of its actor, which gives it a number,
 // and the feed of all actors, which gives it a position. Both outlive the actor's row, and both
-// remember the cursor of their last event that has expired.
+// have a horizon: the cursor of their last event that has expired. A history that is deleted or
+// abandoned (see retention.h) is forgotten. New histories begin above the numbers of all forgotten
+// ones, so the numbers of an actor only increase.
 namespace goakt::storage {
 
 // The state of an actor as it is stored.
@@ -296,11 +298,11 @@ struct MessageQuery {
 
 // An event that an actor has recorded.
 struct EventRow {
-  std::int64_t position = 0;  // in the feed, from 1; it may be 0 until the next poll
+  std::int64_t position = 0;  // in the feed, from 1; the read of a history may leave it 0
   std::string id;             // of the actor; empty if Connection::delete_events has emptied it
   Value event;                // what it has recorded
   WallTime at{};              // by the database's clock
-  std::int64_t number = 0;    // in the history of the actor, from 1
+  std::int64_t number = 0;    // in the history of the actor
   std::uint32_t tag = 0;      // see EventCursor
 };
 
@@ -311,6 +313,11 @@ struct EventRange {
   std::size_t limit = 100;    // of rows; may be 0
   bool omits_bodies = false;  // leaves the bytes of the events empty
 };
+
+// A request for several ranges ends after the one with which the rows reach this number.
+inline constexpr std::size_t kMaxBatchedEvents = 1'024;
+// The maximum number of events that one call of Connection::delete_events empties.
+inline constexpr std::int64_t kMaxDeletedEvents = 1'000;
 
 // What one moment of the database has for an EventRange.
 struct EventRows {
@@ -388,8 +395,24 @@ class Connection {
   virtual Result<bool> retry_message(std::string_view id, std::int64_t number) = 0;
   // Reads only the rows that it returns. Readers use read_events() of feed.h.
   virtual Result<EventRows> list_events(const EventRange& range) = 0;
-  // Removes the history of an actor, which then counts from 1 again. In the feed, its events keep
-  // their positions and tags, and lose all else. Returns their number.
+
+  // Lists the first of these ranges, at least one, until they reach kMaxBatchedEvents or
+  // kMaxFetchedBytes. An engine overrides it if that saves round trips.
+  virtual Result<std::vector<EventRows>> list_event_ranges(std::span<const EventRange> ranges) {
+    std::vector<EventRows> found;
+    std::size_t events = 0, bytes = 0;
+    for (const EventRange& range : ranges) {
+      GOAKT_TRY(found.emplace_back(), list_events(range));
+      events += found.back().rows.size();
+      for (const EventRow& row : found.back().rows) bytes += row.event.bytes.size();
+      if (events >= kMaxBatchedEvents || bytes >= kMaxFetchedBytes) break;
+    }
+    return found;
+  }
+
+  // Removes the oldest events from the history of an actor, and returns their number. If it is
+  // below kMaxDeletedEvents, none are left and the history is forgotten. In the feed, the events
+  // keep their positions and tags, and lose all else.
   virtual Result<std::int64_t> delete_events(std::string_view id) = 0;
   // Removes the rows without a state, which fences their activations, and returns their number.
   // Also removes the histories of actors that have neither a state nor a stored event.

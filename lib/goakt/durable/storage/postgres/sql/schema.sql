@@ -9,7 +9,6 @@ CREATE TABLE meta (
   layout int,
   oldest_version int NOT NULL DEFAULT 6,
   system text NOT NULL DEFAULT '',
-  last_event bigint,
   forgotten bigint NOT NULL DEFAULT 0
 );
 
@@ -79,23 +78,50 @@ CREATE TABLE replies (
 );
 CREATE INDEX replies_expires_idx ON replies (expires);
 
+-- An event is written once. Only delete_events updates it.
 CREATE TABLE events (
-  n bigserial PRIMARY KEY,
-  position bigint,
-  id text COLLATE "C",
+  serial bigserial PRIMARY KEY,  -- The sequence must not cache values; see publish_events.
+  id text COLLATE "C",  -- of the actor; empty if the event was deleted
   type text,
   body bytea,
   at timestamptz,
-  number bigint NOT NULL DEFAULT 0,
-  tag bigint NOT NULL DEFAULT 0
+  number bigint NOT NULL DEFAULT 0,  -- in the history of the actor
+  tag bigint NOT NULL DEFAULT 0  -- random; see EventCursor
 );
-CREATE INDEX events_position_n_idx ON events (position, n);
 CREATE INDEX histories ON events (id, number);
 
+-- The order of the feed. Each row is a run of events whose serial numbers and positions are both
+-- consecutive. It is removed with its last event.
+CREATE TABLE feed (
+  last_position bigint PRIMARY KEY,
+  first_serial bigint NOT NULL,
+  last_serial bigint NOT NULL
+);
+
+-- One row. Each update increases `step`, so the current version is at the end of the index, however
+-- many earlier ones an old snapshot keeps.
+CREATE TABLE feed_progress (
+  step bigint PRIMARY KEY DEFAULT 0,
+  last_position bigint NOT NULL DEFAULT 0,
+  next_serial bigint NOT NULL DEFAULT 1,  -- All lower ones are published, except for the gaps.
+  gaps int8multirange NOT NULL DEFAULT '{}',
+  marked_serial bigint NOT NULL DEFAULT 0,  -- see publish_events
+  marked_by xid8 NOT NULL DEFAULT '0',
+  expired_position bigint NOT NULL DEFAULT 0,  -- the cursor of the last expired event
+  expired_tag bigint,
+  swept_id text COLLATE "C",  -- see sweep_horizons
+  forgotten_number bigint NOT NULL DEFAULT 0  -- New histories begin above it.
+);
+INSERT INTO feed_progress DEFAULT VALUES;
+
+-- The cursor of the last event that a history has lost. An actor has at most one row; the key includes
+-- `number` for the same reason as `step` above.
 CREATE TABLE horizons (
-  id text COLLATE "C" PRIMARY KEY,
+  id text COLLATE "C",
   number bigint NOT NULL,
-  tag bigint NOT NULL
+  tag bigint NOT NULL,
+  moved_at timestamptz NOT NULL DEFAULT now(),
+  PRIMARY KEY (id, number)
 );
 
 CREATE TABLE index_entries (

@@ -74,6 +74,7 @@ CREATE TABLE replies (
 );
 CREATE INDEX replies_by_expiry ON replies (expires);
 
+-- SQLite has one writer at a time, so an event gets its position when it is written.
 CREATE TABLE events (
   position INTEGER PRIMARY KEY AUTOINCREMENT,
   id TEXT NOT NULL,
@@ -85,11 +86,20 @@ CREATE TABLE events (
 );
 CREATE INDEX histories ON events (id, number);
 
+-- The cursor of the last event that each history has lost, and under the empty id that of the feed.
 CREATE TABLE horizons (
   id TEXT PRIMARY KEY,
   number INTEGER NOT NULL,
-  tag INTEGER NOT NULL
+  tag INTEGER NOT NULL,
+  moved_at INTEGER NOT NULL DEFAULT 0
 ) WITHOUT ROWID;
+
+CREATE TABLE feed_progress (
+  only_row INTEGER PRIMARY KEY,
+  swept_id TEXT NOT NULL DEFAULT '',  -- the last horizon that the sweep has examined
+  forgotten_number INTEGER NOT NULL DEFAULT 0  -- New histories begin above it.
+);
+INSERT INTO feed_progress DEFAULT VALUES;
 
 CREATE TABLE index_entries (
   id TEXT NOT NULL,

@@ -1,15 +1,136 @@
--- Returns the events of the history of `i`, or of the feed if that is empty, behind `x`. One row
--- without `actor` has the cursor of EventRows::before. It is one statement, so it has one snapshot.
-CREATE FUNCTION list_events(caller text[], i text, x bigint, most bigint, has_bodies bool, max_bytes bigint)
-RETURNS TABLE (p bigint, actor text, t text, b bytea, w timestamptz, num bigint, g bigint) AS $$ BEGIN
+-- Appends an event to the history of an actor. The transaction has already updated the actor's row, so
+-- no other one appends to this history, and it has its id before it draws a serial number, as
+-- publish_events requires.
+CREATE FUNCTION append_event(actor text, event_type text, event_body bytea, event_tag bigint)
+RETURNS void AS $$
+DECLARE
+  recorded timestamptz := now();
+  -- The last number moves from each of these tables to the next, so they are read in one snapshot.
+  last_number bigint := coalesce(
+    (SELECT number FROM events WHERE id = actor ORDER BY number DESC LIMIT 1),
+    (SELECT number FROM horizons WHERE id = actor ORDER BY number DESC LIMIT 1),
+    (SELECT forgotten_number FROM feed_progress ORDER BY step DESC LIMIT 1));
+BEGIN
+  INSERT INTO events (id, type, body, at, number, tag)
+    VALUES (actor, event_type, event_body, recorded, last_number + 1, event_tag);
+END $$ LANGUAGE plpgsql;
+
+-- Returns the first events of the feed behind a position.
+CREATE FUNCTION read_feed(after_position bigint, max_events bigint)
+RETURNS TABLE (place bigint, id text, type text, body bytea, at timestamptz, number bigint, tag bigint)
+STABLE AS $$
+DECLARE
+  run feed;
+  returned bigint;
+BEGIN
+  FOR run IN SELECT * FROM feed WHERE last_position > after_position ORDER BY last_position LIMIT max_events LOOP
+    RETURN QUERY
+      SELECT position_in_run(run, serial), event.id, event.type, event.body, event.at, event.number, event.tag
+      FROM events event WHERE serial BETWEEN serial_behind(run, after_position) AND run.last_serial
+      ORDER BY serial LIMIT max_events;
+    GET DIAGNOSTICS returned = ROW_COUNT;
+    max_events := max_events - returned;
+    EXIT WHEN max_events = 0;
+  END LOOP;
+END $$ LANGUAGE plpgsql;
+
+-- Returns EventRows::before for the feed.
+CREATE FUNCTION feed_cursor(after_position bigint, OUT place bigint, OUT event_tag bigint) STABLE AS $$
+DECLARE
+  progress feed_progress := current_feed_progress();
+BEGIN
+  place := greatest(least(after_position, progress.last_position), progress.expired_position);
+  IF place = progress.expired_position THEN
+    event_tag := progress.expired_tag;
+  ELSE
+    SELECT tag INTO event_tag FROM read_feed(place - 1, 1);
+  END IF;
+END $$ LANGUAGE plpgsql;
+
+-- Returns EventRows::before for a history.
+CREATE FUNCTION history_cursor(actor text, after_number bigint, OUT place bigint, OUT event_tag bigint)
+STABLE AS $$
+DECLARE
+  horizon horizons := horizon_of(actor);
+BEGIN
+  SELECT number, tag INTO place, event_tag FROM events
+    WHERE id = actor AND number > horizon.number AND number <= after_number ORDER BY number DESC LIMIT 1;
+  IF NOT FOUND THEN
+    place := horizon.number;
+    event_tag := horizon.tag;
+  END IF;
+END $$ LANGUAGE plpgsql;
+
+-- Serves Connection::list_event_ranges. The arrays have one element for each EventRange. Each range
+-- returns a row without an `id`, whose `place` and `tag` are EventRows::before, and then its events.
+-- Because the function is STABLE, all its statements have the same snapshot.
+CREATE FUNCTION list_events(caller text[], ids text[], afters bigint[], limits bigint[], omits_bodies bool[],
+  max_events bigint, max_bytes bigint)
+RETURNS TABLE (place bigint, id text, type text, body bytea, at timestamptz, number bigint, tag bigint)
+STABLE AS $$
+DECLARE
+  wanted record;
+  start bigint;
+  range_bytes bigint;
+  total_bytes bigint := 0;
+  total_events bigint := 0;
+BEGIN
   PERFORM guard(caller);
-  RETURN QUERY SELECT NULL::bigint, NULL::text, NULL::text, NULL::bytea, NULL::timestamptz, c.* FROM (
-      (SELECT position, tag FROM events WHERE i = '' AND position <= x ORDER BY position DESC LIMIT 1)
-      UNION ALL (SELECT number, tag FROM events WHERE i <> '' AND id = i AND number <= x ORDER BY number DESC LIMIT 1)
-      UNION ALL (SELECT number, tag FROM horizons WHERE id = i) ORDER BY 1 DESC LIMIT 1) c
-    UNION ALL SELECT position, id, type, CASE WHEN has_bodies THEN body END, at, number, tag FROM (
-      SELECT *, sum(length(body)) OVER (ROWS UNBOUNDED PRECEDING) - length(body) AS earlier FROM (
-        (SELECT * FROM events WHERE i = '' AND position > x ORDER BY position LIMIT most)
-        UNION ALL (SELECT * FROM events WHERE i <> '' AND id = i AND number > x ORDER BY number LIMIT most)) q) r
-      WHERE earlier < max_bytes OR NOT has_bodies;
+  FOR wanted IN SELECT * FROM unnest(ids, afters, limits, omits_bodies) ranges (actor, after, size, omits_body) LOOP
+    IF wanted.actor = '' THEN
+      SELECT * INTO start, tag FROM feed_cursor(wanted.after);
+    ELSE
+      SELECT * INTO start, tag FROM history_cursor(wanted.actor, wanted.after);
+    END IF;
+    place := start;
+    id := NULL;
+    body := NULL;
+    RETURN NEXT;
+
+    range_bytes := 0;
+    FOR place, id, type, body, at, number, tag IN
+      SELECT * FROM read_feed(start, wanted.size) WHERE wanted.actor = ''
+      UNION ALL (
+        SELECT NULL, event.id, event.type, event.body, event.at, event.number, event.tag FROM events event
+        WHERE wanted.actor <> '' AND event.id = wanted.actor AND event.number > start
+        ORDER BY event.number LIMIT wanted.size)
+    LOOP
+      IF wanted.omits_body THEN body := ''; END IF;
+      RETURN NEXT;
+      total_events := total_events + 1;
+      range_bytes := range_bytes + length(body);
+      EXIT WHEN range_bytes >= max_bytes;
+    END LOOP;
+    total_bytes := total_bytes + range_bytes;
+    EXIT WHEN total_bytes >= max_bytes OR total_events >= max_events;
+  END LOOP;
+END $$ LANGUAGE plpgsql;
+
+-- Serves Connection::delete_events.
+CREATE FUNCTION delete_events(caller text[], actor text, max_events bigint) RETURNS bigint
+SET lock_timeout = '2s' AS $$
+DECLARE
+  progress feed_progress;
+  horizon horizons;
+  event record;
+  deleted bigint := 0;
+BEGIN
+  PERFORM guard(caller);
+  IF actor = '' THEN RETURN 0; END IF;
+  -- With this lock, polls leave the events alone instead of waiting for them.
+  progress := current_feed_progress();
+  SELECT * INTO STRICT progress FROM feed_progress WHERE step >= progress.step FOR UPDATE;
+
+  horizon := horizon_of(actor);
+  FOR event IN
+    SELECT serial, number, tag FROM events WHERE id = actor AND number > horizon.number
+    ORDER BY number LIMIT max_events
+  LOOP
+    UPDATE events SET id = '', type = '', body = '' WHERE serial = event.serial;
+    deleted := deleted + 1;
+  END LOOP;
+  IF deleted > 0 THEN PERFORM move_horizon(actor, event.number, event.tag); END IF;
+  IF deleted < max_events THEN progress := forget_history(progress, horizon_of(actor)); END IF;
+  PERFORM store_feed_progress(progress);
+  RETURN deleted;
 END $$ LANGUAGE plpgsql;
