@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -427,6 +428,9 @@ inline bool is_rejection(const Error& error) {
          !error.is(ErrorCode::request_timeout);
 }
 
+// Does what Engine::connect() does. Thread-safe.
+using Connector = std::function<std::unique_ptr<Connection>(std::string_view system)>;
+
 // A database. All its connections refuse, with state_unavailable, a store with another id than the
 // first one that any of them has seen. Thread-safe.
 class Engine {
@@ -443,6 +447,12 @@ class Engine {
   // system that uses it, and refuses the requests of others with state_unavailable. A connection
   // without a name is for tools: it neither claims a store nor is refused by one.
   virtual std::unique_ptr<Connection> connect(std::string_view system = {}) = 0;
+
+  // Returns a source of connections that together occupy at most `limit` sessions of a server,
+  // including those whose requests have timed out. It must not be called after the engine's end.
+  virtual Connector share_sessions([[maybe_unused]] std::size_t limit) {
+    return [this](std::string_view system) { return connect(system); };
+  }
 
   // Returns an error if that system could not use the store. Neither migrates nor claims it, so the
   // nodes that use it are not affected. Blocks.

@@ -15,7 +15,8 @@ class ConnectionPool final : public Pool {
  public:
   ConnectionPool(Engine& engine, std::string_view system, std::size_t connections)
       : threads_("goakt-state", connections, ThreadRole::shared, /*max_idle=*/kLongestTimespan) {
-    for (std::size_t i = 0; i < connections; ++i) idle_.push_back(engine.connect(system));
+    const Connector connect = engine.share_sessions(connections);
+    for (std::size_t i = 0; i < connections; ++i) idle_.push_back(connect(system));
   }
 
   ~ConnectionPool() override { close(); }

@@ -54,6 +54,7 @@ class GOAKT_INTERNAL_API Client {
  public:
   static constexpr auto kPollInterval = DueMessagePoller::kPollInterval;
   static constexpr std::size_t kMaxPendingBytes = 64 << 20;
+  static constexpr std::size_t kOperatorSessions = 2;
 
   // What the client needs from its actor system.
   struct Host {
@@ -67,6 +68,10 @@ class GOAKT_INTERNAL_API Client {
   ~Client();
 
   const Options& options() const { return options_; }
+
+  // Returns a connection for requests of operators. All of these share kOperatorSessions, which
+  // actors do not use. Requires Options::engine.
+  std::unique_ptr<Connection> connect(std::string_view system) const { return connector_(system); }
 
   DueMessagePoller& poller() { return poller_; }
 
@@ -162,6 +167,8 @@ class GOAKT_INTERNAL_API Client {
 
   const Options options_;
   const Host host_;
+  const Connector connector_ =
+      options_.engine ? options_.engine->share_sessions(kOperatorSessions) : Connector();
   DueMessagePoller poller_;
   EventWatchers watchers_;
   ProjectionMonitor projections_;

@@ -17,7 +17,14 @@ class ServerEngine final : public Engine {
       : store_(std::make_shared<Store>(std::move(url), std::move(schema))), options_(options) {}
 
   std::unique_ptr<Connection> connect(std::string_view system) override {
-    return std::make_unique<ServerConnection>(store_, system, options_);
+    return share_sessions(1)(system);
+  }
+
+  Connector share_sessions(std::size_t limit) override {
+    return
+        [this, sessions = std::make_shared<SessionPool>(store_, limit)](std::string_view system) {
+          return std::make_unique<ServerConnection>(store_, sessions, system, options_);
+        };
   }
 
   Status check(std::string_view system) override {

@@ -22,7 +22,7 @@ tl::expected<StateStore, ProblemDetails> connect_store(const operations::LocalNo
         ProblemDetails(Problem::feature_disabled, "this node has no database for durable grains")
             .with_hint("only a node whose plugins have a durable kind opens one; choose "
                        "such a node with --node"));
-  auto connection = client->options().engine->connect(system);
+  auto connection = client->connect(system);
   if (const auto& admit = client->options().admit)
     if (const Status admitted = admit(*connection); !admitted) return problem(admitted.error());
   return StateStore{node, types, std::move(connection)};

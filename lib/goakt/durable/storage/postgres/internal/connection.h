@@ -3,6 +3,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/postgres/internal/columns.h"
+#include "goakt/durable/storage/postgres/internal/session_pool.h"
 #include "goakt/durable/storage/postgres/internal/store.h"
 
 #include <memory>
@@ -15,9 +16,16 @@ namespace goakt::storage::postgres {
 // is the caller().
 class ServerConnection final : public Connection {
  public:
-  ServerConnection(std::shared_ptr<Store> store, std::string_view system,
-                   const EngineOptions& options)
-      : store_(std::move(store)), system_(system), options_(options) {}
+  ServerConnection(std::shared_ptr<Store> store, std::shared_ptr<SessionPool> sessions,
+                   std::string_view system, const EngineOptions& options)
+      : store_(std::move(store)),
+        sessions_(std::move(sessions)),
+        system_(system),
+        options_(options) {
+    sessions_->attach();
+  }
+
+  ~ServerConnection() override { sessions_->detach(); }
 
   // actors.cc
   Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override;
@@ -99,18 +107,35 @@ class ServerConnection final : public Connection {
 
   template <class... Parameters>
   Result<Table> execute_until(TimePoint end, const char* sql, Parameters... parameters) {
-    if (session_ && !session_->is_open()) session_.reset();
-    if (!session_) {
-      GOAKT_TRY(session_, store_->open_session(system_, Store::Purpose::requests, end));
-    }
-    const Parameter all[] = {caller(store_->id(), system_), std::move(parameters)...};
-    return store_->execute(*session_, sql, all, end);
+    return std::move(execute_all(end, statement(Access::write, sql, std::move(parameters)...))[0]);
+  }
+
+  // Like execute(), for a statement that is cancelled at its deadline; see Access.
+  template <class... Parameters>
+  Result<Table> execute_read(const char* sql, Parameters... parameters) {
+    return std::move(
+        execute_all(deadline(), statement(Access::read, sql, std::move(parameters)...))[0]);
+  }
+
+  // Sends several results of statement() in one round trip; see Session::execute_all().
+  template <class... Statements>
+  std::vector<Result<Table>> execute_all(TimePoint end, Statements... statements) {
+    std::vector<Statement> all;
+    (all.push_back(std::move(statements)), ...);
+    return sessions_->execute_all(system_, std::move(all), end);
+  }
+
+  template <class... Parameters>
+  static Statement statement(Access access, const char* sql, Parameters... parameters) {
+    Statement result{access, sql, {}};
+    (result.parameters.push_back(std::move(parameters)), ...);
+    return result;
   }
 
   const std::shared_ptr<Store> store_;
+  const std::shared_ptr<SessionPool> sessions_;
   const std::string system_;
   const EngineOptions options_;
-  std::unique_ptr<Session> session_;
 };
 
 }  // namespace goakt::storage::postgres

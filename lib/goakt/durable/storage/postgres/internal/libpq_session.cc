@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/thread.h"
+#include "goakt/base/random.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/durable/storage/engine.h"
 
@@ -12,7 +13,6 @@
 #include <chrono>
 #include <cstdint>
 #include <libpq-fe.h>
-#include <optional>
 #include <poll.h>
 #include <thread>
 #include <utility>
@@ -80,6 +80,10 @@ std::string describe(const PGresult* error) {
 
 }  // namespace
 
+bool only_reads(std::span<const Statement> statements) {
+  return std::ranges::count(statements, Access::write, &Statement::access) == 0;
+}
+
 bool is_lock_timeout(const Error& error) {
   return error.message().find("(SQLSTATE 55P03)") != std::string::npos;
 }
@@ -89,7 +93,9 @@ void Session::Finish::operator()(pg_conn* connection) const {
 }
 
 Session::Session(Handle handle, std::string name)
-    : name_(std::move(name)), handle_(std::move(handle)) {
+    : name_(std::move(name)),
+      label_("/* " + std::to_string(Rng::entropy()) + " */ "),
+      handle_(std::move(handle)) {
   PQsetNoticeReceiver(handle_.get(), &note, this);
 }
 
@@ -126,59 +132,142 @@ Result<std::unique_ptr<Session>> Session::open(const Target& target, TimePoint d
       return session->failure(ErrorCode::state_unavailable, kNoResponse);
     step = PQconnectPoll(connection);
   }
-  if (step != PGRES_POLLING_OK || PQsetnonblocking(connection, 1) != 0)
+  if (step != PGRES_POLLING_OK || PQsetnonblocking(connection, 1) != 0 ||
+      PQenterPipelineMode(connection) == 0)
     return session->failure(ErrorCode::state_unavailable, PQerrorMessage(connection));
   return session;
 }
 
 Result<Table> Session::execute(const char* sql, std::span<const Parameter> parameters,
                                TimePoint deadline) {
-  if (SystemClock::instance().now() >= deadline)
-    return failure(ErrorCode::state_unavailable, kNoResponse);
+  const Statement statement{Access::write, sql, {parameters.begin(), parameters.end()}};
+  return std::move(execute_all({&statement, 1}, deadline).front());
+}
+
+std::vector<Result<Table>> Session::execute_all(std::span<const Statement> statements,
+                                                TimePoint deadline) {
+  std::vector<Result<Table>> results;
+  Status outcome = is_overdue_ || SystemClock::instance().now() >= deadline
+                       ? Status(failure(ErrorCode::state_unavailable, kNoResponse))
+                       : send_all(statements);
+  if (outcome) {
+    outcome = receive_all(statements, deadline, results);
+    if (is_overdue_ && only_reads(statements.subspan(results.size()))) cancel();
+  }
+  while (results.size() < statements.size())
+    results.emplace_back(unexpected(outcome.error().clone()));
+  return results;
+}
+
+bool Session::send(std::string_view sql, std::span<const Parameter> parameters) {
   std::vector<Oid> types;
   std::vector<const char*> values;
   std::vector<int> lengths;
   for (const Parameter& parameter : parameters) {
-    if (parameter.bytes.size() > INT_MAX / 4)
-      return failure(ErrorCode::internal, "the request is too large");
     types.push_back(static_cast<Oid>(parameter.type));
     values.push_back(parameter.bytes.data());
     lengths.push_back(static_cast<int>(parameter.bytes.size()));
   }
   const std::vector<int> formats(parameters.size(), kBinary);
-  warning_.clear();
-  if (PQsendQueryParams(handle_.get(), sql, static_cast<int>(parameters.size()), types.data(),
-                        values.data(), lengths.data(), formats.data(), kBinary) == 0)
-    return close(ErrorCode::state_outcome_unknown, PQerrorMessage(handle_.get()));
+  return PQsendQueryParams(handle_.get(), std::string(label_).append(sql).c_str(),
+                           static_cast<int>(parameters.size()), types.data(), values.data(),
+                           lengths.data(), formats.data(), kBinary) != 0;
+}
 
-  // The rows arrive before the commit, which has succeeded only if nothing follows them.
-  std::optional<Table> rows;
-  std::optional<Error> error;
-  while (true) {
-    if (Status arrived = wait_for_result(deadline); !arrived)
-      return unexpected(std::move(error ? *error : arrived.error()));
-    Table result(PQgetResult(handle_.get()));
-    if (result.get() == nullptr) break;
-    const ExecStatusType status = PQresultStatus(result.get());
-    if (status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK)
-      rows = std::move(result);
-    else if (!error)
-      error = failure(rows ? ErrorCode::state_outcome_unknown : classify(result.get()),
-                      describe(result.get()))
-                  .value();
+// There is only one synchronization point, because a pooler may take the server away at each. BEGIN
+// follows its write and adopts that transaction, so that a failure leaves nothing to roll back.
+Status Session::send_all(std::span<const Statement> statements) {
+  for (const Statement& statement : statements)
+    for (const Parameter& parameter : statement.parameters)
+      if (parameter.bytes.size() > INT_MAX / 4)
+        return failure(ErrorCode::internal, "the request is too large");
+  warning_.clear();
+  const bool is_sent = std::ranges::all_of(statements, [&](const Statement& statement) {
+    if (!send(statement.sql, statement.parameters)) return false;
+    if (&statement == &statements.back()) return PQpipelineSync(handle_.get()) != 0;
+    return statement.access == Access::read ||
+           (send("BEGIN") && send("COMMIT") && PQsendFlushRequest(handle_.get()) != 0);
+  });
+  if (is_sent) return {};
+  return close(ErrorCode::state_outcome_unknown, PQerrorMessage(handle_.get()));
+}
+
+// Adds the results of the statements that have succeeded. Rows arrive before their commit.
+Status Session::receive_all(std::span<const Statement> statements, TimePoint deadline,
+                            std::vector<Result<Table>>& results) {
+  for (const Statement& statement : statements) {
+    GOAKT_TRY(Table rows, receive(deadline));
+    if (&statement == &statements.back()) {
+      GOAKT_CHECK(receive_commit(deadline));
+    } else if (statement.access == Access::write) {
+      GOAKT_CHECK(receive(deadline));  // BEGIN
+      GOAKT_CHECK(receive_commit(deadline));
+    }
+    results.emplace_back(std::move(rows));
   }
-  if (error) {
-    // The next connection may find a better server.
-    if (!is_rejection(*error) && !error->is(ErrorCode::request_timeout)) handle_.reset();
-    return unexpected(std::move(*error));
+  return {};
+}
+
+// Returns the response to the next command or to the synchronization point.
+Result<Table> Session::receive(TimePoint deadline) {
+  GOAKT_CHECK(wait_for_result(deadline));
+  Table result(PQgetResult(handle_.get()));
+  if (result.get() == nullptr) {  // This separates two responses.
+    GOAKT_CHECK(wait_for_result(deadline));
+    result = Table(PQgetResult(handle_.get()));
   }
+  if (result.get() == nullptr)
+    return close(ErrorCode::state_outcome_unknown, "the response has no result");
+  if (PQresultStatus(result.get()) != PGRES_FATAL_ERROR) return result;
+  const ErrorCode code = classify(result.get());
+  // The next connection may find a better server.
+  if (code == ErrorCode::state_unavailable || code == ErrorCode::state_outcome_unknown ||
+      !skip_to_end(deadline))
+    return close(code, describe(result.get()));
+  return failure(code, describe(result.get()));
+}
+
+Status Session::receive_commit(TimePoint deadline) {
+  if (const Result<Table> committed = receive(deadline); !committed)
+    return fail(ErrorCode::state_outcome_unknown, committed.error().message());
   if (!warning_.empty()) return close(ErrorCode::state_outcome_unknown, "warning: " + warning_);
-  if (!rows) return close(ErrorCode::state_outcome_unknown, "the response has no result");
-  return std::move(*rows);
+  return {};
+}
+
+// Discards all responses up to that of the synchronization point.
+Status Session::skip_to_end(TimePoint deadline) {
+  for (int separators = 0; separators < 2;) {
+    GOAKT_CHECK(wait_for_result(deadline));
+    const Table result(PQgetResult(handle_.get()));
+    if (PQresultStatus(result.get()) == PGRES_PIPELINE_SYNC) return {};
+    separators = result.get() == nullptr ? separators + 1 : 0;
+  }
+  return close(ErrorCode::state_outcome_unknown, "the response has no end");
+}
+
+// libpq blocks until the server has taken the request, so this happens on a thread that is left
+// behind. They do not pile up, because a server that hangs grants no further sessions.
+void Session::cancel() const {
+  const std::shared_ptr<PGcancel> request(PQgetCancel(handle_.get()), &PQfreeCancel);
+  if (!request) return;
+  auto thread = start_thread("goakt-cancel", ThreadRole::application, [request] {
+    char ignored[256];
+    PQcancel(request.get(), ignored, sizeof ignored);
+  });
+  if (thread) thread->detach();
+}
+
+// The end of the connection proves nothing, because a proxy may have closed it.
+bool Session::is_overdue() {
+  if (is_overdue_ && handle_ && skip_to_end(SystemClock::instance().now())) {
+    is_overdue_ = false;
+    handle_.reset();  // A late cancellation could hit the next statement.
+  }
+  return is_overdue_;
 }
 
 bool Session::is_open() const {
-  if (PQstatus(handle_.get()) != CONNECTION_OK) return false;
+  if (is_overdue_ || PQstatus(handle_.get()) != CONNECTION_OK) return false;
   // A server speaks unasked almost only to end the session.
   pollfd socket{PQsocket(handle_.get()), POLLIN, 0};
   return ::poll(&socket, 1, 0) <= 0;
@@ -209,8 +298,10 @@ Status Session::wait_for_result(TimePoint deadline) {
     const int unsent = PQflush(connection);
     if (unsent == 0 && PQisBusy(connection) == 0) return {};
     if (unsent < 0) return close(ErrorCode::state_outcome_unknown, PQerrorMessage(connection));
-    if (!wait_for(unsent == 0 ? POLLIN : POLLIN | POLLOUT, deadline))
-      return close(ErrorCode::state_outcome_unknown, kNoResponse);
+    if (!wait_for(unsent == 0 ? POLLIN : POLLIN | POLLOUT, deadline)) {
+      is_overdue_ = true;
+      return failure(ErrorCode::state_outcome_unknown, kNoResponse);
+    }
     if (PQconsumeInput(connection) == 0)
       return close(ErrorCode::state_outcome_unknown, PQerrorMessage(connection));
   }

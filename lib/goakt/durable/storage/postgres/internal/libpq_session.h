@@ -5,14 +5,29 @@
 #include "goakt/durable/storage/postgres/internal/targets.h"
 #include "goakt/durable/storage/postgres/internal/values.h"
 
+#include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 struct pg_conn;
 
 namespace goakt::storage::postgres {
+
+// Whether a statement may be cancelled. A write may not, because a commit that is cancelled while
+// it waits for the standby becomes visible, and reports success.
+enum class Access : std::uint8_t { read, write };
+
+// One of several statements that share a round trip.
+struct Statement {
+  Access access;
+  std::string sql;
+  std::vector<Parameter> parameters;
+};
+
+bool only_reads(std::span<const Statement> statements);
 
 // One connection of libpq, on which nothing waits beyond a deadline. It keeps no state in the
 // server, so that a pooler may give each statement to another one.
@@ -21,11 +36,23 @@ class Session {
   // Error: state_unavailable.
   static Result<std::unique_ptr<Session>> open(const Target& target, TimePoint deadline);
 
-  // Runs one statement as a transaction. The errors are those of a Connection.
+  // Runs the statements in one round trip, and returns a result for each. A write is committed
+  // before the next statement begins, whereas consecutive reads share a transaction. The statements
+  // behind one that fails get its error. The errors are those of a Connection.
   //
-  // At the deadline it closes the connection. It never cancels the statement, because a cancelled
-  // commit reports success before the standby has it.
+  // At the deadline the session becomes overdue, and is never used again. If only reads are left,
+  // they are cancelled.
+  std::vector<Result<Table>> execute_all(std::span<const Statement> statements, TimePoint deadline);
+  // The same for one statement that may write.
   Result<Table> execute(const char* sql, std::span<const Parameter> parameters, TimePoint deadline);
+
+  // Returns true if a statement has missed its deadline, and its response has not arrived since.
+  // The server may then still work on it. Does not block.
+  bool is_overdue();
+
+  // The comment with which all its statements begin. Unlike a process id, it finds them in
+  // pg_stat_activity even behind a pooler.
+  const std::string& label() const { return label_; }
 
   // Returns false if either side has closed the connection. A statement that is sent on such a
   // connection would have an unknown outcome.
@@ -45,12 +72,22 @@ class Session {
 
   static Result<Handle> start(const Target& target, TimePoint deadline);
   static void note(void* session, const pg_result* notice);
+  bool send(std::string_view sql, std::span<const Parameter> parameters = {});
+  Status send_all(std::span<const Statement> statements);
+  Status receive_all(std::span<const Statement> statements, TimePoint deadline,
+                     std::vector<Result<Table>>& results);
+  Result<Table> receive(TimePoint deadline);
+  Status receive_commit(TimePoint deadline);
+  Status skip_to_end(TimePoint deadline);
+  void cancel() const;
   bool wait_for(short events, TimePoint deadline) const;
   Status wait_for_result(TimePoint deadline);
   tl::unexpected<Error> close(ErrorCode code, std::string_view reason);
 
   const std::string name_;  // of the server, for errors
-  std::string warning_;     // of the current statement
+  const std::string label_;
+  bool is_overdue_ = false;
+  std::string warning_;  // of the current statement
   Handle handle_;
 };
 

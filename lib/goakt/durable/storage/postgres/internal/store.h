@@ -44,6 +44,8 @@ class Store {
   Result<Table> execute(Session& session, std::string_view statement,
                         std::span<const Parameter> parameters, TimePoint deadline) const;
 
+  const std::string& schema() const { return schema_; }
+
   // None until a session was opened.
   Uuid id() const {
     MutexLock lock(mutex_);

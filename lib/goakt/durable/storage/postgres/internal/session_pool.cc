@@ -1,0 +1,162 @@
+#include "goakt/durable/storage/postgres/internal/session_pool.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace goakt::storage::postgres {
+
+namespace {
+
+constexpr auto kInspectionInterval = std::chrono::milliseconds(500);
+
+}  // namespace
+
+void SessionPool::attach() {
+  MutexLock lock(mutex_);
+  ++connections_;
+}
+
+void SessionPool::detach() {
+  MutexLock lock(mutex_);
+  if (--connections_ < idle_.size()) idle_.pop_front();
+}
+
+std::vector<Result<Table>> SessionPool::execute_all(std::string_view system,
+                                                    std::vector<Statement> statements,
+                                                    TimePoint deadline) {
+  const bool writes = !only_reads(statements);
+  std::vector<Result<Table>> results;
+  Result<SessionPtr> session = acquire(system, writes, deadline);
+  if (!session) {
+    while (results.size() < statements.size())
+      results.emplace_back(unexpected(session.error().clone()));
+    return results;
+  }
+  results = run(**session, system, std::move(statements), deadline);
+  MutexLock lock(mutex_);
+  if (writes && !results.front() && (*session)->is_overdue())
+    results.front() = with_suspect(results.front().error());
+  give_back(std::move(*session));
+  return results;
+}
+
+std::vector<Result<Table>> SessionPool::run(Session& session, std::string_view system,
+                                            std::vector<Statement> statements,
+                                            TimePoint deadline) const {
+  for (Statement& statement : statements) {
+    statement.sql = in_schema(store_->schema(), statement.sql);
+    statement.parameters.insert(statement.parameters.begin(), caller(store_->id(), system));
+  }
+  return session.execute_all(statements, deadline);
+}
+
+Result<SessionPool::SessionPtr> SessionPool::acquire(std::string_view system, bool writes,
+                                                     TimePoint deadline) {
+  MutexLock lock(mutex_);
+  while (true) {
+    std::erase_if(overdue_, [](const Overdue& late) { return !late.session->is_overdue(); });
+    const TimePoint now = SystemClock::instance().now();
+    if (now >= deadline) return refusal();
+    const bool inspects = !overdue_.empty() && !is_inspecting_ && now >= next_inspection_;
+    if (!inspects && writes && is_standby_away()) return refusal();
+    if (!inspects && idle_.empty() && size() >= capacity_) {
+      if (busy_ == 0) return refusal();
+      given_back_.wait_for(lock, deadline - now);
+      continue;
+    }
+    SessionPtr session = take_place();
+    if (session && !inspects) return session;
+
+    if (inspects) is_inspecting_ = true;
+    lock.unlock();
+    const Status ready = open_and_inspect(session, system, deadline);
+    lock.lock();
+    if (inspects) is_inspecting_ = false;
+    given_back_.notify_all();
+    const bool has_place = !inspects || size() <= capacity_;
+    if (ready && has_place && !(writes && is_standby_away())) return session;
+    give_back(has_place ? std::move(session) : nullptr);
+    if (!ready) {
+      Error error(ErrorCode::state_unavailable, ready.error().message());
+      return overdue_.empty() ? unexpected(std::move(error)) : with_suspect(error);
+    }
+  }
+}
+
+// Returns null if the caller has to open the session. All of them are opened early, so that a busy
+// moment does not depend on the server having room.
+SessionPool::SessionPtr SessionPool::take_place() {
+  const bool grows = size() < std::min(capacity_, connections_);
+  ++busy_;
+  if (grows || idle_.empty()) return nullptr;
+  SessionPtr session = std::move(idle_.front());
+  idle_.pop_front();
+  return session->is_open() ? std::move(session) : nullptr;
+}
+
+void SessionPool::give_back(SessionPtr session) {
+  --busy_;
+  if (session && session->is_overdue()) {
+    overdue_.push_back({std::move(session)});
+    next_inspection_ = {};
+    idle_.clear();  // If the server has died, each of them would cost another timeout.
+  } else if (session) {
+    idle_.push_back(std::move(session));
+  }
+  given_back_.notify_all();
+}
+
+Status SessionPool::open_and_inspect(SessionPtr& session, std::string_view system,
+                                     TimePoint deadline) {
+  if (!session) {
+    GOAKT_TRY(session, store_->open_session(system, Store::Purpose::requests, deadline));
+  }
+  MutexLock lock(mutex_);
+  Array labels(Type::text);
+  labels.add(text(session->label()));  // so that there is a row with the names of the standbys
+  for (const Overdue& late : overdue_) labels.add(text(late.session->label()));
+  lock.unlock();
+  const Statement inspection{Access::read,
+                             "SELECT * FROM {schema}.inspect_sessions($1, $2)",
+                             {std::move(labels).finish()}};
+  auto results = run(*session, system, {inspection}, deadline);
+  GOAKT_TRY(const Table rows, std::move(results.front()));
+
+  lock.lock();
+  next_inspection_ = SystemClock::instance().now() + kInspectionInterval;
+  for (int i = 0; i < rows.rows(); ++i) {
+    standby_names_ = rows.text(i, 3);
+    const auto found = std::ranges::find_if(
+        overdue_, [&](const Overdue& late) { return late.session->label() == rows.bytes(i, 0); });
+    if (found == overdue_.end()) continue;
+    if (const bool is_running = rows.number(i, 1) != 0; is_running)
+      found->awaits_standby = rows.number(i, 2) != 0;
+    else
+      overdue_.erase(found);
+  }
+  return {};
+}
+
+bool SessionPool::is_standby_away() const {
+  return std::ranges::any_of(overdue_, &Overdue::awaits_standby);
+}
+
+tl::unexpected<Error> SessionPool::refusal() const {
+  if (overdue_.empty())
+    return fail(ErrorCode::state_unavailable,
+                "no connection to PostgreSQL has become free within the timeout");
+  return overdue_.front().session->failure(
+      ErrorCode::state_unavailable,
+      is_standby_away() ? "commits wait for the synchronous standby '" + standby_names_ + "'"
+                        : "no connection is free, because earlier requests have had no response");
+}
+
+// Names the standby without proof. There is none if the waiting commits have exhausted a pooler.
+tl::unexpected<Error> SessionPool::with_suspect(const Error& error) const {
+  if (standby_names_.empty()) return unexpected(error.clone());
+  return fail(error.code(), error.message() +
+                                "; commits may be waiting for the synchronous standby '" +
+                                standby_names_ + "'");
+}
+
+}  // namespace goakt::storage::postgres

@@ -1,0 +1,74 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/postgres/internal/libpq_session.h"
+#include "goakt/durable/storage/postgres/internal/store.h"
+
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt::storage::postgres {
+
+// Limits the sessions that a group of connections occupies in the server. Thread-safe.
+//
+// The server does not notice that a client has left while it works or waits, so an overdue session
+// keeps its place. It loses it when its response arrives, or when an inspection shows that the
+// current primary does not run its statement. The latter covers lost connections and failovers. If
+// no session is free for the inspection, one more is opened for that moment.
+class SessionPool {
+ public:
+  SessionPool(std::shared_ptr<Store> store, std::size_t capacity)
+      : store_(std::move(store)), capacity_(capacity) {}
+
+  // Each connection calls these. No more sessions are kept open than there are connections.
+  void attach();
+  void detach();
+
+  // Calls Session::execute_all() on a free session. The statements have the placeholder of
+  // in_schema(), and get the caller() as their first parameter. Writes are refused while an overdue
+  // one waits for the standby, because they would only join it.
+  std::vector<Result<Table>> execute_all(std::string_view system, std::vector<Statement> statements,
+                                         TimePoint deadline);
+
+ private:
+  using SessionPtr = std::unique_ptr<Session>;
+
+  struct Overdue {
+    SessionPtr session;
+    bool awaits_standby = false;
+  };
+
+  Result<SessionPtr> acquire(std::string_view system, bool writes, TimePoint deadline);
+  Status open_and_inspect(SessionPtr& session, std::string_view system, TimePoint deadline);
+  std::vector<Result<Table>> run(Session& session, std::string_view system,
+                                 std::vector<Statement> statements, TimePoint deadline) const;
+  SessionPtr take_place() GOAKT_REQUIRES(mutex_);
+  void give_back(SessionPtr session) GOAKT_REQUIRES(mutex_);
+  bool is_standby_away() const GOAKT_REQUIRES(mutex_);
+  tl::unexpected<Error> refusal() const GOAKT_REQUIRES(mutex_);
+  tl::unexpected<Error> with_suspect(const Error& error) const GOAKT_REQUIRES(mutex_);
+
+  std::size_t size() const GOAKT_REQUIRES(mutex_) { return idle_.size() + busy_ + overdue_.size(); }
+
+  const std::shared_ptr<Store> store_;
+  const std::size_t capacity_;
+
+  mutable Mutex mutex_;
+  CondVar given_back_;
+  std::size_t connections_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::deque<SessionPtr> idle_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t busy_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::vector<Overdue> overdue_ GOAKT_GUARDED_BY(mutex_);
+  bool is_inspecting_ GOAKT_GUARDED_BY(mutex_) = false;
+  TimePoint next_inspection_ GOAKT_GUARDED_BY(mutex_){};
+  std::string standby_names_ GOAKT_GUARDED_BY(mutex_);  // as of the last inspection
+};
+
+}  // namespace goakt::storage::postgres

@@ -1,0 +1,14 @@
+-- Tells a node what has become of its sessions whose statements have timed out. Each statement
+-- begins with the label of its session. One that waits for its client does not count as running,
+-- because it ends only if the node closes the connection.
+CREATE FUNCTION inspect_sessions(caller text[], labels text[])
+RETURNS TABLE (label text, is_running bool, awaits_standby bool, standby_names text) AS $$
+BEGIN
+  PERFORM guard(caller);
+  RETURN QUERY
+    SELECT wanted, backend.pid IS NOT NULL, (backend.wait_event = 'SyncRep') IS TRUE,
+      current_setting('synchronous_standby_names')
+    FROM unnest(labels) wanted
+    LEFT JOIN pg_stat_activity backend ON starts_with(backend.query, wanted)
+      AND backend.state = 'active' AND backend.wait_event_type IS DISTINCT FROM 'Client';
+END $$ LANGUAGE plpgsql;
