@@ -149,10 +149,12 @@ class MemoryConnection final : public Connection {
   Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override {
     MutexLock lock(db_->mutex);
     std::vector<Found> results;
+    std::size_t bytes = 0;
     for (const Lookup* request : lookups) {
       Found& body = results.emplace_back();
       const auto reply = db_->replies.find({request->id, request->key});
       if (reply != db_->replies.end() && reply->second.expires > now()) body = reply->second.body;
+      if (body && (bytes += body->size()) >= kMaxFetchedBytes) break;
     }
     return results;
   }

@@ -22,7 +22,7 @@ goakt_planted_fault(failed-message-skipped-for-ever ${activation}
 goakt_planted_fault(save-in-flight-denied ${activation}
   "step <= in_flight_->covers" "false")
 goakt_planted_fault(lookup-overtakes-save ${activation}
-  "lookup_ && unsent_.empty()" "lookup_.has_value()")
+  "wants_lookup_ && !has_unsent_key()" "wants_lookup_")
 goakt_planted_fault(deactivation-loses-wake-up ${activation}
   "may_have_messages_ || may_have_retries_ || !unsettled_.empty()" "false")
 goakt_planted_fault(reminder-behind-backlog ${activation}

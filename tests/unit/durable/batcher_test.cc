@@ -185,9 +185,31 @@ TEST_CASE_FIXTURE(Fixture, "a call that fails its batch delays the others by two
   CHECK(take()->calls == std::vector{culprit});
 }
 
+TEST_CASE_FIXTURE(Fixture, "a batch that has timed out is not formed again") {
+  for (const char* id : {"a", "b", "c", "d"}) add(Load{id});
+  fail_next(ErrorCode::state_outcome_unknown);
+  SUBCASE("when its parts meet an outage") {
+    for (int part = 0; part < 4; ++part) fail_next(ErrorCode::state_unavailable);
+    CHECK(take()->calls.size() == 1);
+  }
+  SUBCASE("when its parts are cancelled") {
+    for (int part = 0; part < 4; ++part) fail_next(ErrorCode::request_timeout);
+    CHECK(take()->calls.size() == 2);
+  }
+  SUBCASE("when its loads expire and come back, until smaller batches have succeeded") {
+    now += 5s;
+    REQUIRE(fail_next(ErrorCode::state_outcome_unknown).size() == 4);
+    for (const char* id : {"a", "b", "c", "d", "e", "f"}) add(Load{id});
+    Batch smaller = *take();
+    CHECK(smaller.calls.size() == 2);
+    succeed(std::move(smaller));
+    CHECK(take()->calls.size() == 3);
+  }
+}
+
 TEST_CASE_FIXTURE(Fixture, "a request is retried after a lock timeout") {
   for (const Request& request : {Request(Load{"a"}), Request(Save{"a", {}}),
-                                 Request(Verify{"a", {}}), Request(Lookup{"a", "key"})}) {
+                                 Request(Verify{"a", {}}), Request(Lookups{"a", {"key"}})}) {
     const CallPtr call = add(request);
     for (int attempt = 0; attempt < 3; ++attempt)
       REQUIRE(fail_next(ErrorCode::request_timeout).empty());

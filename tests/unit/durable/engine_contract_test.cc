@@ -399,6 +399,13 @@ ON_EACH_ENGINE("replies are stored with their save, by actor and key") {
   CHECK(value_of(db.status()).keys == 3);
 }
 
+ON_EACH_ENGINE("the response to lookups is limited in bytes") {
+  Writer(db, "a/1").commit({reply("k", std::string(kMaxFetchedBytes / 2, 'x'))});
+  const Lookup large{"a/1", "k"}, unknown{"a/1", "other"};
+  const Lookup* const requests[] = {&large, &unknown, &large, &large};
+  CHECK(value_of(db.look_up(requests)).size() == 3);
+}
+
 ON_EACH_ENGINE("a key expires, can be used again, and is removed by a poll") {
   Writer(db, "a/1").commit({reply("k1", "old"), reply("k2", "old"), reply("k3", "kept", 3h)});
   store.pass(2h);

@@ -259,6 +259,38 @@ TEST_CASE_FIXTURE(KeyFixture, "a retry before the first commit waits for it, and
   CHECK(later.get().value() == "abc");
 }
 
+TEST_CASE_FIXTURE(KeyFixture, "a grain with more keys than it loads keeps its group commit") {
+  const std::size_t old_keys = storage::EngineOptions().max_loaded_keys + 1;
+  for (std::size_t i = 0; i < old_keys; ++i) ask("old" + std::to_string(i), "");
+  crash();
+  Register::runs = 0;
+  const auto version = [&] { return (*database->connection->get_actor("journal/a"))->version; };
+  const std::int64_t before = version();
+  database->hold();
+  for (int i = 0; i < 100; ++i) kit.tell(actor, with_key(std::to_string(i), text_of("a")));
+  auto duplicate = begin("50", "a");
+  auto retry = begin("old7", "");
+  kit.run();
+  database->resume();
+  CHECK(duplicate.get().value() == std::string(51, 'a'));
+  CHECK(retry.get().value() == "");
+  CHECK(Register::runs == 100);
+  CHECK(version() - before <= 10);
+}
+
+TEST_CASE_FIXTURE(KeyFixture, "retries get their replies although one lookup cannot return all") {
+  const std::string large(storage::kMaxFetchedBytes / 2, 'x');
+  ask("", large);
+  for (const char* key : {"1", "2", "3", "4"}) ask(key, key);
+  database->hold();
+  for (const char* key : {"1", "2", "3"}) kit.tell(actor, with_key(key, text_of(key)));
+  auto last = begin("4", "4");
+  kit.run();
+  database->resume();
+  CHECK(last.get().value().substr(large.size()) == "1234");
+  CHECK(Register::runs == 5);
+}
+
 TEST_CASE_FIXTURE(KeyFixture, "a retry settles an unknown outcome") {
   database->hold();
   auto first = begin("k", "a");
@@ -276,7 +308,9 @@ TEST_CASE_FIXTURE(KeyFixture, "asks behind a lookup fail at once while the datab
   database->hold();
   kit.tell(actor, with_key("k", text_of("a")));
   kit.tell(actor, text_of("b"));
+  auto early = begin("other", "c");
   kit.advance(6s);
+  CHECK(early.error().is(ErrorCode::state_unavailable));
   CHECK(kit.ask_error(actor, Read{}).is(ErrorCode::state_unavailable));
   database->resume();
   kit.advance(1s);
@@ -456,6 +490,20 @@ TEST_CASE("known keys are kept for the retention, and dropped within two more") 
       if (now >= start + 39s) CHECK(keys.empty());
     }
   }
+}
+
+TEST_CASE("a filter of keys misses none, rarely errs, and stops growing") {
+  storage::KeyFilter filter;
+  const auto count = [&](int from, int to) {
+    int found = 0;
+    for (int i = from; i < to; ++i) found += filter.may_contain(std::to_string(i)) ? 1 : 0;
+    return found;
+  };
+  for (int i = 0; i < 170'000; ++i) filter.add(std::to_string(i));
+  CHECK(count(170'000, 180'000) < 100);
+  for (int i = 170'000; i < 200'000; ++i) filter.add(std::to_string(i));
+  CHECK(count(0, 200'000) == 200'000);
+  CHECK(filter.memory() < 700'000);
 }
 
 TEST_CASE("after a load with too many keys, any key may be stored until they have expired") {

@@ -67,12 +67,16 @@ bool Activation::needs_fetch() const {
   return may_have_reminders_ && fetched_[0].reminder.empty();
 }
 
+bool Activation::has_unsent_key() const {
+  return std::ranges::count(unsent_.effects, Effect::Op::reply, &Effect::op) != 0;
+}
+
 std::optional<Activation::Request> Activation::next_request() {
   if (in_flight_) return {};
+  if (wants_lookup_ && !has_unsent_key()) return begin_lookup();
   const bool wants_fetch = needs_fetch();
   // Saves and fetches take turns, so that neither keeps the other waiting.
   if (!unsent_.empty() && (has_just_fetched_ || !wants_fetch)) return begin_save();
-  if (lookup_ && unsent_.empty()) return begin_lookup();
   if (wants_fetch || unconfirmed() != 0) return begin_verify(wants_fetch);
   return {};
 }
@@ -105,9 +109,10 @@ Verify Activation::begin_verify(bool fetches) {
 }
 
 // It does not check the token, so it confirms nothing.
-Lookup Activation::begin_lookup() {
+Lookups Activation::begin_lookup() {
   in_flight_ = InFlight{.covers = confirmed_, .is_lookup = true};
-  return {id_, *std::exchange(lookup_, std::nullopt)};
+  wants_lookup_ = false;
+  return {id_};
 }
 
 void Activation::on_success(std::vector<DueMessage> fetched) {

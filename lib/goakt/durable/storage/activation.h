@@ -37,7 +37,7 @@ class Activation {
  public:
   // Steps are numbered from 1.
   using Step = std::uint64_t;
-  using Request = std::variant<Save, Verify, Lookup>;
+  using Request = std::variant<Save, Verify, Lookups>;
 
   // The limit of a fetch begins small, because a restart discards what was fetched.
   static constexpr std::size_t kFirstFetched = 16;
@@ -84,10 +84,11 @@ class Activation {
   // Undoes take_message().
   void put_back(DueMessage message) { fetched_.push_front(std::move(message)); }
 
-  // Makes a request read the reply of an idempotency key, after the saves of all earlier steps.
-  void look_up(std::string key) { lookup_ = std::move(key); }
+  // Makes one of the next requests a Lookups, after the keys of all earlier steps are saved. The
+  // caller adds the keys to it then, so that it covers the messages that arrive meanwhile.
+  void look_up() { wants_lookup_ = true; }
 
-  bool is_looking_up() const { return lookup_ || (in_flight_ && in_flight_->is_lookup); }
+  bool is_looking_up() const { return wants_lookup_ || (in_flight_ && in_flight_->is_lookup); }
 
   // Returns nothing if a request is in flight, or none is needed.
   std::optional<Request> next_request();
@@ -113,9 +114,10 @@ class Activation {
   void forget_reminders(const Effect& effect);
   bool is_forgotten(const DueMessage& message) const;
   bool needs_fetch() const;
+  bool has_unsent_key() const;
   Save begin_save();
   Verify begin_verify(bool fetches);
-  Lookup begin_lookup();
+  Lookups begin_lookup();
 
   const std::string id_;
   const Uuid token_;
@@ -131,7 +133,7 @@ class Activation {
   std::size_t effect_bytes_ = 0;  // of `unsent_`
   Step first_unsent_ = 0;         // the first step with changes in `unsent_`
   std::optional<InFlight> in_flight_;
-  std::optional<std::string> lookup_;  // the key, until its request is sent
+  bool wants_lookup_ = false;
 
   // What is due in the database and has not been fetched. The first includes new reminders.
   bool may_have_messages_ = true;

@@ -13,7 +13,12 @@ std::string_view id_of(const CallPtr& call) {
   return call->id();
 }
 
+bool is_load(const CallPtr& call) {
+  return std::holds_alternative<Load>(call->request);
+}
+
 TransactionSize size_of(const Request& request) {
+  if (const auto* lookups = std::get_if<Lookups>(&request)) return {0, lookups->keys.size()};
   const auto* save = std::get_if<Save>(&request);
   if (save == nullptr) return {};
   return {save->size(), save->effects.size() + save->indexed.entries.size()};
@@ -56,9 +61,19 @@ Results verify(Connection& connection, const std::vector<CallPtr>& calls) {
 }
 
 Results look_up(Connection& connection, const std::vector<CallPtr>& calls) {
-  GOAKT_TRY(auto replies, connection.look_up(requests_of<Lookup>(calls)));
-  Results::value_type results;
-  for (Found& reply : replies) results.push_back(Response{.reply = std::move(reply)});
+  std::vector<Lookup> lookups;
+  std::vector<std::size_t> askers;
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    const auto& [id, keys] = std::get<Lookups>(calls[i]->request);
+    for (const std::string& key : keys) lookups.push_back({id, key});
+    askers.resize(lookups.size(), i);
+  }
+  std::vector<const Lookup*> requests;
+  for (const Lookup& lookup : lookups) requests.push_back(&lookup);
+  GOAKT_TRY(auto replies, connection.look_up(requests));
+  Results::value_type results(calls.size());
+  for (std::size_t i = 0; i < replies.size(); ++i)
+    results[askers[i]]->replies.push_back(std::move(replies[i]));
   return results;
 }
 
@@ -88,11 +103,11 @@ std::string_view Call::id() const {
 
 Result<std::vector<Verdict>> Batch::execute(Connection& connection) const {
   const Request& first = calls.front()->request;
-  return std::holds_alternative<Load>(first)     ? load(connection, calls)
-         : std::holds_alternative<Save>(first)   ? save(connection, calls)
-         : std::holds_alternative<Verify>(first) ? verify(connection, calls)
-         : std::holds_alternative<Lookup>(first) ? look_up(connection, calls)
-                                                 : probe(connection);
+  return std::holds_alternative<Load>(first)      ? load(connection, calls)
+         : std::holds_alternative<Save>(first)    ? save(connection, calls)
+         : std::holds_alternative<Verify>(first)  ? verify(connection, calls)
+         : std::holds_alternative<Lookups>(first) ? look_up(connection, calls)
+                                                  : probe(connection);
 }
 
 void Batcher::add(CallPtr call, TimePoint now) {
@@ -117,8 +132,9 @@ std::optional<Batch> Batcher::take(TimePoint now) {
 }
 
 std::optional<Batch> Batcher::take_from(Queue& queue) {
+  const std::size_t limit = !queue.empty() && is_load(queue.front()) ? max_loads_ : kMaxCalls;
   std::vector<CallPtr> taken;
-  for (TransactionSize size; !queue.empty() && taken.size() < kMaxCalls; queue.pop_front()) {
+  for (TransactionSize size; !queue.empty() && taken.size() < limit; queue.pop_front()) {
     if (drop_if_abandoned(queue.front())) continue;
     size = size + queue.front()->size;
     if (size.is_full()) break;
@@ -170,6 +186,10 @@ void Batcher::retry_locked(CallPtr call, TimePoint not_before) {
         batch.calls.front()->request.index() != call->request.index() ||
         (*batch.locked + call->size).is_full())
       continue;
+    const auto is_at_limit = [&](const CallPtr& one) {
+      return batch.calls.size() >= one->max_batch;
+    };
+    if (is_at_limit(call) || std::ranges::any_of(batch.calls, is_at_limit)) continue;
     const auto place = std::ranges::lower_bound(batch.calls, call->id(), {}, id_of);
     if (place != batch.calls.end() && id_of(*place) == call->id()) continue;
     batch.locked = *batch.locked + call->size;
@@ -193,7 +213,9 @@ void Batcher::split(const std::vector<CallPtr>& calls) {
   for (std::size_t i = 0; i < calls.size(); ++i) {
     if (i % part_size == 0) apart_.push_front({.calls = {}, .is_apart = true});
     apart_.front().calls.push_back(calls[i]);
+    calls[i]->max_batch = calls.size() / 2;
   }
+  if (is_load(calls.front())) max_loads_ = std::min(max_loads_, calls.size() / 2);
 }
 
 // -- Results
@@ -211,6 +233,8 @@ std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
 
 void Batcher::on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& finished) {
   constexpr const char* kLocked = "another transaction holds a lock that the request needs";
+  if (is_load(batch.calls.front()) && batch.calls.size() >= max_loads_)
+    max_loads_ = std::min(max_loads_ + max_loads_ / 8 + 1, kMaxCalls);
   bool has_locked = false;
   finished.reserve(batch.calls.size());
   for (std::size_t i = 0; i < batch.calls.size(); ++i) {
@@ -244,8 +268,10 @@ void Batcher::on_failure(Batch batch, TimePoint now, std::vector<Finished>& fini
       call->may_be_applied = true;
     last_errors_[call] = reason;
   }
-  if (is_outage && !batch.calls.front()->size.is_full())
+  if (is_outage && !batch.is_apart)
     requeue(std::move(batch.calls));
+  else if (is_outage)
+    apart_.push_back({.calls = std::move(batch.calls), .is_apart = true, .locked = batch.locked});
   else if (batch.calls.size() > 1)
     split(batch.calls);
   else if (is_rejection(error))
@@ -261,8 +287,7 @@ void Batcher::on_failure(Batch batch, TimePoint now, std::vector<Finished>& fini
 void Batcher::expire_loads(const std::string& reason, TimePoint now,
                            std::vector<Finished>& finished) {
   const auto expire = [&](const CallPtr& call) {
-    if (!std::holds_alternative<Load>(call->request) || now - call->submitted < timeout_)
-      return false;
+    if (!is_load(call) || now - call->submitted < timeout_) return false;
     finished.push_back(give_up(call, ErrorCode::state_unavailable, reason));
     return true;
   };

@@ -10,6 +10,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
@@ -29,13 +30,14 @@ struct Load {
 // A request that only finds out whether the database serves requests.
 struct Probe {};
 
-using Request = std::variant<Load, Save, Verify, Lookup, Probe>;
+using Request = std::variant<Load, Save, Verify, Lookups, Probe>;
 
 // The database's response to one request. Only the member for the type of the request is set.
 struct Response {
   Loaded row = {};
   std::vector<DueMessage> messages = {};
-  Found reply = {};
+  std::vector<Found> replies =
+      {};  // for the first keys, or none if others have filled the response
 };
 
 // What the database says to one request of a batch that it has executed.
@@ -64,6 +66,7 @@ struct Call {
   // For the Batcher.
   TimePoint first_failure = TimePoint::max();  // of a batch with this call
   bool may_be_applied = false;                 // an attempt has had no response
+  std::size_t max_batch = SIZE_MAX;            // half the calls of the last batch that was split
 };
 
 using CallPtr = std::shared_ptr<Call>;
@@ -96,6 +99,8 @@ struct Blockage {
 // saves, the calls that have met a lock, which share a batch, and the parts of a batch whose
 // failure one of its calls may have caused. The types of requests and those that are apart take
 // turns. So any number of them delays a later batch by at most one lock timeout or one transaction.
+//
+// A batch may also fail because of its size, so one that was split is not formed again.
 class Batcher {
  public:
   static constexpr std::size_t kMaxCalls = 1'000;
@@ -146,6 +151,8 @@ class Batcher {
   std::array<Queue, std::variant_size_v<Request>> queues_;  // no save in them fills a transaction
   std::deque<Batch> apart_;
   std::size_t apart_in_flight_ = 0;
+  // Of one batch. Loads that have expired come back as new calls, so Call::max_batch misses them.
+  std::size_t max_loads_ = kMaxCalls;
   TimePoint last_success_ = TimePoint::min();
   std::size_t turn_ = 0;  // an index of `queues_`; their number means `apart_`
   std::map<CallPtr, std::string> last_errors_;  // of calls that are queued or in flight

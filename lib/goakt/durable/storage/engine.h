@@ -206,6 +206,14 @@ struct Lookup {
   std::string key;  // of the message
 };
 
+// The lookups that one actor makes together.
+struct Lookups {
+  static constexpr std::size_t kMaxKeys = 256;
+
+  std::string id;                      // of the actor
+  std::vector<std::string> keys = {};  // of its waiting messages
+};
+
 // The result of a Lookup: the body, or no value if the key is unknown or has expired.
 using Found = std::optional<std::string>;
 
@@ -354,7 +362,8 @@ class Connection {
   virtual Result<std::vector<Saved>> save(std::span<const Save* const> saves) = 0;
   // Reads only, except to record a loss.
   virtual Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) = 0;
-  // Reads only.
+  // Reads only. Ids may repeat. The results end after the one with which the bodies reach
+  // kMaxFetchedBytes.
   virtual Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) = 0;
   // Returns distinct actors. If they are fewer than the limit, no others are due, except for those
   // that concurrent requests hold. Also gives new events their positions, and removes some expired
@@ -365,6 +374,16 @@ class Connection {
 
   // Reads only.
   virtual Result<IndexPage> query(const IndexQuery& query) = 0;
+
+  // Answers the first query, and as many of the next ones as succeed in the same round trip. All
+  // their timeouts begin together. An error is that of the first.
+  virtual Result<std::vector<IndexPage>> query_some(std::span<const IndexQuery> queries) {
+    GOAKT_TRY(IndexPage page, query(queries.front()));
+    std::vector<IndexPage> pages;
+    pages.push_back(std::move(page));
+    return pages;
+  }
+
   // Reads only the rows that it returns.
   virtual Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) = 0;
   // Skips the rows that have changed, and those that another transaction has locked. Returns the

@@ -19,8 +19,8 @@ struct EngineOptions {
   Timespan event_retention{};
   // Older events are removed even if a projection has not passed them. Zero means no limit.
   Timespan event_max_age{};
-  // Bounds the time that the load of a busy actor takes.
-  std::size_t max_loaded_keys = 250'000;
+  // The idempotency keys that the load of an actor reads. If it has more, it looks keys up instead.
+  std::size_t max_loaded_keys = 100;
 };
 
 }  // namespace goakt::storage

@@ -6,20 +6,29 @@
 #include "goakt/base/mutex.h"
 #include "goakt/durable/storage/engine.h"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <list>
+#include <string>
 #include <vector>
 
 namespace goakt::storage {
 
 // Sends the requests for indexes on connections that actors do not use, because a query can take
-// seconds. The backfill and counts share one of them, so pages always have another. Thread-safe.
+// seconds. Thread-safe.
+//
+// The waiting pages of a kind share a round trip and a short slice of time, and the kinds take
+// turns. A page that needs more than a whole slice starts again as a slow request. These, counts
+// and the backfill use one connection at a time, so quick pages always have another.
 class IndexRequests {
  public:
   static constexpr std::size_t kConnections = 2;
   static constexpr std::size_t kMaxWaiting = 1'024;  // in each queue
+  static constexpr std::size_t kMaxPipelined = 32;
+  static constexpr Duration kSlice = std::chrono::milliseconds(250);
 
   // Uses `options.index_pool`, or else `options.pool`. Both arguments must outlive it, and the pool
   // must be closed before its end.
@@ -31,27 +40,49 @@ class IndexRequests {
   void reindex(std::vector<Reindex> rows, Callback<std::int64_t> done);
 
  private:
-  struct Waiting {
+  struct Slow {
     TimePoint since;
     std::function<void(Connection&)> execute;
     std::function<void()> finish;
   };
 
-  struct Queue {
-    std::size_t running = 0;
-    std::deque<Waiting> waiting = {};
+  struct Page {
+    TimePoint since;
+    IndexQuery query;
+    Callback<IndexPage> done;
+  };
+
+  // Named queues that take turns.
+  template <class Item>
+  class Turns {
+   public:
+    std::deque<Item>& operator[](const std::string& name);
+    // Returns null if all are empty.
+    std::deque<Item>* next();
+
+   private:
+    std::list<std::pair<std::string, std::deque<Item>>> queues_;
   };
 
   template <class T>
-  void send(Queue& queue, std::function<Result<T>(Connection&)> request, Callback<T> done);
+  void send_slow(const std::string& queue, TimePoint since,
+                 std::function<Result<T>(Connection&)> request, Callback<T> done);
+  void query_slowly(Page page);
   void dispatch() GOAKT_REQUIRES(mutex_);
-  void start_next(Queue& queue) GOAKT_REQUIRES(mutex_);
+  void start_slow(std::deque<Slow>& queue) GOAKT_REQUIRES(mutex_);
+  void start_pages(std::deque<Page>& queue) GOAKT_REQUIRES(mutex_);
+  void finish_pages(std::vector<Page> pages, Result<std::vector<IndexPage>> results);
+  bool has_expired(TimePoint since) const;
+
+  Pool& pool() const { return options_.index_pool ? *options_.index_pool : *options_.pool; }
 
   const Options& options_;
   const Clock& clock_;
   Mutex mutex_;
-  // The mutex guards their members.
-  Queue backfill_, counts_, pages_;
+  Turns<Slow> slow_ GOAKT_GUARDED_BY(mutex_);
+  Turns<Page> pages_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t free_connections_ GOAKT_GUARDED_BY(mutex_) = kConnections;
+  bool is_slow_running_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace goakt::storage

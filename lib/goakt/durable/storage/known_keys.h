@@ -4,14 +4,33 @@
 #include "goakt/durable/storage/engine.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <string_view>
-#include <unordered_set>
+#include <vector>
 
 namespace goakt::storage {
 
-// The hashes of the idempotency keys that an actor may have stored, so that a new key costs no
-// request. A key is remembered for at least the retention. Whole generations are dropped, so there
-// is no time for each key, and the memory is that of the keys of two retention periods at most.
+// A set of keys in bounded memory, which takes some others for its own (a Bloom filter). It grows
+// by layers of four bytes for each key, and errs for less than 1% of the others until it has
+// 170,000 keys. Then its last layer fills up, and it errs more and more often.
+class KeyFilter {
+ public:
+  void add(std::string_view key);
+  bool may_contain(std::string_view key) const;
+
+  bool empty() const { return layers_.empty(); }
+
+  // In bytes; less than 700,000.
+  std::size_t memory() const;
+
+ private:
+  std::vector<std::vector<std::uint64_t>> layers_;
+  std::size_t keys_in_last_ = 0;
+};
+
+// The idempotency keys that an actor may have stored, so that a new key rarely costs a request. A
+// key is remembered for at least the retention. Whole generations are dropped, so there is no time
+// for each key.
 class KnownKeys {
  public:
   KnownKeys() = default;
@@ -26,12 +45,10 @@ class KnownKeys {
   bool empty() const { return current_.empty() && previous_.empty() && !is_incomplete_; }
 
  private:
-  using Hashes = std::unordered_set<std::size_t>;
-
   Duration retention_{};
   TimePoint end_of_current_{};  // when the keys of `previous_` have expired
-  Hashes current_;
-  Hashes previous_;
+  KeyFilter current_;
+  KeyFilter previous_;
   bool is_incomplete_ = false;  // `previous_` lacks keys, because there were too many to load
 };
 

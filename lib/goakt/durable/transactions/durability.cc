@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
@@ -190,7 +191,7 @@ void Durability::end_activation(const Error& cause) {
   activation_.reset();
   follower_.reset();
   time_slicer_ = {};
-  looked_up_.reset();
+  looked_up_.clear();
   count_pending(0);
   cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
 }
@@ -222,6 +223,8 @@ void Durability::advance() {
       expiry_.renew(*save);
       if (follower_) follower_->renew(*save);
     }
+    if (auto* const lookups = std::get_if<storage::Lookups>(&*request))
+      lookups->keys = keys_to_look_up();
     const auto done = [pid = pid_of(cell_), id = ++calls_](Result<storage::Response> response) {
       post(pid, [id, response = std::move(response)](Cell& cell) mutable {
         Durability* const self = durability_of(cell);
@@ -233,11 +236,9 @@ void Durability::advance() {
   }
   count_pending(activation_->pending_bytes());
   const std::size_t waiting = activation_->unconfirmed() + extension_of(cell_).stash.size();
-  // Later messages must not overtake one that waits for a lookup. During an outage they are taken,
-  // because asks then fail at once.
   if (at_limit(Limit::unconfirmed_steps, waiting >= kMaxWaiting) ||
       at_limit(Limit::transaction_size, activation_->is_full()) ||
-      (waiting != 0 && client_->is_congested()) || (is_looking_up() && health()))
+      (waiting != 0 && client_->is_congested()))
     cell_.masked |= kMaskUnconfirmed;
   else
     cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
@@ -251,10 +252,10 @@ void Durability::count_pending(std::size_t bytes) {
 
 void Durability::on_response(Result<storage::Response> response) {
   if (!response) return abort(response.error());
-  if (const auto* lookup = std::get_if<storage::Lookup>(&call_->request)) {
-    looked_up_ = LookedUp{lookup->key, std::move(response->reply)};
-    return_stash(cell_);
-  }
+  if (const auto* lookups = std::get_if<storage::Lookups>(&call_->request))
+    on_looked_up(*lookups, std::move(response->replies));
+  else if (!looked_up_.empty() && !has_waiting(cell_))
+    looked_up_.clear();  // Their messages have expired.
   const storage::CallPtr call = std::exchange(call_, nullptr);
   const bool has_fetched_any = !response->messages.empty();
   if (has_fetched_any)
@@ -286,9 +287,9 @@ Envelope* Durability::begin_message(Envelope* envelope) {
     return nullptr;
   }
   // While the database is down, tells are set aside, so that the asks behind them can fail at once.
-  // Later messages must not overtake them.
+  // Later messages must not overtake them, nor one that waits for a lookup.
   const EnvelopeList& aside = extension_of(cell_).stash;
-  if (!aside.empty() || (!served && !envelope->as<PostStart>())) {
+  if (!aside.empty() || is_looking_up() || (!served && !envelope->as<PostStart>())) {
     set_aside(std::move(message));
     return nullptr;
   }
@@ -332,7 +333,8 @@ void Durability::await_database() {
 void Durability::check_database() {
   awaits_database_ = false;
   if (!activation_ || extension_of(cell_).stash.empty()) return;  // A restart returns them.
-  if (health() && !is_looking_up())
+  // Tells wait for the end of an outage, whereas the asks behind a lookup must learn of its start.
+  if (const bool is_up = health().has_value(); is_looking_up() ? !is_up : is_up)
     return_stash(cell_);
   else
     await_database();
@@ -590,18 +592,42 @@ Envelope* Durability::begin_keyed(Message message) {
     return nullptr;
   }
   std::string key = stored_key_of(message);
-  if (looked_up_ && looked_up_->key == key) {
-    if (const storage::Found stored = std::exchange(looked_up_, std::nullopt)->reply) {
+  if (const auto answer = looked_up_.extract(key)) {
+    if (const storage::Found& stored = answer.mapped()) {
       const bool wraps = message.attributes().reports_replay && is_ask_in_mailbox(*message.get());
       replay(std::move(message), (wraps ? wrap_replay : decode_reply)(*digest, *stored));
       return nullptr;
     }
   } else if (keys_.may_contain(key)) {
-    activation_->look_up(std::move(key));
+    activation_->look_up();
     set_aside(std::move(message));
     return nullptr;
   }
   return begin_handler(std::move(message), Key{std::move(key), digest->canonical});
+}
+
+// One lookup serves all messages that are set aside, so that they can share a commit afterwards.
+std::vector<std::string> Durability::keys_to_look_up() {
+  std::vector<std::string> keys;
+  EnvelopeList& aside = extension_of(cell_).stash;
+  for (std::size_t left = aside.size(); left > 0; --left) {
+    Message message(aside.pop_front());
+    if (keys.size() < storage::Lookups::kMaxKeys && !message.idempotency_key().empty() &&
+        check_idempotency_key(message.idempotency_key()))
+      if (std::string stored = stored_key_of(message); keys_.may_contain(stored))
+        keys.push_back(std::move(stored));
+    aside.push_back(message.release());
+  }
+  return keys;
+}
+
+// A message whose key has got no answer causes the next lookup.
+void Durability::on_looked_up(const storage::Lookups& lookups,
+                              std::vector<storage::Found> replies) {
+  looked_up_.clear();
+  for (std::size_t i = 0; i < replies.size(); ++i)
+    looked_up_.emplace(lookups.keys[i], std::move(replies[i]));
+  return_stash(cell_);
 }
 
 // Returns true if the handler has done nothing but reply to an ask with data. A rejection and an
@@ -629,6 +655,7 @@ void Durability::store_key(Handling& handling, const Result<Message>& result,
                            storage::Transaction& changes) {
   std::optional<Key> key = std::exchange(handling.key, std::nullopt);
   if (!key) return;
+  looked_up_.erase(key->text);  // A waiting duplicate must not find the key unused.
   keys_.add(key->text, cell_.system->clock.now());
   changes.effects.push_back({Effect::Op::reply, std::move(key->text),
                              std::chrono::ceil<std::chrono::milliseconds>(key_retention()).count(),

@@ -21,6 +21,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -121,12 +122,6 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
     std::uint64_t digest;  // of the message
   };
 
-  // The result of a lookup, until a message with that key takes it.
-  struct LookedUp {
-    std::string key;
-    storage::Found reply;
-  };
-
   // What a handler has done so far.
   struct Handling {
     ContextRef context = {};
@@ -164,6 +159,8 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void reload();
   void deactivate_if_unused();
   Envelope* begin_keyed(Message message);
+  std::vector<std::string> keys_to_look_up();
+  void on_looked_up(const storage::Lookups& lookups, std::vector<storage::Found> replies);
   Envelope* begin_handler(Message message, std::optional<Key> key);
   bool is_read(const Handling& handling, const Message& message) const;
   void charge(const Caller& caller, const storage::Transaction& changes);
@@ -216,7 +213,8 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   std::shared_ptr<GrainActivities> activities_;  // null until the first one
   std::shared_ptr<FeedFollower> follower_;       // of the activation of a projection
   bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
-  std::optional<LookedUp> looked_up_;
+  // The results of the last lookup, by key. Each waiting message takes one.
+  std::multimap<std::string, storage::Found> looked_up_;
   bool awaits_database_ = false;             // check_database() will be called
   storage::CallPtr call_;                    // the request in flight
   std::uint64_t calls_ = 0;                  // identifies it

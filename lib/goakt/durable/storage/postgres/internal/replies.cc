@@ -10,9 +10,10 @@ Result<std::vector<Found>> ServerConnection::look_up(std::span<const Lookup* con
     ids.add(text(request->id));
     keys.add(text(request->key));
   }
-  GOAKT_TRY(const Table rows, execute("SELECT * FROM {schema}.look_up($1, $2, $3)",
-                                      std::move(ids).finish(), std::move(keys).finish()));
-  GOAKT_CHECK(check_rows(rows, lookups.size()));
+  GOAKT_TRY(const Table rows,
+            execute_read("SELECT * FROM {schema}.look_up($1, $2, $3, $4)", std::move(ids).finish(),
+                         std::move(keys).finish(), row_limit(kMaxFetchedBytes)));
+  if (std::cmp_greater(rows.rows(), lookups.size())) return wrong_number_of_rows();
   std::vector<Found> results;
   for (int i = 0; i < rows.rows(); ++i)
     results.push_back(rows.is_null(i, 0) ? std::nullopt : Found(rows.bytes(i, 0)));

@@ -69,6 +69,7 @@ CREATE TABLE wake_ups (
 CREATE INDEX wake_ups_by_time ON wake_ups (kind, at);
 CREATE INDEX wake_ups_of_reminders ON wake_ups (kind COLLATE "POSIX", at) WHERE is_reminder;
 
+-- The reply to each message with an idempotency key, until the key expires.
 CREATE TABLE replies (
   id text COLLATE "C",
   key text COLLATE "C",
@@ -77,6 +78,8 @@ CREATE TABLE replies (
   PRIMARY KEY (id, key)
 );
 CREATE INDEX replies_expires_idx ON replies (expires);
+-- For loads. Every key writes an entry, which the hash keeps small.
+CREATE INDEX replies_by_actor ON replies (hashtextextended(id, 0), expires);
 
 -- An event is written once. Only delete_events updates it.
 CREATE TABLE events (

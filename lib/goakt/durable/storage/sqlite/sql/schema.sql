@@ -65,6 +65,7 @@ CREATE TABLE wake_ups (
 CREATE INDEX wake_ups_by_time ON wake_ups (kind, at);
 CREATE INDEX wake_ups_of_reminders ON wake_ups (kind, at) WHERE is_reminder;
 
+-- The reply to each message with an idempotency key, until the key expires.
 CREATE TABLE replies (
   id TEXT NOT NULL,
   key TEXT NOT NULL,
@@ -72,6 +73,7 @@ CREATE TABLE replies (
   body BLOB NOT NULL,
   PRIMARY KEY (id, key)
 );
+CREATE INDEX replies_by_actor ON replies (id, expires);
 CREATE INDEX replies_by_expiry ON replies (expires);
 
 -- SQLite has one writer at a time, so an event gets its position when it is written.

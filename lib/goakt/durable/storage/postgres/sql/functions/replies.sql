@@ -1,6 +1,44 @@
--- Returns one row for each request, which is NULL if there is no reply.
-CREATE FUNCTION look_up(caller text[], ids text[], keys text[]) RETURNS SETOF bytea AS $$ BEGIN
+-- The replies that are stored under idempotency keys. A key may be used again when it has expired,
+-- even if no poll has removed its row yet.
+
+CREATE FUNCTION store_reply(actor text, idempotency_key text, reply bytea, retention_ms bigint)
+RETURNS void AS $$
+BEGIN
+  INSERT INTO replies (id, key, body, expires) VALUES (actor, idempotency_key, reply, after(retention_ms))
+    ON CONFLICT (id, key) DO UPDATE SET body = excluded.body, expires = excluded.expires;
+END $$ LANGUAGE plpgsql;
+
+-- Returns up to `max_keys` keys of an actor that have not expired. The scan begins at the present, so
+-- it meets neither expired rows nor the dead ones that their removal leaves. If two ids have the same
+-- hash, each gets the keys of the other as well, which costs at most a lookup.
+CREATE FUNCTION some_keys(actor text, max_keys bigint) RETURNS TABLE (key text) STABLE AS $$
+  SELECT key FROM replies
+  WHERE (hashtextextended(id, 0), expires) > (hashtextextended(actor, 0), now())
+    AND hashtextextended(id, 0) <= hashtextextended(actor, 0)
+  ORDER BY hashtextextended(id, 0), expires LIMIT max_keys
+$$ LANGUAGE sql;
+
+-- Returns the reply for each pair of id and key, or NULL if there is none. It ends after the reply with
+-- which they reach `max_bytes`.
+CREATE FUNCTION look_up(caller text[], ids text[], keys text[], max_bytes bigint) RETURNS SETOF bytea AS $$
+DECLARE
+  reply bytea;
+  bytes bigint := 0;
+BEGIN
   PERFORM guard(caller);
-  RETURN QUERY SELECT (SELECT CASE WHEN expires > now() THEN body END FROM replies WHERE id = i AND key = k)
-    FROM unnest(ids, keys) WITH ORDINALITY w (i, k, o) ORDER BY o;
+  FOR reply IN
+    SELECT (SELECT CASE WHEN expires > now() THEN body END FROM replies WHERE id = wanted.id AND key = wanted.key)
+    FROM unnest(ids, keys) WITH ORDINALITY wanted (id, key, place) ORDER BY place
+  LOOP
+    RETURN NEXT reply;
+    bytes := bytes + coalesce(length(reply), 0);
+    EXIT WHEN bytes >= max_bytes;
+  END LOOP;
+END $$ LANGUAGE plpgsql;
+
+-- Removes up to `max_rows` expired replies, without waiting for any.
+CREATE FUNCTION expire_replies(max_rows bigint) RETURNS void AS $$
+BEGIN
+  DELETE FROM replies WHERE ctid = ANY (ARRAY(
+    SELECT ctid FROM replies WHERE expires <= now() ORDER BY expires LIMIT max_rows FOR UPDATE SKIP LOCKED));
 END $$ LANGUAGE plpgsql;
