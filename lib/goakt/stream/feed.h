@@ -20,7 +20,7 @@ struct StoredEvent {
   std::string id;           // the same in the feed, in the history and in EventInfo
   std::string cursor;       // opaque; pass it as EventOptions::after to resume after this event
   GrainId grain;            // that has recorded it
-  std::int64_t number = 0;  // in the history of that grain, from 1
+  std::int64_t number = 0;  // increases within that grain, also across an erasure
   WallTime time{};          // of its commit, by the clock of the database
   Message message;          // an UnknownMessage if this node does not have its type
 };

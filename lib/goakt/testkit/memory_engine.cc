@@ -47,10 +47,18 @@ struct Reply {
 
 // The history of an actor.
 struct MemoryHistory {
-  EventCursor expired = {};
+  std::int64_t start = 0;  // the number before that of its first stored event
+  EventCursor horizon = {};
+  WallTime moved_at = {};  // of the horizon
   std::deque<std::int64_t> positions = {};  // of its stored events
 
-  std::int64_t last_number() const { return expired.position + std::ssize(positions); }
+  std::int64_t last_number() const { return start + std::ssize(positions); }
+
+  void remove_oldest(const EventRow& row, WallTime now) {
+    horizon = {++start, row.tag};
+    moved_at = now;
+    positions.pop_front();
+  }
 };
 
 using ActorMap = std::map<std::string, Actor, std::less<>>;
@@ -75,6 +83,7 @@ struct Tables {
   std::deque<EventRow> events = {};
   EventCursor last_expired = {};  // of the feed
   std::map<std::string, MemoryHistory, std::less<>> histories = {};
+  std::int64_t forgotten_number = 0;  // New histories begin above it.
   std::map<ReplyKey, Reply> replies = {};
   std::set<std::pair<WallTime, ReplyKey>> expiries = {};  // of the replies
   std::map<std::int64_t, WallTime> tombstones = {};       // their expiries, by Actor::created
@@ -164,12 +173,14 @@ class MemoryConnection final : public Connection {
     const auto has_event_older_than = [this](Duration age) {
       return age.count() > 0 && !db_->events.empty() && db_->events.front().at < now() - age;
     };
+    const std::size_t stored_events = db_->events.size();
     while (has_event_older_than(db_->options.event_max_age)) expire_oldest_event();
     if (const Duration retention = db_->options.event_retention; has_event_older_than(retention)) {
       const std::int64_t passed = passed_by_all(db_->messages.list({.only_positions = true}), poll);
       while (has_event_older_than(retention) && db_->events.front().position <= passed)
         expire_oldest_event();
     }
+    if (db_->events.size() < stored_events) forget_abandoned_histories();
     for (auto& expiries = db_->expiries; !expiries.empty() && expiries.begin()->first <= now();
          expiries.erase(expiries.begin()))
       db_->replies.erase(expiries.begin()->second);
@@ -289,34 +300,34 @@ class MemoryConnection final : public Connection {
   Result<EventRows> list_events(const EventRange& range) override {
     MutexLock lock(db_->mutex);
     if (range.id.empty())
-      return list_range(range, db_->last_expired, std::ssize(db_->events),
+      return list_range(range, db_->last_expired, db_->last_expired.position, std::ssize(db_->events),
                         [&](std::size_t index) -> EventRow& { return db_->events[index]; });
     const auto found = db_->histories.find(range.id);
     if (found == db_->histories.end()) return EventRows();
     const MemoryHistory& history = found->second;
     return list_range(
-        range, history.expired, std::ssize(history.positions),
+        range, history.horizon, history.start, std::ssize(history.positions),
         [&](std::size_t index) -> EventRow& { return event_at(history.positions[index]); });
   }
 
   Result<std::int64_t> delete_events(std::string_view id) override {
     MutexLock lock(db_->mutex);
-    const auto history = db_->histories.extract(std::string(id));
-    if (!history) return 0;
-    for (const std::int64_t position : history.mapped().positions) {
-      event_at(position).id.clear();
-      event_at(position).event = {};
+    const auto found = db_->histories.find(id);
+    if (found == db_->histories.end()) return 0;
+    MemoryHistory& history = found->second;
+    std::int64_t deleted = 0;
+    for (; deleted < kMaxDeletedEvents && !history.positions.empty(); ++deleted) {
+      EventRow& row = event_at(history.positions.front());
+      history.remove_oldest(row, now());
+      row.id.clear();
+      row.event = {};
     }
-    return std::ssize(history.mapped().positions);
+    if (deleted < kMaxDeletedEvents) forget_history(found);
+    return deleted;
   }
 
   Result<std::int64_t> prune() override {
     MutexLock lock(db_->mutex);
-    std::erase_if(db_->histories, [&](const auto& entry) {
-      const auto actor = db_->actors.find(entry.first);
-      return entry.second.positions.empty() &&
-             (actor == db_->actors.end() || actor->second.state.type.empty());
-    });
     return std::erase_if(db_->actors, [&](const auto& entry) {
       const Actor& actor = entry.second;
       if (actor.state.type.empty() && actor.version > 0) add_tombstone(actor);
@@ -394,14 +405,14 @@ class MemoryConnection final : public Connection {
     return *std::ranges::lower_bound(db_->events, position, {}, &EventRow::position);
   }
 
-  // Lists from a sequence in which `count` events follow the expired ones.
+  // Lists from a sequence in which `count` events follow the place `start`.
   template <class At>
-  static EventRows list_range(const EventRange& range, EventCursor expired, std::int64_t count,
+  static EventRows list_range(const EventRange& range, EventCursor horizon, std::int64_t start, std::int64_t count,
                               At at) {
-    const std::int64_t skipped = std::clamp<std::int64_t>(range.after - expired.position, 0, count);
+    const std::int64_t skipped = std::clamp<std::int64_t>(range.after - start, 0, count);
     auto index = static_cast<std::size_t>(skipped);
-    EventRows found{expired};
-    if (index > 0) found.before = {expired.position + skipped, at(index - 1).tag};
+    EventRows found{horizon};
+    if (index > 0) found.before = {start + skipped, at(index - 1).tag};
     for (std::size_t bytes = 0;
          std::cmp_less(index, count) && found.rows.size() < range.limit && bytes < kMaxFetchedBytes;
          ++index) {
@@ -413,7 +424,7 @@ class MemoryConnection final : public Connection {
   }
 
   void add_event(const std::string& id, const Effect& effect, WallTime time) {
-    MemoryHistory& history = db_->histories[id];
+    MemoryHistory& history = db_->histories.try_emplace(id, MemoryHistory{db_->forgotten_number}).first->second;
     history.positions.push_back(++db_->last_event);
     db_->events.push_back({db_->last_event, id, Value{effect.key, effect.body}, time,
                            history.last_number(), static_cast<std::uint32_t>(effect.number)});
@@ -422,12 +433,22 @@ class MemoryConnection final : public Connection {
   void expire_oldest_event() {
     const EventRow& row = db_->events.front();
     db_->last_expired = {row.position, row.tag};
-    if (!row.id.empty()) {
-      MemoryHistory& history = db_->histories.at(row.id);
-      history.expired = {row.number, row.tag};
-      history.positions.pop_front();
-    }
+    if (!row.id.empty()) db_->histories.at(row.id).remove_oldest(row, now());
     db_->events.pop_front();
+  }
+
+  void forget_history(decltype(Tables::histories)::iterator history) {
+    db_->forgotten_number = std::max(db_->forgotten_number, history->second.last_number());
+    db_->histories.erase(history);
+  }
+
+  void forget_abandoned_histories() {
+    for (auto rest = db_->histories.begin(); rest != db_->histories.end();) {
+      const auto entry = rest++;
+      const auto& [id, history] = *entry;
+      if (history.positions.empty() && !db_->actors.contains(id) && history.moved_at < now() - horizon_time(db_->options))
+        forget_history(entry);
+    }
   }
 
   void apply(const std::string& id, const Effect& effect, WallTime time) {

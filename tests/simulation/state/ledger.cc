@@ -403,7 +403,10 @@ std::vector<db::EventRow> Ledger::read_events() {
   std::vector<db::EventRow> events = connection_->list_events({{}, last_event_, kAllRows})->rows;
   for (const db::EventRow& event : events) {
     require(event.position == ++last_event_, "feed", "a position is missing");
-    require(event.number == ++last_numbers_[event.id], "feed", "a history has a gap");
+    const std::int64_t last = std::exchange(last_numbers_[event.id], event.number);
+    require(event.number > last, "feed", "the numbers of a history do not increase");
+    const bool begins_history = connection_->list_events({event.id, event.number - 1, 0})->before == db::EventCursor();
+    require(begins_history || event.number == last + 1, "feed", "a history has a gap");
   }
   return events;
 }
@@ -500,11 +503,6 @@ void Ledger::on_verify(const db::Verify& verify, bool is_verified) {
 
 void Ledger::on_prune() {
   log("prune");
-  // A history of which nothing else is left counts from 1 again.
-  std::erase_if(last_numbers_, [this](const auto& history) {
-    return !connection_->get_actor(history.first)->has_value() &&
-           connection_->list_events({history.first})->rows.empty();
-  });
   for (Actor& actor : actors_)
     if (actor.history.back() == 0 && actor.expired == 0) actor.token.reset();
 }

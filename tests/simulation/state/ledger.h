@@ -163,7 +163,8 @@ Id run_in(const db::Value& state);
 //   punctual       Without faults, both take effect within a second, unless they are a backlog.
 //   keys           Of the letters with one idempotency key, at most one takes effect, and all get
 //                  the reply or rejection of the same run. Until then, reads leave the key unused.
-//   feed           The positions of events have no gaps.
+//   feed           The positions of events have no gaps. The numbers of an actor's events always
+//                  increase, and have no gaps while the database remembers its history.
 //   start          An actor starts with the state that is stored, and only if that is readable.
 //   batches        The ids of a batch are distinct and ascending.
 class Ledger {

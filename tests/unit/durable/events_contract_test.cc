@@ -28,11 +28,13 @@ void check_expired(Connection& db, const EventQuery& query, std::string_view tex
   check_error(read_events(db, query), ErrorCode::cursor_expired, text);
 }
 
-TEST_CASE("a cursor has one text form") {
-  for (const std::string text : {"0", "41", "41-9f3a07c2", "7-00000000"})
+TEST_CASE("a cursor has one text form, and those of release 2.0 stay valid") {
+  for (const std::string text : {"0", "p00000029", "e9f3a07c29f3a07eb", "e00000000100000007"})
     CHECK(value_of(EventCursor::parse(text)).text() == text);
+  CHECK(value_of(EventCursor::parse("41")).text() == "p00000029");
+  CHECK(value_of(EventCursor::parse("41-9f3a07c2")).text() == "e9f3a07c29f3a07eb");
   for (const char* text : {"", "x", "-1", "+1", "1-", "1-9f", "1-9f3a07c2a", "1--9f3a07c", " 1",
-                           "1-9f3a07cg", "-9f3a07c2", "99999999999999999999"})
+                           "1-9f3a07cg", "-9f3a07c2", "99999999999999999999", "p", "p-0000001", "q00000029", "e9f3a07c29f"})
     check_error(EventCursor::parse(text), ErrorCode::invalid_argument, "malformed");
 }
 
@@ -74,7 +76,6 @@ ON_EACH_ENGINE("retention stops at the slowest projection, up to the maximum age
         {ProjectionPosition::removal(), ProjectionPosition{EventCursor{position}}.reminder()});
   };
   Writer(db, "a/1").commit({{Effect::Op::remind, "no-position"}});
-  // PostgreSQL removes events of the same age together.
   for (const char* const body : {"w", "x", "y", "z"}) {
     Writer(db, "a/1").commit({event(body)});
     store.pass(1min);
@@ -163,12 +164,12 @@ ON_EACH_ENGINE("a history counts for its actor, and can be read as soon as it is
   CHECK(history(db, {.id = "a/1", .omits_bodies = true}) == "1= 2= 3=");
   CHECK(history(db, {.id = "a/1", .last = 2}) == "2=y 3=z");
   CHECK(history(db, {.id = "a/1", .last = 9}) == "1=x 2=y 3=z");
-  CHECK(value_of(read_events(db, {.id = "a/1", .last = 0})).next.text() == "3-00000009");
+  CHECK(value_of(read_events(db, {.id = "a/1", .last = 0})).next == EventCursor{3, 9});
 
   const EventPage first = value_of(read_events(db, {.id = "a/1", .limit = 2}));
-  CHECK((first.next.text() == "2-ffffffff" && first.has_more));
+  CHECK((first.next == EventCursor{2, 0xffff'ffff} && first.has_more));
   const EventPage rest = value_of(read_events(db, {.id = "a/1", .after = first.next}));
-  CHECK((rest.events.size() == 1 && rest.next.text() == "3-00000009" && !rest.has_more));
+  CHECK((rest.events.size() == 1 && rest.next == EventCursor{3, 9} && !rest.has_more));
 }
 
 ON_EACH_ENGINE("a history outlives its actor's row and its own events") {
@@ -185,9 +186,9 @@ ON_EACH_ENGINE("a history outlives its actor's row and its own events") {
   CHECK(history(db, {.id = "a/1", .last = 9}) == "3=z");
   CHECK(feed(db, last) == "3=z");
   for (const std::string id : {"", "a/1"}) {
-    check_expired(db, {.id = id, .after = EventCursor{1, 1}}, "the events 2 to 2 of the ");
-    check_expired(db, {.id = id, .after = EventCursor()}, "the events 1 to 2 of the ");
-    check_expired(db, {.id = id, .after = EventCursor{2, 9}}, "is not that of the cursor");
+    check_expired(db, {.id = id, .after = EventCursor{1, 1}}, "have expired");
+    check_expired(db, {.id = id, .after = EventCursor()}, "have expired");
+    check_expired(db, {.id = id, .after = EventCursor{2, 9}}, "may have been restored");
   }
 }
 
@@ -197,11 +198,11 @@ ON_EACH_ENGINE("a cursor from before a restore is refused, however far the store
   const EventCursor of_lost_event{2, 2};
   CHECK(feed(db) == "1=kept");
   for (const std::string id : {"", "a/1"})
-    check_expired(db, {.id = id, .after = of_lost_event}, "ends at event 1");
+    check_expired(db, {.id = id, .after = of_lost_event}, "may have been restored");
   actor.commit({event("new", 3), event("next", 4)});
   CHECK(feed(db, EventCursor{2}) == "3=next");
   for (const std::string id : {"", "a/1"})
-    check_expired(db, {.id = id, .after = of_lost_event}, "is not that of the cursor");
+    check_expired(db, {.id = id, .after = of_lost_event}, "may have been restored");
 }
 
 ON_EACH_ENGINE("deleting a history stops its readers, and not those of the feed") {
@@ -216,27 +217,85 @@ ON_EACH_ENGINE("deleting a history stops its readers, and not those of the feed"
   CHECK(feed(db, EventCursor{3, 3}) == "4=z");
   const EventRow emptied = value_of(db.list_events({})).rows.at(0);
   CHECK(emptied.id + emptied.event.type + emptied.event.bytes == "");
-  check_expired(db, {.id = "a/1", .after = EventCursor{3, 3}}, "ends at event 0");
+  check_expired(db, {.id = "a/1", .after = EventCursor{3, 3}}, "the history deleted");
   Writer(db, "a/1").commit({event("w")});
-  CHECK(history(db, {.id = "a/1"}) == "1=w");
+  CHECK(history(db, {.id = "a/1"}) == "4=w");
+  CHECK(history(db, {.id = "a/1", .after = EventCursor()}) == "4=w");
 }
 
-ON_EACH_ENGINE("a prune removes the histories of which nothing else is left") {
-  Writer with_state(db, "a/state");
-  with_state.write("s");
-  with_state.commit({event("x")});
-  for (const char* id : {"a/gone", "a/events"}) Writer(db, id).commit({event("x")});
+ON_EACH_ENGINE("the hint for a cursor of a lost future skips no event") {
+  Writer(db, "a/1").commit({event("expired", 1)});
   store.pass(2 * kRetention);
-  Writer(db, "a/events").commit({event("y")});
-  CHECK(feed(db) == "4=y");
-  value_of(db.prune());
-  const auto start_of = [&](const char* id) {
+  Writer(db, "a/1").commit({event("x", 2), event("y", 3)});
+  value_of(db.poll({}));
+  for (const std::string id : {"", "a/1"})
+    for (const EventCursor lost : {EventCursor{3, 9}, EventCursor{100, 9}}) {
+      const Result<EventPage> refused = read_events(db, {.id = id, .after = lost});
+      REQUIRE(!refused);
+      const std::string hint(refused.error().hint());
+      const EventCursor safe = value_of(EventCursor::parse(hint.substr(hint.rfind(' ') + 1)));
+      CHECK(history(db, {.id = id, .after = safe}) == "2=x 3=y");
+    }
+}
+
+ON_EACH_ENGINE("a long history is deleted in pages") {
+  Writer(db, "a/1").commit(std::vector<Effect>(kMaxDeletedEvents + 1, event("x")));
+  CHECK(value_of(db.delete_events("a/1")) == kMaxDeletedEvents);
+  check_expired(db, {.id = "a/1", .after = EventCursor()}, "were deleted");
+  CHECK(history(db, {.id = "a/1"}) == "1001=x");
+  CHECK(value_of(db.delete_events("a/1")) == 1);
+  CHECK(value_of(db.list_events({"a/1"})).before == EventCursor());
+}
+
+ON_EACH_ENGINE("polls forget abandoned histories, whose numbers still increase") {
+  const auto horizon_of = [&](const char* id) {
     return value_of(db.list_events({id})).before.position;
   };
-  CHECK(start_of("a/gone") == 0);
-  CHECK(start_of("a/state") == 1);
-  CHECK(start_of("a/events") == 1);
-  CHECK(start_of("") == 3);
+  Writer(db, "a/row").commit({event("x")});
+  for (const char* id : {"a/gone", "a/events"})
+    Writer(db, id).commit({event("x"), event("y"), {Effect::Op::release}});
+  store.pass(2 * kRetention);
+  CHECK(feed(db) == "");
+  CHECK(horizon_of("a/gone") == 2);
+
+  Writer(db, "a/other").commit({event("x")});
+  store.pass(2 * kRetention);
+  Writer(db, "a/events").commit({event("z"), {Effect::Op::release}});
+  CHECK(feed(db) == "7=z");
+  CHECK(horizon_of("a/gone") == 0);
+  CHECK(horizon_of("a/row") == 1);
+  CHECK(horizon_of("a/events") == 2);
+  Writer(db, "a/gone").commit({event("z")});
+  CHECK(history(db, {.id = "a/gone"}) == "3=z");
+}
+
+ON_EACH_ENGINE("one request reads many histories, up to its size") {
+  Writer(db, "a/1").commit({event("x", 1), event("y", 2)});
+  Writer(db, "a/large").commit({event(std::string(kMaxFetchedBytes / 2, 'x'))});
+  std::vector<EventQuery> queries = {{.id = "a/none", .last = 5}, {.id = "a/1", .after = EventCursor{1, 9}}, {.id = "a/1", .last = 1}};
+  queries.resize(10, {.id = "a/large"});
+  const EventPages pages = value_of(read_event_pages(db, queries));
+  REQUIRE(pages.size() == 5);
+  CHECK(value_of(pages[0]).next == EventCursor());
+  check_error(pages[1], ErrorCode::cursor_expired, "restored");
+  CHECK(value_of(pages[2]).events.at(0).event.bytes == "y");
+  CHECK(value_of(pages[4]).events.size() == 1);
+}
+
+TEST_CASE("postgres: the feed neither waits for an event that commits late, nor misses it") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  Writer actor(*db, "a/1");
+  store.sql("SET search_path = goakt; SELECT nextval('events_serial_seq')");  // a failed save
+  store.sql("BEGIN; SELECT pg_current_xact_id(); SELECT append_event('a/2', 't', 'late', 0)");
+  for (const char* body : {"x", "y", "z"}) {
+    actor.commit({event(body)});
+    CHECK(feed(*db).ends_with(body));
+  }
+  store.sql("COMMIT");
+  CHECK(feed(*db) == "1=x 2=y 3=z 4=late");
+  store.wait_until("SELECT gaps FROM feed_progress, publish_events()", "{}");
 }
 
 ON_EACH_ENGINE("a reader of some kinds passes over the others, with bounded work") {

@@ -164,7 +164,7 @@ TEST_CASE("migrations: a migration numbers the events, and keeps the positions o
     CHECK(numbers_after(1) == "112");
     CHECK(numbers_after(4) == "2");
     CHECK(numbers_after(6) == "");
-    check_error(read_events(*db, {.after = EventCursor()}), ErrorCode::cursor_expired, "1 to 1");
+    check_error(read_events(*db, {.after = EventCursor()}), ErrorCode::cursor_expired, "have expired");
     Writer(*db, "b/1").commit({{Effect::Op::event, "t"}});
     value_of(db->poll({}));
     CHECK(numbers_after(6) == "3");

@@ -19,11 +19,11 @@ export function cancelReminder(grain: string, name: string): Change {
   };
 }
 
-export function skipEvent(projection: string, position: number): Change {
+export function skipEvent(projection: string, cursor: string): Change {
   return {
     path: path`/v1/projections/${projection}/skip`,
-    body: { position },
-    command: ["projection", "skip", projection, String(position)],
+    body: { cursor },
+    command: ["projection", "skip", projection, cursor],
   };
 }
 

@@ -56,10 +56,10 @@ export interface StoredMessage {
 export interface Projection {
   name: string;
   status: string;
-  position: number;
+  cursor: string;
   lag: number;
   lagSeconds: number;
-  failure?: { position: number; eventType?: string; error: string; attempts: number };
+  failure?: { cursor: string; eventType?: string; error: string; attempts: number };
 }
 
 /** The name of an activity, or nothing for other messages. */

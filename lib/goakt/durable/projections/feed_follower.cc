@@ -161,7 +161,7 @@ void FeedFollower::stop(std::string event_type, const Error& error, storage::Tra
   host_.cell.system->options.logger.log(LogLevel::error, "a projection has stopped, and will retry",
                                         error,
                                         {{"actor", grain_id_of(host_.cell).text()},
-                                         {"position", position_.next()},
+                                         {"cursor", storage::EventCursor{position_.next()}.text()},
                                          {"eventType", position_.failure->event_type},
                                          {"attempts", position_.failure->attempts}});
   store_position(changes);

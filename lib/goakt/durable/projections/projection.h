@@ -34,7 +34,7 @@ inline std::string name_of_event_type(std::string_view protobuf_name) {
 struct EventInfo {
   std::string id;           // 32 hexadecimal digits; unique, and the same in every replay
   GrainId source;           // the grain that has recorded it
-  std::int64_t number = 0;  // in the history of the source, from 1
+  std::int64_t number = 0;  // increases within the source, also across an erasure
   WallTime time{};          // of its commit, by the clock of the database
 };
 

@@ -18,24 +18,43 @@ bool parse_whole(std::string_view digits, Number& number, int base) {
   return parsed.ec == std::errc() && parsed.ptr == end;
 }
 
+// Release 2.0 wrote "41-9f3a07c2" or "41". Readers and projections have stored such cursors.
+bool parse_decimal_cursor(std::string_view text, EventCursor& cursor) {
+  const std::size_t dash = std::min(text.find('-'), text.size());
+  return parse_whole(text.substr(0, dash), cursor.position, 10) &&
+      (dash == text.size() || (text.size() == dash + 1 + kTagDigits &&
+                               parse_whole(text.substr(dash + 1), cursor.tag.emplace(), 16)));
+}
+
+bool parse_opaque_cursor(std::string_view text, EventCursor& cursor) {
+  const bool has_tag = text.starts_with('e');
+  const std::size_t prefix = has_tag ? 1 + kTagDigits : 1;
+  if (text.size() <= prefix || !parse_whole(text.substr(prefix), cursor.position, 16) ||
+      (has_tag && !parse_whole(text.substr(1, kTagDigits), cursor.tag.emplace(), 16)))
+    return false;
+  cursor.position ^= cursor.tag.value_or(0);
+  return cursor.text() == text;
+}
+
 }  // namespace
 
 Result<EventCursor> EventCursor::parse(std::string_view text) {
-  const std::size_t dash = std::min(text.find('-'), text.size());
-  EventCursor cursor;
-  if (parse_whole(text.substr(0, dash), cursor.position, 10) &&
-      (dash == text.size() || (text.size() == dash + 1 + kTagDigits &&
-                               parse_whole(text.substr(dash + 1), cursor.tag.emplace(), 16))))
-    return cursor;
+  if (EventCursor cursor; parse_opaque_cursor(text, cursor)) return cursor;
+  if (EventCursor cursor; parse_decimal_cursor(text, cursor)) return cursor;
   return fail(ErrorCode::invalid_argument,
-              "the cursor is malformed: it must be that of an event, such as 41-9f3a07c2, or a "
-              "position, such as 0");
+              "the cursor is malformed: it must be that of an event or a page, or 0 for the beginning");
 }
 
+// The tag scrambles the position, so that no application comes to depend on it.
 std::string EventCursor::text() const {
-  char suffix[kTagDigits + 2] = "";
-  if (tag) std::snprintf(suffix, sizeof suffix, "-%08x", *tag);
-  return std::to_string(position) + suffix;
+  if (*this == EventCursor()) return "0";
+  const auto place = static_cast<unsigned long long>(position);
+  char digits[32];
+  if (tag)
+    std::snprintf(digits, sizeof digits, "e%08x%08llx", *tag, place ^ *tag);
+  else
+    std::snprintf(digits, sizeof digits, "p%08llx", place);
+  return digits;
 }
 
 }  // namespace goakt::storage

@@ -23,7 +23,7 @@ struct GOAKT_INTERNAL_API EventCursor {
   // The inverse of text(). Error: invalid_argument.
   static Result<EventCursor> parse(std::string_view text);
 
-  // Returns "41-9f3a07c2", or "41" if there is no tag.
+  // Returns an opaque word, such as "e9f3a07c29f3a07eb". That of the default cursor is "0".
   std::string text() const;
 
   friend auto operator<=>(const EventCursor&, const EventCursor&) = default;

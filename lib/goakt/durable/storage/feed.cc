@@ -15,38 +15,59 @@ namespace {
 constexpr int kMaxEventFetches = 6;
 constexpr std::size_t kMaxEventsPerFetch = 4'096;
 
-tl::unexpected<Error> cannot_continue(std::string reason, std::int64_t nearest) {
-  return unexpected(Error(ErrorCode::cursor_expired, std::move(reason))
-                        .with_hint("to proceed anyway, continue after " + std::to_string(nearest)));
-}
-
 // Returns the position from which the stored events continue without a gap.
 std::int64_t resumption(const EventQuery& query, const EventRows& found) {
   return found.rows.empty() ? found.before.position
                             : query.cursor_of(found.rows.front()).position - 1;
 }
 
-Status check_cursor(const EventQuery& query, const EventCursor& after, const EventRows& found) {
-  const std::int64_t nearest = resumption(query, found);
-  if (nearest == after.position && (!after.tag || after == found.before)) return {};
-  const std::string log = query.id.empty() ? "the feed" : "the history of " + query.id;
-  const std::string place = std::to_string(nearest);
-  if (nearest > after.position)
-    return cannot_continue("the events " + std::to_string(after.position + 1) + " to " + place +
-                               " of " + log + " have expired or were deleted",
-                           nearest);
-  const std::string fault = nearest < after.position
-                                ? log + " ends at event " + place
-                                : "event " + place + " of " + log + " is not that of the cursor";
-  return cannot_continue(fault + "; the store may have been restored", nearest);
+bool continues_at(const EventQuery& query, const EventCursor& after, const EventRows& found) {
+  // A history can begin with any number.
+  if (!query.id.empty() && after == EventCursor() && found.before == after) return true;
+  return resumption(query, found) == after.position && (!after.tag || after == found.before);
 }
 
-Result<std::int64_t> start_of(Connection& database, const EventQuery& query) {
-  if (query.after) return query.after->position;
-  if (!query.last) return 0;
-  GOAKT_TRY(const EventRows end,
-            database.list_events({query.id, std::numeric_limits<std::int64_t>::max(), 0}));
-  return end.before.position - std::clamp<std::int64_t>(*query.last, 0, end.before.position);
+// Returns the error for a cursor at which the events do not continue.
+tl::unexpected<Error> refuse_cursor(Connection& database, const EventQuery& query, const EventRows& found) {
+  const std::string log = query.id.empty() ? "the feed" : "the history of " + query.id;
+  const auto refusal = [](std::string reason, std::string hint) {
+    return unexpected(Error(ErrorCode::cursor_expired, std::move(reason)).with_hint(std::move(hint)));
+  };
+  if (const std::int64_t nearest = resumption(query, found); nearest > query.after->position) {
+    const EventCursor next = nearest == found.before.position ? found.before : EventCursor{nearest};
+    return refusal("the next events of " + log + " have expired or were deleted",
+                   "to proceed without them, continue after " + next.text());
+  }
+  // A store does not know up to which event it was restored, so any of its events may be new.
+  const Result<EventRows> oldest = database.list_events({query.id, 0, 0});
+  if (!oldest) return unexpected(oldest.error());
+  return refusal(log + " does not have the event of the cursor; the store may have been restored" +
+                     (query.id.empty() ? "" : ", or the history deleted"),
+                 "to skip nothing, ignore the events whose ids you know, and continue after " + oldest->before.text());
+}
+
+// Returns the range that each query fetches first.
+Result<std::vector<EventRange>> first_ranges(Connection& database, std::span<const EventQuery> queries) {
+  const auto counts_back = [](const EventQuery& query) { return !query.after && query.last; };
+  std::vector<EventRange> ends;
+  for (const EventQuery& query : queries)
+    if (counts_back(query)) ends.push_back({query.id, std::numeric_limits<std::int64_t>::max(), 0});
+  // These ranges have no rows, so the response covers all of them.
+  std::vector<EventRows> found;
+  if (!ends.empty()) {
+    GOAKT_TRY(found, database.list_event_ranges(ends));
+  }
+  std::vector<EventRange> ranges;
+  std::size_t next_end = 0;
+  for (const EventQuery& query : queries) {
+    std::int64_t start = query.after ? query.after->position : 0;
+    if (counts_back(query)) {
+      const std::int64_t end = found.at(next_end++).before.position;
+      start = end - std::clamp<std::int64_t>(*query.last, 0, end);
+    }
+    ranges.push_back({query.id, start, std::min(query.limit, kMaxEventsPerFetch), query.omits_bodies});
+  }
+  return ranges;
 }
 
 bool is_wanted(const EventQuery& query, const EventRow& row) {
@@ -55,22 +76,12 @@ bool is_wanted(const EventQuery& query, const EventRow& row) {
   return !row.id.empty() && (query.kinds.empty() || std::ranges::any_of(query.kinds, matches));
 }
 
-}  // namespace
-
-Result<EventPage> read_events(Connection& database, const EventQuery& query) {
-  GOAKT_TRY(const std::int64_t start, start_of(database, query));
-  EventPage page{.next = query.after.value_or(EventCursor{start}), .has_more = true};
+// Makes a page of the events that were found in the first range, and of further ones if it needs them.
+Result<EventPage> fill_page(Connection& database, const EventQuery& query, EventRange range, EventRows found) {
+  if (query.after && !continues_at(query, *query.after, found)) return refuse_cursor(database, query, found);
+  EventPage page{.next = {resumption(query, found)}, .has_more = true};
   std::size_t page_bytes = 0;
-  std::size_t size = std::min(query.limit, kMaxEventsPerFetch);
-  for (int fetch = 0; fetch < kMaxEventFetches; ++fetch) {
-    GOAKT_TRY(EventRows found,
-              database.list_events({query.id, page.next.position, size, query.omits_bodies}));
-    if (fetch == 0 && !query.after) {
-      page.next.position = resumption(query, found);
-    } else if (Status valid = check_cursor(query, page.next, found); !valid) {
-      if (fetch == 0) return unexpected(std::move(valid).error());
-      return page;  // The reader gets the events before the error.
-    }
+  for (int fetches = 1;; ++fetches) {
     if (page.next.position == found.before.position) page.next = found.before;
 
     std::size_t fetched_bytes = 0;
@@ -84,11 +95,37 @@ Result<EventPage> read_events(Connection& database, const EventQuery& query) {
       page.events.push_back(std::move(row));
       if (page.events.size() == query.limit || page_bytes >= kMaxFetchedBytes) return page;
     }
-    page.has_more = found.rows.size() == size || fetched_bytes >= kMaxFetchedBytes;
-    if (!page.has_more) break;
-    size = std::min(4 * size, kMaxEventsPerFetch);
+    page.has_more = found.rows.size() == range.limit || fetched_bytes >= kMaxFetchedBytes;
+    if (!page.has_more || fetches == kMaxEventFetches) return page;
+
+    range.after = page.next.position;
+    range.limit = std::min(4 * range.limit, kMaxEventsPerFetch);
+    GOAKT_TRY(found, database.list_events(range));
+    // The reader gets the events before the error.
+    if (!continues_at(query, page.next, found)) return page;
   }
-  return page;
+}
+
+}  // namespace
+
+Result<EventPage> read_events(Connection& database, const EventQuery& query) {
+  GOAKT_TRY(EventPages pages, read_event_pages(database, {&query, 1}));
+  return std::move(pages.front());
+}
+
+Result<EventPages> read_event_pages(Connection& database, std::span<const EventQuery> queries) {
+  // A page of the feed can take several fetches, so it is read alone.
+  std::size_t histories = 0;
+  while (histories < queries.size() && !queries[histories].id.empty()) ++histories;
+  GOAKT_TRY(auto ranges, first_ranges(database, queries.first(std::max<std::size_t>(histories, 1))));
+  GOAKT_TRY(auto found, database.list_event_ranges(ranges));
+  EventPages pages;
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    Result<EventPage> page = fill_page(database, queries[i], std::move(ranges[i]), std::move(found[i]));
+    if (!page && !page.error().is(ErrorCode::cursor_expired)) return unexpected(std::move(page).error());
+    pages.push_back(std::move(page));
+  }
+  return pages;
 }
 
 }  // namespace goakt::storage

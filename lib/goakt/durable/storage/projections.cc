@@ -36,8 +36,8 @@ std::int64_t place_before(const EventRows& found) {
 
 std::string ProjectionStatus::describe_failure() const {
   const std::string& type = failure()->event_type;
-  return "the projection " + std::string(kind()) + " has stopped at position " +
-         std::to_string(next()) + (type.empty() ? "" : " (" + type + ")");
+  return "the projection " + std::string(kind()) + " has stopped at event " +
+         next_cursor() + (type.empty() ? "" : " (" + type + ")");
 }
 
 Result<ProjectionStatus> read_projection(Connection& database, const std::string& id,
@@ -70,8 +70,8 @@ std::string ProjectionMonitor::Observed::problem() const {
   constexpr auto kToleratedStandstill = std::chrono::seconds(20);
   if (status.failure() != nullptr) return status.describe_failure();
   if (standstill <= kToleratedStandstill) return {};
-  return "the projection " + std::string(status.kind()) + " has been at position " +
-         std::to_string(status.next()) + " for more than 20 seconds";
+  return "the projection " + std::string(status.kind()) + " has been at event " +
+         status.next_cursor() + " for more than 20 seconds";
 }
 
 void ProjectionMonitor::add(std::string id) {

@@ -36,6 +36,9 @@ struct GOAKT_INTERNAL_API ProjectionStatus {
 
   std::int64_t next() const { return position ? position->next() : 1; }
 
+  // Returns the text by which operators refer to next().
+  std::string next_cursor() const { return EventCursor{next()}.text(); }
+
   const ProjectionPosition::Failure* failure() const {
     return position && position->failure ? &*position->failure : nullptr;
   }

@@ -17,7 +17,7 @@ std::string stable_id(std::string_view identity) {
   return hex_encode(std::string(digest.begin(), digest.begin() + 16));
 }
 
-// The tag distinguishes events that got the same number, after a restore or a deleted history.
+// The tag distinguishes events that got the same number after a restore.
 std::string event_id(const EventRow& row) {
   return stable_id(row.id + "\nevent\n" + std::to_string(row.number) + "\n" +
                    std::to_string(row.tag));

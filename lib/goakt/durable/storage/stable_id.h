@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/export.h"
 #include "goakt/durable/storage/engine.h"
 
 #include <string>
@@ -13,6 +14,6 @@ namespace goakt::storage {
 std::string stable_id(std::string_view identity);
 
 // Returns the id of an event, which does not depend on its position in the feed.
-std::string event_id(const EventRow& row);
+GOAKT_INTERNAL_API std::string event_id(const EventRow& row);
 
 }  // namespace goakt::storage

@@ -195,7 +195,7 @@ void Client::record_background(BackgroundRequest& background, const Error* error
   const TimePoint now = host_.clock.now();
   metrics_.request_ns.record(static_cast<std::uint64_t>((now - began).count()));
   background.began = began;
-  if (error == nullptr || error->is(ErrorCode::cursor_expired)) {
+  if (error == nullptr) {
     record_success();
     // One success proves little: a poll skips the rows that a slow, failing one still has locked.
     if (now >= time_after(background.last_failure, options_.timeout))
@@ -288,19 +288,25 @@ void Client::read_events(EventQuery query, Callback<EventPage> done) {
 }
 
 void Client::send_next_read() {
+  std::vector<EventQuery> queries;
   MutexLock lock(mutex_);
-  const auto read = [query = reads_.front().first](Connection& connection) {
-    return storage::read_events(connection, query);
-  };
+  for (std::size_t i = 0; i < std::min(reads_.size(), kMaxBatchedReads); ++i)
+    queries.push_back(reads_[i].first);
   lock.unlock();
-  send_background<EventPage>(event_reading_, read, [this](Result<EventPage> page) {
+  const auto read = [queries = std::move(queries)](Connection& connection) {
+    return read_event_pages(connection, queries);
+  };
+  send_background<EventPages>(event_reading_, read, [this](Result<EventPages> result) {
+    // After a failure, the other readers get another attempt.
+    EventPages pages = result ? *std::move(result) : EventPages(1, unexpected(result.error()));
+    std::vector<Callback<EventPage>> readers;
     MutexLock finishing(mutex_);
-    const Callback<EventPage> done = std::move(reads_.front().second);
-    reads_.pop_front();
+    for (; readers.size() < pages.size(); reads_.pop_front())
+      readers.push_back(std::move(reads_.front().second));
     const bool has_next = !reads_.empty();
     finishing.unlock();
     if (has_next) send_next_read();
-    done(std::move(page));
+    for (std::size_t i = 0; i < pages.size(); ++i) readers[i](std::move(pages[i]));
   });
 }
 

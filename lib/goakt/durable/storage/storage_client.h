@@ -186,7 +186,7 @@ class GOAKT_INTERNAL_API Client {
   std::size_t free_connections_ GOAKT_GUARDED_BY(mutex_);
   // Each takes the next free connection.
   std::deque<std::function<void()>> due_background_ GOAKT_GUARDED_BY(mutex_);
-  // The first one has been sent. A reader waits for its result, so each has at most one.
+  // The first ones have been sent. A reader waits for its result, so each has at most one.
   std::deque<std::pair<EventQuery, Callback<EventPage>>> reads_ GOAKT_GUARDED_BY(mutex_);
   // The mutex guards their members.
   BackgroundRequest event_reading_{"events cannot be read"};

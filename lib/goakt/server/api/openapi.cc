@@ -33,7 +33,7 @@ constexpr std::string_view kDocument = R"json({
     "summary": "Succeeds if the node should get calls.",
     "responses": {"200": {"$ref": "#/components/responses/Healthy"}, "503": {"$ref": "#/components/responses/503"}}}},
   "/v1/state/events": {"get": {"operationId": "read_events", "tags": ["feed"],
-    "summary": "Reads the events that durable grains have recorded, in the order of their positions.",
+    "summary": "Reads the events that durable grains have recorded, oldest first.",
     "parameters": [
       {"name": "actor", "in": "query", "description": "KIND/NAME of a grain. Reads its history instead of the feed.", "schema": {"type": "string"}},
       {"name": "kind", "in": "query", "description": "Only the events of these kinds, separated by commas.", "schema": {"type": "string"}},
@@ -67,11 +67,11 @@ constexpr std::string_view kDocument = R"json({
     "TypedMessage": {"type": "object", "required": ["type"], "additionalProperties": false, "properties": {
       "type": {"type": "string", "description": "The full name of a protobuf message."},
       "message": {"description": "The message in protobuf's JSON form."}}},
-    "Event": {"type": "object", "required": ["cursor", "time", "actor", "number", "messageType", "message"], "properties": {
+    "Event": {"type": "object", "required": ["cursor", "id", "time", "actor", "number", "messageType", "message"], "properties": {
       "kind": {"type": "string", "enum": ["StoredEvent"]},
       "cursor": {"type": "string", "description": "The value of after that continues behind this event."},
-      "position": {"type": "integer", "format": "int64", "description": "In the feed. The history of a grain omits it."},
-      "number": {"type": "integer", "format": "int64", "description": "In the history of its grain."},
+      "id": {"type": "string", "description": "Identifies the event, in the feed and in its history."},
+      "number": {"type": "integer", "format": "int64", "description": "Increases within its grain."},
       "time": {"type": "string", "format": "date-time"},
       "actor": {"type": "string", "description": "KIND/NAME"}, "messageType": {"type": "string"}, "message": {}}},
     "EventPage": {"type": "object", "required": ["items", "next", "hasMore"], "properties": {
@@ -98,7 +98,7 @@ constexpr ProblemStatus kProblemStatuses[] = {
     {"403", true, "The caller may not do this."},
     {"404", true, "There is no such kind or actor."},
     {"409", true, "The actor is suspended or quarantined."},
-    {"410", false, "The events after this position have expired, or the feed ends before it."},
+    {"410", false, "The events after this cursor have expired, or its event is not in the store."},
     {"413", true, "The body is too large."},
     {"414", true, "The path is too long."},
     {"415", true, "The body is neither JSON nor protobuf."},

@@ -9,7 +9,7 @@ import { Card } from "../../components/Card";
 import { Table, type Column } from "../../components/Table";
 import { TargetLink } from "../../components/TargetLink";
 import { usePoll } from "../../state/poll";
-import { count, duration, plural, UNKNOWN } from "../../text/format";
+import { duration, plural, UNKNOWN } from "../../text/format";
 import { DurablePage, Stored } from "./DurablePage";
 
 function ResetDialog({ name }: { name: string }) {
@@ -26,7 +26,7 @@ function ResetDialog({ name }: { name: string }) {
 
 function Buttons({ name, failure }: Projection) {
   const skip = failure && (
-    <Confirm verb="Skip" subject={`event ${failure.position}`} change={skipEvent(name, failure.position)} />
+    <Confirm verb="Skip" subject={`event ${failure.cursor}`} change={skipEvent(name, failure.cursor)} />
   );
   return (
     <div class="buttons">
@@ -38,12 +38,12 @@ function Buttons({ name, failure }: Projection) {
 
 function Failure({ failure }: Projection) {
   if (!failure) return UNKNOWN;
-  const { error, position, eventType, attempts } = failure;
+  const { error, cursor, eventType, attempts } = failure;
   return (
     <>
       {error}
       <small>
-        event {position}
+        event {cursor}
         {eventType && ` (${eventType})`}, {plural(attempts, "attempt")}
       </small>
     </>
@@ -53,7 +53,7 @@ function Failure({ failure }: Projection) {
 const COLUMNS: Column<Projection>[] = [
   { title: "Projection", cell: ({ name }) => <TargetLink target={{ grain: `${name}/main` }} text={name} /> },
   { title: "Status", cell: ({ status, failure }) => <Badge text={status} tone={failure && "bad"} /> },
-  { title: "Position", kind: "number", cell: ({ position }) => count(position) },
+  { title: "Cursor", cell: ({ cursor }) => cursor },
   {
     title: "Lag",
     kind: "number",

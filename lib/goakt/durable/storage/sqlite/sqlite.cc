@@ -247,7 +247,7 @@ class FileConnection final : public Connection {
               }));
     if (!has_work) return {};
     return write<std::vector<DueActor>>([&](Database& db) {
-      if (const std::int64_t last = last_expired(db, kMaxExpired)) Events(db).expire(last);
+      if (const std::int64_t last = last_expired(db, kMaxExpired)) Events(db).expire(last, stored_time(), horizon_time(store_->options));
       db.run(
           "DELETE FROM replies WHERE rowid IN "
           "(SELECT rowid FROM replies WHERE expires <= ? ORDER BY expires LIMIT ?)",
@@ -370,12 +370,11 @@ class FileConnection final : public Connection {
   }
 
   Result<std::int64_t> delete_events(std::string_view id) override {
-    return write<std::int64_t>([&](Database& db) { return Events(db).remove_history(id); });
+    return write<std::int64_t>([&](Database& db) { return Events(db).delete_oldest(id, stored_time()); });
   }
 
   Result<std::int64_t> prune() override {
     return write<std::int64_t>([](Database& db) {
-      Events(db).prune();
       db.run(
           "INSERT OR REPLACE INTO tombstones "
           "SELECT id, created, ? FROM actors WHERE type = '' AND version > 0",

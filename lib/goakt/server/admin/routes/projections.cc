@@ -68,11 +68,11 @@ Json projection_json(const StateStore& store, const ProjectionStatus& status, Ro
                      : failure                   ? "stopped"
                      : status.position           ? "running"
                                                  : "starting");
-  json.set("position", status.next() - 1).set("lag", status.lag);
+  json.set("cursor", storage::EventCursor{status.next() - 1}.text()).set("lag", status.lag);
   json.set("lagSeconds", std::chrono::duration<double>(status.lag_time).count());
   if (failure == nullptr) return json;
   Json& stop = json["failure"];
-  stop.set("position", status.next());
+  stop.set("cursor", status.next_cursor());
   if (!failure->event_type.empty()) stop.set("eventType", failure->event_type);
   stop.set("error", visible_error(failure->error, role)).set("attempts", failure->attempts);
   return json;
@@ -124,8 +124,7 @@ Prepared reset_projection(const Request& request, const StateStore& store) {
     return show_projection(store, read_projection(store, id), Role::operate);
   };
   return PlannedChange{"projection.reset", name,
-                       "would erase the state of " + name + ", and replay the feed from position " +
-                           std::to_string(status->expired + 1),
+                       "would erase the state of " + name + ", and replay the feed from its oldest event",
                        run};
 }
 
@@ -151,21 +150,20 @@ Prepared drop_projection(const Request& request, const StateStore& store) {
 }
 
 std::string describe_skip(const ProjectionStatus& status) {
-  const std::string next = std::to_string(status.next());
-  const std::string last = std::to_string(status.end_of_skip());
   if (const std::string& type = status.failure()->event_type; !type.empty())
-    return "skip event " + next + " (" + type + ")";
-  if (status.end_of_skip() >= status.next()) return "skip the lost events " + next + " to " + last;
-  return "continue after position " + last;
+    return "skip event " + status.next_cursor() + " (" + type + ")";
+  if (const std::int64_t lost = status.end_of_skip() - status.next() + 1; lost > 0)
+    return "skip " + std::to_string(lost) + (lost == 1 ? " lost event" : " lost events");
+  return "continue after " + storage::EventCursor{status.end_of_skip()}.text();
 }
 
-// {"position"}. It makes the request safe to repeat.
+// {"cursor"}. It makes the request safe to repeat.
 Prepared skip_in_projection(const Request& request, const StateStore& store) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
-  const auto position = fields.integer("position", 1, INT64_MAX);
-  if (!body->find("position")) fields.add_error("position", "is required");
+  const auto cursor = storage::EventCursor::parse(fields.text("cursor").value_or(""));
+  if (!cursor) fields.add_error("cursor", "must be the cursor at which the projection has stopped");
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   const auto status = named_projection(request, store);
@@ -173,17 +171,17 @@ Prepared skip_in_projection(const Request& request, const StateStore& store) {
   const std::string name(status->kind());
   const auto elsewhere =
       ProblemDetails(Problem::wrong_state,
-                     name + " has not stopped at position " + std::to_string(*position))
+                     name + " has not stopped at event " + cursor->text())
           .with_hint("goaktctl projection list");
   // Without a cursor, the position is unreadable, and only a reset helps.
-  if (!status->failure() || !status->position->after || status->next() != *position)
+  if (!status->failure() || !status->position->after || status->next() != cursor->position)
     return problem(elsewhere);
   const auto run = [store, elsewhere, stopped = *status]() -> HandlerResult {
     const auto skipped = run_repair(store, storage::skip_failure(stopped), elsewhere);
     if (!skipped) return problem(skipped.error());
     return show_projection(store, read_projection(store, stopped.id), Role::operate);
   };
-  return PlannedChange{"projection.skip", name + "/" + std::to_string(*position),
+  return PlannedChange{"projection.skip", name + "/" + cursor->text(),
                        "would make " + name + " " + describe_skip(*status), run};
 }
 

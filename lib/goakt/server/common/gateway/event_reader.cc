@@ -2,6 +2,7 @@
 
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/durable/storage/stable_id.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/plugin/schema/message_json.h"
@@ -59,8 +60,7 @@ std::string stored_event_json(const storage::EventQuery& query, const storage::E
                               const std::string& message) {
   Json head;
   head.set("kind", "StoredEvent").set("cursor", query.cursor_of(row).text());
-  // A history does not wait for the positions of its events.
-  if (query.id.empty()) head.set("position", row.position);
+  head.set("id", storage::event_id(row));
   head.set("time", format_timestamp(row.at)).set("actor", row.id).set("number", row.number);
   std::string json = head.set("messageType", row.event.type).dump();
   json.back() = ',';
@@ -148,22 +148,26 @@ std::string PrintedPage::json() const {
          (has_more ? "true" : "false") + "}\n";
 }
 
-OrProblem<storage::EventPage> EventReader::read_rows(const storage::EventQuery& query) {
+std::vector<OrProblem<storage::EventPage>> EventReader::read(std::span<const storage::EventQuery> queries) {
+  using Page = OrProblem<storage::EventPage>;
   if (!store_) {
     auto opened = StateStore::of(node_, types_);
-    if (!opened) return problem(std::move(opened).error());
+    if (!opened) return {Page(problem(std::move(opened).error()))};
     store_.emplace(*std::move(opened));
   }
-  auto page = storage::read_events(*store_->database, query);
-  if (page) return *std::move(page);
-  if (!page.error().is(ErrorCode::cursor_expired)) store_.reset();
-  return read_problem(page.error());
+  auto found = storage::read_event_pages(*store_->database, queries);
+  if (!found) {
+    store_.reset();
+    return {Page(read_problem(found.error()))};
+  }
+  std::vector<Page> pages;
+  for (Result<storage::EventPage>& page : *found)
+    pages.push_back(page ? Page(*std::move(page)) : Page(read_problem(page.error())));
+  return pages;
 }
 
-void EventReader::read(const storage::EventQuery& query, Done done) {
-  auto rows = read_rows(query);
-  if (!rows) return done(problem(std::move(rows).error()));
-  const auto page = std::make_shared<PageInPrint>(query, *std::move(rows), std::move(done));
+void EventReader::print(const storage::EventQuery& query, storage::EventPage rows, Done done) {
+  const auto page = std::make_shared<PageInPrint>(query, std::move(rows), std::move(done));
   const auto types = types_.get();
   const JsonStyle style{schema::Defaults::printed, /*is_lossless=*/true};
   for (std::size_t i = 0; i < page->texts.size(); ++i) {

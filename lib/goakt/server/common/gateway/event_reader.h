@@ -10,6 +10,7 @@
 #include "goakt/server/common/problem_response.h"
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -54,14 +55,15 @@ class EventReader {
               const net::Loop& loop)
       : node_(node), types_(types), loop_(loop) {}
 
-  // Blocks for the database, but not for a newer member that has to print an event: `done` is
-  // then called later, on the loop. The page ends with the event whose JSON exceeds 1 MiB together
-  // with that of the earlier ones.
-  void read(const storage::EventQuery& query, Done done);
+  // Returns the pages of the first queries, at least one, as storage::read_event_pages() does. If the
+  // database fails, only the first query gets the problem. Blocks.
+  std::vector<OrProblem<storage::EventPage>> read(std::span<const storage::EventQuery> queries);
+
+  // Does not wait for a newer member that has to print an event: `done` is then called later, on the
+  // loop. The page ends with the event whose JSON exceeds 1 MiB together with that of the earlier ones.
+  void print(const storage::EventQuery& query, storage::EventPage rows, Done done);
 
  private:
-  OrProblem<storage::EventPage> read_rows(const storage::EventQuery& query);
-
   const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
   const net::Loop loop_;

@@ -18,6 +18,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -70,7 +71,7 @@ class Feed::Reader {
       entry->second.push_back(std::move(request));
       if (is_new)
         queue_.add(follows ? ReadQueue::Class::join : ReadQueue::Class::page,
-                   [this, waiting = entry] { read_for(waiting); });
+                   [this, waiting = entry] { return read_for(waiting); });
     });
   }
 
@@ -78,31 +79,45 @@ class Feed::Reader {
   // By whether they follow, and their query.
   using Waiting = std::map<std::pair<bool, storage::EventQuery>, std::vector<FeedRequest>>;
 
-  void read(const storage::EventQuery& query, EventReader::Done done) {
+  std::size_t perform(ReadQueue::Class of, std::span<ReadQueue::Read> reads) {
     // The reads that were queued before the database failed do not wait for it one by one.
-    if (const Status health = database_health(feed_.node_); !health)
-      return done(problem(health.error()));
+    if (const Status health = database_health(feed_.node_); !health) {
+      for (ReadQueue::Read& read : reads) read.done(problem(health.error()));
+      return reads.size();
+    }
+    const bool is_short_of_memory = of != ReadQueue::Class::page &&
+        at_limit(Limit::unsent_events, unsent_.used() >= unsent_.capacity());
+    std::vector<storage::EventQuery> queries;
+    for (const ReadQueue::Read& read : reads) {
+      queries.push_back(read.query);
+      if (is_short_of_memory) queries.back().limit = 1;
+    }
     ++feed_.reads_;
-    events_.read(query, [this, done = std::move(done)](const OrProblem<PrintedPage>& page) mutable {
+    auto pages = events_.read(queries);
+    for (std::size_t i = 0; i < pages.size(); ++i) {
+      if (pages[i])
+        events_.print(queries[i], *std::move(pages[i]), if_served(std::move(reads[i].done)));
+      else
+        reads[i].done(problem(std::move(pages[i]).error()));
+    }
+    return pages.size();
+  }
+
+  EventReader::Done if_served(EventReader::Done done) {
+    return [this, done = std::move(done)](const OrProblem<PrintedPage>& page) mutable {
       if (page && feed_.check_)
         for (const PrintedEvent& event : page->events)
           if (const auto served = feed_.check_(event.actor); !served)
             return done(problem(served.error()));
       done(page);
-    });
+    };
   }
 
-  void read_for_followers(storage::EventQuery query, EventReader::Done done) {
-    if (at_limit(Limit::unsent_events, unsent_.used() >= unsent_.capacity())) query.limit = 1;
-    read(query, std::move(done));
-  }
-
-  void read_for(Waiting::iterator entry) {
-    const auto [follows, query] = entry->first;
+  std::optional<ReadQueue::Read> read_for(Waiting::iterator entry) {
+    storage::EventQuery query = entry->first.second;
     EventReader::Done done = [this, waiting = waiting_.extract(entry)](
                                  const OrProblem<PrintedPage>& page) { answer(waiting, page); };
-    if (follows) return read_for_followers(query, std::move(done));
-    read(query, std::move(done));
+    return ReadQueue::Read{std::move(query), std::move(done)};
   }
 
   void answer(const Waiting::node_type& waiting, const OrProblem<PrintedPage>& page) {
@@ -147,7 +162,7 @@ class Feed::Reader {
   Followers& followers() {
     if (!followers_)
       followers_.emplace(thread_, queue_, *state_client(feed_.node_.system()),
-                         std::bind_front(&Reader::read_for_followers, this), unsent_);
+                         unsent_);
     return *followers_;
   }
 
@@ -156,7 +171,7 @@ class Feed::Reader {
   EventReader events_;
   Quota unsent_{Limit::unsent_events, kMaxUnsentEventBytes};
   Waiting waiting_;
-  ReadQueue queue_{thread_};
+  ReadQueue queue_{thread_, std::bind_front(&Reader::perform, this)};
   std::optional<Followers> followers_;
 };
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <functional>
 #include <iterator>
 #include <memory>
 #include <utility>
@@ -13,9 +14,9 @@ namespace goakt::server {
 // The callbacks for other threads have their own handle of the loop, because they can outlive this
 // object. The loop then runs none of their tasks.
 
-Followers::Followers(const net::Loop& loop, ReadQueue& queue, storage::Client& client, Read read,
+Followers::Followers(const net::Loop& loop, ReadQueue& queue, storage::Client& client,
                      Quota& unsent)
-    : loop_(loop), queue_(queue), client_(client), read_(std::move(read)), unsent_(unsent) {}
+    : loop_(loop), queue_(queue), client_(client), unsent_(unsent) {}
 
 void Followers::add(const Place& place, LiveBody body, EventFilter filter) {
   const std::uint64_t number = ++last_number_;
@@ -79,16 +80,16 @@ void Followers::on_recorded(const std::string& id, std::optional<std::int64_t> n
 
 void Followers::enqueue(Groups::iterator group, ReadQueue::Class of) {
   if (std::exchange(group->second.state, Group::State::queued) != Group::State::queued)
-    queue_.add(of, [this, place = group->first] { advance(place); });
+    queue_.add(of, [this, place = group->first] { return next_read(place); });
 }
 
-void Followers::advance(const Place& place) {
+std::optional<ReadQueue::Read> Followers::next_read(const Place& place) {
   const auto found = groups_.find(place);
-  if (found == groups_.end() || found->second.state != Group::State::queued) return;
+  if (found == groups_.end() || found->second.state != Group::State::queued) return {};
   if (std::ranges::any_of(found->second.followers, &LiveBody::has_room, &Follower::body))
-    read_(place, std::bind_front(&Followers::on_read, this, place));
-  else
-    found->second.state = Group::State::stalled;
+    return ReadQueue::Read{place, std::bind_front(&Followers::on_read, this, place)};
+  found->second.state = Group::State::stalled;
+  return {};
 }
 
 void Followers::on_read(const Place& place, const OrProblem<PrintedPage>& page) {

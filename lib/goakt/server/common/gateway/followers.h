@@ -13,7 +13,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <list>
 #include <map>
 #include <optional>
@@ -39,10 +38,8 @@ class Followers {
  public:
   // The next query of a follower. It has a cursor.
   using Place = storage::EventQuery;
-  // Reads the next page for followers, as EventReader::read does.
-  using Read = std::function<void(Place, EventReader::Done)>;
 
-  Followers(const net::Loop& loop, ReadQueue& queue, storage::Client& client, Read read,
+  Followers(const net::Loop& loop, ReadQueue& queue, storage::Client& client,
             Quota& unsent);
 
   void add(const Place& place, LiveBody body, EventFilter filter);
@@ -88,7 +85,7 @@ class Followers {
   // The grain, or the feed, may have events. If their last `number` is known, it spares a read.
   void on_recorded(const std::string& id, std::optional<std::int64_t> number = {});
   void enqueue(Groups::iterator group, ReadQueue::Class of);
-  void advance(const Place& place);
+  std::optional<ReadQueue::Read> next_read(const Place& place);
   void on_read(const Place& place, const OrProblem<PrintedPage>& page);
   void deliver(Groups::iterator group, const PrintedPage& page);
   void end(Groups::iterator group, const ProblemDetails& problem);
@@ -99,7 +96,6 @@ class Followers {
   const net::Loop loop_;
   ReadQueue& queue_;
   storage::Client& client_;
-  const Read read_;
   Quota& unsent_;
 
   Groups groups_;

@@ -1,15 +1,21 @@
 #pragma once
 
 #include "goakt/net/loop.h"
+#include "goakt/server/common/gateway/event_reader.h"
 
 #include <array>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
 
 namespace goakt::server {
 
-// Runs blocking reads of events on a loop that has a thread of its own. Their classes take turns,
+// Runs blocking reads of events in batches, on a loop that has a thread of its own. Their classes take turns,
 // and the other tasks of the loop run between the rounds. Call it on the loop, which must stop
 // before the queue is destroyed.
 class ReadQueue {
@@ -21,19 +27,39 @@ class ReadQueue {
     join,      // for requests that begin to follow
   };
 
-  // A turn ends with the read that exceeds this time.
+  struct Read {
+    storage::EventQuery query;
+    EventReader::Done done;
+  };
+
+  // Called when a batch is formed. Returns nothing if the read is no longer needed.
+  using Prepare = net::Function<std::optional<Read>()>;
+  // Performs the first reads of a batch, at least one, and returns their number.
+  using Perform = net::Function<std::size_t(Class, std::span<Read>)>;
+
+  // A turn ends with the request that exceeds this time.
   static constexpr std::chrono::milliseconds kTurn{1};
 
-  explicit ReadQueue(const net::Loop& loop) : loop_(loop) {}
+  ReadQueue(const net::Loop& loop, Perform perform) : loop_(loop), perform_(std::move(perform)) {}
 
-  void add(Class of, net::Loop::Task read);
+  void add(Class of, Prepare prepare);
 
  private:
+  // The reads of one class.
+  struct Lane {
+    // Forms the next batch if the last one is done. Returns false if there is nothing to read.
+    bool fill_batch();
+
+    std::vector<Read> batch;
+    std::deque<Prepare> waiting;
+  };
+
   void schedule();
   void run_round();
 
   const net::Loop loop_;
-  std::array<std::deque<net::Loop::Task>, 4> queues_;
+  Perform perform_;
+  std::array<Lane, 4> lanes_;
   bool is_scheduled_ = false;
 };
 

@@ -44,6 +44,7 @@ class ServerConnection final : public Connection {
 
   // events.cc
   Result<EventRows> list_events(const EventRange& range) override;
+  Result<std::vector<EventRows>> list_event_ranges(std::span<const EventRange> ranges) override;
   Result<std::int64_t> delete_events(std::string_view id) override;
 
   // indexes.cc

@@ -21,16 +21,16 @@ class Events {
   std::int64_t last_before(std::int64_t time, std::int64_t limit);
   // Returns the position of the last stored event that is not behind that one, or 0.
   std::int64_t last_up_to(std::int64_t position);
-  // Removes the events up to that of this position.
-  void expire(std::int64_t position);
+  // Removes the events up to that of this position, and forgets some abandoned histories.
+  void expire(std::int64_t position, std::int64_t now, Duration horizon_time);
 
   // See Connection::delete_events.
-  std::int64_t remove_history(std::string_view id);
-  // See Connection::prune.
-  void prune();
+  std::int64_t delete_oldest(std::string_view id, std::int64_t now);
 
  private:
   EventCursor cursor_before(const EventRange& range);
+  void sweep_horizons(std::int64_t limit, std::int64_t moved_before);
+  void forget_history(std::string_view id);
 
   Database& db_;
 };

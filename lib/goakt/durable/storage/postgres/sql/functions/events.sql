@@ -61,22 +61,28 @@ BEGIN
   END IF;
 END $$ LANGUAGE plpgsql;
 
--- Serves Connection::list_event_ranges. The arrays have one element for each EventRange. Each range
--- returns a row without an `id`, whose `place` and `tag` are EventRows::before, and then its events.
--- Because the function is STABLE, all its statements have the same snapshot.
-CREATE FUNCTION list_events(caller text[], ids text[], afters bigint[], limits bigint[], omits_bodies bool[],
-  max_events bigint, max_bytes bigint)
+CREATE TYPE event_range AS (
+  actor text,  -- empty for the feed
+  after bigint,
+  size bigint,
+  omits_bodies bool
+);
+
+-- Serves Connection::list_event_ranges. Each range returns a row without an `id`, whose `place` and `tag`
+-- are EventRows::before, and then its events. Because the function is STABLE, all its statements have the
+-- same snapshot.
+CREATE FUNCTION list_events(caller text[], ranges event_range[], max_events bigint, max_bytes bigint)
 RETURNS TABLE (place bigint, id text, type text, body bytea, at timestamptz, number bigint, tag bigint)
 STABLE AS $$
 DECLARE
-  wanted record;
+  wanted event_range;
   start bigint;
   range_bytes bigint;
   total_bytes bigint := 0;
   total_events bigint := 0;
 BEGIN
   PERFORM guard(caller);
-  FOR wanted IN SELECT * FROM unnest(ids, afters, limits, omits_bodies) ranges (actor, after, size, omits_body) LOOP
+  FOREACH wanted IN ARRAY ranges LOOP
     IF wanted.actor = '' THEN
       SELECT * INTO start, tag FROM feed_cursor(wanted.after);
     ELSE
@@ -95,7 +101,7 @@ BEGIN
         WHERE wanted.actor <> '' AND event.id = wanted.actor AND event.number > start
         ORDER BY event.number LIMIT wanted.size)
     LOOP
-      IF wanted.omits_body THEN body := ''; END IF;
+      IF wanted.omits_bodies THEN body := ''; END IF;
       RETURN NEXT;
       total_events := total_events + 1;
       range_bytes := range_bytes + length(body);
