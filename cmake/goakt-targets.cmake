@@ -41,6 +41,24 @@ function(goakt_component)
   add_dependencies(${target} goakt_generated_headers)
 endfunction()
 
+# goakt_embed_files(goakt_server goakt::admin::console_files FOLDER) defines that function, which returns
+# the files below the folder; see base/embedded_file.h. A changed file compiles only this function again.
+function(goakt_embed_files target function folder)
+  find_package(Python3 COMPONENTS Interpreter REQUIRED)
+  file(GLOB_RECURSE files CONFIGURE_DEPENDS ${folder}/*)
+  string(REPLACE "::" "_" name ${function})
+  set(source ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
+  set(script ${PROJECT_SOURCE_DIR}/scripts/embed_files.py)
+  add_custom_command(
+    OUTPUT ${source}
+    COMMAND ${Python3_EXECUTABLE} ${script} ${source} ${function} ${folder} ${files}
+    DEPENDS ${files} ${script}
+    COMMENT "${function}" VERBATIM)
+  add_custom_target(${name} DEPENDS ${source})  # or the command would wait for what the target links
+  add_dependencies(${target} ${name})
+  target_sources(${target} PRIVATE ${source})
+endfunction()
+
 # Compiles the code that protoc generates for the target as one file. CMake's unity build cannot do
 # that, because each of these sources defines two static variables with the same names.
 function(goakt_protobuf_unity target)

@@ -15,17 +15,10 @@ add_custom_command(
   COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/embed_openapi.py ${openapi} ${embedded}
   DEPENDS ${openapi} ${PROJECT_SOURCE_DIR}/scripts/embed_openapi.py
   COMMENT "openapi.yaml" VERBATIM)
-
-# So do the built files of the web console, which are committed, so that this needs no Node.js.
-file(GLOB console_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/ui/dist/*)
-set(embedded_console ${CMAKE_CURRENT_BINARY_DIR}/console_files.cc)
-add_custom_command(
-  OUTPUT ${embedded_console}
-  COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/embed_console.py ${embedded_console} ${console_files}
-  DEPENDS ${console_files} ${PROJECT_SOURCE_DIR}/scripts/embed_console.py
-  COMMENT "ui/dist" VERBATIM)
-
-# Without a target of their own, these commands would wait for all that the server links.
-add_custom_target(goakt_embedded_files DEPENDS ${embedded} ${embedded_console})
+# Without a target of its own, that command would wait for all that the server links.
+add_custom_target(goakt_embedded_files DEPENDS ${embedded})
 add_dependencies(goakt_server goakt_embedded_files)
-target_sources(goakt_server PRIVATE ${embedded} ${embedded_console})
+target_sources(goakt_server PRIVATE ${embedded})
+
+# The built files of the web console are committed, so that this needs no Node.js.
+goakt_embed_files(goakt_server goakt::admin::console_files ${PROJECT_SOURCE_DIR}/ui/dist)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/durable/storage/engine_options.h"
 
@@ -19,9 +20,9 @@ namespace goakt::storage {
 // used. Errors never contain the string or its password.
 //
 // Requests fail with state_unavailable if the server is read-only, if it has turned off `fsync` or
-// `synchronous_commit`, or if a newer version has written the store.
+// `synchronous_commit`, or if a later major release has migrated the store. `log` gets the progress of a migration.
 GOAKT_API std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
                                                 const EngineOptions& options = {},
-                                                std::string schema = "goakt");
+                                                std::string schema = "goakt", const Logger& log = {});
 
 }  // namespace goakt::storage

@@ -29,6 +29,7 @@ struct Store {
   const std::string path;
   const EngineOptions options;
   const Uuid id;
+  Migrator migrator;
   WriterQueue writers = {};
 };
 
@@ -163,6 +164,14 @@ void remove_expired_tombstones(Database& db) {
   db.run("UPDATE meta SET forgotten = ?1 WHERE forgotten < ?1", newest);
 }
 
+Status await_migration(Store& store, TimePoint deadline) {
+  const auto migration = [&store]() -> Status {
+    GOAKT_TRY(const auto db, Database::open(store.path, deadline_of(store.options)));
+    return migrate(*db, store.id, store.migrator);
+  };
+  return store.migrator.await(migration, deadline);
+}
+
 class FileConnection final : public Connection {
  public:
   FileConnection(std::shared_ptr<Store> store, std::string_view system)
@@ -281,7 +290,7 @@ class FileConnection final : public Connection {
   }
 
   Result<std::string> owner() override {
-    return read<std::string>([](Database& db) { return read_meta(db, {}, {}).system; });
+    return read<std::string>([&](Database& db) { return read_meta(db, store_->migrator.schema(), {}, {}).system; });
   }
 
   Status reassign(std::string_view system) override {
@@ -427,8 +436,7 @@ class FileConnection final : public Connection {
     return result;
   }
 
-  // Begins a transaction on a store that is up to date. Another process may be migrating or
-  // claiming it too, so the row `meta` is read again under the write lock.
+  // Begins a transaction on a store that is migrated and claimed.
   Status begin(const char* sql, TimePoint deadline) {
     // What is committed to a deleted file is lost.
     if (db_ && db_->has_moved()) db_.reset();
@@ -436,14 +444,20 @@ class FileConnection final : public Connection {
       GOAKT_TRY(db_, Database::open(store_->path, deadline));
     }
     db_->set_deadline(deadline);
-    db_->run(sql);
-    while (!read_meta(*db_, store_->id, system_).is_up_to_date(system_) && !db_->has_failed()) {
-      db_->run_script("ROLLBACK; BEGIN IMMEDIATE");
-      bring_up_to_date(*db_, read_meta(*db_, store_->id, system_), system_);
-      db_->run("COMMIT");
+    const SqlSchema& schema = store_->migrator.schema();
+    while (true) {
       db_->run(sql);
+      const Meta meta = read_meta(*db_, schema, store_->id, system_);
+      if (db_->has_failed()) break;
+      const bool is_old = meta.schema_version < schema.version;
+      if (!is_old && (system_.empty() || !meta.system.empty())) return {};
+      db_->run("ROLLBACK");
+      if (is_old) {
+        GOAKT_CHECK(await_migration(*store_, deadline));
+      } else {
+        db_->run("meta.claim", system_);
+      }
     }
-    if (!db_->has_failed()) return {};
     const Status failed = db_->finish();
     db_.reset();
     return fail(ErrorCode::state_unavailable, failed.error().message());
@@ -456,8 +470,7 @@ class FileConnection final : public Connection {
 
 class FileEngine final : public Engine {
  public:
-  FileEngine(std::string path, const EngineOptions& options, Uuid id)
-      : store_(new Store{std::move(path), options, id}) {}
+  explicit FileEngine(std::shared_ptr<Store> store) : store_(std::move(store)) {}
 
   std::unique_ptr<Connection> connect(std::string_view system) override {
     return std::make_unique<FileConnection>(store_, system);
@@ -465,7 +478,7 @@ class FileEngine final : public Engine {
 
   Status check(std::string_view system) override {
     GOAKT_TRY(const auto db, Database::open(store_->path, deadline_of(store_->options)));
-    read_meta(*db, store_->id, system);
+    read_meta(*db, store_->migrator.schema(), store_->id, system);
     return db->finish();
   }
 
@@ -474,18 +487,23 @@ class FileEngine final : public Engine {
 };
 
 }  // namespace
-}  // namespace sqlite
 
-Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path, const EngineOptions& options) {
+Result<std::shared_ptr<Engine>> open_engine(const SqlSchema& schema, const std::string& path, const EngineOptions& options, const Logger& log) {
   // SQLite gives names such as ":memory:" a meaning of their own, but not absolute paths.
   std::error_code error;
   std::string file = std::filesystem::absolute(path, error);
-  if (!error) error = sqlite::create_private_file(file);
+  if (!error) error = create_private_file(file);
   if (error && error != std::errc::file_exists)
     return fail(ErrorCode::state_unavailable, "cannot create " + path + ": " + error.message());
-  GOAKT_TRY(const auto db, sqlite::Database::open(file, sqlite::deadline_of(options)));
-  GOAKT_TRY(const Uuid id, sqlite::set_up(*db));
-  return std::make_shared<sqlite::FileEngine>(std::move(file), options, id);
+  GOAKT_TRY(const auto db, Database::open(file, deadline_of(options)));
+  GOAKT_TRY(const Uuid id, set_up(*db, schema));
+  return std::make_shared<FileEngine>(std::shared_ptr<Store>(new Store{std::move(file), options, id, Migrator(schema, log)}));
+}
+
+}  // namespace sqlite
+
+Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path, const EngineOptions& options, const Logger& log) {
+  return sqlite::open_engine({sqlite::sql_files()}, path, options, log);
 }
 
 }  // namespace goakt::storage

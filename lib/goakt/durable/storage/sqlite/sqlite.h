@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/durable/storage/engine_options.h"
 
@@ -13,8 +14,9 @@ namespace goakt::storage {
 // must exist. Several processes of one machine may share the file.
 //
 // The timeout limits the wait for other writers, but not the time that the disk takes.
-// Error: state_unavailable, also if a newer version has written the store.
+// `log` gets the progress of a migration.
+// Error: state_unavailable, also if a later major release has migrated the store.
 GOAKT_API Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path,
-                                                      const EngineOptions& options = {});
+                                                      const EngineOptions& options = {}, const Logger& log = {});
 
 }  // namespace goakt::storage

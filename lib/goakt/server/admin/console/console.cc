@@ -15,13 +15,20 @@ constexpr std::string_view kContentSecurityPolicy =
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
     "require-trusted-types-for 'script'; trusted-types 'none'";
 
+std::string_view console_content_type(std::string_view name) {
+  if (name.ends_with(".css")) return "text/css; charset=utf-8";
+  if (name.ends_with(".html")) return "text/html; charset=utf-8";
+  if (name.ends_with(".js")) return "text/javascript; charset=utf-8";
+  return name.ends_with(".svg") ? "image/svg+xml" : "application/octet-stream";
+}
+
 HandlerResult serve_console_file(const Request& request, std::string_view name) {
   const auto files = console_files();
-  const auto file = std::ranges::find(files, name, &ConsoleFile::name);
+  const auto file = std::ranges::find(files, name, &EmbeddedFile::name);
   if (file == files.end()) return problem(Problem::not_found, "no resource " + request.path);
 
   Response response;
-  response.content_type = file->content_type;
+  response.content_type = console_content_type(name);
   response.body = file->content;
   response.set_header("Content-Security-Policy", std::string(kContentSecurityPolicy));
   response.set_header("X-Content-Type-Options", "nosniff");

@@ -1,18 +1,10 @@
 #pragma once
 
-#include <span>
-#include <string_view>
+#include "goakt/base/embedded_file.h"
 
 namespace goakt::admin {
 
-// A file of the web console.
-struct ConsoleFile {
-  std::string_view name;
-  std::string_view content_type;
-  std::string_view content;
-};
-
-// The files of ui/dist, embedded by scripts/embed_console.py.
-std::span<const ConsoleFile> console_files();
+// Returns the files of ui/dist.
+EmbeddedFiles console_files();
 
 }  // namespace goakt::admin

@@ -4,6 +4,9 @@
 -- Each table needs a primary key. Without one, PostgreSQL refuses to update or delete its rows as soon
 -- as a publication includes it.
 
+-- One row, which says which store this is and which nodes may use it: those of the actor system `system`
+-- whose schema version is between `oldest_version` and `layout`, the schema version of the store. All
+-- releases read `store` and `layout`, so these keep their names.
 CREATE TABLE meta (
   store uuid PRIMARY KEY,
   layout int,
@@ -127,6 +130,8 @@ CREATE TABLE horizons (
   PRIMARY KEY (id, number)
 );
 
+-- One row for each value of each indexed field of a state; see durable/storage/index.h.
+-- Frequent vacuums let queries use index-only scans.
 CREATE TABLE index_entries (
   id text COLLATE "C",
   field text COLLATE "C",
@@ -134,6 +139,7 @@ CREATE TABLE index_entries (
   kind text COLLATE "C" NOT NULL,
   PRIMARY KEY (id, field, value)
 ) WITH (autovacuum_vacuum_scale_factor = 0.02, autovacuum_vacuum_insert_scale_factor = 0.02);
-CREATE INDEX entries_by_value ON index_entries (kind, field, value, id COLLATE "POSIX");
+CREATE INDEX entries_by_value ON index_entries (kind, field, value, id);
 
-CREATE INDEX stamps ON actors (split_part(id, '/', 1), stamp, id COLLATE "POSIX") WHERE type <> '';
+-- The states by kind, stamp and name, which finds those whose entries are stale.
+CREATE INDEX stamps ON actors (split_part(id, '/', 1), stamp, substr(id, strpos(id, '/') + 1)) WHERE type <> '';

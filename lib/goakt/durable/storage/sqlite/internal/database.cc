@@ -1,6 +1,7 @@
 #include "goakt/durable/storage/sqlite/internal/database.h"
 
 #include "goakt/base/backoff.h"
+#include "goakt/durable/storage/sql_schema.h"
 
 #include <algorithm>
 #include <chrono>
@@ -74,16 +75,24 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, TimePo
 }
 
 Database::~Database() {
-  for (const auto& [sql, statement] : statements_) sqlite3_finalize(statement);
+  for (const auto& [name, prepared] : statements_) sqlite3_finalize(prepared.statement);
   sqlite3_close(handle_);
 }
 
 // SQLite's own handler sleeps up to 100 ms, and so rarely finds the lock of a busy process free.
 int Database::wait_for_lock(void* database, int attempts) {
-  if (SystemClock::instance().now() >= static_cast<Database*>(database)->deadline_) return 0;
+  const Database& db = *static_cast<Database*>(database);
+  if (db.goes_on_ ? !db.goes_on_() : SystemClock::instance().now() >= db.deadline_) return 0;
   constexpr Backoff kPause{std::chrono::microseconds(100), std::chrono::microseconds(1'600)};
   std::this_thread::sleep_for(kPause.after(static_cast<unsigned>(attempts) + 1));
   return 1;
+}
+
+void Database::continue_while(std::function<bool()> goes_on) {
+  constexpr int kInstructionsBetweenCalls = 100'000;
+  goes_on_ = std::move(goes_on);
+  const auto interrupts = [](void* db) { return static_cast<Database*>(db)->goes_on_() ? 0 : 1; };
+  sqlite3_progress_handler(handle_, kInstructionsBetweenCalls, interrupts, this);
 }
 
 bool Database::has_moved() const {
@@ -114,12 +123,20 @@ Status Database::finish() {
   return unexpected(*std::exchange(error_, std::nullopt));
 }
 
-sqlite3_stmt* Database::prepare(const char* sql) {
+const Database::Prepared* Database::prepare(const char* name, std::size_t parameters) {
   if (error_) return nullptr;
-  sqlite3_stmt*& statement = statements_[sql];
-  if (statement == nullptr)
-    check(sqlite3_prepare_v3(handle_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement, nullptr));
-  return statement;
+  Prepared& prepared = statements_[name];
+  if (prepared.statement == nullptr) {
+    const NamedStatement named = SqlSchema{sql_files()}.statement(name).value_or(NamedStatement{{}, name});
+    check(sqlite3_prepare_v3(handle_, named.sql.data(), static_cast<int>(named.sql.size()),
+                             SQLITE_PREPARE_PERSISTENT, &prepared.statement, nullptr));
+    if (error_) return nullptr;
+    for (const std::string& parameter : named.parameters)
+      prepared.places.push_back(sqlite3_bind_parameter_index(prepared.statement, (':' + parameter).c_str()));
+  }
+  if (prepared.places.size() == parameters) return &prepared;
+  error_.emplace(ErrorCode::internal, std::string(name) + " has another number of parameters");
+  return nullptr;
 }
 
 void Database::bind(sqlite3_stmt* statement, int index, std::int64_t number) {

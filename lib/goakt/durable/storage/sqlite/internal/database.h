@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/embedded_file.h"
 #include "goakt/base/result.h"
 
 #include <algorithm>
@@ -13,11 +14,16 @@
 #include <string_view>
 #include <unordered_map>
 #include <utility>
+#include <vector>
+#include <functional>
 
 struct sqlite3;
 struct sqlite3_stmt;
 
 namespace goakt::storage::sqlite {
+
+// Returns the files of the folder sql/.
+EmbeddedFiles sql_files();
 
 // A parameter that is stored as a BLOB.
 struct Blob {
@@ -33,7 +39,9 @@ inline std::int64_t row_limit(std::size_t limit) {
 // One connection of the SQLite library. After a statement has failed, the following ones do nothing
 // and return no rows, so a transaction needs only one check, at its end.
 //
-// Each `sql` must be a literal, because its address identifies the prepared statement.
+// A statement is named as "FILE.NAME" of sql/statements, and takes its parameters in the order that is
+// declared there. A command without parameters, such as "COMMIT", stands for itself. Either must be a
+// literal, because its address identifies the prepared statement.
 class Database {
  public:
   // The result of a query. Its parameters must outlive it.
@@ -67,28 +75,32 @@ class Database {
   // Statements wait until then for the locks of other processes.
   void set_deadline(TimePoint deadline) { deadline_ = deadline; }
 
+  // Replaces the deadline: statements wait and run for as long as the function returns true.
+  void continue_while(std::function<bool()> goes_on);
+
   // Returns true if the file was deleted or replaced after it was opened.
   bool has_moved() const;
 
   template <class... Parameters>
-  Rows query(const char* sql, const Parameters&... parameters) {
-    sqlite3_stmt* const statement = prepare(sql);
-    [[maybe_unused]] int index = 0;
-    if (statement != nullptr) (bind(statement, ++index, parameters), ...);
-    return Rows(*this, statement);
+  Rows query(const char* name, const Parameters&... parameters) {
+    const Prepared* const prepared = prepare(name, sizeof...(parameters));
+    if (prepared == nullptr) return Rows(*this, nullptr);
+    [[maybe_unused]] auto place = prepared->places.begin();
+    ((*place != 0 ? bind(prepared->statement, *place, parameters) : void(), ++place), ...);
+    return Rows(*this, prepared->statement);
   }
 
   // Returns the first column of the first row, or 0 if there is none.
   template <class... Parameters>
-  std::int64_t number(const char* sql, const Parameters&... parameters) {
-    Rows rows = query(sql, parameters...);
+  std::int64_t number(const char* name, const Parameters&... parameters) {
+    Rows rows = query(name, parameters...);
     return rows.next() ? rows.number(0) : 0;
   }
 
   // Runs a statement without a result. Returns the number of rows that it has changed.
   template <class... Parameters>
-  std::int64_t run(const char* sql, const Parameters&... parameters) {
-    query(sql, parameters...).next();
+  std::int64_t run(const char* name, const Parameters&... parameters) {
+    query(name, parameters...).next();
     return changes();
   }
 
@@ -105,10 +117,15 @@ class Database {
   Status finish();
 
  private:
+  struct Prepared {
+    sqlite3_stmt* statement = nullptr;
+    std::vector<int> places;  // of the declared parameters in the statement; 0 if one is unused
+  };
+
   explicit Database(std::string path) : path_(std::move(path)) {}
 
   static int wait_for_lock(void* database, int attempts);
-  sqlite3_stmt* prepare(const char* sql);
+  const Prepared* prepare(const char* name, std::size_t parameters);
   void bind(sqlite3_stmt* statement, int index, std::int64_t number);
   void bind(sqlite3_stmt* statement, int index, std::string_view text);
   void bind(sqlite3_stmt* statement, int index, Blob blob);
@@ -117,7 +134,8 @@ class Database {
 
   const std::string path_;
   sqlite3* handle_ = nullptr;
-  std::unordered_map<const char*, sqlite3_stmt*> statements_;
+  std::unordered_map<const char*, Prepared> statements_;
+  std::function<bool()> goes_on_;
   TimePoint deadline_;
   std::optional<Error> error_;
 };

@@ -17,8 +17,7 @@ std::vector<std::string> stamps_of(Database& db, const std::string& kind) {
   std::vector<std::string> stamps;
   for (std::string least;; least = stamps.back() + '\1') {
     auto row = db.query(
-        "SELECT stamp FROM actors INDEXED BY stamps WHERE substr(id, 1, instr(id, '/') - 1) = ? "
-        "AND stamp >= ? AND type <> '' ORDER BY stamp LIMIT 1",
+        "indexes.next_stamp",
         kind, least);
     if (!row.next()) return stamps;
     stamps.push_back(row.bytes(0));
@@ -61,8 +60,7 @@ class Search {
     std::string furthest;
     for (const IndexEntry& entry : query_.equal) {
       auto row = db_.query(
-          "SELECT id FROM index_entries INDEXED BY entries_by_value "
-          "WHERE kind = ? AND field = ? AND value = ? AND id > ? ORDER BY id LIMIT 1 OFFSET ?",
+          "queries.id_at_offset",
           query_.kind, entry.field, Blob{entry.value}, after, count);
       if (!row.next()) return {&entry, true};
       if (std::string id = row.bytes(0); id > furthest) {
@@ -74,15 +72,14 @@ class Search {
   }
 
   void walk_kind() {
-    auto row = db_.query("SELECT id FROM actors WHERE id > ? AND id < ? AND type <> '' ORDER BY id",
+    auto row = db_.query("queries.actors_between",
                          lower_.id, upper_.id);
     while (goes_on() && row.next()) consider({{}, row.bytes(0)}, nullptr);
   }
 
   void walk_equality(const IndexEntry& equality) {
     auto row = db_.query(
-        "SELECT id FROM index_entries INDEXED BY entries_by_value "
-        "WHERE kind = ? AND field = ? AND value = ? AND id > ? ORDER BY id",
+        "queries.actors_with",
         query_.kind, equality.field, Blob{equality.value}, lower_.id);
     while (goes_on() && row.next()) consider({{}, row.bytes(0)}, &equality);
   }
@@ -92,11 +89,8 @@ class Search {
     const IndexPosition lower = lower_, upper = upper_;
     auto row = db_.query(
         range_.is_descending
-            ? "SELECT value, id FROM index_entries INDEXED BY entries_by_value WHERE kind = ? AND "
-              "field = ? AND (value, id) > (?, ?) AND (value, id) < (?, ?) "
-              "ORDER BY value DESC, id DESC"
-            : "SELECT value, id FROM index_entries INDEXED BY entries_by_value WHERE kind = ? AND "
-              "field = ? AND (value, id) > (?, ?) AND (value, id) < (?, ?) ORDER BY value, id",
+            ? "queries.range_descending"
+            : "queries.range_ascending",
         query_.kind, range_.field, Blob{lower.value}, lower.id, Blob{upper.value}, upper.id);
     for (std::int64_t steps = kFirstQuerySteps; goes_on(); steps *= 4) {
       if (const Sparsest equality = sparsest({}, steps); equality.is_short)
@@ -113,9 +107,7 @@ class Search {
   void sort_equality(const IndexEntry& equality) {
     std::vector<IndexPosition> positions;
     auto row = db_.query(
-        "SELECT r.value, r.id FROM index_entries e INDEXED BY entries_by_value "
-        "CROSS JOIN index_entries r ON r.id = e.id AND r.field = ?4 AND r.value BETWEEN ?5 AND ?6 "
-        "WHERE e.kind = ?1 AND e.field = ?2 AND e.value = ?3",
+        "queries.positions_of_actors_with",
         query_.kind, equality.field, Blob{equality.value}, range_.field, Blob{lower_.value},
         Blob{upper_.value});
     while (goes_on() && row.next())
@@ -143,21 +135,20 @@ class Search {
   }
 
   bool has_entry(const std::string& id, const IndexEntry& entry) {
-    return db_.number("SELECT 1 FROM index_entries WHERE id = ? AND field = ? AND value = ?", id,
+    return db_.number("queries.has_entry", id,
                       entry.field, Blob{entry.value}) != 0;
   }
 
   bool has_earlier_value(const IndexPosition& at) {
     const std::string from = range_.is_descending ? at.value + '\0' : range_.from;
     return db_.number(
-               "SELECT 1 FROM index_entries WHERE id = ? AND field = ? AND value >= ? AND value < "
-               "?",
+               "queries.has_value_between",
                at.id, range_.field, Blob{from},
                Blob{range_.is_descending ? range_.to : at.value}) != 0;
   }
 
   void read_state(IndexRow& found) {
-    auto row = db_.query("SELECT version, type, state FROM actors WHERE id = ?", found.position.id);
+    auto row = db_.query("queries.state", found.position.id);
     if (!row.next()) return;
     found.version = row.number(0);
     found.type = row.bytes(1);
@@ -186,22 +177,21 @@ class Search {
 void write_entries(Database& db, std::string_view id, const std::vector<IndexEntry>& entries) {
   std::vector<IndexEntry> stored;
   for (auto row = db.query(
-           "SELECT field, value FROM index_entries WHERE id = ? ORDER BY field, value", id);
+           "indexes.entries_of", id);
        row.next();)
     stored.push_back({row.bytes(0), row.bytes(1)});
   for (const IndexEntry& entry : stored)
     if (!std::ranges::binary_search(entries, entry))
-      db.run("DELETE FROM index_entries WHERE id = ? AND field = ? AND value = ?", id, entry.field,
+      db.run("indexes.delete_entry", id, entry.field,
              Blob{entry.value});
   for (const IndexEntry& entry : entries)
     if (!std::ranges::binary_search(stored, entry))
-      db.run("INSERT INTO index_entries (id, field, value, kind) VALUES (?, ?, ?, ?)", id,
+      db.run("indexes.insert_entry", id,
              entry.field, Blob{entry.value}, id.substr(0, id.find('/')));
 }
 
 bool reindex_row(Database& db, const Reindex& row) {
-  if (db.run("UPDATE actors SET stamp = ?, digest = ? "
-             "WHERE id = ? AND created = ? AND state_version = ? AND type <> ''",
+  if (db.run("indexes.restamp",
              row.indexed.stamp, row.indexed.digest(), row.id, row.created, row.version) == 0)
     return false;
   write_entries(db, row.id, row.indexed.entries);
@@ -213,8 +203,7 @@ std::vector<StaleRow> stale_rows(Database& db, const StaleQuery& query) {
   for (const std::string& stamp : stamps_of(db, query.kind)) {
     if (!query.selects(stamp)) continue;
     auto row = db.query(
-        "SELECT id FROM actors INDEXED BY stamps WHERE substr(id, 1, instr(id, '/') - 1) = ? "
-        "AND stamp = ? AND id > ? AND type <> '' ORDER BY id LIMIT ?",
+        "indexes.ids_with_stamp",
         query.kind, stamp, query.after, row_limit(query.limit));
     while (row.next()) ids.push_back(row.bytes(0));
   }
@@ -223,7 +212,7 @@ std::vector<StaleRow> stale_rows(Database& db, const StaleQuery& query) {
   std::size_t bytes = 0;
   for (const std::string& id : ids) {
     if (rows.size() == query.limit || bytes >= kMaxFetchedBytes) break;
-    auto row = db.query("SELECT created, state_version, type, state FROM actors WHERE id = ?", id);
+    auto row = db.query("indexes.stale_state", id);
     if (!row.next()) break;
     rows.push_back({id, row.number(0), row.number(1), row.bytes(2), row.bytes(3)});
     bytes += rows.back().state.size();

@@ -2,6 +2,8 @@
 
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
+#include "goakt/durable/storage/engine_options.h"
+#include "goakt/durable/storage/migrator.h"
 #include "goakt/durable/storage/sqlite/internal/database.h"
 
 #include <cstdint>
@@ -16,20 +18,20 @@ struct Meta {
   Uuid store;
   std::int64_t schema_version = 0;
   std::string system = {};  // empty until an actor system has claimed the store
-
-  // Returns false if bring_up_to_date() has work to do for that system.
-  bool is_up_to_date(std::string_view caller) const;
 };
 
 // Creates the tables unless they exist, and commits. Leaves an older schema version as it is.
 // Returns the id of the store. Error: state_unavailable.
-Result<Uuid> set_up(Database& db);
+Result<Uuid> set_up(Database& db, const SqlSchema& schema);
 
-// Fails the transaction if the store has a newer schema version, another id, or belongs to another
+// Fails the transaction if the store is too new for the schema, has another id, or belongs to another
 // system. A `store` that is none and an empty `system` match any.
-Meta read_meta(Database& db, Uuid store, std::string_view system);
+Meta read_meta(Database& db, const SqlSchema& schema, Uuid store, std::string_view system);
 
-// Migrates the store, and claims it for the system unless it has one. Requires the write lock.
-void bring_up_to_date(Database& db, const Meta& meta, std::string_view system);
+// Migrates the store with that id in one transaction; see Migrator::Migration.
+Status migrate(Database& db, Uuid store, Migrator& migrator);
+
+// Does what open_sqlite() does in the release that has the schema.
+Result<std::shared_ptr<Engine>> open_engine(const SqlSchema& schema, const std::string& path, const EngineOptions& options, const Logger& log = {});
 
 }  // namespace goakt::storage::sqlite

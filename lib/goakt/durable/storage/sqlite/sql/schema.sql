@@ -3,8 +3,11 @@
 --
 -- Times are nanoseconds since 1970. AUTOINCREMENT never uses a number again.
 
+-- One row, which says which store this is and which nodes may use it: those of the actor system `system`
+-- whose schema version is between `oldest_version` and `layout`, the schema version of the store. All
+-- releases read `store` and `layout`, so these keep their names.
 CREATE TABLE meta (
-  store TEXT NOT NULL,
+  store TEXT PRIMARY KEY,
   layout INTEGER NOT NULL,
   oldest_version INTEGER NOT NULL DEFAULT 6,
   system TEXT NOT NULL DEFAULT '',
@@ -103,6 +106,7 @@ CREATE TABLE feed_progress (
 );
 INSERT INTO feed_progress DEFAULT VALUES;
 
+-- One row for each value of each indexed field of a state; see durable/storage/index.h.
 CREATE TABLE index_entries (
   id TEXT NOT NULL,
   field TEXT NOT NULL,
@@ -112,4 +116,5 @@ CREATE TABLE index_entries (
 ) WITHOUT ROWID;
 CREATE INDEX entries_by_value ON index_entries (kind, field, value, id);
 
+-- The states by kind, stamp and name, which finds those whose entries are stale.
 CREATE INDEX stamps ON actors (substr(id, 1, instr(id, '/') - 1), stamp, id) WHERE type <> '';

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <span>
+#include <string_view>
+
+namespace goakt {
+
+// A file of the repository that goakt_embed_files() of CMake has made part of the program.
+struct EmbeddedFile {
+  std::string_view name;  // the path below the embedded folder
+  std::string_view content;
+};
+
+// The files of a folder, in the order of their names.
+using EmbeddedFiles = std::span<const EmbeddedFile>;
+
+}  // namespace goakt

@@ -1,0 +1,76 @@
+-- Which nodes may use the store.
+--
+-- Each function that nodes call has the parameter `caller`, with three texts: the id of the store that
+-- the node expects, the name of its actor system (empty for a tool), and its schema version.
+
+-- Returns why a commit on this server could be lost or is impossible, or NULL.
+CREATE FUNCTION server_problem() RETURNS text STABLE RETURN CASE
+  WHEN current_setting('transaction_read_only') = 'on' THEN 'the server is read-only'
+  WHEN current_setting('fsync') = 'off' THEN 'with fsync = off, a crash loses commits'
+  ELSE CASE current_setting('synchronous_commit')
+    WHEN 'off' THEN 'with synchronous_commit = off, a crash loses commits'
+    WHEN 'local' THEN CASE WHEN current_setting('synchronous_standby_names') <> ''
+      THEN 'with synchronous_commit = local, a failover loses commits' END
+  END
+END;
+
+-- Returns why the store does not admit a caller, or NULL.
+CREATE FUNCTION caller_problem(expected_store uuid, own_system text, own_version int) RETURNS text STABLE AS $$
+  SELECT CASE
+    WHEN store <> expected_store THEN format('the store has the id %s instead of %s', store, expected_store)
+    WHEN own_version < oldest_version THEN
+      format('the store has schema version %s, which nodes of schema version %s cannot use; upgrade this node',
+        layout, own_version)
+    WHEN own_version > layout THEN
+      format('the store has schema version %s, and has yet to be migrated to version %s', layout, own_version)
+    WHEN own_system NOT IN ('', system) THEN
+      format('the store belongs to the actor system "%s", not to "%s"; give each system its own '
+        'state.postgres.schema, or take the store over with goaktctl state reassign', system, own_system)
+  END FROM {schema}.meta
+$$ LANGUAGE sql;
+
+-- Fails unless the caller may use the store on this server. It is part of every request, because
+-- settings and the store's system can change, and a pooler can change the server. PostgreSQL prepares
+-- each expression that it reaches anew in each transaction, so the explanations are kept apart.
+--
+-- All schema versions must keep this signature, so that older nodes learn why they are refused.
+CREATE FUNCTION guard(caller text[]) RETURNS bool STABLE AS $$
+DECLARE
+  admitted record;
+BEGIN
+  SELECT store, system, oldest_version, layout INTO STRICT admitted FROM {schema}.meta;
+  IF caller[1]::uuid <> admitted.store OR caller[2] NOT IN ('', admitted.system)
+      OR caller[3]::int NOT BETWEEN admitted.oldest_version AND admitted.layout
+      OR {schema}.server_problem() IS NOT NULL THEN
+    RAISE object_not_in_prerequisite_state USING MESSAGE =
+      coalesce({schema}.caller_problem(caller[1]::uuid, caller[2], caller[3]::int), {schema}.server_problem());
+  END IF;
+  -- Only a warning tells that a commit has not reached the standby.
+  IF current_setting('client_min_messages') = 'error' THEN
+    PERFORM set_config('client_min_messages', 'warning', true);
+  END IF;
+  RETURN true;
+END $$ LANGUAGE plpgsql;
+
+-- Refuses the nodes of schema version 1, which call this for each new connection.
+CREATE FUNCTION guard(expected_store uuid) RETURNS bool STABLE AS $$
+  SELECT {schema}.guard(ARRAY[expected_store::text, '', '1'])
+$$ LANGUAGE sql;
+
+-- Returns the name of the actor system that the store belongs to.
+CREATE FUNCTION store_owner(caller text[]) RETURNS text STABLE AS $$ BEGIN
+  PERFORM guard(caller);
+  RETURN (SELECT system FROM meta);
+END $$ LANGUAGE plpgsql;
+
+-- Gives the store to an actor system, unless it belongs to one. Connections that start together wait
+-- for the commit of the first.
+CREATE FUNCTION claim_store(caller text[], new_system text) RETURNS void SET lock_timeout = '5s' AS $$ BEGIN
+  PERFORM guard(caller);
+  UPDATE meta SET system = new_system WHERE system = '';
+END $$ LANGUAGE plpgsql;
+
+CREATE FUNCTION reassign_store(caller text[], new_system text) RETURNS void AS $$ BEGIN
+  PERFORM guard(caller);
+  UPDATE meta SET system = new_system;
+END $$ LANGUAGE plpgsql;

@@ -1,0 +1,40 @@
+#pragma once
+
+#include "goakt/base/embedded_file.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::storage {
+
+// The schema version of this release. See docs/recipes/change-the-store.md before you change it.
+inline constexpr std::int64_t kSchemaVersion = 6;
+// Nodes of this and later schema versions can use a store of kSchemaVersion. Only a major release
+// may raise it.
+inline constexpr std::int64_t kOldestSchemaVersion = 6;
+
+// A statement that follows a line such as "-- name: fence(id, token)" in an SQL file.
+struct NamedStatement {
+  std::vector<std::string> parameters;
+  std::string_view sql;
+};
+
+// The SQL that a release has for one engine. Tests make up that of a later release.
+struct SqlSchema {
+  EmbeddedFiles files;  // of the engine's folder sql/
+  std::int64_t version = kSchemaVersion;
+  std::int64_t oldest_version = kOldestSchemaVersion;
+
+  // Returns the content of a file, which is empty if there is none.
+  std::string_view file(std::string_view name) const;
+  // Returns the statement NAME of statements/FILE.sql for "FILE.NAME".
+  std::optional<NamedStatement> statement(std::string_view name) const;
+  // Returns the scripts that bring the tables from a schema version to this one. Version 0 stands
+  // for a store that does not exist yet.
+  std::vector<EmbeddedFile> scripts_from(std::int64_t stored_version) const;
+};
+
+}  // namespace goakt::storage
