@@ -171,7 +171,8 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   const auto url = std::make_shared<Guarded<std::string>>(settings.get(config::kStatePostgresUrl));
   if (needs_state_engine(settings, kinds)) {
     GOAKT_TRY(system_options.state.engine,
-              open_state_engine(settings, [url] { return url->get(); }));
+              open_state_engine(
+                  settings, [url] { return url->get(); }, options.log.named("state")));
   }
   const auto agreement = std::make_shared<cluster::DatabaseAgreement>(options.log.named("cluster"));
   const ClusterMode mode = cluster_mode(settings);

@@ -21,10 +21,11 @@ std::filesystem::path sqlite_path(const config::Settings& settings) {
 }
 
 Result<std::shared_ptr<storage::Engine>> open_sqlite_file(const std::filesystem::path& path,
-                                                          const storage::EngineOptions& options) {
+                                                          const storage::EngineOptions& options,
+                                                          const Logger& log) {
   std::error_code ignored;  // SQLite reports a directory that is missing.
   std::filesystem::create_directories(path.parent_path(), ignored);
-  auto engine = storage::open_sqlite(path, options);
+  auto engine = storage::open_sqlite(path, options, log);
   if (engine) return engine;
   return unexpected(
       Error(ErrorCode::state_unavailable, "state.sqlite.path: " + engine.error().message())
@@ -53,8 +54,9 @@ Status check_state_engine(const config::Settings& settings, const Kinds& kinds) 
                      "machine can use SQLite with the same state.sqlite.path"));
 }
 
-Result<std::shared_ptr<storage::Engine>> open_state_engine(
-    const config::Settings& settings, std::function<Result<std::string>()> url) {
+Result<std::shared_ptr<storage::Engine>> open_state_engine(const config::Settings& settings,
+                                                           std::function<Result<std::string>()> url,
+                                                           const Logger& log) {
   const storage::EngineOptions options{
       .timeout = settings.get(config::kStateTimeout),
       .event_retention = settings.get(config::kStateEventRetention),
@@ -62,8 +64,8 @@ Result<std::shared_ptr<storage::Engine>> open_state_engine(
   const std::string& engine = settings.get(config::kStateEngine);
   if (engine == "postgres")
     return storage::open_postgres(std::move(url), options,
-                                  settings.get(config::kStatePostgresSchema));
-  return open_sqlite_file(sqlite_path(settings), options);
+                                  settings.get(config::kStatePostgresSchema), log);
+  return open_sqlite_file(sqlite_path(settings), options, log);
 }
 
 Status try_state_engine(const config::Settings& settings, const Kinds& kinds) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
 #include "goakt/plugin/kinds.h"
@@ -26,7 +27,8 @@ GOAKT_INTERNAL_API bool needs_state_engine(const config::Settings& settings, con
 // Opens the engine. Creates the file of SQLite, but does not connect to PostgreSQL yet: `url` is
 // called for each connection. Error: state_unavailable.
 [[nodiscard]] Result<std::shared_ptr<storage::Engine>> open_state_engine(
-    const config::Settings& settings, std::function<Result<std::string>()> url);
+    const config::Settings& settings, std::function<Result<std::string>()> url,
+    const Logger& log = {});
 
 // Connects to the database, if the node needs one, and checks that the node could use it. Creates
 // no file, and neither migrates nor claims a store. Blocks.

@@ -12,9 +12,8 @@ namespace {
 
 class ServerEngine final : public Engine {
  public:
-  ServerEngine(std::function<Result<std::string>()> url, const EngineOptions& options,
-               std::string schema)
-      : store_(std::make_shared<Store>(std::move(url), std::move(schema))), options_(options) {}
+  ServerEngine(std::shared_ptr<Store> store, const EngineOptions& options)
+      : store_(std::move(store)), options_(options) {}
 
   std::unique_ptr<Connection> connect(std::string_view system) override {
     return share_sessions(1)(system);
@@ -39,11 +38,19 @@ class ServerEngine final : public Engine {
 };
 
 }  // namespace
+
+std::shared_ptr<Engine> open_engine(std::shared_ptr<Store> store, const EngineOptions& options) {
+  return std::make_shared<ServerEngine>(std::move(store), options);
+}
+
 }  // namespace postgres
 
 std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
-                                      const EngineOptions& options, std::string schema) {
-  return std::make_shared<postgres::ServerEngine>(std::move(url), options, std::move(schema));
+                                      const EngineOptions& options, std::string schema,
+                                      const Logger& log) {
+  const SqlSchema sql{postgres::sql_files()};
+  return postgres::open_engine(
+      std::make_shared<postgres::Store>(sql, std::move(url), std::move(schema), log), options);
 }
 
 }  // namespace goakt::storage

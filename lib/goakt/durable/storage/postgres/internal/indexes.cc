@@ -12,38 +12,47 @@ std::string_view name_of_output(IndexQuery::Output output) {
   return output == IndexQuery::Output::ids ? "ids" : "states";
 }
 
+Parameter index_scope_of(const IndexQuery& query) {
+  const IndexRange& range = query.range;
+  Record scope;
+  scope.add(text(query.kind)).add(text(range.field)).add(bytea(range.from)).add(bytea(range.to));
+  scope.add(boolean(range.is_descending)).add(boolean(range.is_repeated));
+  for (const IndexPosition& bound : {query.lower_bound(), query.upper_bound()})
+    scope.add(bytea(bound.value)).add(text(bound.id));
+  return scope.finish();
+}
+
+Statement statement_of(const IndexQuery& query, Duration request_timeout) {
+  Array equalities(Type::inferred);
+  for (const IndexEntry& equality : query.equal)
+    equalities.add(Record().add(text(equality.field)).add(bytea(equality.value)).finish());
+  Record limits;
+  limits.add(row_limit(query.limit + 1)).add(row_limit(kMaxFetchedBytes));
+  limits.add(bigint(kFirstQuerySteps));
+  // The server gives up first, so that the connection stays open.
+  limits.add(in_milliseconds(std::min(query.timeout, request_timeout / 4 * 3)));
+  return {Access::read,
+          "SELECT * FROM {schema}.query_index($1, $2, $3, $4, $5)",
+          {index_scope_of(query), std::move(equalities).finish(),
+           text(name_of_output(query.output)), limits.finish()}};
+}
+
 }  // namespace
 
 Result<IndexPage> ServerConnection::query(const IndexQuery& query) {
-  Array fields(Type::text), values(Type::bytea);
-  for (const IndexEntry& equality : query.equal) {
-    fields.add(text(equality.field));
-    values.add_bytes(equality.value);
-  }
-  const IndexRange& range = query.range;
-  const IndexPosition lower = query.lower_bound(), upper = query.upper_bound();
-  GOAKT_TRY(
-      const Table rows,
-      execute(
-          "SELECT * FROM {schema}.query_index($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
-          "$13, $14, $15, $16, $17, $18)",
-          text(query.kind), std::move(fields).finish(), std::move(values).finish(),
-          text(range.field), bytea(range.from), bytea(range.to), boolean(range.is_descending),
-          boolean(range.is_repeated), bytea(lower.value), text(lower.id), bytea(upper.value),
-          text(upper.id), row_limit(query.limit + 1), bigint(kFirstQuerySteps),
-          text(name_of_output(query.output)), row_limit(kMaxFetchedBytes),
-          // The server gives up first, so that the connection stays open.
-          in_milliseconds(std::min(query.timeout, options_.timeout / 4 * 3))));
+  auto results = execute_all(deadline(), statement_of(query, options_.timeout));
+  GOAKT_TRY(const Table rows, std::move(results.front()));
   return page_of(query, rows);
 }
 
 Result<std::vector<StaleRow>> ServerConnection::list_stale(const StaleQuery& query) {
   Array fields(Type::text);
   for (const std::string& field : query.fields) fields.add(text(field));
-  GOAKT_TRY(const Table rows,
-            execute("SELECT * FROM {schema}.list_stale($1, $2, $3, $4, $5, $6, $7)",
-                    text(query.kind), std::move(fields).finish(), boolean(query.is_exact),
-                    text(query.after), row_limit(query.limit), row_limit(kMaxFetchedBytes)));
+  Record wanted;
+  wanted.add(text(query.kind)).add(boolean(query.is_exact)).add(text(query.after));
+  wanted.add(row_limit(query.limit)).add(row_limit(kMaxFetchedBytes));
+  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.list_stale($1, $2, $3)",
+                                           wanted.finish(), std::move(fields).finish()));
   std::vector<StaleRow> stale;
   for (int i = 0; i < rows.rows(); ++i)
     stale.push_back({rows.text(i, 0), rows.number(i, 1), rows.number(i, 2), rows.text(i, 3),
@@ -52,19 +61,17 @@ Result<std::vector<StaleRow>> ServerConnection::list_stale(const StaleQuery& que
 }
 
 Result<std::int64_t> ServerConnection::reindex(std::span<const Reindex> rows) {
-  Array ids(Type::text), creations(Type::bigint), versions(Type::bigint);
-  IndexColumns index;
+  Array states(Type::inferred), entries(Type::inferred);
   for (const Reindex& row : rows) {
     const Parameter id = text(row.id);
-    ids.add(id);
-    creations.add(bigint(row.created));
-    versions.add(bigint(row.version));
-    index.add(id, row.indexed);
+    Record state;
+    state.add(id).add(bigint(row.created)).add(bigint(row.version));
+    states.add(state.add(text(row.indexed.stamp)).add(bigint(row.indexed.digest())).finish());
+    for (const IndexEntry& entry : row.indexed.entries)
+      entries.add(Record().add(id).add(text(entry.field)).add(bytea(entry.value)).finish());
   }
-  GOAKT_TRY(const Table written,
-            execute_with(deadline(), "SELECT {schema}.reindex($1, $2, $3, $4, $5, $6, $7, $8, $9)",
-                         std::move(index), std::move(ids).finish(), std::move(creations).finish(),
-                         std::move(versions).finish()));
+  GOAKT_TRY(const Table written, execute("SELECT {schema}.reindex($1, $2, $3)",
+                                         std::move(states).finish(), std::move(entries).finish()));
   GOAKT_CHECK(check_rows(written, 1));
   return written.number(0, 0);
 }
@@ -72,8 +79,8 @@ Result<std::int64_t> ServerConnection::reindex(std::span<const Reindex> rows) {
 IndexPage ServerConnection::page_of(const IndexQuery& query, const Table& rows) {
   IndexPage page;
   if (rows.rows() == 1 && rows.is_null(0, 1)) {
-    if (rows.is_null(0, 2)) page.incomplete_field = first_missing(rows.text(0, 3), query.fields());
-    page.count = rows.number(0, 2);
+    if (!rows.is_null(0, 6)) page.incomplete_field = first_missing(rows.text(0, 6), query.fields());
+    page.count = rows.number(0, 5);
     return page;
   }
   for (int i = 0; i < rows.rows(); ++i) {

@@ -23,6 +23,7 @@ namespace goakt::storage::postgres {
 namespace {
 
 constexpr int kBinary = 1;
+constexpr auto kContinuationInterval = std::chrono::milliseconds(100);
 constexpr std::string_view kNoResponse = "no response within the timeout";
 
 std::string_view field_of(const PGresult* result, int field) {
@@ -298,7 +299,9 @@ Status Session::wait_for_result(TimePoint deadline) {
     const int unsent = PQflush(connection);
     if (unsent == 0 && PQisBusy(connection) == 0) return {};
     if (unsent < 0) return close(ErrorCode::state_outcome_unknown, PQerrorMessage(connection));
+    if (goes_on_) deadline = SystemClock::instance().now() + kContinuationInterval;
     if (!wait_for(unsent == 0 ? POLLIN : POLLIN | POLLOUT, deadline)) {
+      if (goes_on_ && goes_on_()) continue;
       is_overdue_ = true;
       return failure(ErrorCode::state_outcome_unknown, kNoResponse);
     }

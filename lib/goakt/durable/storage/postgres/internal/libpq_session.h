@@ -6,10 +6,12 @@
 #include "goakt/durable/storage/postgres/internal/values.h"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 struct pg_conn;
@@ -45,6 +47,9 @@ class Session {
   std::vector<Result<Table>> execute_all(std::span<const Statement> statements, TimePoint deadline);
   // The same for one statement that may write.
   Result<Table> execute(const char* sql, std::span<const Parameter> parameters, TimePoint deadline);
+
+  // Replaces all deadlines: statements wait for as long as the function returns true.
+  void continue_while(std::function<bool()> goes_on) { goes_on_ = std::move(goes_on); }
 
   // Returns true if a statement has missed its deadline, and its response has not arrived since.
   // The server may then still work on it. Does not block.
@@ -88,6 +93,7 @@ class Session {
   const std::string label_;
   bool is_overdue_ = false;
   std::string warning_;  // of the current statement
+  std::function<bool()> goes_on_;
   Handle handle_;
 };
 

@@ -10,14 +10,13 @@ Result<Uuid> ServerConnection::store_id() {
 }
 
 Result<std::string> ServerConnection::owner() {
-  GOAKT_TRY(const Table row, execute("SELECT system FROM {schema}.meta WHERE {schema}.guard($1)"));
+  GOAKT_TRY(const Table row, execute_read("SELECT {schema}.store_owner($1)"));
   GOAKT_CHECK(check_rows(row, 1));
   return row.text(0, 0);
 }
 
 Status ServerConnection::reassign(std::string_view system) {
-  GOAKT_CHECK(
-      execute("UPDATE {schema}.meta SET system = $2 WHERE {schema}.guard($1)", text(system)));
+  GOAKT_CHECK(execute("SELECT {schema}.reassign_store($1, $2)", text(system)));
   return {};
 }
 

@@ -1,21 +1,21 @@
 #pragma once
 
 #include "goakt/base/result.h"
+#include "goakt/durable/storage/migrator.h"
+#include "goakt/durable/storage/postgres/internal/targets.h"
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 
 // The tables and functions of a store, and their migrations.
 namespace goakt::storage::postgres {
 
-// The schema version that this release uses. A schema without a store has schema version 0.
-std::int64_t current_schema_version();
+// Returns the files of the folder sql/.
+EmbeddedFiles sql_files();
 
-// Returns one statement, and thus one transaction, that brings a store from any older schema
-// version to the current one. Several nodes may run it at once. It has the placeholder of
-// in_schema().
-std::string migration_statement();
+// Creates or migrates the store in one transaction, on a session of its own; see
+// Migrator::Migration. Several nodes may call it at once.
+Status migrate(Target server, std::string_view schema, Migrator& migrator);
 
 // Error: state_unavailable, unless the name can be quoted in every place of a statement, and is
 // neither reserved nor truncated by PostgreSQL.

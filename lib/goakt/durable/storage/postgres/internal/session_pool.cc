@@ -45,7 +45,7 @@ std::vector<Result<Table>> SessionPool::run(Session& session, std::string_view s
                                             TimePoint deadline) const {
   for (Statement& statement : statements) {
     statement.sql = in_schema(store_->schema(), statement.sql);
-    statement.parameters.insert(statement.parameters.begin(), caller(store_->id(), system));
+    statement.parameters.insert(statement.parameters.begin(), store_->caller(system));
   }
   return session.execute_all(statements, deadline);
 }

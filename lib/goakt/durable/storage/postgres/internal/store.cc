@@ -6,7 +6,9 @@
 
 namespace goakt::storage::postgres {
 
-Parameter caller(Uuid store, std::string_view system, std::int64_t schema_version) {
+namespace {
+
+Parameter caller_of(Uuid store, std::string_view system, std::int64_t schema_version) {
   Array parts(Type::text);
   parts.add(text(store.to_string()));
   parts.add(text(system));
@@ -14,11 +16,17 @@ Parameter caller(Uuid store, std::string_view system, std::int64_t schema_versio
   return std::move(parts).finish();
 }
 
+}  // namespace
+
+Parameter Store::caller(std::string_view system) const {
+  return caller_of(id(), system, migrator_.schema().version);
+}
+
 // The row of the table `meta`, in any schema version.
 struct Store::Meta {
   Uuid store;
   std::int64_t schema_version = 0;
-  bool is_claimed = false;
+  std::string system;  // empty until the store is claimed
 };
 
 Result<Table> Store::execute(Session& session, std::string_view statement,
@@ -41,7 +49,8 @@ Result<std::unique_ptr<Session>> Store::open_session(std::string_view system, Pu
     const Duration share = (deadline - now) / static_cast<Duration::rep>(targets.size() - tried);
     auto session = Session::open(targets[index], now + share);
     if (session)
-      if (Status prepared = prepare(**session, system, purpose, now + share); !prepared)
+      if (Status prepared = prepare(**session, targets[index], system, purpose, now + share);
+          !prepared)
         session = unexpected(std::move(prepared).error());
     if (session) {
       last_target_ = index;
@@ -52,38 +61,36 @@ Result<std::unique_ptr<Session>> Store::open_session(std::string_view system, Pu
   return fail(ErrorCode::state_unavailable, std::move(reasons));
 }
 
+Statement Store::named_read(std::string_view name) const {
+  return {Access::read, in_schema(schema_, migrator_.schema().statement(name).value().sql), {}};
+}
+
+Status Store::await_migration(const Target& server, TimePoint deadline) {
+  return migrator_.await([this, server] { return migrate(server, schema_, migrator_); }, deadline);
+}
+
 // Only the first store may be created. A later one would replace a store that is missing.
-Result<Store::Meta> Store::find_or_create(Session& session, TimePoint deadline) const {
+Result<Store::Meta> Store::find_or_create(Session& session, const Target& server,
+                                          TimePoint deadline) {
   if (id().is_none()) {
-    GOAKT_TRY(const Table server,
-              execute(session,
-                      "SELECT current_setting('server_version_num')::int >= 150000, "
-                      "to_regclass('{schema}.meta') IS NOT NULL",
-                      {}, deadline));
-    if (server.number(0, 0) == 0)
+    GOAKT_TRY(const Table found,
+              execute(session, named_read("setup.describe_server").sql, {}, deadline));
+    if (found.number(0, 0) == 0)
       return session.failure(ErrorCode::state_unavailable, "version 15 or later is required");
-    if (server.number(0, 1) == 0)
-      GOAKT_CHECK(execute(session, migration_statement(), {}, deadline));
+    if (found.number(0, 1) == 0) GOAKT_CHECK(await_migration(server, deadline));
   }
-  // A backend that waits for a lock does not notice that its client has left, so each attempt
-  // during a long migration would leave one behind. A pooler allows no setting beyond one
-  // statement.
-  GOAKT_CHECK(execute(
-      session, "DO $$ BEGIN SET LOCAL lock_timeout = '1s'; PERFORM FROM {schema}.meta; END $$", {},
-      deadline));
-  GOAKT_TRY(
-      const Table row,
-      execute(session, "SELECT store, layout, to_jsonb(m) ->> 'system' <> '' FROM {schema}.meta m",
-              {}, deadline));
+  const Statement reads[] = {named_read("setup.wait_for_meta"), named_read("setup.read_meta")};
+  std::vector<Result<Table>> results = session.execute_all(reads, deadline);
+  GOAKT_TRY(const Table row, std::move(results.back()));
   if (row.rows() != 1)
     return session.failure(ErrorCode::state_unavailable,
                            "the table " + schema_ + ".meta has no store id");
-  return Meta{row.uuid(0, 0), row.number(0, 1), row.number(0, 2) != 0};
+  return Meta{row.uuid(0, 0), row.number(0, 1), row.text(0, 2)};
 }
 
-Status Store::prepare(Session& session, std::string_view system, Purpose purpose,
-                      TimePoint deadline) {
-  GOAKT_TRY(const Meta meta, find_or_create(session, deadline));
+Status Store::prepare(Session& session, const Target& server, std::string_view system,
+                      Purpose purpose, TimePoint deadline) {
+  GOAKT_TRY(const Meta meta, find_or_create(session, server, deadline));
   const auto is_expected = [&](Uuid expected) -> Status {
     if (expected.is_none() || expected == meta.store) return {};
     return session.failure(
@@ -97,19 +104,19 @@ Status Store::prepare(Session& session, std::string_view system, Purpose purpose
     GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1::uuid)", expected, deadline));
     return {};
   }
-  std::int64_t schema_version = current_schema_version();
-  if (purpose == Purpose::check)
+  // The store of another system is not migrated either. Its own `guard` says what is wrong.
+  const bool is_foreign = !system.empty() && !meta.system.empty() && system != meta.system;
+  std::int64_t schema_version = migrator_.schema().version;
+  if (purpose == Purpose::check || is_foreign)
     schema_version = std::min(schema_version, meta.schema_version);
   else if (meta.schema_version < schema_version)
-    GOAKT_CHECK(execute(session, migration_statement(), {}, deadline));
-  if (!meta.is_claimed && purpose == Purpose::check) system = {};
-  if (!meta.is_claimed && !system.empty()) {
-    const Parameter claim[] = {caller(meta.store, {}), text(system)};
-    GOAKT_CHECK(execute(
-        session, "UPDATE {schema}.meta SET system = $2 WHERE {schema}.guard($1) AND system = ''",
-        claim, deadline));
+    GOAKT_CHECK(await_migration(server, deadline));
+  if (meta.system.empty() && purpose == Purpose::check) system = {};
+  if (meta.system.empty() && !system.empty()) {
+    const Parameter claim[] = {caller_of(meta.store, {}, schema_version), text(system)};
+    GOAKT_CHECK(execute(session, "SELECT {schema}.claim_store($1, $2)", claim, deadline));
   }
-  const Parameter own[] = {caller(meta.store, system, schema_version)};
+  const Parameter own[] = {caller_of(meta.store, system, schema_version)};
   GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1)", own, deadline));
   MutexLock lock(mutex_);
   if (id_.is_none()) id_ = meta.store;

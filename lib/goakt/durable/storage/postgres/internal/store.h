@@ -4,6 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
+#include "goakt/durable/storage/engine_options.h"
 #include "goakt/durable/storage/postgres/internal/libpq_session.h"
 #include "goakt/durable/storage/postgres/internal/migrations.h"
 
@@ -19,10 +20,6 @@
 
 namespace goakt::storage::postgres {
 
-// Returns the first argument of the functions of the store; see functions.h.
-Parameter caller(Uuid store, std::string_view system,
-                 std::int64_t schema_version = current_schema_version());
-
 // Finds the server that has the store and accepts writes. The first store that it finds or creates
 // is the only one that it uses. Thread-safe.
 class Store {
@@ -33,8 +30,9 @@ class Store {
     check,     // It is left as it is.
   };
 
-  Store(std::function<Result<std::string>()> url, std::string schema)
-      : url_(std::move(url)), schema_(std::move(schema)) {}
+  Store(const SqlSchema& sql, std::function<Result<std::string>()> url, std::string schema,
+        const Logger& log)
+      : url_(std::move(url)), schema_(std::move(schema)), migrator_(sql, log) {}
 
   // For `system`, see Engine::connect. Error: state_unavailable, with the reason for each host.
   Result<std::unique_ptr<Session>> open_session(std::string_view system, Purpose purpose,
@@ -46,6 +44,9 @@ class Store {
 
   const std::string& schema() const { return schema_; }
 
+  // Returns the first argument of the functions of the store; see sql/functions/meta.sql.
+  Parameter caller(std::string_view system) const;
+
   // None until a session was opened.
   Uuid id() const {
     MutexLock lock(mutex_);
@@ -55,14 +56,21 @@ class Store {
  private:
   struct Meta;
 
-  Result<Meta> find_or_create(Session& session, TimePoint deadline) const;
-  Status prepare(Session& session, std::string_view system, Purpose purpose, TimePoint deadline);
+  Statement named_read(std::string_view name) const;
+  Status await_migration(const Target& server, TimePoint deadline);
+  Result<Meta> find_or_create(Session& session, const Target& server, TimePoint deadline);
+  Status prepare(Session& session, const Target& server, std::string_view system, Purpose purpose,
+                 TimePoint deadline);
 
   const std::function<Result<std::string>()> url_;
   const std::string schema_;
   std::atomic<std::size_t> last_target_ = 0;  // that has worked
   mutable Mutex mutex_;
   Uuid id_ GOAKT_GUARDED_BY(mutex_);
+  Migrator migrator_;
 };
+
+// Returns the engine for a store. Tests use it with the SQL of a later release.
+std::shared_ptr<Engine> open_engine(std::shared_ptr<Store> store, const EngineOptions& options);
 
 }  // namespace goakt::storage::postgres

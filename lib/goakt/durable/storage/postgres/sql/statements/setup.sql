@@ -17,4 +17,4 @@ EXCEPTION WHEN lock_not_available THEN
 END $$;
 
 -- name: read_meta()
-SELECT store, layout, to_jsonb(meta) ->> 'system' <> '' AS is_claimed FROM {schema}.meta;
+SELECT store, layout, to_jsonb(meta) ->> 'system' FROM {schema}.meta;
