@@ -18,7 +18,7 @@ if(BUILD_SHARED_LIBS)
                            integration/shop_plugin interop/plugin whole/application)
   add_custom_target(test_plugins DEPENDS api_plugin application_plugin behaviours_plugin cli_plugin cli_twin durable_plugin faults_plugin
                                          grain_plugin interop_plugin ledger_plugin load_plugin neighbour_plugin projection_plugin
-                                         marker_plugin shop_v1 shop_v2 whole_plugin)
+                                         marker_plugin shop_careless shop_v1 shop_v2 whole_plugin)
   goakt_add_subdirectories(integration/build_options integration/client_program docs/readme_plugin)
   add_dependencies(test_plugins client_program readme_plugin)
   if(GOAKT_EXAMPLES)

@@ -10,6 +10,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/formats/cron.h"
 #include "goakt/base/result.h"
+#include "goakt/durable/catalog/recorded_types.h"
 
 #include <cstdint>
 #include <string>
@@ -43,9 +44,6 @@ struct ReminderInfo {
 class ActivityAccepted;  // goakt/activities.h
 class ActivityFailed;    // goakt/activities.h
 class DeliveryFailed;    // goakt/durable/storage/delivery_failed.h
-
-template <class State>
-class Durable;
 
 namespace internal {
 class DurableActor;
@@ -201,6 +199,7 @@ class Durable : public internal::DurableActor {
   // keeps the order of each grain's messages.
   template <internal::ProtobufMessage M>
   void produce(std::string_view outbox, const M& message) {
+    static_cast<void>(&internal::kIsRecorded<M>);
     add_to_outbox(outbox, Message::of(message));
   }
 
@@ -307,6 +306,7 @@ class Durable : public internal::DurableActor {
   // feed of all durable grains, which projections and clients can follow.
   template <internal::ProtobufMessage M>
   void record(const M& event) {
+    static_cast<void>(&internal::kIsRecorded<M>);
     add_event(Message::of(event));
   }
 

@@ -42,6 +42,7 @@
 #include "goakt/node/state_engine.h"
 #include "goakt/node/system_options.h"
 #include "goakt/node/telemetry/audit_log.h"
+#include "goakt/node/type_check.h"
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/hosting.h"
 #include "goakt/remote/peer_client.h"
@@ -176,8 +177,11 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   }
   const auto agreement = std::make_shared<cluster::DatabaseAgreement>(options.log.named("cluster"));
   const ClusterMode mode = cluster_mode(settings);
-  if (mode == ClusterMode::registry)
-    system_options.state.admit = std::bind_front(&cluster::DatabaseAgreement::admit, agreement);
+  const auto types = std::make_shared<TypeCheck>(kinds, settings.get(config::kClusterAppVersion));
+  system_options.state.admit = [mode, agreement, types](storage::Connection& database) -> Status {
+    if (mode == ClusterMode::registry) GOAKT_CHECK(agreement->admit(database));
+    return types->admit(database);
+  };
   const auto lifecycle = std::make_shared<operations::Lifecycle>();
   for (const auto phase : {ShutdownPhase::before_unbind, ShutdownPhase::after_actors_stop})
     system_options.shutdown_hooks.push_back(
@@ -351,6 +355,11 @@ Node::~Node() {
 
 Status Node::start() {
   const config::Settings settings = reloader_.settings();
+  // A node waits for a database that is away, but no waiting helps an application that does not
+  // fit.
+  if (Status tried = try_state_engine(settings, *kinds_);
+      !tried && tried.error().is(ErrorCode::state_unreadable))
+    return tried;
   if (const Duration interval = settings.get(config::kReplicationSnapshotInterval);
       interval > Duration::zero()) {
     const std::string path =

@@ -5,6 +5,7 @@
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/sqlite/sqlite.h"
+#include "goakt/node/type_check.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -76,8 +77,10 @@ Status try_state_engine(const config::Settings& settings, const Kinds& kinds) {
     return {};
   GOAKT_TRY(const auto engine,
             open_state_engine(settings, [&] { return settings.get(config::kStatePostgresUrl); }));
-  Status checked = engine->check(settings.get(config::kSystemName));
-  if (checked) return {};
+  auto checked = engine->check(settings.get(config::kSystemName));
+  if (checked)
+    return *checked ? TypeCheck(kinds, settings.get(config::kClusterAppVersion)).check(**checked)
+                    : Status();
   return unexpected(std::move(checked).error().while_doing(is_sqlite ? "state.sqlite.path"
                                                                      : "state.postgres.url"));
 }

@@ -31,7 +31,8 @@ GOAKT_INTERNAL_API bool needs_state_engine(const config::Settings& settings, con
     const Logger& log = {});
 
 // Connects to the database, if the node needs one, and checks that the node could use it. Creates
-// no file, and neither migrates nor claims a store. Blocks.
+// no file, and neither migrates nor claims a store. Blocks. The error is state_unreadable if
+// TypeCheck refuses the application.
 [[nodiscard]] GOAKT_INTERNAL_API Status try_state_engine(const config::Settings& settings,
                                                          const Kinds& kinds);
 

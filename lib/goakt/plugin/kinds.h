@@ -148,6 +148,7 @@ class GOAKT_API Kinds {
   std::vector<ExtensionFactory> extensions = {};      // in the order of their registration
   std::vector<Hook> hooks = {};                       // in the order of their registration
   std::vector<ReadinessCheck> readiness_checks = {};  // in the order of their registration
+  std::vector<std::string> accepted_changes = {};     // see Plugin::accept_change
 
   // Registers a discovery provider. Error: invalid_argument if the name is already registered.
   [[nodiscard]] Status add_discovery_provider(const std::string& name, discovery::Factory factory);

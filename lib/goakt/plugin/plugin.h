@@ -216,6 +216,11 @@ class GOAKT_API Plugin {
     kinds_.readiness_checks.push_back({std::move(name), std::move(run)});
   }
 
+  // Lets nodes start although a change of the application may misread stored data or strand waiting
+  // messages. The error of a node that refuses to start has the text to pass, such as
+  // "int64 shop.Money.cents = 2". See docs/guides/changing-a-schema.md.
+  void accept_change(std::string change) { kinds_.accepted_changes.push_back(std::move(change)); }
+
   // Registers a way to find other members, which `discovery.providers` selects by that name.
   void discovery_provider(const std::string& name, discovery::Factory factory) {
     check(kinds_.add_discovery_provider(name, std::move(factory)));

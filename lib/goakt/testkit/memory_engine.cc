@@ -49,7 +49,7 @@ struct Reply {
 struct MemoryHistory {
   std::int64_t start = 0;  // the number before that of its first stored event
   EventCursor horizon = {};
-  WallTime moved_at = {};  // of the horizon
+  WallTime moved_at = {};                   // of the horizon
   std::deque<std::int64_t> positions = {};  // of its stored events
 
   std::int64_t last_number() const { return start + std::ssize(positions); }
@@ -242,6 +242,11 @@ class MemoryConnection final : public Connection {
 
   Result<std::string> owner() override { return std::string(); }
 
+  // The types of a process do not change, so a store in its memory needs no catalog.
+  Result<std::string> read_catalog() override { return ""; }
+
+  Result<bool> replace_catalog(std::string_view, std::string_view) override { return true; }
+
   Status reassign(std::string_view) override { return {}; }
 
   Result<std::int64_t> acknowledge_losses() override {
@@ -300,7 +305,8 @@ class MemoryConnection final : public Connection {
   Result<EventRows> list_events(const EventRange& range) override {
     MutexLock lock(db_->mutex);
     if (range.id.empty())
-      return list_range(range, db_->last_expired, db_->last_expired.position, std::ssize(db_->events),
+      return list_range(range, db_->last_expired, db_->last_expired.position,
+                        std::ssize(db_->events),
                         [&](std::size_t index) -> EventRow& { return db_->events[index]; });
     const auto found = db_->histories.find(range.id);
     if (found == db_->histories.end()) return EventRows();
@@ -407,8 +413,8 @@ class MemoryConnection final : public Connection {
 
   // Lists from a sequence in which `count` events follow the place `start`.
   template <class At>
-  static EventRows list_range(const EventRange& range, EventCursor horizon, std::int64_t start, std::int64_t count,
-                              At at) {
+  static EventRows list_range(const EventRange& range, EventCursor horizon, std::int64_t start,
+                              std::int64_t count, At at) {
     const std::int64_t skipped = std::clamp<std::int64_t>(range.after - start, 0, count);
     auto index = static_cast<std::size_t>(skipped);
     EventRows found{horizon};
@@ -424,7 +430,8 @@ class MemoryConnection final : public Connection {
   }
 
   void add_event(const std::string& id, const Effect& effect, WallTime time) {
-    MemoryHistory& history = db_->histories.try_emplace(id, MemoryHistory{db_->forgotten_number}).first->second;
+    MemoryHistory& history =
+        db_->histories.try_emplace(id, MemoryHistory{db_->forgotten_number}).first->second;
     history.positions.push_back(++db_->last_event);
     db_->events.push_back({db_->last_event, id, Value{effect.key, effect.body}, time,
                            history.last_number(), static_cast<std::uint32_t>(effect.number)});
@@ -446,7 +453,8 @@ class MemoryConnection final : public Connection {
     for (auto rest = db_->histories.begin(); rest != db_->histories.end();) {
       const auto entry = rest++;
       const auto& [id, history] = *entry;
-      if (history.positions.empty() && !db_->actors.contains(id) && history.moved_at < now() - horizon_time(db_->options))
+      if (history.positions.empty() && !db_->actors.contains(id) &&
+          history.moved_at < now() - horizon_time(db_->options))
         forget_history(entry);
     }
   }
@@ -492,7 +500,7 @@ class MemoryEngine final : public Engine {
     return std::make_unique<MemoryConnection>(tables_);
   }
 
-  Status check(std::string_view) override { return {}; }
+  Result<std::unique_ptr<Connection>> check(std::string_view) override { return connect({}); }
 
  private:
   const std::shared_ptr<Tables> tables_;

@@ -145,7 +145,9 @@ class Shelf final : public goakt::Durable<shop::Cart> {
 GOAKT_PLUGIN("shop", plugin) {
   plugin.grain<Basket<false>>({.deactivate_after = 1h});
   plugin.grain<Parcel>({.deactivate_after = 1h});
-#if SHOP_VERSION == 2
+#if SHOP_VERSION == 1
+  plugin.accept_change("int32 shop.Parcel.grams = 4");  // for rollbacks; no parcel is that heavy
+#else
   plugin.grain<Shelf>();
   plugin.grain<Basket<true>>({.deactivate_after = 1h});
 #endif

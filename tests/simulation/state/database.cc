@@ -120,6 +120,12 @@ class Database::Attempt final : public db::Connection {
 
   Result<std::string> owner() override { return not_for_nodes(); }
 
+  Result<std::string> read_catalog() override { return not_for_nodes(); }
+
+  Result<bool> replace_catalog(std::string_view, std::string_view) override {
+    return not_for_nodes();
+  }
+
   Status reassign(std::string_view) override { return not_for_nodes(); }
 
   Result<std::int64_t> acknowledge_losses() override { return not_for_nodes(); }

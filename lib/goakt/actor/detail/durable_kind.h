@@ -17,6 +17,9 @@ namespace goakt {
 
 enum class Reads : std::uint8_t;
 
+template <class State>
+class Durable;
+
 namespace internal {
 
 class DurableActor;
@@ -31,6 +34,7 @@ struct DurableKind {
   Timespan time_to_live;
   std::span<const std::string_view> indexes;
   const std::vector<FollowedType>* followed_types = nullptr;  // only of a projection
+  bool upgrades_messages = false;  // The class overrides upgrade_message().
 };
 
 // True for the classes that derive from Projection (projection.h).
@@ -46,6 +50,11 @@ const std::vector<FollowedType>* followed_types_of() {
   else
     return nullptr;
 }
+
+template <class A>
+concept InheritsUpgradeMessage =
+    std::is_same_v<decltype(&A::upgrade_message),
+                   decltype(&Durable<typename A::DurableState>::upgrade_message)>;
 
 // True for the address of a static data member that converts to T.
 template <class Pointer, class T>
@@ -84,7 +93,8 @@ std::optional<DurableKind> durable_kind_of() {
                        A::key_retention,
                        A::time_to_live,
                        A::indexes,
-                       followed_types_of<A>()};
+                       followed_types_of<A>(),
+                       !InheritsUpgradeMessage<A>};
   } else {
     return std::nullopt;
   }

@@ -390,6 +390,13 @@ class Connection {
   // number of the others.
   virtual Result<std::int64_t> reindex(std::span<const Reindex> rows) = 0;
 
+  // -- Requests for the catalog of types; see catalog/type_catalog.h
+
+  // Returns an empty text if none is stored.
+  virtual Result<std::string> read_catalog() = 0;
+  // Returns false, and changes nothing, if another catalog than `expected` is stored.
+  virtual Result<bool> replace_catalog(std::string_view expected, std::string_view replacement) = 0;
+
   // -- Requests of operators
 
   // Returns the id of the store, without reading its tables.
@@ -474,8 +481,9 @@ class Engine {
   }
 
   // Returns an error if that system could not use the store. Neither migrates nor claims it, so the
-  // nodes that use it are not affected. Blocks.
-  virtual Status check(std::string_view system) = 0;
+  // nodes that use it are not affected. Blocks. The result is a connection for tools that leaves
+  // the schema version as it is, or null if the store is too old for that.
+  virtual Result<std::unique_ptr<Connection>> check(std::string_view system) = 0;
 };
 
 }  // namespace goakt::storage

@@ -2,6 +2,7 @@
 
 #include "goakt/base/embedded_file.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -35,6 +36,13 @@ struct SqlSchema {
   // Returns the scripts that bring the tables from a schema version to this one. Version 0 stands
   // for a store that does not exist yet.
   std::vector<EmbeddedFile> scripts_from(std::int64_t stored_version) const;
+
+  // Returns a schema with which a store of that version is not migrated, or no value if the store
+  // cannot be read without a migration.
+  std::optional<SqlSchema> limited_to(std::int64_t stored_version) const {
+    if (stored_version < oldest_version) return std::nullopt;
+    return SqlSchema{files, std::min(version, stored_version), oldest_version};
+  }
 };
 
 }  // namespace goakt::storage

@@ -89,8 +89,11 @@ int check(const CommandLine& line, const Result<Kinds>& registered, const Kinds&
     auto errors = node::check_servers(*settings, kinds.adapters());
     if (Status tried = node::try_state_engine(*settings, kinds); !tried)
       errors.push_back(std::move(tried).error());
-    for (const Error& error : errors) report_error(kUnavailable, error, &*settings);
-    if (!errors.empty()) return kUnavailable;
+    int exit = kOk;
+    for (const Error& error : errors)
+      exit = report_error(error.is(ErrorCode::state_unreadable) ? kPlugin : kUnavailable, error,
+                          &*settings);
+    if (exit != kOk) return exit;
   }
   std::string files;
   for (const std::string& file : sources.files) files += (files.empty() ? "" : ", ") + file;

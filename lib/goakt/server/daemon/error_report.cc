@@ -61,6 +61,8 @@ int start_exit(const Error& error) {
       return kConfiguration;
     case ErrorCode::permission_denied:
       return kPermission;
+    case ErrorCode::state_unreadable:
+      return kPlugin;
     case ErrorCode::state_unavailable:
       return kIo;
     case ErrorCode::cluster_quorum:

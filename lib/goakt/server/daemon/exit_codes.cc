@@ -7,7 +7,7 @@ std::span<const ExitMeaning> exit_meanings() {
       {kOk, "stopped on request"},
       {kFailed, "an actor, extension or start hook failed at the start, or the actor system later"},
       {kUsage, "unknown flag, command or token name"},
-      {kPlugin, "a plugin or a descriptor set is invalid"},
+      {kPlugin, "a plugin or a descriptor set is invalid, or does not fit the stored data"},
       {kUnavailable, "a server that the node needs does not respond: `config check --connect`"},
       {kInternal, "a violated invariant: a bug in goaktd; the stack is in the log"},
       {kOsRefusal, "a configured address is in use, or another system call failed"},

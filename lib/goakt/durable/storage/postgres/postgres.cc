@@ -26,10 +26,11 @@ class ServerEngine final : public Engine {
         };
   }
 
-  Status check(std::string_view system) override {
+  Result<std::unique_ptr<Connection>> check(std::string_view system) override {
     const TimePoint deadline = time_after(SystemClock::instance().now(), options_.timeout);
     GOAKT_CHECK(store_->open_session(system, Store::Purpose::check, deadline));
-    return {};
+    auto unmigrated = store_->without_migration();
+    return unmigrated ? ServerEngine(std::move(unmigrated), options_).connect({}) : nullptr;
   }
 
  private:

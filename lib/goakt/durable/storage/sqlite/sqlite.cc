@@ -256,7 +256,8 @@ class FileConnection final : public Connection {
               }));
     if (!has_work) return {};
     return write<std::vector<DueActor>>([&](Database& db) {
-      if (const std::int64_t last = last_expired(db, kMaxExpired)) Events(db).expire(last, stored_time(), horizon_time(store_->options));
+      if (const std::int64_t last = last_expired(db, kMaxExpired))
+        Events(db).expire(last, stored_time(), horizon_time(store_->options));
       db.run(
           "DELETE FROM replies WHERE rowid IN "
           "(SELECT rowid FROM replies WHERE expires <= ? ORDER BY expires LIMIT ?)",
@@ -290,7 +291,20 @@ class FileConnection final : public Connection {
   }
 
   Result<std::string> owner() override {
-    return read<std::string>([&](Database& db) { return read_meta(db, store_->migrator.schema(), {}, {}).system; });
+    return read<std::string>(
+        [&](Database& db) { return read_meta(db, store_->migrator.schema(), {}, {}).system; });
+  }
+
+  Result<std::string> read_catalog() override {
+    return read<std::string>([](Database& db) {
+      auto rows = db.query("type_catalog.read");
+      return rows.next() ? rows.bytes(0) : std::string();
+    });
+  }
+
+  Result<bool> replace_catalog(std::string_view expected, std::string_view replacement) override {
+    return write<bool>(
+        [&](Database& db) { return db.run("type_catalog.replace", expected, replacement) != 0; });
   }
 
   Status reassign(std::string_view system) override {
@@ -379,7 +393,8 @@ class FileConnection final : public Connection {
   }
 
   Result<std::int64_t> delete_events(std::string_view id) override {
-    return write<std::int64_t>([&](Database& db) { return Events(db).delete_oldest(id, stored_time()); });
+    return write<std::int64_t>(
+        [&](Database& db) { return Events(db).delete_oldest(id, stored_time()); });
   }
 
   Result<std::int64_t> prune() override {
@@ -476,10 +491,14 @@ class FileEngine final : public Engine {
     return std::make_unique<FileConnection>(store_, system);
   }
 
-  Status check(std::string_view system) override {
+  Result<std::unique_ptr<Connection>> check(std::string_view system) override {
     GOAKT_TRY(const auto db, Database::open(store_->path, deadline_of(store_->options)));
-    read_meta(*db, store_->migrator.schema(), store_->id, system);
-    return db->finish();
+    const Meta meta = read_meta(*db, store_->migrator.schema(), store_->id, system);
+    GOAKT_CHECK(db->finish());
+    const auto schema = store_->migrator.schema().limited_to(meta.schema_version);
+    if (!schema) return nullptr;
+    GOAKT_TRY(const auto unmigrated, open_engine(*schema, store_->path, store_->options));
+    return unmigrated->connect();
   }
 
  private:
@@ -488,7 +507,8 @@ class FileEngine final : public Engine {
 
 }  // namespace
 
-Result<std::shared_ptr<Engine>> open_engine(const SqlSchema& schema, const std::string& path, const EngineOptions& options, const Logger& log) {
+Result<std::shared_ptr<Engine>> open_engine(const SqlSchema& schema, const std::string& path,
+                                            const EngineOptions& options, const Logger& log) {
   // SQLite gives names such as ":memory:" a meaning of their own, but not absolute paths.
   std::error_code error;
   std::string file = std::filesystem::absolute(path, error);
@@ -497,12 +517,14 @@ Result<std::shared_ptr<Engine>> open_engine(const SqlSchema& schema, const std::
     return fail(ErrorCode::state_unavailable, "cannot create " + path + ": " + error.message());
   GOAKT_TRY(const auto db, Database::open(file, deadline_of(options)));
   GOAKT_TRY(const Uuid id, set_up(*db, schema));
-  return std::make_shared<FileEngine>(std::shared_ptr<Store>(new Store{std::move(file), options, id, Migrator(schema, log)}));
+  return std::make_shared<FileEngine>(
+      std::shared_ptr<Store>(new Store{std::move(file), options, id, Migrator(schema, log)}));
 }
 
 }  // namespace sqlite
 
-Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path, const EngineOptions& options, const Logger& log) {
+Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path, const EngineOptions& options,
+                                            const Logger& log) {
   return sqlite::open_engine({sqlite::sql_files()}, path, options, log);
 }
 

@@ -64,6 +64,8 @@ class ServerConnection final : public Connection {
   Result<Uuid> store_id() override;
   Result<std::string> owner() override;
   Status reassign(std::string_view system) override;
+  Result<std::string> read_catalog() override;
+  Result<bool> replace_catalog(std::string_view expected, std::string_view replacement) override;
 
  private:
   // actors.cc

@@ -20,4 +20,19 @@ Status ServerConnection::reassign(std::string_view system) {
   return {};
 }
 
+Result<std::string> ServerConnection::read_catalog() {
+  GOAKT_TRY(const Table row, execute_read("SELECT {schema}.read_catalog($1)"));
+  GOAKT_CHECK(check_rows(row, 1));
+  return std::string(row.bytes(0, 0));
+}
+
+Result<bool> ServerConnection::replace_catalog(std::string_view expected,
+                                               std::string_view replacement) {
+  GOAKT_TRY(const Table row,
+            execute("SELECT {schema}.replace_catalog($1, $2, $3)", bytea(std::string(expected)),
+                    bytea(std::string(replacement))));
+  GOAKT_CHECK(check_rows(row, 1));
+  return row.number(0, 0) != 0;
+}
+
 }  // namespace goakt::storage::postgres

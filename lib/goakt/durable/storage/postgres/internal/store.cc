@@ -22,6 +22,11 @@ Parameter Store::caller(std::string_view system) const {
   return caller_of(id(), system, migrator_.schema().version);
 }
 
+std::shared_ptr<Store> Store::without_migration() const {
+  const auto sql = migrator_.schema().limited_to(found_version_);
+  return sql ? std::make_shared<Store>(*sql, url_, schema_, Logger()) : nullptr;
+}
+
 // The row of the table `meta`, in any schema version.
 struct Store::Meta {
   Uuid store;
@@ -98,6 +103,7 @@ Status Store::prepare(Session& session, const Target& server, std::string_view s
         "the store has the id " + meta.store.to_string() + " instead of " + expected.to_string());
   };
   GOAKT_CHECK(is_expected(id()));
+  found_version_ = meta.schema_version;
   if (meta.schema_version == 1 && purpose == Purpose::check) {
     // Only this schema version has another signature.
     const Parameter expected[] = {text(meta.store.to_string())};

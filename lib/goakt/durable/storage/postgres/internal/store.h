@@ -47,6 +47,10 @@ class Store {
   // Returns the first argument of the functions of the store; see sql/functions/meta.sql.
   Parameter caller(std::string_view system) const;
 
+  // Returns this store in the schema version that the last session has found; see
+  // SqlSchema::limited_to.
+  std::shared_ptr<Store> without_migration() const;
+
   // None until a session was opened.
   Uuid id() const {
     MutexLock lock(mutex_);
@@ -65,6 +69,7 @@ class Store {
   const std::function<Result<std::string>()> url_;
   const std::string schema_;
   std::atomic<std::size_t> last_target_ = 0;  // that has worked
+  std::atomic<std::int64_t> found_version_ = 0;
   mutable Mutex mutex_;
   Uuid id_ GOAKT_GUARDED_BY(mutex_);
   Migrator migrator_;

@@ -1,0 +1,55 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace google::protobuf {
+class Descriptor;
+}
+
+namespace goakt::storage {
+
+// A field of a message, or a value of an enum.
+struct StoredField {
+  int number = 0;
+  std::string name = {};
+  std::string type = {};       // such as "int64", "repeated message" or "enum value"
+  std::string type_name = {};  // of the message or enum that it contains
+  std::string oneof = {};      // that it belongs to
+  bool is_removed = false;     // The application has dropped it, but stored bytes may have it.
+
+  friend bool operator==(const StoredField&, const StoredField&) = default;
+};
+
+// A change of the application after which stored data would be misread or never handled.
+struct BreakingChange {
+  std::string declaration;  // the text that Plugin::accept_change needs
+  std::string reason;
+};
+
+// What the applications that have used a store may have written into it. Protobuf's encoding has
+// only numbers, so nothing else can tell that a number has changed its meaning. Value type.
+struct GOAKT_INTERNAL_API TypeCatalog {
+  // Error: state_unreadable. An empty text is an empty catalog.
+  static Result<TypeCatalog> parse(std::string_view json);
+  std::string json() const;
+
+  // Adds these messages and the types that they contain, and returns the changes by which they
+  // would misread what was stored before.
+  std::vector<BreakingChange> add(const std::vector<const google::protobuf::Descriptor*>& messages);
+
+  // The fields of each message and enum, by its full name, in the order of their numbers.
+  std::map<std::string, std::vector<StoredField>> types;
+  // For each kind of grain and each type of message, the highest version of the application in
+  // which the kind has handled that type.
+  std::map<std::string, std::map<std::string, std::string>> handlers;
+
+  friend bool operator==(const TypeCatalog&, const TypeCatalog&) = default;
+};
+
+}  // namespace goakt::storage

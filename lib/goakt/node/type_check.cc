@@ -1,0 +1,188 @@
+#include "goakt/node/type_check.h"
+
+#include "goakt/cluster/members/member_status.h"
+#include "goakt/durable/activities/activity.h"
+#include "goakt/durable/activities/activity_factory.h"
+#include "goakt/durable/catalog/recorded_types.h"
+#include "goakt/durable/projections/projection.h"
+#include "goakt/durable/storage/activity_row.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/message_body.h"
+
+#include <google/protobuf/message.h>
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <set>
+
+namespace goakt::node {
+
+namespace {
+
+// In TypeCatalog::handlers, a kind of activity counts as a type of message with this prefix.
+constexpr const char* kActivityLabel = "activity ";
+
+// Any message that a durable grain handles can be stored as a durable message or a reminder, and
+// any of its replies under an idempotency key.
+std::vector<const MessageType*> storable_types(const Kinds& kinds) {
+  std::vector<const MessageType*> types = internal::recorded_types();
+  for (const auto& activity : kinds.activities()) types.push_back(activity->request);
+  for (const Kind* const kind : kinds.all()) {
+    if (!kind->durable) continue;
+    types.push_back(kind->durable->state);
+    for (const Behaviour::Entry& handler : kind->grain->make().behaviour->entries)
+      types.insert(types.end(), {handler.type, handler.reply});
+    if (const auto* const events = kind->durable->followed_types)
+      for (const internal::FollowedType& event : *events) types.push_back(event.type);
+  }
+  std::erase_if(types,
+                [](const MessageType* type) { return type == nullptr || type->codec == nullptr; });
+  return types;
+}
+
+Result<std::vector<const google::protobuf::Descriptor*>> storable_descriptors(const Kinds& kinds) {
+  std::vector<const google::protobuf::Descriptor*> descriptors;
+  for (const MessageType* const type : storable_types(kinds)) {
+    GOAKT_TRY(const Message example, Message::of_type(*type));
+    const void* const message = type->codec->as_protobuf(example.value());
+    descriptors.push_back(static_cast<const google::protobuf::Message*>(message)->GetDescriptor());
+  }
+  return descriptors;
+}
+
+std::set<std::string> handled_by(const Kind& kind, const Kinds& kinds) {
+  std::set<std::string> handled;
+  for (const MessageType* const type : kind.accepts)
+    if (type->codec != nullptr) handled.insert(type->name);
+  for (const auto& activity : kinds.activities()) handled.insert(kActivityLabel + activity->kind);
+  return handled;
+}
+
+// Updates the entry of a kind in TypeCatalog::handlers, and returns the types that it has lost.
+// What only a newer version handles is not lost: old nodes must be able to restart during an
+// update.
+std::set<std::string> replace_handlers(std::map<std::string, std::string>& versions,
+                                       const std::set<std::string>& handled,
+                                       const std::string& own_version) {
+  std::set<std::string> removed;
+  std::erase_if(versions, [&](const auto& entry) {
+    const auto& [type, version] = entry;
+    if (!own_version.empty() && !version.empty() &&
+        cluster::compare_versions(version, own_version) > 0)
+      return false;
+    if (!handled.contains(type)) removed.insert(type);
+    return true;
+  });
+  for (const std::string& type : handled) versions.try_emplace(type, own_version);
+  return removed;
+}
+
+std::string type_of_waiting(const storage::MessageRow& row) {
+  const Result<storage::MessageBody> body = storage::decode_message_body(row.message.body);
+  if (!body) return {};
+  if (StoredActivity activity; body->message.type == internal::kStoredActivityType &&
+                               activity.ParseFromString(body->message.bytes))
+    return kActivityLabel + activity.kind();
+  return body->message.type;
+}
+
+std::string removal_declaration(std::string_view kind, std::string_view type) {
+  return std::string(kind).append(" without ").append(type);
+}
+
+// Reads all messages of the kind, in pages, which is needed only once after a handler was removed.
+Result<std::vector<storage::BreakingChange>> find_stranded(storage::Connection& database,
+                                                           const std::string& kind,
+                                                           std::set<std::string> types) {
+  std::vector<storage::BreakingChange> stranded;
+  const std::string prefix = kind + "/";
+  storage::MessageQuery query{.after_id = prefix, .limit = 1'000};
+  while (!types.empty()) {
+    GOAKT_TRY(const auto rows, database.list_messages(query));
+    if (rows.empty()) break;
+    for (const storage::MessageRow& row : rows) {
+      if (!row.id.starts_with(prefix)) return stranded;
+      if (const std::string type = type_of_waiting(row);
+          !row.is_dead_letter && types.erase(type) != 0)
+        stranded.push_back(
+            {removal_declaration(kind, type), "strands a message that waits for " + row.id});
+    }
+    query.after_id = rows.back().id;
+    query.after_number = rows.back().message.number;
+  }
+  return stranded;
+}
+
+Error refusal_of(const std::vector<storage::BreakingChange>& changes) {
+  std::string message = "the application does not fit the stored data:";
+  for (const auto& [declaration, reason] : changes)
+    message += " \"" + declaration + "\" " + reason + ";";
+  message.pop_back();
+  return Error(ErrorCode::state_unreadable, std::move(message))
+      .with_hint(
+          "undo the change, or migrate as in the guide \"Changing a schema\"; if it is harmless, "
+          "declare it "
+          "with plugin.accept_change(\"" +
+          changes.front().declaration + "\")");
+}
+
+}  // namespace
+
+Status TypeCheck::check(storage::Connection& database) const {
+  GOAKT_TRY(const std::string stored, database.read_catalog());
+  GOAKT_TRY(auto catalog, storage::TypeCatalog::parse(stored));
+  GOAKT_CHECK(updated(std::move(catalog), database));
+  return {};
+}
+
+Status TypeCheck::admit(storage::Connection& database) {
+  if (is_admitted_) return {};
+  if (std::string refusal = refusal_.get(); !refusal.empty())
+    return fail(ErrorCode::state_unavailable, std::move(refusal));
+  if (const Status stored = store_catalog(database); !stored) {
+    if (stored.error().is(ErrorCode::state_unreadable)) refusal_.set(stored.error().message());
+    // The request that waits for this one has not been sent, so its outcome is known.
+    return fail(ErrorCode::state_unavailable, stored.error().message());
+  }
+  is_admitted_ = true;
+  return {};
+}
+
+// A replacement fails only if another connection has been admitted, so the loop ends.
+Status TypeCheck::store_catalog(storage::Connection& database) const {
+  for (;;) {
+    GOAKT_TRY(const std::string stored, database.read_catalog());
+    GOAKT_TRY(const auto before, storage::TypeCatalog::parse(stored));
+    GOAKT_TRY(const auto after, updated(before, database));
+    if (after == before) return {};
+    GOAKT_TRY(const bool is_replaced, database.replace_catalog(stored, after.json()));
+    if (is_replaced) return {};
+  }
+}
+
+Result<storage::TypeCatalog> TypeCheck::updated(storage::TypeCatalog catalog,
+                                                storage::Connection& database) const {
+  const auto is_accepted = [&](const std::string& declaration) {
+    return std::ranges::count(kinds_.accepted_changes, declaration) != 0;
+  };
+  GOAKT_TRY(const auto descriptors, storable_descriptors(kinds_));
+  std::vector<storage::BreakingChange> changes = catalog.add(descriptors);
+  std::erase_if(changes, [&](const auto& change) { return is_accepted(change.declaration); });
+  for (const Kind* const kind : kinds_.all()) {
+    if (!kind->durable) continue;
+    const std::string name(kind->durable->name);
+    const bool takes_any_message = kind->accepts.empty() || kind->durable->upgrades_messages;
+    auto removed = replace_handlers(catalog.handlers[name], handled_by(*kind, kinds_), version_);
+    std::erase_if(removed, [&](const std::string& type) {
+      return (takes_any_message && !type.starts_with(kActivityLabel)) ||
+             is_accepted(removal_declaration(name, type));
+    });
+    GOAKT_TRY(const auto stranded, find_stranded(database, name, std::move(removed)));
+    std::ranges::copy(stranded, std::back_inserter(changes));
+  }
+  if (!changes.empty()) return unexpected(refusal_of(changes));
+  return catalog;
+}
+
+}  // namespace goakt::node

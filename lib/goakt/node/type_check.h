@@ -1,0 +1,42 @@
+#pragma once
+
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/catalog/type_catalog.h"
+#include "goakt/plugin/kinds.h"
+
+#include <atomic>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::node {
+
+// Keeps a node from using a store whose data its application would misread, or whose waiting
+// messages it would never handle (docs/guides/changing-a-schema.md). Thread-safe; its functions
+// block.
+class TypeCheck {
+ public:
+  // `kinds` must outlive it. `version` is that of the application, and may be empty.
+  TypeCheck(const Kinds& kinds, std::string version)
+      : kinds_(kinds), version_(std::move(version)) {}
+
+  // Changes nothing. Errors: state_unreadable, which lists the breaking changes that the
+  // application has not declared; those of a Connection.
+  Status check(storage::Connection& database) const;
+  // For storage::Options::admit: checks until there is a verdict, and adds the types of the
+  // application to the store's catalog before any of them is stored. Error: state_unavailable.
+  Status admit(storage::Connection& database);
+
+ private:
+  Status store_catalog(storage::Connection& database) const;
+  Result<storage::TypeCatalog> updated(storage::TypeCatalog catalog,
+                                       storage::Connection& database) const;
+
+  const Kinds& kinds_;
+  const std::string version_;
+  std::atomic<bool> is_admitted_{false};
+  Guarded<std::string> refusal_{""};
+};
+
+}  // namespace goakt::node
