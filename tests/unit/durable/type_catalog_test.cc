@@ -1,10 +1,10 @@
 #include "goakt/durable/catalog/type_catalog.h"
 
 #include <doctest/doctest.h>
-#include <google/protobuf/compiler/parser.h>
 #include <google/protobuf/descriptor.h>
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#include <google/protobuf/descriptor.pb.h>
 
+#include <cstdio>
 #include <initializer_list>
 #include <string>
 
@@ -13,18 +13,23 @@ namespace type_catalog_test {
 namespace pb = google::protobuf;
 using goakt::storage::TypeCatalog;
 
+pb::FileDescriptorProto compiled(const std::string& fields) {
+  const std::string command = "echo 'syntax = \"proto3\"; message M { " + fields +
+                              " }' | protoc -I/dev -o/dev/stdout stdin";
+  std::FILE* const output = popen(command.c_str(), "r");
+  REQUIRE(output != nullptr);
+  pb::FileDescriptorSet files;
+  CHECK(files.ParseFromFileDescriptor(fileno(output)));
+  REQUIRE(pclose(output) == 0);
+  return files.file(0);
+}
+
 // Deploys one definition of the message M after the other. Returns the breaking changes of all.
 std::string changes_of(std::initializer_list<std::string> releases) {
   std::string stored, changes;
   for (const std::string& fields : releases) {
-    const std::string source = "syntax = \"proto3\"; message M { " + fields + " }";
-    pb::io::ArrayInputStream input(source.data(), static_cast<int>(source.size()));
-    pb::io::Tokenizer tokens(&input, nullptr);
-    pb::FileDescriptorProto file;
-    REQUIRE(pb::compiler::Parser().Parse(&tokens, &file));
-    file.set_name("m.proto");
     pb::DescriptorPool pool;
-    REQUIRE(pool.BuildFile(file) != nullptr);
+    REQUIRE(pool.BuildFile(compiled(fields)) != nullptr);
     TypeCatalog catalog = TypeCatalog::parse(stored).value();
     for (const auto& change : catalog.add({pool.FindMessageTypeByName("M")}))
       changes += change.declaration + " " + change.reason + ".";
