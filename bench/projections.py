@@ -11,6 +11,7 @@ import time
 
 from support import build
 from support.admin import request
+from support.cursors import position_of
 from support.node import Node
 from support.postgres import Postgres
 from support.projections import NAME, ask, plugin_flag, status, total
@@ -24,8 +25,8 @@ def wait_until_caught_up(node):
     reached, since = None, None
     while True:
         seen, now = status(node), time.monotonic()
-        if seen["lag"] or seen["status"] != "running" or seen["position"] != reached:
-            reached, since = seen["position"], now
+        if seen["lag"] or seen["status"] != "running" or position_of(seen["cursor"]) != reached:
+            reached, since = position_of(seen["cursor"]), now
         elif now - since > SETTLING:
             return reached, since
         time.sleep(0.05)

@@ -270,9 +270,9 @@ paths:
   /v1/state/messages/{id}: {parameters: [{$ref: "#/components/parameters/messageId"}], delete: {tags: [state], operationId: dropStoredMessage, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Deletes a waiting message and fences its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: dropped}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/messages/{id}/retry: {parameters: [{$ref: "#/components/parameters/messageId"}], post: {tags: [state], operationId: retryStoredMessage, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Makes a waiting message or a dead letter due and wakes its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: the message is due}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/projections: {get: {tags: [state], operationId: listProjections, x-role: viewer, summary: "The projections that this node has or whose positions are stored, wherever they run", responses: {"200": {description: projections by name, content: {application/json: {schema: {$ref: "#/components/schemas/ProjectionList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/projections/{name}: {parameters: [{$ref: "#/components/parameters/projection"}], get: {tags: [state], operationId: getProjection, x-role: viewer, summary: "The position, the lag and the failure of a projection", responses: {"200": {description: projection, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}}}, default: {$ref: "#/components/responses/Problem"}}}, delete: {tags: [state], operationId: dropProjection, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Erases the state and the position, so that no events are kept for the projection; 409 if a member has its kind", responses: {"200": {description: the projection at its last position, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/projections/{name}: {parameters: [{$ref: "#/components/parameters/projection"}], get: {tags: [state], operationId: getProjection, x-role: viewer, summary: "The cursor, the lag and the failure of a projection", responses: {"200": {description: projection, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}}}, default: {$ref: "#/components/responses/Problem"}}}, delete: {tags: [state], operationId: dropProjection, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Erases the state and the position, so that no events are kept for the projection; 409 if a member has its kind", responses: {"200": {description: the projection at its last position, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/projections/{name}/reset: {parameters: [{$ref: "#/components/parameters/projection"}], post: {tags: [state], operationId: resetProjection, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Erases the state, the reminders and the position, so that the feed is replayed; 409 if events have expired", requestBody: {required: false, content: {application/json: {schema: {$ref: "#/components/schemas/ProjectionReset"}}}}, responses: {"200": {description: the projection afterwards, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/projections/{name}/skip: {parameters: [{$ref: "#/components/parameters/projection"}], post: {tags: [state], operationId: skipInProjection, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Passes the event or the gap at which a projection has stopped; 409 unless it has stopped at that position", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ProjectionSkip"}}}}, responses: {"200": {description: the projection afterwards, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/projections/{name}/skip: {parameters: [{$ref: "#/components/parameters/projection"}], post: {tags: [state], operationId: skipInProjection, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Passes the event or the gap at which a projection has stopped; 409 unless it has stopped at that cursor", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ProjectionSkip"}}}}, responses: {"200": {description: the projection afterwards, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/events:
     get:
       tags: [state]
@@ -760,25 +760,25 @@ components:
     DatacenterList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Datacenter"}}}}
     Projection:
       type: object
-      required: [kind, name, status, position, lag, lagSeconds]
+      required: [kind, name, status, cursor, lag, lagSeconds]
       properties:
         kind: {const: Projection}
         name: {type: string, description: its kind; its grain is NAME/main}
         status: {enum: [starting, running, stopped, abandoned, dropped], description: "starting: it has not stored a position yet; stopped: it keeps retrying one event; abandoned: no member has its kind; dropped: this request has erased it"}
-        position: {type: integer, minimum: 0, description: of the last event of the feed that it has handled or passed over}
-        lag: {type: integer, minimum: 0, description: "the events behind that position, of all types"}
+        cursor: {type: string, description: of the last event of the feed that it has handled or passed over}
+        lag: {type: integer, minimum: 0, description: "the events behind that cursor, of all types"}
         lagSeconds: {type: number, minimum: 0, description: the age of the first of them}
         failure:
           type: object
-          required: [position, error, attempts]
+          required: [cursor, error, attempts]
           properties:
-            position: {type: integer, minimum: 1}
-            eventType: {type: string, description: absent if the feed does not continue at that position}
+            cursor: {type: string, description: of the event at which it has stopped}
+            eventType: {type: string, description: absent if the feed does not continue at that cursor}
             error: {type: string}
             attempts: {type: integer, minimum: 1}
     ProjectionList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Projection"}}}}
     ProjectionReset: {type: object, properties: {force: {type: boolean, description: reset even if events have expired}}}
-    ProjectionSkip: {type: object, required: [position], properties: {position: {type: integer, minimum: 1, description: that of the failure}}}
+    ProjectionSkip: {type: object, required: [cursor], properties: {cursor: {type: string, description: that of the failure}}}
     QuarantinedActor:
       type: object
       required: [kind, name, state, actorKind, crashedAt, crashedOn, cause]
@@ -1170,7 +1170,7 @@ components:
         failedMessages: {type: integer, minimum: 0, description: "messages and reminders that have failed and will be retried, without activities"}
         deadLetters: {type: integer, minimum: 0, description: messages and reminders that have used up their attempts}
         messageDelaySeconds: {type: number, minimum: 0, description: how long the oldest due message has been due}
-        lastEvent: {type: integer, minimum: 0, description: the highest position of the feed}
+        lastEvent: {type: integer, minimum: 0, description: "the number of events that the feed has had, including expired ones; not a cursor"}
         idempotencyKeys: {type: integer, minimum: 0, description: the stored keys of all actors}
         lostActors: {type: integer, minimum: 0, description: "actors that have lost committed changes, until that is acknowledged"}
     StoredState:
@@ -1223,11 +1223,11 @@ components:
     StoredMessageList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredMessage"}}, next: {type: string}}}
     StoredEvent:
       type: object
-      required: [kind, cursor, time, actor, number, messageType, message]
+      required: [kind, cursor, id, time, actor, number, messageType, message]
       properties:
         kind: {const: StoredEvent}
         cursor: {type: string, description: the value of after that continues behind this event}
-        position: {type: integer, minimum: 1, description: in the feed; the history of an actor omits it}
+        id: {type: string, description: the same in the feed and in the history of its grain}
         number: {type: integer, minimum: 1, description: in the history of its actor}
         time: {$ref: "#/components/schemas/Time"}
         actor: {type: string}

@@ -67,7 +67,7 @@ NAMES = {
     r"/var/lib/goaktd/": "$PWD/",
     r"account/4711/17": "durable.counter/4711/1",
     r"account/4711": "durable.counter/4711",
-    r"revenue 1042": "sum 1",
+    r"revenue p00000412": "sum p00000001",
     r"revenue": "sum",
     r"cart/4711(?=.*--idempotency-key)": "grains.durable/4711 --type grains.Add",
     r"\bcart\b": "grains.counter",

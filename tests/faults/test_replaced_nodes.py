@@ -18,6 +18,7 @@ from support.admin import NO_RESPONSE, NOT_SENT, request
 from support.api import grain_path
 from support.cluster import PATIENT_MAP, Cluster
 from support.connections import Connections
+from support.cursors import UNPUBLISHED
 from support.ledger import Call, Outcome
 from support.ports import free_ports
 from support.postgres import Postgres
@@ -193,7 +194,7 @@ def test_no_call_fails_and_none_is_applied_twice_while_all_nodes_are_replaced(fo
                 assert [retry for retry in phase.retries if not is_harmless(retry, service)] == []
 
         eventually("all credits arrive", lambda: not database.sql(
-            "SELECT id FROM goakt.messages UNION SELECT id FROM goakt.events WHERE position IS NULL LIMIT 1"), RECOVERY)
+            f"SELECT id FROM goakt.messages UNION {UNPUBLISHED} LIMIT 1"), RECOVERY)
         last, feed = Phase("final reads", service), []
         last.run(last.make((account, None) for account in accounts))
         assert not last.retries
@@ -258,7 +259,7 @@ class Shoppers:
 
 
 def without_defaults(events):
-    return [(event["position"], {key: value for key, value in event["message"].items() if value}) for event in events]
+    return [(event["id"], {key: value for key, value in event["message"].items() if value}) for event in events]
 
 
 @pytest.mark.faults

@@ -14,6 +14,7 @@ from faults.durable_cluster import DATABASE_FAULTS, NODE_FAULTS, NODES, DurableC
 from faults.runs import RECOVERY, announce, keeping_evidence, seed_of, wait_for_none
 from faults.saga_checker import Query, violations
 from support import build
+from support.cursors import UNPUBLISHED
 from support.network import Network
 from support.postgres import Postgres, url_of
 from support.waiting import eventually
@@ -71,9 +72,9 @@ def unfinished_work(cluster):
 
 def final_totals(cluster):
     """Returns the totals of the projection if it has passed the last event, so that no event can still be counted twice."""
-    if cluster.primary.sql("SELECT id FROM goakt.events WHERE position IS NULL LIMIT 1"):
+    if cluster.primary.sql(f"{UNPUBLISHED} LIMIT 1"):
         return None
-    last = int(cluster.primary.sql("SELECT max(position) FROM goakt.events"))
+    last = int(cluster.primary.sql("SELECT last_position FROM goakt.feed_progress"))
     return trips.position_of_projection(cluster.nodes[0]) >= last and trips.read_totals(cluster.nodes[0], TIMEOUT)
 
 

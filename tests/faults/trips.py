@@ -6,6 +6,7 @@ import urllib.parse
 from faults.saga_checker import STEPS, Answer, Row, Trip
 from support import build
 from support.admin import request
+from support.cursors import position_of
 
 Service = runpy.run_path(str(build.SOURCE / "examples/trips/service.py"))["Service"]
 STATUSES = "NEW", "BOOKING", "BOOKED", "CANCELLING", "CANCELLED", "STUCK"
@@ -46,7 +47,7 @@ def read_totals(node, timeout):
 
 def position_of_projection(node):
     status, projection = request(node, "GET", "/v1/projections/sales")
-    return projection["position"] if status == 200 else 0
+    return position_of(projection["cursor"]) if status == 200 else 0
 
 
 def get_states(node, query, timeout, **options):

@@ -16,6 +16,7 @@ from support.admin import create_actor, metric, request
 from support.api import Api, grain_path, response_on
 from support.certificates import issue_certificate, make_authority, make_loopback_certificate
 from support.cluster import PATIENT_MAP, Cluster
+from support.cursors import position_of
 from support.node import Node, run_goaktd
 from support.ports import free_ports, listens
 from support.waiting import DEADLINE, becomes, eventually
@@ -345,18 +346,19 @@ def test_feed(folder):
     token = new_token(folder, "caller=tally")
     with serving(folder, f"--admin.token-file={folder}/tokens") as (node, api):
         def events_of(stream):
-            return (event for event in map(json.loads, stream) if "position" in event)
+            return (event for event in map(json.loads, stream) if "cursor" in event)
 
         connections = [api.send("GET", "/v1/state/events?after=0&follow") for _ in range(3)]
         followers = [events_of(connection.getresponse()) for connection in connections]
         for position, name in enumerate(("a", "user@example.com", "a"), 1):
             assert api.ask(f"ledger/{name}", "api.Bump").status == 204
             for event in map(next, followers):
-                assert event.pop("time") and re.fullmatch(f"{position}-[0-9a-f]{{8}}", cursor := event.pop("cursor"))
-                assert event == {"kind": "StoredEvent", "position": position, "actor": f"ledger/{name}", "messageType": "api.Bump",
+                assert event.pop("time") and position_of(cursor := event.pop("cursor")) == position
+                assert re.fullmatch("[0-9a-f]{32}", event_id := event.pop("id"))
+                assert event == {"kind": "StoredEvent", "actor": f"ledger/{name}", "messageType": "api.Bump",
                                  "number": 2 if position == 3 else 1, "message": {}}
         page = api.get("/v1/state/events?after=1&limit=1").json()
-        assert ([event["position"] for event in page["items"]], page["next"]) == ([2], page["items"][0]["cursor"])
+        assert ([position_of(event["cursor"]) for event in page["items"]], page["next"]) == ([2], page["items"][0]["cursor"])
         assert request(node, "GET", "/v1/state/events?after=1&limit=1") == (200, page)
         resumed = api.request("GET", "/v1/state/events?after=0&maxAge=1ms", None, {"Accept": "text/event-stream", "Last-Event-ID": "2"})
         assert re.findall(rb"(?m)^(?:id|event): (.*)", resumed.body) == [cursor.encode(), b"end"]
@@ -365,14 +367,15 @@ def test_feed(folder):
         assert Api(api.port, token).get("/v1/state/events").json() == api.get("/v1/state/events?kind=tally").json() == end
         assert len(api.get("/v1/state/events?kind=tally,Ledger").json()["items"]) == 3
         history = api.get("/v1/state/events?actor=Ledger/a").json()
-        assert ([event["number"] for event in history["items"]], history["next"]) == ([1, 2], "2" + cursor[1:])
+        assert ([event["number"] for event in history["items"]], position_of(history["next"])) == ([1, 2], 2)
+        assert history["items"][1]["id"] == event_id
         for query in ("actor=ledger/a", "kind=ledger"):
             assert Api(api.port, token).get(f"/v1/state/events?{query}").problem() == (403, "forbidden")
         for query in ("after=-1", "after=x", "after=1-x", "limit=0", "folow", "last=-1", "actor=a", "actor=a/b&kind=a", "kind=a/b"):
             assert api.get(f"/v1/state/events?{query}").problem() == (400, "invalid-argument")
         with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=DEADLINE, isolation_level=None)) as database:
             database.execute("DELETE FROM events WHERE rowid = 1")
-        for query in ("after=0", "after=0&follow", "after=4", f"after=3-{int(cursor[2:], 16) ^ 1:08x}"):
+        for query in ("after=0", "after=0&follow", "after=4", f"after=3-{int(cursor[1:9], 16) ^ 1:08x}"):
             assert api.get(f"/v1/state/events?{query}").problem() == (410, "page-expired")
         followers.pop().close()
         connections.pop().close()
@@ -384,7 +387,7 @@ def test_feed(folder):
 def test_a_page_of_the_feed_ends_at_its_limit_or_its_size(folder):
     with serving(folder) as (_, api):
         def positions(query):
-            return [event["position"] for event in api.get(f"/v1/state/events?{query}").json()["items"]]
+            return [position_of(event["cursor"]) for event in api.get(f"/v1/state/events?{query}").json()["items"]]
 
         assert positions("after=0") == []
         for _ in range(70):

@@ -7,6 +7,7 @@ import time
 import pytest
 
 from support import admin, build
+from support.cursors import position_of
 from support.node import Node
 from support.postgres import Postgres
 from support.waiting import eventually
@@ -83,7 +84,7 @@ def test_grains_have_the_states_messages_reminders_keys_and_events_of_release_1_
         assert [add("grains.durable/ada@example.com", 4, key) for key in ("added", "new")] == [4, 8]
 
         eventually("the new event has its position", lambda: len(items("/v1/state/events")) == 3)
-        assert [(event["position"], event["actor"].partition("/")[2], event["message"]["amount"])
+        assert [(position_of(event["cursor"]), event["actor"].partition("/")[2], event["message"]["amount"])
                 for event in items("/v1/state/events")] == [(1, "ann", 5), (2, "x--a_b", 7), (3, "ann", 1)]
 
         assert "more than 247 bytes" in node.ctl("activate", TOO_LONG, code=2)

@@ -457,13 +457,13 @@ def test_a_publication_of_all_tables_stops_nothing(folder, database, bank):
 def test_a_failing_poll_is_reported_and_stops_no_calls(folder, database, bank, fault):
     with member_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
         database.sql(f"CREATE FUNCTION fail() RETURNS trigger AS $$ BEGIN {fault}; END $$ LANGUAGE plpgsql",
-                     "CREATE TRIGGER t BEFORE UPDATE ON goakt.events FOR EACH ROW EXECUTE FUNCTION fail()")
+                     "CREATE TRIGGER t BEFORE INSERT ON goakt.feed FOR EACH ROW EXECUTE FUNCTION fail()")
         bank.pay(node)
         check_says(node, {"state-poll": "the poll fails"}, only=True)
         becomes(lambda: metric(node, "goakt_state_poll_up"), 0)
         node.said("a background request to the state store keeps failing")
         bank.pay(node)
-        database.sql("DROP TRIGGER t ON goakt.events")
+        database.sql("DROP TRIGGER t ON goakt.feed")
         check_says_healthy(node)
         bank.audit(node, database)
 

@@ -64,6 +64,26 @@ def test_the_poll_finds_events_that_no_node_has_announced(folder):
             assert follower.numbers(1) == [number]
 
 
+def test_the_followers_of_many_grains_share_their_reads(folder):
+    grains = [f"{ROOM}{index}" for index in range(100)]
+    with serving(folder, "node") as (node, api), contextlib.closing(sqlite3.connect(folder / "state.db", timeout=DEADLINE)) as database:
+        crowd = Crowd(api.port, [f"{grain_path(grain)}/events" for grain in grains])
+        crowd.connect()
+
+        def reads_for_event(number):
+            before = metric(node, READS)
+            with database:
+                database.executemany("INSERT INTO events (id, number, at, type, body) VALUES (?, ?, 0, 'google.protobuf.Empty', x'')",
+                                     [(grain, number) for grain in grains])
+            crowd.read_until(lambda client: client.numbers == list(range(1, number + 1)))
+            return metric(node, READS) - before
+
+        # The first event may be found by the reads with which the followers begin.
+        reads_for_event(1)
+        assert reads_for_event(2) < 10
+        crowd.close()
+
+
 def test_requests_and_their_errors(folder):
     with serving(folder, "node", "--api.max-connections=16") as (node, api), contextlib.ExitStack() as stack:
         path = f"{grain_path(ROOM)}/events"

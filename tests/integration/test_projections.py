@@ -8,6 +8,7 @@ import pytest
 from support.admin import metric, request
 from support.cluster import PATIENT_MAP, Cluster, members, three_nodes, wait_for_members, wait_for_partitions
 from support.crashes import is_up, verdicts
+from support.cursors import position_of
 from support.findings import check_says
 from support.node import Node
 from support.postgres import Postgres
@@ -39,7 +40,7 @@ def host_among(nodes):
 
 def wait_for_failure(node, position):
     return eventually(f"the projection stops at {position}", lambda: (
-        failure := status(node).get("failure", {})).get("position") == position and failure)
+        failure := status(node).get("failure")) and position_of(failure["cursor"]) == position and failure)
 
 
 def test_a_projection_starts_by_itself_and_counts_each_event_once_across_a_drain_and_a_kill(folder, database_flags):
@@ -68,7 +69,7 @@ def test_a_projection_stops_at_an_event_until_an_operator_skips_it_and_a_reset_r
         failure = wait_for_failure(node, 3)
         assert failure["eventType"] == "google.protobuf.Int32Value" and "a negative number" in failure["error"]
         eventually("a retry", lambda: status(node)["failure"]["attempts"] > 1)
-        check_says(node, {"projection-stopped": f"{NAME} has stopped at position 3 (google.protobuf.Int32Value)"})
+        check_says(node, {"projection-stopped": f"{NAME} has stopped at event p00000003 (google.protobuf.Int32Value)"})
         becomes(lambda: metric(node, "goakt_projections_stopped"), 1)
         eventually("the lag", lambda: metric(node, f'goakt_projection_lag_events{{projection="{NAME}"}}') == 2)
         node.said("a projection has stopped, and will retry")
@@ -91,11 +92,11 @@ def test_a_projection_stops_at_an_event_until_an_operator_skips_it_and_a_reset_r
             assert code == 400 and "projection skip" in problem["hint"]
         assert eventually("the answer to a retry", lambda: change_position("POST", "/retry"))[0] == 204
 
-        node.ctl("projection", "skip", NAME, "4", "-y", code=4)
-        node.ctl("projection", "skip", NAME, "3", "-y")
+        node.ctl("projection", "skip", NAME, "p00000004", "-y", code=4)
+        node.ctl("projection", "skip", NAME, "p00000003", "-y")
         wait_for_position(node, 4)
         assert total(node) == 12
-        node.ctl("projection", "skip", NAME, "3", "-y", code=4)
+        node.ctl("projection", "skip", NAME, "p00000003", "-y", code=4)
 
         node.ctl("projection", "reset", NAME, "-y")
         wait_for_failure(node, 3)
@@ -109,8 +110,8 @@ def test_expired_events_stop_a_projection_and_a_reset_must_be_forced(folder):
         record(node, -1)
         eventually("its event expires", lambda: "have expired" in status(node).get("failure", {}).get("error", ""))
         node.ctl("projection", "reset", NAME, "-y", code=4)
-        assert "skip the lost events 1 to 1" in node.ctl("projection", "skip", NAME, "1", "--dry-run")
-        assert json.loads(node.try_ctl("projection", "skip", NAME, "1", "-y", "-o", "json").stdout)["position"] == 1
+        assert "skip 1 lost event" in node.ctl("projection", "skip", NAME, "p00000001", "--dry-run")
+        assert json.loads(node.try_ctl("projection", "skip", NAME, "p00000001", "-y", "-o", "json").stdout)["cursor"] == "p00000001"
         node.ctl("projection", "reset", NAME, "--force", "-y")
         eventually("the projection runs again", lambda: status(node)["status"] == "running")
 
@@ -150,7 +151,7 @@ def test_a_projection_that_ends_the_process_without_a_signal_is_quarantined(fold
             if is_up(node):
                 assert verdicts(node) == {f"grain/{NAME}/main": "quarantined"}
                 record(node, 1)
-                assert status(node)["position"] == 1
+                assert position_of(status(node)["cursor"]) == 1
                 return
     pytest.fail("each start has ended")
 

@@ -187,7 +187,7 @@ def test_a_reader_learns_that_its_next_events_have_expired(folder):
             ask(node, "a", "Add", amount=1, then="record")
         eventually("the events have expired", lambda: not rows(node, "state", "history")[0])
         for flags in ([], ["--follow"]):
-            assert "the events 2 to 2 of the feed have expired" in node.ctl("state", "history", "--after", "1", *flags, code=3)
+            assert "the next events of the feed have expired" in node.ctl("state", "history", "--after", "1", *flags, code=3)
         assert rows(node, "state", "history", "--after", "2")[0] == []
 
 
@@ -210,7 +210,7 @@ def test_a_restored_backup_has_the_state_and_the_messages_on_their_way(folder):
         node.ctl("state", "retry", waiting["id"])
         eventually("the reminder activates its grain", lambda: not rows(node, "state", "messages")[0])
         assert ask(node, "b", "Get") == 3
-        assert "the feed ends at event 1" in node.ctl("state", "history", "--after", "2", code=3)
+        assert "the store may have been restored" in node.ctl("state", "history", "--after", "2", code=3)
 
 
 def test_state_of_an_unknown_type_is_shown_as_base64(folder):

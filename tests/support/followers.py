@@ -15,9 +15,10 @@ import sys
 import time
 
 from support.api import grain_path
+from support.cursors import position_of
 from support.waiting import DEADLINE
 
-EVENT_ID = re.compile(rb"^id: ((\d+)\S*)\n", re.MULTILINE)
+EVENT_ID = re.compile(rb"^id: (\S+)\n", re.MULTILINE)
 
 
 class Follower:
@@ -128,7 +129,7 @@ class Crowd:
             if found := EVENT_ID.search(event + b"\n"):
                 client.last_id = found[1]
                 if b"data: " in event:
-                    client.numbers.append(int(found[2]))
+                    client.numbers.append(position_of(found[1].decode()))
 
 
 def main():

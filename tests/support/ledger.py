@@ -8,6 +8,7 @@ import typing
 
 from support import build
 from support.admin import NOT_SENT, request
+from support.cursors import UNPUBLISHED, position_of
 from support.waiting import DEADLINE
 
 KIND = "ledger.account"
@@ -107,7 +108,7 @@ def read_feed(node, entries, timeout=DEADLINE):
             return status == 200
         for event in page["items"]:
             transfer, change, count, amount = event["message"]["text"].split()[:4]
-            entries.append(Entry(event["position"], event["actor"].partition("/")[2], transfer, int(change),
+            entries.append(Entry(position_of(event["cursor"]), event["actor"].partition("/")[2], transfer, int(change),
                                  Balance(int(count), int(amount))))
 
 
@@ -133,6 +134,6 @@ class Ledger:
             return {account: self.ask(node, account).balance for account in self.accounts}
 
         before, feed = balances(), []
-        waiting = database.sql("SELECT id FROM goakt.messages UNION SELECT id FROM goakt.events WHERE position IS NULL")
+        waiting = database.sql(f"SELECT id FROM goakt.messages UNION {UNPUBLISHED}")
         is_complete = all(before.values()) and not waiting and read_feed(node, feed) and read_feed(node, self.followed)
         return (feed, before) if is_complete and balances() == before else None

@@ -18,6 +18,7 @@ from support import build
 from support.activities import CALLER, order_of
 from support.admin import request
 from support.backlogs import multiply_grains, multiply_reminder
+from support.cursors import position_of
 from support.service import Service
 from support.shared_cluster import API_PORT, NODES, VICTIM
 from support.waiting import DEADLINE
@@ -277,7 +278,7 @@ async def projection_replay(cluster, load, tally):
         nonlocal position
         while True:
             status, seen = await asyncio.to_thread(request, cluster.nodes[0], "GET", "/v1/projections/sum")
-            position = seen["position"] if status == 200 else position
+            position = position_of(seen["cursor"]) if status == 200 else position
             if status == 200 and position >= 20 * events:
                 status, _ = await asyncio.to_thread(request, cluster.nodes[0], "POST", "/v1/projections/sum/reset", {"force": False})
                 tally["replays"] += status == 200

@@ -3,6 +3,7 @@ import uuid
 
 from support import build
 from support.admin import request
+from support.cursors import position_of
 from support.waiting import eventually
 
 NAME = "sum"
@@ -44,4 +45,4 @@ def status(node):
 
 def wait_for_position(node, position):
     """Reads only the database, so it does not activate the projection."""
-    eventually(f"the projection is at {position}", lambda: status(node)["position"] == position)
+    eventually(f"the projection is at {position}", lambda: position_of(status(node)["cursor"]) == position)

@@ -353,7 +353,7 @@ def reminder(site):
 @needed_by(r"state history .*(--last|--after)")
 def recorded_event(site):
     site.call("Add", then="record")
-    yield {"41-9f3a07c2": eventually("the event", lambda: rows(site.first, "state", "history")[0])[0]["cursor"]}
+    yield {"e9f3a07c29f3a07eb": eventually("the event", lambda: rows(site.first, "state", "history")[0])[0]["cursor"]}
 
 
 @needed_by(r"state history .*--follow")
@@ -365,7 +365,7 @@ def further_events(site):
 def stopped_projection(site):
     projections.record(site.first, -1)
     failure = eventually("the projection has stopped", lambda: projections.status(site.first).get("failure"))
-    yield {"NAME": projections.NAME, "POSITION": str(failure["position"])}
+    yield {"NAME": projections.NAME, "CURSOR": failure["cursor"]}
 
 
 @needed_by(r"projection drop NAME")

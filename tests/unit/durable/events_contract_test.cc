@@ -33,8 +33,9 @@ TEST_CASE("a cursor has one text form, and those of release 2.0 stay valid") {
     CHECK(value_of(EventCursor::parse(text)).text() == text);
   CHECK(value_of(EventCursor::parse("41")).text() == "p00000029");
   CHECK(value_of(EventCursor::parse("41-9f3a07c2")).text() == "e9f3a07c29f3a07eb");
-  for (const char* text : {"", "x", "-1", "+1", "1-", "1-9f", "1-9f3a07c2a", "1--9f3a07c", " 1",
-                           "1-9f3a07cg", "-9f3a07c2", "99999999999999999999", "p", "p-0000001", "q00000029", "e9f3a07c29f"})
+  for (const char* text :
+       {"", "x", "-1", "+1", "1-", "1-9f", "1-9f3a07c2a", "1--9f3a07c", " 1", "1-9f3a07cg",
+        "-9f3a07c2", "99999999999999999999", "p", "p-0000001", "q00000029", "e9f3a07c29f"})
     check_error(EventCursor::parse(text), ErrorCode::invalid_argument, "malformed");
 }
 
@@ -272,14 +273,16 @@ ON_EACH_ENGINE("polls forget abandoned histories, whose numbers still increase")
 ON_EACH_ENGINE("one request reads many histories, up to its size") {
   Writer(db, "a/1").commit({event("x", 1), event("y", 2)});
   Writer(db, "a/large").commit({event(std::string(kMaxFetchedBytes / 2, 'x'))});
-  std::vector<EventQuery> queries = {{.id = "a/none", .last = 5}, {.id = "a/1", .after = EventCursor{1, 9}}, {.id = "a/1", .last = 1}};
+  std::vector<EventQuery> queries = {{.id = "a/none", .last = 5},
+                                     {.id = "a/1", .after = EventCursor{1, 9}},
+                                     {.id = "a/1", .last = 1}};
   queries.resize(10, {.id = "a/large"});
-  const EventPages pages = value_of(read_event_pages(db, queries));
+  EventPages pages = value_of(read_event_pages(db, queries));
   REQUIRE(pages.size() == 5);
-  CHECK(value_of(pages[0]).next == EventCursor());
+  CHECK(value_of(std::move(pages[0])).next == EventCursor());
   check_error(pages[1], ErrorCode::cursor_expired, "restored");
-  CHECK(value_of(pages[2]).events.at(0).event.bytes == "y");
-  CHECK(value_of(pages[4]).events.size() == 1);
+  CHECK(value_of(std::move(pages[2])).events.at(0).event.bytes == "y");
+  CHECK(value_of(std::move(pages[4])).events.size() == 1);
 }
 
 TEST_CASE("postgres: the feed neither waits for an event that commits late, nor misses it") {
@@ -296,6 +299,32 @@ TEST_CASE("postgres: the feed neither waits for an event that commits late, nor 
   store.sql("COMMIT");
   CHECK(feed(*db) == "1=x 2=y 3=z 4=late");
   store.wait_until("SELECT gaps FROM feed_progress, publish_events()", "{}");
+}
+
+TEST_CASE("postgres: an idle poll does not read the dead rows of the feed") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  value_of(store.connect()->store_id());
+  // As under an old snapshot, no row that dies in this transaction can be removed or skipped.
+  store.sql(R"(
+    SET search_path = goakt; SET enable_seqscan = off; SET enable_bitmapscan = off;
+    SET plan_cache_mode = force_generic_plan;
+    BEGIN;
+    DO $$ BEGIN FOR round IN 1..500 LOOP
+      INSERT INTO events (id, number, at, body)
+        SELECT 'a/1', 10 * round + i, 'epoch', repeat('x', 200)::bytea FROM generate_series(1, 10) i;
+      PERFORM publish_events(), expire_events(1, 0, 4990);
+    END LOOP; END $$)");
+  const auto pages = [&] {
+    return std::stoi(
+        store.sql("SELECT sum(pg_stat_get_xact_blocks_fetched(oid)) FROM pg_class "
+                  "WHERE relnamespace = 'goakt'::regnamespace"));
+  };
+  CHECK(store.sql("SELECT count(*) FROM events") == "10");
+  const int before = pages();
+  store.sql("SELECT publish_events(), expire_events(1, 0, 4990)");
+  CHECK(pages() - before < 20);
+  store.sql("ROLLBACK");
 }
 
 ON_EACH_ENGINE("a reader of some kinds passes over the others, with bounded work") {

@@ -28,10 +28,12 @@ bool continues_at(const EventQuery& query, const EventCursor& after, const Event
 }
 
 // Returns the error for a cursor at which the events do not continue.
-tl::unexpected<Error> refuse_cursor(Connection& database, const EventQuery& query, const EventRows& found) {
+tl::unexpected<Error> refuse_cursor(Connection& database, const EventQuery& query,
+                                    const EventRows& found) {
   const std::string log = query.id.empty() ? "the feed" : "the history of " + query.id;
   const auto refusal = [](std::string reason, std::string hint) {
-    return unexpected(Error(ErrorCode::cursor_expired, std::move(reason)).with_hint(std::move(hint)));
+    return unexpected(
+        Error(ErrorCode::cursor_expired, std::move(reason)).with_hint(std::move(hint)));
   };
   if (const std::int64_t nearest = resumption(query, found); nearest > query.after->position) {
     const EventCursor next = nearest == found.before.position ? found.before : EventCursor{nearest};
@@ -39,15 +41,17 @@ tl::unexpected<Error> refuse_cursor(Connection& database, const EventQuery& quer
                    "to proceed without them, continue after " + next.text());
   }
   // A store does not know up to which event it was restored, so any of its events may be new.
-  const Result<EventRows> oldest = database.list_events({query.id, 0, 0});
-  if (!oldest) return unexpected(oldest.error());
+  Result<EventRows> oldest = database.list_events({query.id, 0, 0});
+  if (!oldest) return unexpected(std::move(oldest).error());
   return refusal(log + " does not have the event of the cursor; the store may have been restored" +
                      (query.id.empty() ? "" : ", or the history deleted"),
-                 "to skip nothing, ignore the events whose ids you know, and continue after " + oldest->before.text());
+                 "to skip nothing, ignore the events whose ids you know, and continue after " +
+                     oldest->before.text());
 }
 
 // Returns the range that each query fetches first.
-Result<std::vector<EventRange>> first_ranges(Connection& database, std::span<const EventQuery> queries) {
+Result<std::vector<EventRange>> first_ranges(Connection& database,
+                                             std::span<const EventQuery> queries) {
   const auto counts_back = [](const EventQuery& query) { return !query.after && query.last; };
   std::vector<EventRange> ends;
   for (const EventQuery& query : queries)
@@ -65,7 +69,8 @@ Result<std::vector<EventRange>> first_ranges(Connection& database, std::span<con
       const std::int64_t end = found.at(next_end++).before.position;
       start = end - std::clamp<std::int64_t>(*query.last, 0, end);
     }
-    ranges.push_back({query.id, start, std::min(query.limit, kMaxEventsPerFetch), query.omits_bodies});
+    ranges.push_back(
+        {query.id, start, std::min(query.limit, kMaxEventsPerFetch), query.omits_bodies});
   }
   return ranges;
 }
@@ -76,9 +81,12 @@ bool is_wanted(const EventQuery& query, const EventRow& row) {
   return !row.id.empty() && (query.kinds.empty() || std::ranges::any_of(query.kinds, matches));
 }
 
-// Makes a page of the events that were found in the first range, and of further ones if it needs them.
-Result<EventPage> fill_page(Connection& database, const EventQuery& query, EventRange range, EventRows found) {
-  if (query.after && !continues_at(query, *query.after, found)) return refuse_cursor(database, query, found);
+// Makes a page of the events that were found in the first range, and of further ones if it needs
+// them.
+Result<EventPage> fill_page(Connection& database, const EventQuery& query, EventRange range,
+                            EventRows found) {
+  if (query.after && !continues_at(query, *query.after, found))
+    return refuse_cursor(database, query, found);
   EventPage page{.next = {resumption(query, found)}, .has_more = true};
   std::size_t page_bytes = 0;
   for (int fetches = 1;; ++fetches) {
@@ -117,12 +125,15 @@ Result<EventPages> read_event_pages(Connection& database, std::span<const EventQ
   // A page of the feed can take several fetches, so it is read alone.
   std::size_t histories = 0;
   while (histories < queries.size() && !queries[histories].id.empty()) ++histories;
-  GOAKT_TRY(auto ranges, first_ranges(database, queries.first(std::max<std::size_t>(histories, 1))));
+  GOAKT_TRY(auto ranges,
+            first_ranges(database, queries.first(std::max<std::size_t>(histories, 1))));
   GOAKT_TRY(auto found, database.list_event_ranges(ranges));
   EventPages pages;
   for (std::size_t i = 0; i < found.size(); ++i) {
-    Result<EventPage> page = fill_page(database, queries[i], std::move(ranges[i]), std::move(found[i]));
-    if (!page && !page.error().is(ErrorCode::cursor_expired)) return unexpected(std::move(page).error());
+    Result<EventPage> page =
+        fill_page(database, queries[i], std::move(ranges[i]), std::move(found[i]));
+    if (!page && !page.error().is(ErrorCode::cursor_expired))
+      return unexpected(std::move(page).error());
     pages.push_back(std::move(page));
   }
   return pages;

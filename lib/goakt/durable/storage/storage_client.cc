@@ -297,8 +297,12 @@ void Client::send_next_read() {
     return read_event_pages(connection, queries);
   };
   send_background<EventPages>(event_reading_, read, [this](Result<EventPages> result) {
-    // After a failure, the other readers get another attempt.
-    EventPages pages = result ? *std::move(result) : EventPages(1, unexpected(result.error()));
+    // After a failure, all readers but the first get another attempt.
+    EventPages pages;
+    if (result)
+      pages = *std::move(result);
+    else
+      pages.emplace_back(unexpected(std::move(result).error()));
     std::vector<Callback<EventPage>> readers;
     MutexLock finishing(mutex_);
     for (; readers.size() < pages.size(); reads_.pop_front())
