@@ -5,6 +5,7 @@
 #include "goakt/base/random.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/testkit/internal/memory_messages.h"
 
@@ -110,7 +111,8 @@ class MemoryConnection final : public Connection {
                       .state = actor.state,
                       .created = actor.created,
                       .reminders = db_->messages.reminders_of(std::string(id)),
-                      .now = now()});
+                      .now = now(),
+.has_due_messages = db_->messages.outlook_of(std::string(id), now()).has_due});
       read_keys(std::string(id), rows.back());
       if (Expiry::is_due(rows.back()))
         rows.back().waiting = db_->messages.waiting_for(std::string(id));
@@ -136,7 +138,7 @@ class MemoryConnection final : public Connection {
         actor->state_version = request->version;
         actor->indexed = request->indexed;
       }
-      for (const Effect& effect : request->effects) apply(request->id, effect, time);
+      for (const NetEffect& effect : net_effects(request->effects)) apply(request->id, effect, time);
     }
     db_->messages.update_wake_ups(time);
     return saved;
@@ -459,7 +461,8 @@ class MemoryConnection final : public Connection {
     }
   }
 
-  void apply(const std::string& id, const Effect& effect, WallTime time) {
+  void apply(const std::string& id, const NetEffect& net, WallTime time) {
+ const Effect& effect = *net.effect;
     switch (effect.op) {
       case Effect::Op::send:
         return db_->messages.send(effect, time);
@@ -472,7 +475,7 @@ class MemoryConnection final : public Connection {
         return db_->messages.forget(id, effect);
       case Effect::Op::remind:
       case Effect::Op::remind_at:
-        return db_->messages.remind(id, effect, time);
+        return db_->messages.remind(id, effect, net.replaces, time);
       case Effect::Op::event:
         return add_event(id, effect, time);
       case Effect::Op::reply:

@@ -14,7 +14,8 @@ Activation::Activation(std::string id, const Loaded& row, bool verifies_reads)
       created_(row.created),
       verifies_reads_(verifies_reads),
       version_(row.version),
-      has_state_(!row.state.type.empty()) {}
+      has_state_(!row.state.type.empty()),
+ may_have_messages_(row.has_due_messages) {}
 
 Activation::Step Activation::add_step(Transaction changes) {
   const Step step = ++last_step_;

@@ -136,7 +136,7 @@ class Activation {
   bool wants_lookup_ = false;
 
   // What is due in the database and has not been fetched. The first includes new reminders.
-  bool may_have_messages_ = true;
+  bool may_have_messages_;
   bool may_have_reminders_ = false;
   bool may_have_retries_ = false;
   std::size_t fetch_limit_ = kFirstFetched;

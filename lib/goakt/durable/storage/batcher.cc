@@ -38,7 +38,7 @@ Results load(Connection& connection, const std::vector<CallPtr>& calls) {
   GOAKT_TRY(auto rows, connection.load(ids));
   Results::value_type results;
   for (Loaded& row : rows)
-    results.push_back(row.is_locked ? Verdict(tl::unexpect, Refusal::locked)
+    results.push_back(row.is_locked ? Verdict(tl::unexpect, Refusal::locked) : row.is_deferred ? Verdict(tl::unexpect, Refusal::deferred)
                                     : Verdict(Response{.row = std::move(row)}));
   return results;
 }
@@ -236,11 +236,14 @@ void Batcher::on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& fin
   if (is_load(batch.calls.front()) && batch.calls.size() >= max_loads_)
     max_loads_ = std::min(max_loads_ + max_loads_ / 8 + 1, kMaxCalls);
   bool has_locked = false;
+  std::vector<CallPtr> deferred;
   finished.reserve(batch.calls.size());
   for (std::size_t i = 0; i < batch.calls.size(); ++i) {
     CallPtr& call = batch.calls[i];
     if (Verdict& verdict = (*batch.results)[i]) {
       finished.push_back({std::move(call), std::move(*verdict)});
+    } else if (verdict.error() == Refusal::deferred) {
+ deferred.push_back(std::move(call));
     } else if (verdict.error() != Refusal::locked) {
       finished.push_back(give_up(std::move(call), ErrorCode::state_conflict,
                                  verdict.error() == Refusal::lost
@@ -253,6 +256,8 @@ void Batcher::on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& fin
       retry_locked(std::move(call), batch.locked ? now + kRetryDelay : now);
     }
   }
+  // They stay among themselves, because newer calls with lower ids would overtake them for ever.
+  if (!deferred.empty()) apart_.push_front({.calls = std::move(deferred), .is_apart = true});
   if (has_locked) expire_loads(kLocked, now, finished);
 }
 

@@ -26,8 +26,8 @@
 // The versions of a row only increase. A row that is removed leaves a tombstone, so a refused
 // request also shows whether the database has lost a version that the activation saw committed.
 //
-// An actor with waiting messages has one wake-up, which says when a poll should return it. The
-// requests that change its messages keep the wake-up current, and never wait for each other to do
+// An actor with waiting messages has a wake-up, which says when a poll should look at them. The
+// requests that change its messages keep it from being late, and never wait for each other to do
 // so.
 //
 // Each event is in two sequences without gaps: the history of its actor, which gives it a number,
@@ -127,8 +127,10 @@ struct Loaded {
   WallTime now{};  // by the database's clock
   // The actor's messages with the lowest numbers. They are read only if Expiry::is_due().
   std::vector<WaitingMessage> waiting = {};
+  bool has_due_messages = true;  // A Verify would fetch something.
   // The row was not loaded, for the reason of Refusal::locked. The other members mean nothing.
   bool is_locked = false;
+  bool is_deferred = false;  // likewise for Refusal::deferred, but the row may have a new token
 };
 
 // Why the database refuses a Save or a Verify.
@@ -142,7 +144,12 @@ enum class Refusal : std::uint8_t {
   // Verify is never refused for this, nor is a request that is alone in its batch: that one waits
   // for the lock.
   locked,
+  // The response to the requests before it in the batch has reached kMaxResponseBytes, so it must
+  // be sent again. This concerns only loads and fetches.
+  deferred,
 };
+
+inline constexpr std::size_t kMaxResponseBytes = 8 << 20;
 
 // Writes `version` with its effects, if the row has this token and the version before. If the row
 // has this token and this version, the save is a retry: it succeeds and has no effects.
@@ -182,7 +189,7 @@ struct Verify {
 
 // A durable message or a reminder, as its receiver fetches it.
 struct DueMessage {
-  std::int64_t number = 0;    // increases in the order of the sends; never used again
+  std::int64_t number = 0;    // increases in the order of the sends; see also NetEffect
   std::string reminder = {};  // its name; empty for a message of Effect::Op::send
   std::string body = {};      // see message_body.h
   std::string schedule = {};  // Effect::schedule

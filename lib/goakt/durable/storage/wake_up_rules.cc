@@ -52,12 +52,12 @@ std::vector<DueActor> DueWakeUps::take(const Poll& poll) {
     return whole / parts + (whole % parts == 0 ? 0 : 1);
   };
   for (std::size_t i = 0; i < kinds.size(); ++i) {
-    // Bounds the work if many wake-ups are obsolete.
-    constexpr int kMaxRounds = 10;
     const std::size_t share = share_of(poll.limit - taken.size(), kinds.size() - i);
     const std::size_t goal = taken.size() + share;
     take_some(kinds[i].second, Order::newest_reminders, share_of(share, 2));
-    for (int round = 0; round < kMaxRounds && taken.size() < goal; ++round)
+    // Early wake-ups do not count for the share, so the number of rounds bounds the work.
+    const std::size_t rounds = 10 + 500 / std::max<std::size_t>(share, 1);
+    for (std::size_t round = 0; round < rounds && taken.size() < goal; ++round)
       if (!take_some(kinds[i].second, Order::oldest, goal - taken.size())) break;
   }
   return taken;

@@ -12,7 +12,7 @@
 #include <vector>
 
 // When an actor is woken, and whose turn it is in a poll. The engines that have one writer at a
-// time share this code. PostgreSQL has the same rules in its functions `rewake` and `poll`.
+// time share this code. PostgreSQL has the same rules in wake_ups.sql.
 namespace goakt::storage {
 
 // Returns the kind under which the wake-up of an actor is stored. It is in lower case.
@@ -59,7 +59,7 @@ class GOAKT_INTERNAL_API DueWakeUps {
   // Returns the first wake-ups of a kind.
   virtual std::vector<DueActor> find(const std::string& kind, Order order, std::size_t limit) = 0;
   // Replaces the actor's wake-up with the next one, at most kWakeInterval later. Returns false if
-  // the actor has no due message, as after a step of the clock.
+  // the actor has no due message, as after a postponement.
   virtual bool postpone(const std::string& id) = 0;
 };
 

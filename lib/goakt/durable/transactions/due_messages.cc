@@ -60,7 +60,7 @@ void Durability::wake(std::uint64_t origin) {
   std::erase_if(wake_ups_, [](std::uint64_t earlier) { return !is_waiting(earlier); });
   if (origin_kind(origin) == OriginKind::slot) wake_ups_.push_back(origin);
   owes_messages_ = true;
-  if (!activation_) return;  // Each activation begins with a fetch.
+  if (!activation_) return;  // The next one then begins with a fetch.
   activation_->wake();
   advance();
 }

@@ -23,7 +23,7 @@ class MemoryMessages {
   // -- The effects of a save, which must end with update_wake_ups() for the same time
 
   void send(const Effect& effect, WallTime now);
-  void remind(const std::string& id, const Effect& effect, WallTime now);
+  void remind(const std::string& id, const Effect& effect, bool replaces, WallTime now);
   void forget(const std::string& id, const Effect& effect);
   void remove(const std::string& id, std::int64_t number);
   void postpone_failed(const std::string& id, const Effect& effect, WallTime now);
@@ -34,6 +34,7 @@ class MemoryMessages {
 
   bool retry(const std::string& id, std::int64_t number, WallTime now);
   std::vector<DueActor> poll(const Poll& poll, WallTime now);
+  Outlook outlook_of(const std::string& id, WallTime now) const;
   std::vector<DueMessage> fetch(const Verify& verify, WallTime now) const;
   std::vector<StoredReminder> reminders_of(const std::string& id) const;
   std::vector<WaitingMessage> waiting_for(const std::string& id) const;
@@ -69,7 +70,8 @@ class MemoryMessages {
   std::optional<MessageRow> extract(const std::string& id, std::int64_t number);
   std::optional<WallTime> first_from(const Place& place) const;
   void wake_now(const std::string& id, StoredWakeUp wake_up);
-  Outlook outlook_of(const std::string& id, WallTime now) const;
+  // Returns the number of the reminder if it can be postponed to `due`; see NetEffect.
+  std::optional<std::int64_t> postponable(const std::string& id, const std::string& name, WallTime due, WallTime now) const;
   void store(const std::string& id, const std::optional<StoredWakeUp>& wake_up);
 
   Rows rows_;

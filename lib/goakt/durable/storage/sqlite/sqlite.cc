@@ -3,6 +3,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/sqlite/internal/database.h"
 #include "goakt/durable/storage/sqlite/internal/events.h"
@@ -42,7 +43,8 @@ std::int64_t stored_time(Duration delay = {}) {
   return time_after(SystemClock::instance().wall(), delay).time_since_epoch().count();
 }
 
-void apply_effect(Database& db, Messages& messages, const std::string& id, const Effect& effect) {
+void apply_effect(Database& db, Messages& messages, const std::string& id, const NetEffect& net) {
+  const Effect& effect = *net.effect;
   switch (effect.op) {
     case Effect::Op::send:
       return messages.send(effect);
@@ -55,7 +57,7 @@ void apply_effect(Database& db, Messages& messages, const std::string& id, const
       return messages.forget(id, effect);
     case Effect::Op::remind:
     case Effect::Op::remind_at:
-      return messages.remind(id, effect);
+      return messages.remind(id, effect, net.replaces);
     case Effect::Op::event:
       return Events(db).add(id, effect, stored_time());
     case Effect::Op::reply:
@@ -64,18 +66,16 @@ void apply_effect(Database& db, Messages& messages, const std::string& id, const
              Blob{effect.body});
       return;
     case Effect::Op::release:
-      // No activation sees the version that the release itself has written.
       db.run(
-          "INSERT OR REPLACE INTO tombstones "
-          "SELECT id, created, ? FROM actors WHERE id = ? AND type = '' AND version > 1",
-          stored_time(kTombstoneTime), id);
-      db.run("DELETE FROM actors WHERE id = ? AND type = ''", id);
+          "losses.add_tombstone",
+          id, stored_time(kTombstoneTime));
+      db.run("actors.release", id);
       return;
   }
 }
 
 bool has_version(Database& db, const std::string& id, Uuid token, std::int64_t version) {
-  return db.number("SELECT 1 FROM actors WHERE id = ? AND token = ? AND version = ?", id,
+  return db.number("actors.has_version", id,
                    token.to_string(), version) != 0;
 }
 
@@ -84,16 +84,13 @@ tl::unexpected<Refusal> refuse_request(Database& db, const std::string& id, std:
                                        std::int64_t seen) {
   const bool is_lost =
       db.number(
-          "SELECT coalesce((SELECT version < ?3 FROM actors WHERE id = ?1 AND created = ?2), "
-          "?3 > 0 AND ?2 > forgotten AND NOT EXISTS (SELECT 1 FROM tombstones WHERE id = ?1 AND "
-          "created = ?2)) "
-          "FROM meta",
+          "losses.is_lost",
           id, created, seen) != 0;
   return tl::unexpected(is_lost ? Refusal::lost : Refusal::fenced);
 }
 
 void record_loss(Database& db, const std::string& id, std::int64_t seen) {
-  db.run("INSERT OR IGNORE INTO losses VALUES (?, ?, ?)", id, seen, stored_time());
+  db.run("losses.record", id, seen, stored_time());
 }
 
 // Writes the version and the state, if the row has the token and the version before.
@@ -101,21 +98,16 @@ bool update_row(Database& db, const Save& save) {
   const std::string token = save.token.to_string();
   if (!save.state)
     return db.run(
-               "UPDATE actors SET version = ?3 WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
+               "actors.write_version",
                save.id, token, save.version) != 0;
   const auto update = [&, digest = save.indexed.digest()](const char* sql) {
     return db.run(sql, save.id, token, save.version, Blob{save.state->bytes}, save.state->type,
                   save.indexed.stamp, digest) != 0;
   };
-  // SQLite rewrites the index `stamps` if a statement sets one of its columns, even to the same
-  // value. So each of these statements sets no more than has changed.
-  if (update("UPDATE actors SET version = ?3, state_version = ?3, state = ?4 WHERE id = ?1 "
-             "AND token = ?2 AND version = ?3 - 1 AND type = ?5 AND stamp = ?6 AND digest = ?7"))
+  if (update("actors.write_state"))
     return true;
-  if (!update("UPDATE actors SET version = ?3, state_version = ?3, state = ?4, digest = ?7 "
-              "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1 AND type = ?5 AND stamp = ?6") &&
-      !update("UPDATE actors SET version = ?3, state_version = ?3, state = ?4, type = ?5, "
-              "stamp = ?6, digest = ?7 WHERE id = ?1 AND token = ?2 AND version = ?3 - 1"))
+  if (!update("actors.write_state_and_digest") &&
+      !update("actors.write_all"))
     return false;
   write_entries(db, save.id, save.indexed.entries);
   return true;
@@ -123,7 +115,7 @@ bool update_row(Database& db, const Save& save) {
 
 Saved save_one(Database& db, Messages& messages, const Save& save) {
   if (update_row(db, save)) {
-    for (const Effect& effect : save.effects) apply_effect(db, messages, save.id, effect);
+    for (const NetEffect& effect : net_effects(save.effects)) apply_effect(db, messages, save.id, effect);
   } else if (!has_version(db, save.id, save.token, save.version)) {
     const auto refusal = refuse_request(db, save.id, save.created, save.version - 1);
     if (refusal.value() == Refusal::lost) record_loss(db, save.id, save.version - 1);
@@ -132,11 +124,22 @@ Saved save_one(Database& db, Messages& messages, const Save& save) {
   return {};
 }
 
-Verified verify_one(Database& db, const Verify& verify) {
+// `bytes` counts the response to the batch.
+Verified verify_one(Database& db, const Verify& verify, std::size_t& bytes) {
   if (!has_version(db, verify.id, verify.token, verify.version))
     return refuse_request(db, verify.id, verify.created, verify.version);
   if (verify.limit == 0) return {};
-  return Messages(db).fetch(verify);
+  if (bytes >= kMaxResponseBytes) return tl::unexpected(Refusal::deferred);
+  std::vector<DueMessage> due = Messages(db).fetch(verify);
+  for (const DueMessage& message : due) bytes += message.body.size();
+  return due;
+}
+
+std::size_t size_of_response(const Loaded& row) {
+  std::size_t bytes = row.state.bytes.size() + row.waiting.size() * sizeof(WaitingMessage);
+  for (const std::string& key : row.keys) bytes += sizeof(key) + key.size();
+  for (const StoredReminder& reminder : row.reminders) bytes += sizeof(reminder) + reminder.name.size() + reminder.schedule.size();
+  return bytes;
 }
 
 void read_keys(Database& db, std::string_view id, std::size_t limit, Loaded& loaded) {
@@ -155,13 +158,11 @@ Found look_up_one(Database& db, const Lookup& lookup) {
 
 void remove_expired_tombstones(Database& db) {
   std::int64_t newest = 0;
-  for (auto row = db.query("DELETE FROM tombstones WHERE rowid IN "
-                           "(SELECT rowid FROM tombstones WHERE expires <= ? ORDER BY expires "
-                           "LIMIT ?) RETURNING created",
+  for (auto row = db.query("losses.expire_tombstones",
                            stored_time(), kMaxExpired);
        row.next();)
     newest = std::max(newest, row.number(0));
-  db.run("UPDATE meta SET forgotten = ?1 WHERE forgotten < ?1", newest);
+  db.run("losses.forget_rows_until", newest);
 }
 
 Status await_migration(Store& store, TimePoint deadline) {
@@ -180,22 +181,28 @@ class FileConnection final : public Connection {
   Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
     return write<std::vector<Loaded>>([&](Database& db) {
       std::vector<Loaded> rows;
+std::size_t bytes = 0;
       for (const std::string_view id : ids) {
+        if (bytes >= kMaxResponseBytes) {
+          rows.emplace_back().is_deferred = true;
+          continue;
+        }
         const Uuid token = Uuid::random();
         db.run(
-            "INSERT INTO actors (id, token, created) VALUES (?1, ?2, ?3) "
-            "ON CONFLICT DO UPDATE SET token = ?2",
+            "actors.fence",
             id, token.to_string(), stored_time());
-        auto row = db.query("SELECT version, type, state, created FROM actors WHERE id = ?", id);
+        auto row = db.query("actors.read", id);
         if (!row.next()) continue;
         rows.push_back({.token = token,
                         .version = row.number(0),
                         .state = {row.bytes(1), row.bytes(2)},
                         .created = row.number(3),
                         .reminders = Messages(db).reminders_of(id),
-                        .now = SystemClock::instance().wall()});
+                        .now = SystemClock::instance().wall(),
+.has_due_messages = Messages(db).outlook_of(std::string(id)).has_due});
         read_keys(db, id, store_->options.max_loaded_keys, rows.back());
         if (Expiry::is_due(rows.back())) rows.back().waiting = Messages(db).waiting_for(id);
+ bytes += size_of_response(rows.back());
       }
       return rows;
     });
@@ -215,8 +222,9 @@ class FileConnection final : public Connection {
     std::vector<const Verify*> lost;
     auto results = read<std::vector<Verified>>([&](Database& db) {
       std::vector<Verified> all;
+ std::size_t bytes = 0;
       for (const Verify* request : verifies) {
-        all.push_back(verify_one(db, *request));
+        all.push_back(verify_one(db, *request, bytes));
         if (!all.back() && all.back().error() == Refusal::lost) lost.push_back(request);
       }
       return all;
@@ -250,7 +258,7 @@ class FileConnection final : public Connection {
     GOAKT_TRY(const bool has_work, read<bool>([&](Database& db) {
                 return Messages(db).has_due_wake_up(poll) ||
                        db.number("SELECT 1 FROM replies WHERE expires <= ?", stored_time()) != 0 ||
-                       db.number("SELECT 1 FROM tombstones WHERE expires <= ?", stored_time()) !=
+                       db.number("losses.has_expired_tombstone", stored_time()) !=
                            0 ||
                        last_expired(db, 1) != 0;
               }));
@@ -313,17 +321,17 @@ class FileConnection final : public Connection {
   }
 
   Result<std::int64_t> acknowledge_losses() override {
-    return write<std::int64_t>([](Database& db) { return db.run("DELETE FROM losses"); });
+    return write<std::int64_t>([](Database& db) { return db.run("losses.acknowledge"); });
   }
 
   Result<Backlog> backlog() override {
     return read<Backlog>([&](Database& db) {
       Backlog backlog = Messages(db).backlog();
       backlog.event_retention = store_->options.event_retention;
-      backlog.lost_actors =
-          db.number("SELECT count(*) FROM (SELECT 1 FROM losses LIMIT ?)", Backlog::kMaxRows);
-      if (auto row = db.query("SELECT min(id) FROM losses"); row.next())
-        backlog.first_lost = row.bytes(0);
+if (auto row = db.query("losses.summary", Backlog::kMaxRows); row.next()) {
+backlog.lost_actors = row.number(0);
+backlog.first_lost = row.bytes(1);
+}
       return backlog;
     });
   }

@@ -1,16 +1,116 @@
-#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
-
-#include <utility>
 
 namespace goakt::storage::postgres {
 
 namespace {
 
 tl::unexpected<Refusal> refusal_named(std::string_view name) {
-  return tl::unexpected(name == "lost"     ? Refusal::lost
-                        : name == "locked" ? Refusal::locked
-                                           : Refusal::fenced);
+  return tl::unexpected(name == "lost"       ? Refusal::lost
+                        : name == "locked"   ? Refusal::locked
+                        : name == "deferred" ? Refusal::deferred
+                                             : Refusal::fenced);
+}
+
+// Sorts the effects of a save into the last fields of the type `actor_save`; see save.sql.
+class EffectFields {
+ public:
+  void add(const Effect& effect, bool replaces) {
+    using Op = Effect::Op;
+    const Parameter key = text(effect.key), number = bigint(effect.number);
+    Record record;
+    const auto with_body = [&]() -> Record& { return record.add(key).add_bytes(Type::bytea, effect.body); };
+    switch (effect.op) {
+      case Op::done:
+        return handled_.add(record.add(number).add_null(Type::text).add(boolean(false)).finish());
+      case Op::fail:
+      case Op::give_up:
+        return handled_.add(record.add(number).add(key).add(boolean(effect.op == Op::give_up)).finish());
+      case Op::forget:
+        return cancelled_.add(key);
+      case Op::remind:
+        with_body().add(text(effect.schedule)).add(number).add_null(Type::bigint);
+        return reminders_.add(record.add(boolean(replaces)).finish());
+      case Op::remind_at:
+        with_body().add(text(effect.schedule)).add_null(Type::bigint).add(number);
+        return reminders_.add(record.add(boolean(replaces)).finish());
+      case Op::send:
+        return sends_.add(with_body().add(number).finish());
+      case Op::event:
+        return events_.add(with_body().add(number).finish());
+      case Op::reply:
+        return replies_.add(with_body().add(number).finish());
+      case Op::release:
+        releases_ = true;
+    }
+  }
+
+  void append_to(Record& save) && {
+    for (Array* array : {&handled_, &cancelled_, &reminders_, &sends_, &events_, &replies_}) {
+      if (array->empty())
+        save.add_null(array == &cancelled_ ? Type::text_array : Type::inferred);
+      else
+        save.add(std::move(*array).finish());
+    }
+    if (releases_)
+      save.add(in_milliseconds(kTombstoneTime));
+    else
+      save.add_null(Type::bigint);
+  }
+
+ private:
+  Array handled_{Type::inferred};
+  Array cancelled_{Type::text};
+  Array reminders_{Type::inferred};
+  Array sends_{Type::inferred};
+  Array events_{Type::inferred};
+  Array replies_{Type::inferred};
+  bool releases_ = false;
+};
+
+// Returns the fields with which the types `actor_save` and `actor_check` begin.
+Record fields_of_activation(const auto& request) {
+  Record record;
+  record.add(text(request.id)).add(uuid(request.token));
+  record.add(bigint(request.created)).add(bigint(request.version));
+  return record;
+}
+
+Parameter actor_save(const Save& save) {
+  Record record = fields_of_activation(save);
+  if (save.state) {
+    record.add(text(save.state->type)).add_bytes(Type::bytea, save.state->bytes);
+    record.add(text(save.indexed.stamp)).add(bigint(save.indexed.digest()));
+  } else {
+    record.add_null(Type::text).add_null(Type::bytea).add_null(Type::text).add_null(Type::bigint);
+  }
+  EffectFields effects;
+  for (const NetEffect& net : net_effects(save.effects)) effects.add(*net.effect, net.replaces);
+  std::move(effects).append_to(record);
+  return record.finish();
+}
+
+// Reads a row of the type `loaded_part`; see load.sql.
+void add_loaded_part(const Table& rows, int i, std::size_t max_keys, Loaded& actor) {
+  constexpr int kName = 1, kData = 2, kNumber = 3, kCreated = 4, kSchedule = 5, kDue = 6, kFlag = 7;
+  const std::string_view part = rows.bytes(i, 0);
+  std::string name = rows.text(i, kName);
+  const bool flag = rows.number(i, kFlag) != 0;
+  if (part == "state") {
+    actor.version = rows.number(i, kNumber);
+    actor.state = {std::move(name), std::string(rows.bytes(i, kData))};
+    actor.created = rows.number(i, kCreated);
+    actor.has_due_messages = flag;
+    actor.is_deferred = false;
+  } else if (part == "reminder") {
+    actor.reminders.push_back({std::move(name), rows.time(i, kDue), rows.text(i, kSchedule), flag});
+  } else if (part == "waiting") {
+    actor.waiting.push_back({rows.number(i, kNumber), std::move(name), rows.time(i, kDue), flag});
+  } else if (actor.keys.size() < max_keys) {
+    actor.keys.push_back(std::move(name));
+  } else {
+    actor.has_more_keys = true;
+  }
 }
 
 }  // namespace
@@ -19,52 +119,42 @@ Result<std::vector<Loaded>> ServerConnection::load(std::span<const std::string_v
   Array array(Type::text);
   for (const std::string_view id : ids) array.add(text(id));
   const Parameter names = std::move(array).finish();
-  const TimePoint end = deadline();
-  GOAKT_TRY(const Table tokens,
-            execute_until(end, "SELECT *, now() FROM {schema}.fence($1, $2)", names));
-  const Result<Table> rows =
-      execute_until(end, "SELECT * FROM {schema}.read($1, $2, $3, $4)", names,
-                    row_limit(options_.max_loaded_keys + 1), row_limit(kMaxLoadedReminders + 1));
-  if (!rows) return failure_after_fence(rows.error());
+  std::vector<Result<Table>> results = execute_all(
+      deadline(), statement(Access::write, "SELECT * FROM {schema}.fence($1, $2)", names),
+      statement(Access::read, "SELECT * FROM {schema}.read_actors($1, $2, $3, $4, $5, $6)", names,
+                row_limit(options_.max_loaded_keys + 1), row_limit(kMaxLoadedReminders + 1),
+                row_limit(WaitingMessage::kMaxLoaded), row_limit(kMaxResponseBytes)));
+  GOAKT_TRY(const Table tokens, std::move(results[0]));
+  const Result<Table>& rows = results[1];
+  // The new tokens are committed, so this is not a request of which nothing was applied.
+  if (!rows)
+    return fail(is_rejection(rows.error()) ? rows.error().code() : ErrorCode::state_outcome_unknown,
+                rows.error().message());
   GOAKT_CHECK(check_rows(tokens, ids.size()));
   std::vector<Loaded> loaded;
   for (int i = 0; i < tokens.rows(); ++i)
-    loaded.push_back(
-        {.token = tokens.uuid(i, 0), .now = tokens.time(i, 1), .is_locked = tokens.is_null(i, 0)});
+    loaded.push_back({.token = tokens.uuid(i, 0), .now = tokens.time(i, 1),
+                      .is_locked = tokens.is_null(i, 0), .is_deferred = true});
+  std::size_t begun = 0;
   for (int i = 0; i < rows->rows(); ++i) {
-    Loaded& actor = loaded.at(static_cast<std::size_t>(rows->number(i, 0)));
-    if (rows->is_null(i, 5)) {
-      actor.version = rows->number(i, 1);
-      actor.state = {rows->text(i, 2), std::string(rows->bytes(i, 3))};
-      actor.created = rows->number(i, 4);
-    } else if (!rows->is_null(i, 6)) {
-      actor.reminders.push_back(
-          {rows->text(i, 5), rows->time(i, 6), rows->text(i, 2), rows->number(i, 7) != 0});
-    } else if (actor.keys.size() < options_.max_loaded_keys) {
-      actor.keys.push_back(rows->text(i, 5));
-    } else {
-      actor.has_more_keys = true;
-    }
+    if (rows->bytes(i, 0) == "state") ++begun;
+    add_loaded_part(*rows, i, options_.max_loaded_keys, loaded.at(begun - 1));
   }
-  if (Status read = read_waiting(ids, loaded, end); !read) return failure_after_fence(read.error());
   return loaded;
 }
 
 Result<std::vector<Saved>> ServerConnection::save(std::span<const Save* const> saves) {
   const auto send = [&, end = deadline()](const char* sql) {
-    SaveColumns columns;
-    for (const Save* request : saves) columns.add(*request);
-    return execute_with(end, sql, std::move(columns.index), std::move(columns.ids).finish(),
-                        std::move(columns.tokens).finish(), std::move(columns.ops).finish(),
-                        std::move(columns.keys).finish(), std::move(columns.numbers).finish(),
-                        std::move(columns.bodies).finish(), std::move(columns.creations).finish());
+    Array requests(Type::inferred), entries(Type::inferred);
+    for (const Save* request : saves) {
+      requests.add(actor_save(*request));
+      if (request->state) add_entries(entries, request->id, request->indexed);
+    }
+    return execute_until(end, sql, std::move(requests).finish(), std::move(entries).finish());
   };
-  Result<Table> result =
-      send("SELECT * FROM {schema}.save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)");
+  Result<Table> result = send("SELECT * FROM {schema}.save($1, $2, $3)");
   if (!result && is_lock_timeout(result.error()) && saves.size() > 1)
-    result = send(
-        "SELECT * FROM {schema}.save_each($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
-        "$13)");
+    result = send("SELECT * FROM {schema}.save_each($1, $2, $3)");
   GOAKT_TRY(const Table rows, std::move(result));
   GOAKT_CHECK(check_rows(rows, saves.size()));
   std::vector<Saved> saved;
@@ -74,70 +164,32 @@ Result<std::vector<Saved>> ServerConnection::save(std::span<const Save* const> s
 }
 
 Result<std::vector<Verified>> ServerConnection::verify(std::span<const Verify* const> verifies) {
-  Array ids(Type::text), tokens(Type::uuid), versions(Type::bigint), reminder_limits(Type::bigint),
-      limits(Type::bigint), creations(Type::bigint);
-  for (const Verify* request : verifies) {
-    ids.add(text(request->id));
-    tokens.add(uuid(request->token));
-    versions.add(bigint(request->version));
-    reminder_limits.add(row_limit(request->limit));
-    limits.add(row_limit(request->only_reminders ? 0 : request->limit));
-    creations.add(bigint(request->created));
-  }
-  GOAKT_TRY(
-      const Table rows,
-      execute("SELECT *, now() FROM {schema}.verify($1, $2, $3, $4, $5, $6, $7, $8)",
-              std::move(ids).finish(), std::move(tokens).finish(), std::move(versions).finish(),
-              std::move(reminder_limits).finish(), std::move(limits).finish(),
-              std::move(creations).finish(), row_limit(kMaxFetchedBytes)));
-  std::vector<Verified> results(verifies.size(), tl::unexpected(Refusal::fenced));
+  Array checks(Type::inferred);
+  for (const Verify* request : verifies)
+    checks.add(fields_of_activation(*request).add(row_limit(request->limit))
+                   .add(row_limit(request->only_reminders ? 0 : request->limit)).finish());
+  // It may be cancelled although it records losses, because its retry would record them again.
+  GOAKT_TRY(const Table rows,
+            execute_read("SELECT * FROM {schema}.verify($1, $2, $3, $4)", std::move(checks).finish(),
+                         row_limit(kMaxFetchedBytes), row_limit(kMaxResponseBytes)));
+  constexpr int kVerdict = 5, kTime = 6;
+  std::vector<Verified> results;
+  std::vector<DueMessage> due;
   for (int i = 0; i < rows.rows(); ++i) {
-    Verified& due = results.at(static_cast<std::size_t>(rows.number(i, 5)));
-    if (!rows.is_null(i, 6))
-      due = refusal_named(rows.bytes(i, 6));
-    else if (!due)
-      due.emplace();
-    if (!rows.is_null(i, 0)) due->emplace_back(message_of(rows, i)).fetched_at = rows.time(i, 7);
+    if (!rows.is_null(i, 0))
+      due.emplace_back(message_of(rows, i)).fetched_at = rows.time(i, kTime);
+    else if (rows.is_null(i, kVerdict))
+      results.emplace_back(std::exchange(due, {}));
+    else
+      results.emplace_back(refusal_named(rows.bytes(i, kVerdict)));
   }
+  if (results.size() != verifies.size()) return wrong_number_of_rows();
   return results;
 }
 
 Result<std::int64_t> ServerConnection::acknowledge_losses() {
-  GOAKT_TRY(const Table row, execute(R"(
-      WITH deleted AS (DELETE FROM {schema}.losses WHERE {schema}.guard($1) RETURNING id)
-      SELECT count(*) FROM deleted)"));
+  GOAKT_TRY(const Table row, execute("SELECT * FROM {schema}.acknowledge_losses($1)"));
   return row.number(0, 0);
-}
-
-// The new tokens are committed, so this is not a request of which nothing was applied.
-tl::unexpected<Error> ServerConnection::failure_after_fence(const Error& error) {
-  return fail(is_rejection(error) ? error.code() : ErrorCode::state_outcome_unknown,
-              error.message());
-}
-
-// Sets Loaded::waiting. Only a batch with an expiring state needs a request for that.
-Status ServerConnection::read_waiting(std::span<const std::string_view> ids,
-                                      std::vector<Loaded>& loaded, TimePoint end) {
-  Array names(Type::text);
-  std::vector<Loaded*> expiring;
-  for (std::size_t i = 0; i < ids.size(); ++i) {
-    if (!Expiry::is_due(loaded[i])) continue;
-    names.add(text(ids[i]));
-    expiring.push_back(&loaded[i]);
-  }
-  if (expiring.empty()) return {};
-  GOAKT_TRY(const Table rows,
-            execute_until(end, R"(
-      SELECT place - 1, waiting.* FROM unnest($2::text[]) WITH ORDINALITY actors (actor, place),
-        LATERAL (SELECT n, name, due, attempts FROM {schema}.messages
-          WHERE id = actor AND NOT dead ORDER BY n LIMIT $3) waiting
-      WHERE {schema}.guard($1))",
-                          std::move(names).finish(), row_limit(WaitingMessage::kMaxLoaded)));
-  for (int i = 0; i < rows.rows(); ++i)
-    expiring.at(static_cast<std::size_t>(rows.number(i, 0)))
-        ->waiting.push_back(
-            {rows.number(i, 1), rows.text(i, 2), rows.time(i, 3), rows.number(i, 4) != 0});
-  return {};
 }
 
 }  // namespace goakt::storage::postgres

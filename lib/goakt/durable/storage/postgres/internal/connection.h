@@ -2,7 +2,6 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/durable/storage/engine.h"
-#include "goakt/durable/storage/postgres/internal/columns.h"
 #include "goakt/durable/storage/postgres/internal/session_pool.h"
 #include "goakt/durable/storage/postgres/internal/store.h"
 
@@ -68,10 +67,8 @@ class ServerConnection final : public Connection {
   Result<bool> replace_catalog(std::string_view expected, std::string_view replacement) override;
 
  private:
-  // actors.cc
-  static tl::unexpected<Error> failure_after_fence(const Error& error);
-  Status read_waiting(std::span<const std::string_view> ids, std::vector<Loaded>& loaded,
-                      TimePoint end);
+  // indexes.cc
+  static void add_entries(Array& entries, std::string_view id, const Indexed& indexed);
 
   // messages.cc
   Result<std::int64_t> passed_position(const Poll& poll);
@@ -97,15 +94,6 @@ class ServerConnection final : public Connection {
   template <class... Parameters>
   Result<Table> execute(const char* sql, Parameters... parameters) {
     return execute_until(deadline(), sql, std::move(parameters)...);
-  }
-
-  // The columns follow the other parameters.
-  template <class... Parameters>
-  Result<Table> execute_with(TimePoint end, const char* sql, IndexColumns index,
-                             Parameters... parameters) {
-    return execute_until(end, sql, std::move(parameters)..., std::move(index.stamps).finish(),
-                         std::move(index.digests).finish(), std::move(index.owners).finish(),
-                         std::move(index.fields).finish(), std::move(index.values).finish());
   }
 
   template <class... Parameters>

@@ -60,6 +60,11 @@ Result<std::vector<StaleRow>> ServerConnection::list_stale(const StaleQuery& que
   return stale;
 }
 
+void ServerConnection::add_entries(Array& entries, std::string_view id, const Indexed& indexed) {
+  for (const IndexEntry& entry : indexed.entries)
+    entries.add(Record().add(text(id)).add(text(entry.field)).add(bytea(entry.value)).finish());
+}
+
 Result<std::int64_t> ServerConnection::reindex(std::span<const Reindex> rows) {
   Array states(Type::inferred), entries(Type::inferred);
   for (const Reindex& row : rows) {
@@ -67,8 +72,7 @@ Result<std::int64_t> ServerConnection::reindex(std::span<const Reindex> rows) {
     Record state;
     state.add(id).add(bigint(row.created)).add(bigint(row.version));
     states.add(state.add(text(row.indexed.stamp)).add(bigint(row.indexed.digest())).finish());
-    for (const IndexEntry& entry : row.indexed.entries)
-      entries.add(Record().add(id).add(text(entry.field)).add(bytea(entry.value)).finish());
+    add_entries(entries, row.id, row.indexed);
   }
   GOAKT_TRY(const Table written, execute("SELECT {schema}.reindex($1, $2, $3)",
                                          std::move(states).finish(), std::move(entries).finish()));

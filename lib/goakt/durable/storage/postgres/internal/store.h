@@ -57,6 +57,17 @@ class Store {
     return id_;
   }
 
+  // Where the next poll begins to read; see bookmarks.sql. Any that a poll has returned will do.
+  Parameter bookmark() const {
+    MutexLock lock(mutex_);
+    return {Type::text, bookmark_};
+  }
+
+  void keep_bookmark(std::string_view bookmark) {
+    MutexLock lock(mutex_);
+    bookmark_ = bookmark;
+  }
+
  private:
   struct Meta;
 
@@ -72,6 +83,7 @@ class Store {
   std::atomic<std::int64_t> found_version_ = 0;
   mutable Mutex mutex_;
   Uuid id_ GOAKT_GUARDED_BY(mutex_);
+  std::string bookmark_ GOAKT_GUARDED_BY(mutex_);
   Migrator migrator_;
 };
 

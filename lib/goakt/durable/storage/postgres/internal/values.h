@@ -52,6 +52,8 @@ class Array {
 
   void add(const Parameter& element) { add_bytes(element.bytes); }
 
+  bool empty() const { return size_ == 0; }
+
   void add_bytes(std::string_view bytes);
   void add_null();
   Parameter finish() &&;

@@ -11,23 +11,35 @@ CREATE TABLE meta (
   store uuid PRIMARY KEY,
   layout int,
   oldest_version int NOT NULL DEFAULT 6,
-  system text NOT NULL DEFAULT '',
-  forgotten bigint NOT NULL DEFAULT 0
+  system text NOT NULL DEFAULT ''
 );
 
+-- Where the scans of an actor's queues begin; see functions/fronts.sql.
+CREATE TYPE queue_fronts AS (
+  version bigint,    -- of the save that has moved them last
+  sent bigint,       -- No message in the queue 'sent' has, or will get, a lower number.
+  due timestamptz,   -- No reminder and no retry has an earlier place.
+  wake_up bigint,    -- Wake-ups with lower numbers, if any, are left to the polls.
+  drawn bigint,      -- The message numbers up to this one were drawn ...
+  drawn_before xid8  -- ... by transactions with lower ids than this one.
+);
+
+-- One row for each actor that has a state or is active. The free space keeps its updates heap-only.
 CREATE TABLE actors (
-  id text COLLATE "C" PRIMARY KEY,
-  token uuid,
-  version bigint DEFAULT 0,
-  type text DEFAULT '',
+  id text COLLATE "C" PRIMARY KEY,             -- KIND/NAME
+  token uuid,                                  -- of the last load
+  version bigint DEFAULT 0,                    -- of the last save
+  type text DEFAULT '',                        -- of the state; empty if there is none
   state bytea DEFAULT '',
-  created bigint NOT NULL DEFAULT 0,
-  stamp text COLLATE "C" NOT NULL DEFAULT '',
-  digest bigint NOT NULL DEFAULT 0,
-  state_version bigint NOT NULL DEFAULT 0,
-  has_new_digest bool
+  created bigint NOT NULL DEFAULT 0,           -- distinguishes the row from earlier ones of the actor
+  stamp text COLLATE "C" NOT NULL DEFAULT '',  -- the indexed fields
+  digest bigint NOT NULL DEFAULT 0,            -- of the index entries
+  state_version bigint NOT NULL DEFAULT 0,     -- of the last save with a state
+  has_new_digest bool,                         -- tells a save what it has replaced, which RETURNING cannot
+  fronts queue_fronts
 ) WITH (fillfactor = 70);
 
+-- The rows that were recently removed from `actors`, and whose absence is therefore no loss.
 CREATE TABLE tombstones (
   id text COLLATE "C",
   created bigint,
@@ -36,41 +48,64 @@ CREATE TABLE tombstones (
 );
 CREATE INDEX tombstones_expires_idx ON tombstones (expires);
 
+-- The greatest `created` of the tombstones that have expired. Only the last row counts.
+CREATE TABLE expired_tombstones (created bigint PRIMARY KEY);
+
+-- The actors of which the database has lost a commit, until an operator acknowledges that.
 CREATE TABLE losses (
   id text COLLATE "C" PRIMARY KEY,
   version bigint,
   at timestamptz
 );
 
+-- The durable messages and reminders that have not been handled.
 CREATE TABLE messages (
-  id text COLLATE "C",
-  n bigserial,
-  name text COLLATE "C",
+  id text COLLATE "C",               -- of the receiver
+  number bigserial,
+  name text COLLATE "C",             -- of a reminder; NULL for a message that was sent
   body bytea,
   due timestamptz,
-  attempts int DEFAULT 0,
-  error text,
-  schedule text,
-  dead bool NOT NULL DEFAULT false,
-  PRIMARY KEY (id, n)
-);
-CREATE INDEX reminders ON messages (id COLLATE "POSIX", name) WHERE name IS NOT NULL;
-CREATE INDEX reminder_queue ON messages (id COLLATE "POSIX", due, n) WHERE name IS NOT NULL AND attempts = 0;
-CREATE INDEX sent_queue ON messages (id COLLATE "POSIX", n) WHERE name IS NULL AND attempts = 0;
-CREATE INDEX retry_queue ON messages (id COLLATE "POSIX", due, n) WHERE attempts > 0 AND NOT dead;
-CREATE INDEX dead_letters ON messages (id, n) WHERE dead;
+  postponed_to timestamptz,          -- overrides `due`, and is in no index
+  attempts int DEFAULT 0,            -- that have failed
+  error text,                        -- of the last attempt
+  schedule text,                     -- of a recurring reminder
+  dead bool NOT NULL DEFAULT false,  -- It is a dead letter.
+  PRIMARY KEY (id, number)
+) WITH (fillfactor = 80);
 
+-- Each message is in one of four queues of its receiver, which are ordered by place and number. The
+-- place is the due time before any postponement. All sent messages have the same place, so that they
+-- keep their order if the clock steps back. The indexes repeat the expressions of the view.
+CREATE VIEW queued_messages AS
+  SELECT id, number, name, body, schedule, attempts, error, dead, ctid AS address,
+    coalesce(postponed_to, due) AS due,
+    CASE WHEN dead THEN 'dead letters' WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END AS queue,
+    CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END AS place
+  FROM messages;
+CREATE INDEX queues ON messages (id,
+  (CASE WHEN dead THEN 'dead letters' WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END),
+  (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END), number);
+CREATE INDEX reminders ON messages (id, name,
+  (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END))
+  WHERE name IS NOT NULL;
+CREATE INDEX positions ON messages (split_part(id, '/', 1)) WHERE name = '.position';
+CREATE INDEX retries ON messages (due) WHERE attempts > 0 AND NOT dead;
+CREATE INDEX dead_letters ON messages (id, number) WHERE dead;
+
+-- When a poll should look at the messages of an actor; see functions/wake_ups.sql.
 CREATE TABLE wake_ups (
   id text COLLATE "C",
-  n bigint GENERATED ALWAYS AS IDENTITY,
-  kind text COLLATE "C" NOT NULL,
+  number bigint GENERATED ALWAYS AS IDENTITY,
+  kind text COLLATE "C" NOT NULL,           -- of the actor, in lower case
   at timestamptz NOT NULL,
-  is_reminder bool NOT NULL DEFAULT false,
-  was_taken bool NOT NULL DEFAULT false,
-  PRIMARY KEY (id, n)
+  is_reminder bool NOT NULL DEFAULT false,  -- A reminder becomes due at that time.
+  was_taken bool NOT NULL DEFAULT false,    -- A node has tried to wake the actor for its due messages.
+  written_by xid8 DEFAULT pg_current_xact_id(),
+  PRIMARY KEY (id, number)
 ) WITH (autovacuum_vacuum_scale_factor = 0.02);
 CREATE INDEX wake_ups_by_time ON wake_ups (kind, at);
-CREATE INDEX wake_ups_of_reminders ON wake_ups (kind COLLATE "POSIX", at) WHERE is_reminder;
+CREATE INDEX wake_ups_of_reminders ON wake_ups (kind, at, number) WHERE is_reminder;
+CREATE INDEX wake_ups_by_writer ON wake_ups (written_by);
 
 -- The reply to each message with an idempotency key, until the key expires.
 CREATE TABLE replies (

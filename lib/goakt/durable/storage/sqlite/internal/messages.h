@@ -23,7 +23,7 @@ class Messages final : public DueWakeUps {
   // -- Changes, after which the transaction must call update_wake_ups()
 
   void send(const Effect& effect);
-  void remind(const std::string& id, const Effect& effect);
+  void remind(const std::string& id, const Effect& effect, bool replaces);
   void forget(const std::string& id, const Effect& effect);
   void remove(const std::string& id, std::int64_t number);
   void postpone_failed(const std::string& id, const Effect& effect);
@@ -33,6 +33,7 @@ class Messages final : public DueWakeUps {
 
   // -- Reads
 
+  Outlook outlook_of(const std::string& id);
   std::vector<DueMessage> fetch(const Verify& verify);
   std::vector<StoredReminder> reminders_of(std::string_view id);
   std::vector<WaitingMessage> waiting_for(std::string_view id);
@@ -48,7 +49,6 @@ class Messages final : public DueWakeUps {
   bool postpone(const std::string& id) override;
 
   void wake_now(const std::string& id, StoredWakeUp wake_up);
-  Outlook outlook_of(const std::string& id);
   void store(const std::string& id, const std::optional<StoredWakeUp>& wake_up);
 
   Database& db_;

@@ -1,29 +1,82 @@
--- The first half of a load. It returns only tokens, because the server keeps the row locks while it
--- waits to send a large result to a node that hangs. The token of a locked row is NULL.
-CREATE FUNCTION fence(caller text[], ids text[]) RETURNS SETOF uuid AS $$ BEGIN
+-- A load is two transactions, which a node sends in one round trip: `fence`, and then `read_actors`. In
+-- one transaction, the server would keep the row locks while it waits to send a large response to a node
+-- that hangs.
+
+-- Gives each row a new token, which ends earlier activations, and creates it if necessary. Returns the
+-- tokens in order. That of a locked row is NULL; only a load that is alone waits for its row.
+CREATE FUNCTION fence(caller text[], ids text[]) RETURNS TABLE (new_token uuid, at timestamptz) AS $$
+DECLARE
+  actor text;
+  microseconds bigint := extract(epoch FROM now()) * 1000000;
+BEGIN
   PERFORM guard(caller);
-  RETURN QUERY WITH fenced AS (
-    INSERT INTO actors (id, token, created)
-      SELECT i, gen_random_uuid(), (SELECT (extract(epoch FROM now()) * 1000000)::bigint) FROM unnest(ids) i
-      WHERE CASE WHEN (SELECT is_free(xmin, xmax) FROM actors WHERE id = i) IS FALSE
-        THEN lock_row(i, cardinality(ids) = 1) ELSE true END
-      ON CONFLICT (id) DO UPDATE SET token = excluded.token RETURNING id, token)
-    -- A full join cannot be planned as a nested loop, which would take quadratic time.
-    SELECT token FROM unnest(ids) WITH ORDINALITY u (i, o) FULL JOIN fenced ON id = i ORDER BY o;
+  at := now();
+  FOREACH actor IN ARRAY ids LOOP
+    new_token := gen_random_uuid();
+    UPDATE actors SET token = new_token WHERE id = actor AND is_free(xmin, xmax);
+    IF NOT FOUND THEN
+      IF lock_row(actor, waits => cardinality(ids) = 1) THEN
+        INSERT INTO actors (id, token, created) VALUES (actor, new_token, microseconds)
+        ON CONFLICT (id) DO UPDATE SET token = new_token;
+      ELSE
+        new_token := NULL;
+      END IF;
+    END IF;
+    RETURN NEXT;
+  END LOOP;
 END $$ LANGUAGE plpgsql;
 
--- The second half. It needs its own statement, because the first would miss the keys of a save that
--- it has waited for. Returns for each actor a row with its state, one for each key, and one for each
--- reminder. A row that was removed in between had no state.
-CREATE FUNCTION read(caller text[], ids text[], most_keys bigint, most_reminders bigint)
-RETURNS TABLE (request bigint, v bigint, t text, b bytea, c bigint, k text, w timestamptz, d bool) AS $$ BEGIN
+-- A row of the response to a load. Those of each actor begin with its 'state'.
+--
+--   part        name     data      number   other fields
+--   'state'     type     state     version  created; flag: a message is due
+--   'key'       key
+--   'reminder'  name                        schedule; due; flag: it is a dead letter
+--   'waiting'   name               number   due; flag: it has failed
+CREATE TYPE loaded_part AS (
+  part text, name text, data bytea, number bigint, created bigint, schedule text, due timestamptz, flag bool
+);
+
+-- Reads the actors in order, and ends after the one with which the response reaches `most_bytes`. A row
+-- that was removed since the fence had no state.
+CREATE FUNCTION read_actors(caller text[], ids text[], most_keys bigint, most_reminders bigint, most_waiting bigint,
+  most_bytes bigint) RETURNS SETOF loaded_part
+SET enable_sort = off AS $$
+DECLARE
+  row_overhead CONSTANT int := 64;
+  actor text;
+  stored record;
+  fronts queue_fronts;
+  loaded loaded_part;
+  is_expiring bool;
+  waiting bigint;
+BEGIN
   PERFORM guard(caller);
-  RETURN QUERY SELECT o - 1, r.* FROM unnest(ids) WITH ORDINALITY u (i, o), LATERAL (
-    (SELECT version, type, state, created, NULL::text, NULL::timestamptz, NULL::bool
-      FROM actors WHERE id = i LIMIT 1)
-    -- IS TRUE keeps the plan from using the index on `expires`, which has the keys of all actors.
-    UNION ALL (SELECT NULL, NULL, NULL, NULL, key, NULL, NULL
-      FROM replies WHERE id = i AND (expires > now()) IS TRUE LIMIT most_keys)
-    UNION ALL (SELECT NULL, schedule, NULL, NULL, name, due, dead
-      FROM messages WHERE id = i COLLATE "POSIX" AND name IS NOT NULL ORDER BY name LIMIT most_reminders)) r;
+  FOREACH actor IN ARRAY ids LOOP
+    SELECT type, state, version, created, actors.fronts INTO stored FROM actors WHERE id = actor;
+    fronts := or_beginning(stored.fronts);
+    RETURN NEXT ('state', stored.type, stored.state, stored.version, stored.created, NULL, NULL,
+      due_since(actor, fronts) IS NOT NULL)::loaded_part;
+    most_bytes := most_bytes - coalesce(length(stored.state), 0);
+
+    is_expiring := false;
+    FOR loaded IN
+      SELECT 'key', key, NULL::bytea, NULL::bigint, NULL::bigint, NULL, NULL, NULL FROM some_keys(actor, most_keys) keys (key)
+      UNION ALL SELECT 'reminder', name, NULL, NULL, NULL, schedule, due, dead FROM reminders_of(actor, fronts, most_reminders)
+    LOOP
+      RETURN NEXT loaded;
+      most_bytes := most_bytes - row_overhead - length(loaded.name) - coalesce(length(loaded.schedule), 0);
+      -- This is Expiry::is_due() of expiry.h.
+      IF loaded.name = '.expiry' AND (loaded.due <= now() OR loaded.schedule LIKE '% %') THEN is_expiring := true; END IF;
+    END LOOP;
+
+    -- An expiry waits for the work that is owed to the state.
+    IF is_expiring THEN
+      RETURN QUERY SELECT 'waiting', name, NULL::bytea, number, NULL::bigint, NULL, due, attempts > 0
+      FROM queued_messages WHERE id = actor AND NOT dead ORDER BY number LIMIT most_waiting;
+      GET DIAGNOSTICS waiting = ROW_COUNT;
+      most_bytes := most_bytes - waiting * row_overhead;
+    END IF;
+    EXIT WHEN most_bytes <= 0;
+  END LOOP;
 END $$ LANGUAGE plpgsql;

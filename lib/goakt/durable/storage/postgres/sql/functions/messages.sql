@@ -1,32 +1,60 @@
-CREATE FUNCTION retry_message(caller text[], i text, x bigint) RETURNS bool AS $$ BEGIN
+-- How durable messages are sent and settled, and what operators do with them. Receivers fetch them
+-- with verify.sql.
+
+-- Stores the messages in order, and a wake-up for each receiver. A sender only inserts, so it never
+-- waits for a receiver or for another sender.
+CREATE FUNCTION send_messages(sends new_message[]) RETURNS void AS $$ BEGIN
+  INSERT INTO messages (id, body, due) SELECT receiver, body, now() FROM unnest(sends);
+  INSERT INTO wake_ups (id, kind, at, was_taken)
+  SELECT receiver, wake_up_kind(receiver), after(min(lease_ms)), max(lease_ms) > 0
+  FROM unnest(sends) GROUP BY receiver;
+END $$ LANGUAGE plpgsql;
+
+-- Removes a message, or records its failure. The delay of the next attempt doubles up to ten minutes.
+CREATE FUNCTION settle_message(actor text, outcome handled_message) RETURNS void AS $$ BEGIN
+  IF outcome.error IS NULL THEN
+    DELETE FROM messages WHERE id = actor AND number = outcome.number;
+  ELSE
+    UPDATE messages SET attempts = attempts + 1, error = outcome.error, dead = outcome.is_given_up, postponed_to = NULL,
+      due = CASE WHEN outcome.is_given_up THEN now() ELSE after(1000 * least(2 ^ least(attempts, 10), 600)) END
+    WHERE id = actor AND number = outcome.number;
+  END IF;
+END $$ LANGUAGE plpgsql;
+
+-- Makes a message or a dead letter due at once. Returns false if there is none of that number.
+CREATE FUNCTION retry_message(caller text[], actor text, message bigint) RETURNS bool AS $$ BEGIN
   PERFORM guard(caller);
-  UPDATE messages SET due = now(), dead = false WHERE id = i AND n = x;
+  -- The new place may be before the front. The lock keeps saves from passing it until it is visible.
+  UPDATE actors SET fronts = NULL WHERE id = actor;
+  UPDATE messages SET due = now(), postponed_to = NULL, dead = false WHERE id = actor AND number = message;
   IF NOT FOUND THEN RETURN false; END IF;
-  PERFORM rewake(ARRAY[i], ARRAY[now()], NULL, false);
+  INSERT INTO wake_ups (id, kind, at) VALUES (actor, wake_up_kind(actor), now());
   RETURN true;
 END $$ LANGUAGE plpgsql;
 
--- Returns at least one row for each request, which has one limit for reminders and one for the other
--- queues. A sent message is due even if the clock has stepped back, so that no later one overtakes it.
-CREATE FUNCTION verify(caller text[], ids text[], tokens uuid[], versions bigint[], reminder_limits bigint[],
-  limits bigint[], creations bigint[], max_bytes bigint)
-RETURNS TABLE (num bigint, reminder text, message bytea, recurs text, failures int, request bigint,
-  refusal text) AS $$ BEGIN
+-- See MessageQuery in engine.h.
+CREATE TYPE message_query AS (
+  id text, reminder text, reminder_prefix text,
+  only_failed bool, only_sent bool, only_reminders bool, only_dead_letters bool,
+  after_id text, after_number bigint, after_reminder text, most bigint
+);
+
+CREATE TYPE listed_message AS (
+  number bigint, name text, body bytea, schedule text, attempts int, id text, due timestamptz, error text, dead bool
+);
+
+-- Each call is planned anew, because the best index depends on the filters.
+CREATE FUNCTION list_messages(caller text[], wanted message_query) RETURNS SETOF listed_message
+SET plan_cache_mode = force_custom_plan SET enable_bitmapscan = on AS $$ BEGIN
   PERFORM guard(caller);
-  RETURN QUERY SELECT n, name, body, schedule, attempts, o - 1, r
-    FROM (SELECT i, rl, l, o,
-        CASE WHEN (SELECT token = t AND version = v FROM actors WHERE id = i) IS NOT TRUE
-          THEN refuse(i, c, v) END AS r
-      FROM unnest(ids, tokens, versions, reminder_limits, limits, creations)
-        WITH ORDINALITY u (i, t, v, rl, l, c, o)) w
-    LEFT JOIN LATERAL (
-      SELECT *, row_number() OVER so_far AS place, sum(length(body)) OVER so_far - length(body) AS earlier
-      FROM ((SELECT * FROM messages WHERE id = i COLLATE "POSIX"
-          AND name IS NOT NULL AND attempts = 0 AND due <= now() ORDER BY due, n LIMIT rl)
-        UNION ALL (SELECT * FROM messages WHERE id = i COLLATE "POSIX" AND name IS NULL AND attempts = 0
-          ORDER BY n LIMIT l)
-        UNION ALL (SELECT * FROM messages WHERE id = i COLLATE "POSIX"
-          AND attempts > 0 AND NOT dead AND due <= now() ORDER BY due, n LIMIT l)) q
-      WHERE r IS NULL AND rl > 0 WINDOW so_far AS (ROWS UNBOUNDED PRECEDING)) m ON earlier < max_bytes
-    ORDER BY o, place;
+  RETURN QUERY SELECT number, name, body, schedule, attempts, id, due, error, dead FROM queued_messages
+  WHERE (wanted.id = '' OR id = wanted.id)
+    AND (NOT wanted.only_failed OR attempts > 0 AND NOT dead OR dead)
+    AND (NOT wanted.only_dead_letters OR dead)
+    AND CASE WHEN wanted.only_reminders
+      THEN name IS NOT NULL AND (id, name) > (wanted.after_id, wanted.after_reminder)
+        AND (wanted.reminder = '' OR name = wanted.reminder) AND starts_with(name, wanted.reminder_prefix)
+      ELSE (id, number) > (wanted.after_id, wanted.after_number) AND (NOT wanted.only_sent OR name IS NULL) END
+  ORDER BY id, CASE WHEN wanted.only_reminders THEN name END, CASE WHEN NOT wanted.only_reminders THEN number END
+  LIMIT wanted.most;
 END $$ LANGUAGE plpgsql;

@@ -1,42 +1,29 @@
--- Never waits for a row, and writes nothing if there is nothing to do. Times are in milliseconds. An
--- actor is returned twice if another transaction commits a wake-up for it meanwhile.
-CREATE FUNCTION poll(caller text[], kinds text[], most bigint, wake_interval bigint, retention bigint,
-  most_keys bigint) RETURNS TABLE (woken text, is_repeated bool) AS $$
-DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; recorded timestamptz;
-  newest bigint; p bigint; expired bigint; BEGIN
+-- What a poll may remove.
+CREATE TYPE cleanup AS (
+  event_retention_ms bigint,  -- These three are the parameters of `expire_events`.
+  event_max_age_ms bigint,
+  passed_position bigint,
+  most_rows bigint            -- of replies, and of tombstones
+);
+
+-- Each node calls this several times a second. It publishes new events, removes what has expired, and
+-- returns up to `most` actors that have due messages. One is returned twice if another transaction
+-- commits a wake-up for it meanwhile. The last row has only the bookmark for the next call.
+--
+-- A poll never waits for a row, and writes nothing if there is nothing to do.
+CREATE FUNCTION poll(caller text[], kept_bookmark text, kinds text[], most bigint, lease_ms bigint, rules cleanup)
+RETURNS TABLE (actor text, is_repeated bool, next_bookmark text) AS $$
+DECLARE
+  mark bookmark;
+BEGIN
   PERFORM guard(caller);
-  IF (SELECT true FROM events WHERE position IS NULL ORDER BY position, n LIMIT 1)
-     OR (SELECT at < oldest FROM events ORDER BY position LIMIT 1)
-     OR (SELECT min(expires) <= now() FROM tombstones) THEN
-    -- Events get their positions after their commit, from one node at a time. So they become
-    -- visible in the order of the positions.
-    SELECT last_event INTO last FROM meta FOR UPDATE SKIP LOCKED;
-  END IF;
-  IF last IS NOT NULL THEN
-    FOR e IN SELECT ctid FROM events WHERE position IS NULL ORDER BY position, n LIMIT 20000 LOOP
-      last := last + 1;
-      UPDATE events SET position = last WHERE ctid = e;
-    END LOOP;
-    UPDATE meta SET last_event = last WHERE last_event <> last;
-    FOR p, recorded IN SELECT position, at FROM events WHERE position IS NOT NULL
-        ORDER BY position LIMIT 20000 LOOP
-      EXIT WHEN oldest IS NULL OR recorded >= oldest;
-      expired := p;
-    END LOOP;
-    IF expired IS NOT NULL THEN
-      WITH removed AS (DELETE FROM events WHERE position <= expired RETURNING position, id, number, tag)
-      INSERT INTO horizons (id, number, tag) SELECT '', position, tag FROM removed WHERE position = expired
-        UNION ALL (SELECT DISTINCT ON (id) id, number, tag FROM removed WHERE id <> '' ORDER BY id, number DESC)
-        ON CONFLICT (id) DO UPDATE SET number = excluded.number, tag = excluded.tag;
-    END IF;
-    FOR e IN SELECT ctid FROM tombstones WHERE expires <= now() ORDER BY expires LIMIT most_keys LOOP
-      DELETE FROM tombstones WHERE ctid = e RETURNING greatest(created, newest) INTO newest;
-    END LOOP;
-    UPDATE meta SET forgotten = newest WHERE forgotten < newest;
-  END IF;
-  FOR e IN SELECT ctid FROM replies WHERE expires <= now() ORDER BY expires LIMIT most_keys
-      FOR UPDATE SKIP LOCKED LOOP
-    DELETE FROM replies WHERE ctid = e;
-  END LOOP;
-  RETURN QUERY SELECT * FROM take(kinds, most, after(wake_interval));
+  -- This precedes all writes, so that the next poll counts the wake-ups that this one adds as new.
+  mark := advance_bookmark(kept_bookmark);
+  PERFORM publish_events();
+  PERFORM expire_events(rules.event_retention_ms, rules.event_max_age_ms, rules.passed_position);
+  mark.replies := expire_replies(mark.replies, rules.most_rows);
+  mark.tombstones := expire_tombstones(mark.tombstones, rules.most_rows);
+  RETURN QUERY SELECT *, NULL FROM take_due_actors(kinds, mark.wake_ups, most, after(lease_ms));
+  next_bookmark := mark;
+  RETURN NEXT;
 END $$ LANGUAGE plpgsql;

@@ -1,95 +1,131 @@
--- Replaces the wake-ups of these actors with one each, by the rules of wake_up_rules.h. `times` says
--- when their due messages need one, or is NULL if the present one serves, which it does not in a poll.
--- A later time means that the caller takes the wake-up. Returns the actors that have due messages.
+-- An actor with waiting messages has a wake-up, which tells the polls when to look at them. It may be
+-- early, but never late. The rules are those of wake_up_rules.h.
 --
--- Every transaction that changes messages ends with this. It skips the wake-ups that others hold,
--- so an actor has several until the next call. None is lost: a wake-up commits together with the
--- messages that need it, so the statement that deletes it sees them.
-CREATE FUNCTION rewake(ids text[], times timestamptz[], are_reminders bool[], is_poll bool)
-RETURNS TABLE (woken text, is_repeated bool) AS $$ BEGIN
-  RETURN QUERY WITH removed AS (
-    DELETE FROM wake_ups WHERE ctid = ANY (ARRAY(SELECT w.ctid FROM (SELECT DISTINCT unnest(ids) AS i) u,
-      LATERAL (SELECT ctid FROM wake_ups WHERE id = i FOR UPDATE SKIP LOCKED) w))
-    RETURNING id AS i, CASE WHEN NOT is_poll THEN at END AS at, is_reminder, was_taken),
-  merged AS (
-    SELECT i, coalesce(min(at), now()) AS at, min(at) FILTER (WHERE is_reminder) AS reminder_at,
-      bool_or(was_taken) AS was_taken
-    FROM (TABLE removed UNION ALL SELECT *, (t > now()) IS TRUE AND NOT is_poll
-      FROM unnest(ids, times, are_reminders) u (i, t, r)) w GROUP BY i),
-  outlook AS MATERIALIZED (
-    SELECT *, coalesce(
-        (SELECT true FROM messages WHERE id = i COLLATE "POSIX" AND name IS NULL AND attempts = 0
-          ORDER BY n LIMIT 1),
-        (SELECT true FROM messages WHERE id = i COLLATE "POSIX"
-          AND name IS NOT NULL AND attempts = 0 AND due <= now() ORDER BY due LIMIT 1),
-        (SELECT true FROM messages WHERE id = i COLLATE "POSIX" AND attempts > 0 AND NOT dead AND due <= now()
-          ORDER BY due LIMIT 1), false) AS has_due,
-      (SELECT due FROM messages WHERE id = i COLLATE "POSIX"
-        AND name IS NOT NULL AND attempts = 0 AND due > now() ORDER BY due LIMIT 1) AS next_reminder,
-      (SELECT due FROM messages WHERE id = i COLLATE "POSIX" AND attempts > 0 AND NOT dead AND due > now()
-        ORDER BY due LIMIT 1) AS next_retry
-    FROM merged),
-  added AS (
-    INSERT INTO wake_ups (id, kind, at, is_reminder, was_taken)
-    SELECT i, lower(split_part(i, '/', 1)), t, (t = next_reminder OR has_due AND t = reminder_at) IS TRUE,
-      has_due AND (was_taken OR is_poll)
-    FROM outlook, least(CASE WHEN has_due THEN at END, next_reminder, next_retry) t WHERE t IS NOT NULL)
-  SELECT i, was_taken FROM outlook WHERE has_due;
+-- Senders only add wake-ups. The actor's saves and the polls replace those that they can lock with one,
+-- so nobody waits. None is lost: a wake-up commits together with the messages that need it, and whoever
+-- removes one reads the queues afterwards.
+
+CREATE TYPE removed_wake_ups AS (
+  at timestamptz,    -- of the earliest; NULL if there was none
+  is_reminder bool,  -- likewise
+  was_taken bool,    -- any of them
+  last_number bigint
+);
+
+CREATE FUNCTION wake_up_kind(actor text) RETURNS text IMMUTABLE
+  RETURN lower(split_part(actor, '/', 1) COLLATE "C");
+
+-- The caller must go on with `add_next_wake_up`.
+CREATE FUNCTION remove_wake_ups(actor text, fronts queue_fronts, OUT summary removed_wake_ups) AS $$ BEGIN
+  WITH removed AS (
+    DELETE FROM wake_ups WHERE ctid = ANY (ARRAY(
+      SELECT ctid FROM wake_ups WHERE id = actor AND number >= fronts.wake_up
+      ORDER BY number LIMIT 10000 FOR UPDATE SKIP LOCKED))
+    RETURNING at, is_reminder, was_taken, number)
+  SELECT min(at), (min(at) = min(at) FILTER (WHERE is_reminder)) IS TRUE, bool_or(was_taken) IS TRUE, max(number)
+  INTO summary FROM removed;
 END $$ LANGUAGE plpgsql;
 
--- Takes the wake-ups of a poll, in the order of wake_up_rules.h.
-CREATE FUNCTION take(kinds text[], most bigint, lease timestamptz)
-RETURNS TABLE (woken text, is_repeated bool) AS $$
-DECLARE k text; later bigint; share bigint; taken bigint; ids text[]; BEGIN
-  FOR k, later IN SELECT kind, count(*) OVER (ORDER BY due DESC, o DESC)
-      FROM (SELECT lower(name COLLATE "C") AS kind, o FROM unnest(kinds) WITH ORDINALITY u (name, o)) u,
-        LATERAL (SELECT count(*) AS due FROM
-          (SELECT FROM wake_ups WHERE kind = u.kind AND at <= now() ORDER BY at LIMIT most) w) c
-      WHERE due > 0 ORDER BY due, o LOOP
-    share := ceil(most::numeric / later);
-    -- The number of rounds bounds the work if many wake-ups are obsolete.
-    FOR round IN 0..10 LOOP
+-- Adds the wake-up that an actor needs, if any. The last three parameters describe the one for messages
+-- that are due already. Returns true if there are such messages.
+CREATE FUNCTION add_next_wake_up(actor text, fronts queue_fronts, due_at timestamptz, is_for_reminder bool, is_taken bool)
+RETURNS bool AS $$
+DECLARE
+  has_due bool;
+  next_reminder timestamptz;
+  next_retry timestamptz;
+  wake_at timestamptz;
+BEGIN
+  SELECT EXISTS (SELECT FROM head_of_queue(actor, 'sent', fronts, now(), 1)),
+    (SELECT place FROM head_of_queue(actor, 'reminders', fronts, 'infinity', 1)),
+    (SELECT place FROM head_of_queue(actor, 'retries', fronts, 'infinity', 1))
+  INTO has_due, next_reminder, next_retry;
+  IF next_retry <= now() THEN
+    has_due := true;
+    next_retry := next_place(actor, 'retries');
+  END IF;
+  IF next_reminder <= now() THEN
+    PERFORM requeue_postponed(actor, fronts);
+    -- A postponed one that could not be requeued counts as due, because it must not be left behind.
+    has_due := has_due OR EXISTS (SELECT FROM head_of_queue(actor, 'reminders', fronts, now(), 1));
+    next_reminder := next_place(actor, 'reminders');
+  END IF;
+
+  wake_at := least(CASE WHEN has_due THEN due_at END, next_reminder, next_retry);
+  IF wake_at IS NOT NULL THEN
+    INSERT INTO wake_ups (id, kind, at, is_reminder, was_taken)
+    VALUES (actor, wake_up_kind(actor), wake_at,
+      (wake_at = next_reminder OR has_due AND wake_at = due_at AND is_for_reminder) IS TRUE, has_due AND is_taken);
+  END IF;
+  RETURN has_due;
+END $$ LANGUAGE plpgsql;
+
+-- Returns the first place of a queue that is in the future.
+CREATE FUNCTION next_place(actor text, which text) RETURNS timestamptz AS $$ BEGIN
+  RETURN (SELECT place FROM queued_messages WHERE id = actor AND queue = which AND place > now() ORDER BY place LIMIT 1);
+END $$ LANGUAGE plpgsql;
+
+CREATE TYPE due_actor AS (id text, is_repeated bool);
+
+-- Takes wake-ups that the caller has locked. Returns those of their actors that have due messages, for
+-- which no poll returns them again before `lease_end`.
+CREATE FUNCTION take_wake_ups(addresses tid[], lease_end timestamptz) RETURNS SETOF due_actor AS $$
+DECLARE
+  actor due_actor;
+  others removed_wake_ups;
+BEGIN
+  FOR actor IN
+    WITH taken AS (DELETE FROM wake_ups WHERE ctid = ANY (addresses) RETURNING id, was_taken)
+    SELECT id, bool_or(was_taken) FROM taken GROUP BY id
+  LOOP
+    others := remove_wake_ups(actor.id, fronts_of(actor.id));
+    actor.is_repeated := actor.is_repeated OR others.was_taken;
+    -- The fronts are read again, because they may have retreated with one of those wake-ups.
+    IF add_next_wake_up(actor.id, fronts_of(actor.id), lease_end, is_for_reminder => false, is_taken => true) THEN
+      RETURN NEXT actor;
+    END IF;
+  END LOOP;
+END $$ LANGUAGE plpgsql;
+
+-- Returns up to `most` actors of these kinds that have due messages; see Poll in engine.h. The kinds
+-- with the fewest go first, so that the others get what those leave of their shares.
+CREATE FUNCTION take_due_actors(kinds text[], fronts kind_front[], most bigint, lease_end timestamptz)
+RETURNS SETOF due_actor
+SET enable_sort = off SET enable_incremental_sort = off AS $$
+DECLARE
+  turn record;
+  share bigint;
+  taken bigint;
+  addresses tid[];
+BEGIN
+  FOR turn IN
+    SELECT front.kind, front.at AS front, count(*) OVER (ORDER BY due DESC, rank DESC) AS kinds_left
+    FROM unnest(kinds) WITH ORDINALITY wanted (name, rank)
+      JOIN unnest(fronts) front ON front.kind = wake_up_kind(name) AND front.has_due,
+      LATERAL (SELECT count(*) AS due FROM (
+        SELECT FROM wake_ups WHERE kind = front.kind AND at BETWEEN front.at AND now() ORDER BY at LIMIT most) head) counted
+    WHERE due > 0 ORDER BY due, rank
+  LOOP
+    share := ceil(most::numeric / turn.kinds_left);
+    -- Early wake-ups do not count for the share, so the number of rounds bounds the work.
+    FOR round IN 0..10 + 500 / greatest(share, 1) LOOP
       EXIT WHEN share = 0;
       IF round = 0 THEN
-        ids := ARRAY(SELECT id FROM wake_ups WHERE kind = k COLLATE "POSIX" AND is_reminder AND at <= now()
-          ORDER BY at DESC LIMIT share - share / 2 FOR UPDATE SKIP LOCKED);
-        CONTINUE WHEN ids = '{}';
+        -- Half goes to the newest reminders, so that a backlog does not delay them.
+        addresses := ARRAY(
+          SELECT ctid FROM wake_ups WHERE kind = turn.kind AND is_reminder AND at BETWEEN turn.front AND now()
+          ORDER BY at DESC, number DESC LIMIT share - share / 2 FOR UPDATE SKIP LOCKED);
+        CONTINUE WHEN addresses = '{}';
       ELSE
-        ids := ARRAY(SELECT id FROM wake_ups WHERE kind = k AND at <= now()
+        addresses := ARRAY(
+          SELECT ctid FROM wake_ups WHERE kind = turn.kind AND at BETWEEN turn.front AND now()
           ORDER BY at LIMIT share FOR UPDATE SKIP LOCKED);
-        EXIT WHEN ids = '{}';
+        EXIT WHEN addresses = '{}';
       END IF;
-      RETURN QUERY SELECT * FROM rewake(ids, array_fill(lease, ARRAY[cardinality(ids)]), NULL, true);
+      RETURN QUERY SELECT * FROM take_wake_ups(addresses, lease_end);
       GET DIAGNOSTICS taken = ROW_COUNT;
       share := share - taken;
       most := most - taken;
     END LOOP;
-  END LOOP;
-END $$ LANGUAGE plpgsql;
-
--- Counts up to `most` rows of each sort. A row without `kind_at` comes first, and has these numbers.
--- Each kind with wake-ups then has one with the first of them, and with the time at which its oldest
--- message is due.
-CREATE FUNCTION backlog(caller text[], most bigint, most_kinds bigint, most_actors bigint,
-  wake_interval bigint) RETURNS TABLE (first_id text, kind_at timestamptz, oldest timestamptz,
-  failed bigint, dead_letters bigint, lost bigint) AS $$ DECLARE k text := ''; BEGIN
-  PERFORM guard(caller);
-  RETURN QUERY SELECT (SELECT min(id) FROM losses), NULL::timestamptz, NULL::timestamptz,
-    (SELECT count(*) FROM (SELECT FROM messages WHERE attempts > 0 AND NOT dead LIMIT most) f),
-    (SELECT count(*) FROM (SELECT FROM messages WHERE dead LIMIT most) d),
-    (SELECT count(*) FROM (SELECT FROM losses LIMIT most) l);
-  FOR counted IN 1..most_kinds LOOP
-    SELECT kind, id, at INTO k, first_id, kind_at FROM wake_ups WHERE kind > k ORDER BY kind, at LIMIT 1;
-    EXIT WHEN NOT FOUND;
-    SELECT least(now(), min(least(
-        (SELECT due FROM messages WHERE id = i COLLATE "POSIX" AND name IS NULL AND attempts = 0
-          ORDER BY n LIMIT 1),
-        (SELECT due FROM messages WHERE id = i COLLATE "POSIX"
-          AND name IS NOT NULL AND attempts = 0 ORDER BY due LIMIT 1),
-        (SELECT due FROM messages WHERE id = i COLLATE "POSIX" AND attempts > 0 AND NOT dead
-          ORDER BY due LIMIT 1))))
-      INTO oldest FROM (SELECT id AS i FROM wake_ups WHERE kind = k AND at <= after(wake_interval)
-        ORDER BY at LIMIT most_actors) w;
-    RETURN NEXT;
   END LOOP;
 END $$ LANGUAGE plpgsql;

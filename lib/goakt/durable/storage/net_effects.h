@@ -1,0 +1,25 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/durable/storage/engine.h"
+
+#include <span>
+#include <vector>
+
+namespace goakt::storage {
+
+// An effect that an engine has to apply.
+struct NetEffect {
+  const Effect* effect;
+  // It sets a reminder, and also stands for the `forget` of that name before it. If the stored one
+  // has not failed, is not due, and is not due later than the new one, the engine postpones it: the
+  // row keeps its number.
+  bool replaces = false;
+};
+
+// Returns effects with the same result as those of a save, without reminders that the save itself
+// removes again. Those that name a message by its number come first, so none of them meets a
+// reminder that has just taken over that number.
+GOAKT_INTERNAL_API std::vector<NetEffect> net_effects(std::span<const Effect> effects);
+
+}  // namespace goakt::storage

@@ -1,0 +1,55 @@
+-- While an old snapshot is open, the rows that an actor has removed from its queues stay in the indexes,
+-- ahead of the live ones. So the actor's row says where each queue begins, and all scans start there.
+-- The fronts commit together with the messages, so they are also right after a failover or a restore.
+
+-- An actor has no fronts until it has used its queues for a while.
+CREATE FUNCTION or_beginning(fronts queue_fronts) RETURNS queue_fronts IMMUTABLE
+  RETURN coalesce(fronts, '(0,0,-infinity,0,,)');
+
+CREATE FUNCTION fronts_of(actor text) RETURNS queue_fronts AS $$ BEGIN
+  RETURN or_beginning((SELECT fronts FROM actors WHERE id = actor));
+END $$ LANGUAGE plpgsql;
+
+-- Returns the first messages of a queue whose places are not later than `until`. The planner inlines it.
+CREATE FUNCTION head_of_queue(actor text, which text, fronts queue_fronts, until timestamptz, most bigint)
+RETURNS SETOF queued_messages STABLE AS $$
+  SELECT * FROM queued_messages
+  WHERE id = actor AND queue = which AND place <= until AND (place, number) >= (
+    CASE which WHEN 'sent' THEN '-infinity' ELSE fronts.due END,
+    CASE which WHEN 'sent' THEN fronts.sent ELSE 0 END)
+  ORDER BY place, number LIMIT most
+$$ LANGUAGE sql;
+
+-- A sender writes its own row, and so gets its transaction id, before it draws a message number. All
+-- numbers so far thus belong to lower ids than this transaction will get. Returns NULL if it has one.
+CREATE FUNCTION last_number_of_older_transactions() RETURNS bigint
+  RETURN CASE WHEN pg_current_xact_id_if_assigned() IS NULL THEN pg_sequence_last_value('messages_number_seq') END;
+
+-- Returns the fronts after a save that has changed the queues, and has given no message a place before
+-- `earliest`. Since they cost a second update of the row, they advance only with every eighth save.
+-- They retreat at once, for a reminder in the past or after a step of the clock.
+CREATE FUNCTION move_fronts(request actor_save, former queue_fronts, earliest timestamptz,
+  last_removed_wake_up bigint, drawn bigint) RETURNS queue_fronts AS $$
+DECLARE
+  moved queue_fronts := former;
+BEGIN
+  IF request.version < former.version + 8 AND earliest >= former.due THEN RETURN former; END IF;
+  moved.version := request.version;
+  moved.wake_up := coalesce(last_removed_wake_up + 1, former.wake_up);
+  moved.due := least(earliest,
+    (SELECT place FROM head_of_queue(request.id, 'reminders', former, now(), 1)),
+    (SELECT place FROM head_of_queue(request.id, 'retries', former, now(), 1)));
+
+  -- Senders do not commit in the order of their numbers. The front passes a number only when all
+  -- transactions that could have it have ended. An id in the future is from before a restore.
+  IF former.drawn IS NULL OR former.drawn_before <= pg_snapshot_xmin(pg_current_snapshot())
+    OR former.drawn_before > pg_current_xact_id()
+  THEN
+    moved.sent := least(coalesce(former.drawn + 1, former.sent),
+      (SELECT number FROM head_of_queue(request.id, 'sent', former, now(), 1)));
+    moved.drawn := drawn;
+    moved.drawn_before := pg_current_xact_id();
+  END IF;
+  UPDATE actors SET fronts = moved WHERE id = request.id;
+  RETURN moved;
+END $$ LANGUAGE plpgsql;

@@ -1,0 +1,81 @@
+-- name: send(id, now, body)
+INSERT INTO messages (id, name, due, body) VALUES (:id, '', :now, :body);
+
+-- name: remind(id, name, due, body, schedule)
+INSERT INTO messages (id, name, due, body, schedule) VALUES (:id, :name, :due, :body, :schedule);
+
+-- name: postpone_reminder(id, name, due, body, schedule, now)
+-- See NetEffect. The wake-up is left alone, because it may be early.
+UPDATE messages INDEXED BY reminders SET due = :due, body = :body, schedule = :schedule
+WHERE id = :id AND name <> '' AND name = :name AND attempts = 0 AND due > :now AND due <= :due;
+
+-- name: cancel_all_reminders(id)
+DELETE FROM messages INDEXED BY reminders WHERE id = :id AND name <> '';
+
+-- name: cancel_reminder(id, name)
+DELETE FROM messages WHERE id = :id AND name <> '' AND name = :name;
+
+-- name: remove(id, number)
+DELETE FROM messages WHERE id = :id AND n = :number;
+
+-- name: attempts(number)
+SELECT attempts FROM messages WHERE n = :number;
+
+-- name: record_failure(error, due, is_dead, id, number)
+UPDATE messages SET attempts = attempts + 1, error = :error, due = :due, dead = :is_dead
+WHERE id = :id AND n = :number;
+
+-- name: retry(now, id, number)
+UPDATE messages SET due = :now, dead = 0 WHERE id = :id AND n = :number;
+
+-- name: due_reminders(id, now, most)
+SELECT n, name, body, schedule, attempts FROM messages INDEXED BY reminder_queue
+WHERE id = :id AND name <> '' AND attempts = 0 AND due <= :now ORDER BY due, n LIMIT :most;
+
+-- name: sent(id, most)
+-- A sent message is due even if the clock has stepped back, so that no later one overtakes it.
+SELECT n, name, body, schedule, attempts FROM messages INDEXED BY sent_queue
+WHERE id = :id AND name = '' AND attempts = 0 ORDER BY n LIMIT :most;
+
+-- name: due_retries(id, now, most)
+SELECT n, name, body, schedule, attempts FROM messages INDEXED BY retry_queue
+WHERE id = :id AND attempts > 0 AND dead = 0 AND due <= :now ORDER BY due, n LIMIT :most;
+
+-- name: reminders_of(id, most)
+SELECT name, due, schedule, dead FROM messages INDEXED BY reminders
+WHERE id = :id AND name <> '' ORDER BY name LIMIT :most;
+
+-- name: waiting_for(id, most)
+SELECT n, name, due, attempts FROM messages INDEXED BY messages_by_id
+WHERE id = :id AND dead = 0 ORDER BY n LIMIT :most;
+
+-- name: projection_positions(name)
+-- No index begins with the name, so this skips from kind to kind: '0' is the character after '/'.
+WITH RECURSIVE kinds (kind) AS (
+  SELECT '' UNION
+  SELECT (SELECT substr(id, 1, instr(id, '/') - 1) FROM messages INDEXED BY reminders
+    WHERE name <> '' AND id >= kind || '0' ORDER BY id LIMIT 1) FROM kinds)
+SELECT n, name, body, schedule, attempts, id, due
+FROM kinds CROSS JOIN messages INDEXED BY reminders
+WHERE name <> '' AND id = kind || '/main' AND name = :name;
+
+-- name: list_by_number(id, after_id, after_number, only_sent, only_failed, only_dead, most)
+-- A BLOB sorts behind every TEXT.
+SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages
+WHERE id BETWEEN max(:id, :after_id) AND iif(:id = '', x'', :id) AND (id > :after_id OR n > :after_number)
+  AND (name = '' OR NOT :only_sent) AND (attempts > 0 OR NOT :only_failed) AND (dead OR NOT :only_dead)
+ORDER BY id, n LIMIT :most;
+
+-- name: list_by_name(id, after_id, after_name, name, prefix, only_failed, only_dead, most)
+SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages
+INDEXED BY reminders WHERE name <> ''
+  AND id BETWEEN max(:id, :after_id) AND iif(:id = '', x'', :id) AND (id > :after_id OR name > :after_name)
+  AND (:name = '' OR name = :name) AND substr(name, 1, length(:prefix)) = :prefix
+  AND (attempts > 0 OR NOT :only_failed) AND (dead OR NOT :only_dead) ORDER BY id, name LIMIT :most;
+
+-- name: count_failed(most)
+SELECT count(*) FROM (SELECT 1 FROM messages INDEXED BY retry_queue
+WHERE attempts > 0 AND dead = 0 LIMIT :most);
+
+-- name: count_dead_letters(most)
+SELECT count(*) FROM (SELECT 1 FROM messages WHERE dead LIMIT :most);
