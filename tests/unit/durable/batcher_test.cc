@@ -306,4 +306,14 @@ TEST_CASE_FIXTURE(Fixture, "the load of a locked row expires as in an outage") {
   CHECK_FALSE(take());
 }
 
+TEST_CASE_FIXTURE(Fixture, "a call for which the response had no room is sent again at once") {
+  add(Load{"a"});
+  const CallPtr deferred = add(Load{"b"});
+  Batch batch = *take();
+  batch.results = std::vector{Verdict(), Verdict(tl::unexpect, Refusal::deferred)};
+  CHECK(batcher.finish(std::move(batch), now).size() == 1);
+  CHECK(batcher.last_error(deferred) == nullptr);
+  CHECK((batcher.take(now).value().calls == std::vector{deferred}));
+}
+
 }  // namespace batcher_test

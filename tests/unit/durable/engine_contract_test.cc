@@ -308,7 +308,7 @@ ON_EACH_ENGINE("an actor forgets only its own reminders") {
   Writer(db, "a/2").commit({reminder("one", 1h, "-"), send_to("a/1", "m")});
   actor.commit({reminder("one", 1h, "x"), reminder("two", 1h, "y"), reminder("three", 1h, "z")});
   actor.commit({{Op::forget, "one"}, reminder("one", 1h, "X"), {Op::forget, "two"}});
-  CHECK(listed(db) == "mzX-");
+  CHECK(listed(db) == "mXz-");
   actor.commit({{Op::forget, ""}});
   CHECK(listed(db) == "m-");
 }
@@ -447,7 +447,7 @@ TEST_CASE("PostgreSQL: a lock on any table or row refuses only the saves that ne
                         handles.next({{Op::done, {}, handles.fetch().at(0).number}}),
                         bystander.next({send_to("a/3", "y")})};
   const Save* const requests[] = {&saves[0], &saves[1], &saves[2]};
-  store.sql("BEGIN; LOCK goakt.events; SELECT n FROM goakt.messages FOR UPDATE");
+  store.sql("BEGIN; LOCK goakt.events; SELECT id FROM goakt.messages FOR UPDATE");
   for (const bool is_locked : {true, false}) {
     const std::vector<Saved> saved = value_of(db->save(requests));
     for (const std::size_t i : {0U, 1U})
@@ -640,8 +640,8 @@ TEST_CASE("PostgreSQL: a sender waits for no row of its receiver") {
   sender.commit({send_to("b/1", "y")});
   sender.commit({send_to("b/1", "z")});
   store.sql("COMMIT");
-  CHECK(store.sql("SELECT count(*) FROM goakt.wake_ups") == "1");
   CHECK(polled(*db) == Ids{"b/1"});
+  CHECK(store.sql("SELECT count(*) FROM goakt.wake_ups") == "1");
   CHECK(receiver.due() == "yz");
 }
 

@@ -74,7 +74,8 @@ std::shared_ptr<Engine> SqliteStore::open(const EngineOptions& options) {
 void SqliteStore::pass(std::chrono::seconds time) {
   const std::string shift = " - " + std::to_string(Duration(time).count());
   sql("UPDATE messages SET due = due" + shift + "; UPDATE wake_ups SET at = at" + shift +
-      "; UPDATE events SET at = at" + shift + "; UPDATE horizons SET moved_at = moved_at" + shift + "; UPDATE replies SET expires = expires" + shift +
+      "; UPDATE events SET at = at" + shift + "; UPDATE horizons SET moved_at = moved_at" + shift +
+      "; UPDATE replies SET expires = expires" + shift +
       "; UPDATE tombstones SET expires = expires" + shift);
 }
 
@@ -131,9 +132,15 @@ std::shared_ptr<Engine> PostgresStore::open(const EngineOptions& options) {
 void PostgresStore::pass(std::chrono::seconds time) {
   const std::string shift = " - interval '" + std::to_string(time.count()) + " seconds'";
   sql("UPDATE goakt.messages SET due = due" + shift + "; UPDATE goakt.wake_ups SET at = at" +
-      shift + "; UPDATE goakt.events SET at = at" + shift + "; UPDATE goakt.horizons SET moved_at = moved_at" + shift +
+      shift + "; UPDATE goakt.events SET at = at" + shift +
+      "; UPDATE goakt.horizons SET moved_at = moved_at" + shift +
       "; UPDATE goakt.replies SET expires = expires" + shift +
       "; UPDATE goakt.tombstones SET expires = expires" + shift);
+  sql("UPDATE goakt.messages SET postponed_to = postponed_to" + shift +
+      "; UPDATE goakt.actors SET fronts.due = (fronts).due" + shift +
+      " WHERE (fronts).due IS NOT NULL");
+  // The times in the engines' bookmarks cannot be shifted, so this voids them, as a restore does.
+  sql("REINDEX INDEX goakt.wake_ups_by_time");
 }
 
 std::string PostgresStore::sql(const std::string& statements) {

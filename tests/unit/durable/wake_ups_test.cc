@@ -128,6 +128,13 @@ TEST_CASE("an actor rests after a slice in which it has occupied its thread") {
   CHECK_FALSE(time_slicer.busy_slice(began + 2s));
 }
 
+TEST_CASE("an activation without due messages fetches only when it is woken") {
+  storage::Activation activation("k/a", {.token = {}, .has_due_messages = false}, true);
+  CHECK_FALSE(activation.next_request());
+  activation.wake();
+  CHECK(std::get<storage::Verify>(activation.next_request().value()).limit > 0);
+}
+
 TEST_CASE("a new message overtakes the retries that were fetched before it") {
   storage::Activation activation("k/a", {}, true);
   const storage::DueMessage first{.number = 1, .attempts = 1}, second{.number = 2, .attempts = 1};

@@ -36,9 +36,15 @@ BEGIN
   END LOOP;
 END $$ LANGUAGE plpgsql;
 
--- Removes up to `max_rows` expired replies, without waiting for any.
-CREATE FUNCTION expire_replies(max_rows bigint) RETURNS void AS $$
+-- Removes up to `max_rows` replies that have expired since that time, without waiting for any. Returns
+-- where to continue; see bookmarks.sql.
+CREATE FUNCTION expire_replies(since timestamptz, max_rows bigint) RETURNS timestamptz AS $$
+DECLARE
+  front timestamptz;
 BEGIN
+  SELECT expires INTO front FROM replies WHERE expires BETWEEN since AND now() ORDER BY expires LIMIT 1;
+  IF NOT FOUND THEN RETURN now(); END IF;
   DELETE FROM replies WHERE ctid = ANY (ARRAY(
-    SELECT ctid FROM replies WHERE expires <= now() ORDER BY expires LIMIT max_rows FOR UPDATE SKIP LOCKED));
+    SELECT ctid FROM replies WHERE expires BETWEEN front AND now() ORDER BY expires LIMIT max_rows FOR UPDATE SKIP LOCKED));
+  RETURN front;
 END $$ LANGUAGE plpgsql;
