@@ -56,7 +56,7 @@ Command state_status_command() {
   return {
       .noun = "state",
       .verb = "status",
-      .summary = "Show the database of durable grains and count its rows",
+      .summary = "Show the database of durable grains and the numbers of its rows",
       .http = "GET /v1/state",
       .examples = {"goaktctl state status"},
       .run = [](Session& session) { return get_object(session, schema_of("store"), "/v1/state"); },
@@ -126,33 +126,47 @@ Command state_put_command() {
 
 Command state_delete_command() {
   auto ids = std::make_shared<std::vector<std::string>>();
-  auto events = std::make_shared<bool>();
   return {
       .noun = "state",
       .verb = "delete",
       .summary = "Delete the stored state and the reminders of grains; if they run, they restart",
       .http = "DELETE /v1/state/actors/{id}",
-      .examples = {"goaktctl state delete account/4711 --events -y"},
-      .flags = {{"ID", ids.get(), "KIND/NAME of grains", true, "@state"},
-                {"--events", events.get(), "also delete their events from the feed"}},
-      .run = [ids, events](Session& session) -> int {
-        const char* const action =
-            *events ? "Delete the state and the events of" : "Delete the state of";
-        if (const auto exit = confirm_each(session, action, "actors", *ids)) return *exit;
+      .examples = {"goaktctl state delete account/4711 -y"},
+      .flags = {{"ID", ids.get(), "KIND/NAME of grains", true, "@state"}},
+      .run = [ids](Session& session) -> int {
+        if (const auto exit = confirm_each(session, "Delete the state of", "actors", *ids)) return *exit;
         return change_each(
             session, *ids,
             {.objects = "actors",
              .schema = schema_of("state"),
              .request = [&](const std::string& id) -> goakt::admin::Call {
-               return {"DELETE", state_target(id, *events ? "?events=true" : ""), {}, {}, {}};
+               return {"DELETE", state_target(id), {}, {}, {}};
              },
              .line =
                  [&](const Json& row) {
-                   return "deleted " + row.text("id") +
-                          (*events ? " and " + row.text("deletedEvents") + " of its events" : "");
+                   return "deleted " + row.text("id");
                  }});
       },
       .exits = {Exit::not_found, Exit::partial},
+      .confirms = true,
+  };
+}
+
+Command state_erase_command() {
+  auto id = std::make_shared<std::string>();
+  return {
+      .noun = "state",
+      .verb = "erase",
+      .summary = "Erase all data of a grain: its state, messages, events and stored replies",
+      .http = "POST /v1/state/actors/{id}/erase",
+      .examples = {"goaktctl state erase account/4711 -y"},
+      .flags = {{"ID", id.get(), "KIND/NAME of the grain", true, "@state"}},
+      .run = [id](Session& session) -> int {
+        const std::string grain = state_id(*id);
+        if (const auto exit = session.confirm("Erase all data of " + grain, grain)) return *exit;
+        return start_operation(session, state_target(*id, "/erase"), Json::object());
+      },
+      .exits = {Exit::wait_timeout, Exit::impossible},
       .confirms = true,
   };
 }
@@ -161,16 +175,16 @@ Command state_prune_command() {
   return {
       .noun = "state",
       .verb = "prune",
-      .summary = "Delete the rows without a state; durable grains that run without one restart",
+      .summary = "Delete the empty rows of inactive grains now, as the nodes do every ten minutes",
       .http = "POST /v1/state/prune",
       .examples = {"goaktctl state prune -y"},
       .run = [](Session& session) -> int {
         if (const auto exit = session.confirm("Delete the rows without a state", "prune"))
           return *exit;
-        return change_store(session, "/v1/state/prune", "deleted rows: ", "deletedRows");
+        return start_operation(session, "/v1/state/prune", Json::object());
       },
+      .exits = {Exit::wait_timeout, Exit::impossible},
       .confirms = true,
-      .prints = Prints::document,
   };
 }
 
@@ -375,6 +389,7 @@ std::vector<Command> state_commands() {
       state_get_command(),
       state_put_command(),
       state_delete_command(),
+      state_erase_command(),
       state_prune_command(),
       listing_messages(
           {.noun = "state",

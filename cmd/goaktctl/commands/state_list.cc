@@ -48,14 +48,21 @@ std::optional<std::pair<std::string, std::string>> where_parameter(std::string_v
 }
 
 int print_state_count(Session& session, Query query) {
-  int exit = Exit::ok;
-  const auto result = session.get(query.add_switch("count", true).target(), exit);
-  if (!result) return exit;
+  query.add_switch("count", true);
+  std::uint64_t total = 0;
+  std::string next;
+  do {
+    int exit = Exit::ok;
+    const auto part = session.get(Query(query).add("page", next).target(), exit);
+    if (!part) return exit;
+    total += part->count("count").value_or(0);
+    next = part->text("next");
+  } while (!next.empty());
   if (session.out().is_table())
-    session.out().raw(result->text("count") + "\n");
+    session.out().raw(std::to_string(total) + "\n");
   else
-    session.out().document(*result);
-  session.out().count_items(result->count("count").value_or(0));
+    session.out().document(Json{{"count", total}});
+  session.out().count_items(total);
   return Exit::ok;
 }
 

@@ -26,6 +26,7 @@ struct Actor {
   Value state = {};
   std::int64_t state_version = 0;  // of the last save that had a state
   Indexed indexed = {};
+  WallTime first_loaded{};
 };
 
 // Returns the position of an actor in the order of a query, or nothing if it does not match.
@@ -104,7 +105,7 @@ class MemoryConnection final : public Connection {
     std::vector<Loaded> rows;
     for (const std::string_view id : ids) {
       Actor& actor = db_->actors[std::string(id)];
-      if (actor.created == 0) actor.created = ++db_->last_created;
+      if (actor.created == 0) actor = {.created = ++db_->last_created, .first_loaded = now()};
       actor.token = Uuid::random();
       rows.push_back({.token = actor.token,
                       .version = actor.version,
@@ -334,14 +335,26 @@ class MemoryConnection final : public Connection {
     return deleted;
   }
 
-  Result<std::int64_t> prune() override {
+  Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after, std::size_t limit) override {
     MutexLock lock(db_->mutex);
-    return std::erase_if(db_->actors, [&](const auto& entry) {
-      const Actor& actor = entry.second;
-      if (actor.state.type.empty() && actor.version > 0) add_tombstone(actor);
-      return actor.state.type.empty();
-    });
+    ErasedReplies erased;
+    for (auto it = db_->replies.upper_bound(ReplyKey(id, after)); it != db_->replies.end() && it->first.first == id && limit > 0; ++it) {
+      if (!std::exchange(it->second.body, {}).empty()) ++erased.count;
+      if (--limit == 0) erased.last_key = it->first.second;
+    }
+    return erased;
   }
+
+  Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after, std::size_t limit) override {
+    MutexLock lock(db_->mutex);
+    std::vector<EmptyRow> rows;
+    for (const auto& [id, actor] : db_->actors)
+      if (rows.size() < limit && id > after && actor.state.type.empty())
+        rows.push_back({id, actor.token, actor.version, actor.created, now() - actor.first_loaded});
+    return rows;
+  }
+
+  Result<Vitals> vitals() override { return Vitals(); }
 
   Status backup(const std::string&) override {
     return fail(ErrorCode::invalid_argument, "the memory engine makes no backups");

@@ -117,7 +117,7 @@ goakt_planted_fault(new-id-for-each-attempt ${activities}
 goakt_planted_fault(slots-unlimited durable/activities/activity_kind.cc
   "metric_.running == options_.concurrency" "false")
 goakt_planted_fault(new-request-id-for-each-run durable/transactions/request_id.cc
-  "std::to_string(due->number)" "Uuid::random().to_string()")
+  "durability->id_of_due_message()" "Uuid::random().to_string()")
 
 set(follower durable/projections/feed_follower.cc)
 goakt_planted_fault(failed-event-skipped ${follower}

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include "goakt/durable/storage/repair.h"
 
 namespace sim::state {
 
@@ -153,7 +154,14 @@ class Database::Attempt final : public db::Connection {
 
   Result<std::int64_t> delete_events(std::string_view) override { return not_for_nodes(); }
 
-  Result<std::int64_t> prune() override { return not_for_nodes(); }
+  Result<db::ErasedReplies> erase_replies(std::string_view, std::string_view, std::size_t) override { return not_for_nodes(); }
+
+  // Database::prune() stands in for the nodes, and does not spare the rows of active grains.
+  Result<std::vector<db::EmptyRow>> list_empty_rows(std::string_view, std::size_t) override {
+    return respond([] { return std::vector<db::EmptyRow>(); });
+  }
+
+  Result<db::Vitals> vitals() override { return db::Vitals(); }
 
   Status backup(const std::string&) override { return not_for_nodes(); }
 
@@ -337,7 +345,7 @@ void Database::put(ActorIndex actor, bool is_readable) {
 }
 
 void Database::prune() {
-  static_cast<void>(*connection_->prune());
+  static_cast<void>(*db::remove_empty_rows(*connection_, *connection_->list_empty_rows({}, SIZE_MAX)));
   scene_.ledger.on_prune();
 }
 

@@ -61,6 +61,10 @@ std::string listed(Connection& db, const MessageQuery& query = {}) {
   return bodies;
 }
 
+std::int64_t prune(Connection& db) {
+  return value_of(remove_empty_rows(db, value_of(db.list_empty_rows("", 100))));
+}
+
 ON_EACH_ENGINE("a load returns what was saved") {
   Writer first(db, "a/1");
   CHECK(first.row.version == 0);
@@ -345,7 +349,7 @@ ON_EACH_ENGINE("a row that was fenced, released or pruned does not count as lost
   REQUIRE(pruned.save(pruned.next({}, Value{})));
   Writer empty(db, "a/5"), released(db, "a/6");
   Writer(db, "a/6").commit({{Op::release}});
-  CHECK(value_of(db.prune()) == 2);
+  CHECK(prune(db) == 2);
 
   for (const bool have_expired : {false, true}) {
     CAPTURE(have_expired);
@@ -363,7 +367,7 @@ ON_EACH_ENGINE("a missing version or row is a loss, which is recorded until it i
   Writer behind(db, "a/1"), fenced(db, "a/2"), missing(db, "a/3");
   for (Writer* actor : {&behind, &fenced}) actor->write("one");
   const Writer other(db, "a/2");
-  CHECK(value_of(db.prune()) == 1);
+  CHECK(prune(db) == 1);
   // This is what the activations remember if the database has lost one save of each.
   for (Writer* actor : {&behind, &fenced, &missing}) ++actor->row.version;
 
@@ -433,7 +437,7 @@ ON_EACH_ENGINE("keys remain when the state of their actor is deleted") {
   actor.write("one");
   actor.commit({reply("k", "kept")});
   CHECK(value_of(apply_repair(db, delete_state("a/1"))));
-  value_of(db.prune());
+  prune(db);
   CHECK(Writer(db, "a/1").row.keys == Ids{"k"});
 }
 
@@ -798,7 +802,7 @@ ON_EACH_ENGINE("the status counts rows, and pruning fences actors without a stat
   CHECK(backlog.delay >= 1h);
   CHECK(backlog.delay < 2h);
 
-  CHECK(value_of(db.prune()) == 2);
+  CHECK(prune(db) == 2);
   CHECK(full.is_current());
   CHECK(!empty.is_current());
   CHECK(Writer(db, "a/2").due() == "xx");

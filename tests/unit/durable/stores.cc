@@ -179,7 +179,9 @@ void check_all_refused(Writer& writer, std::string_view text) {
   refused(db.retry_message(writer.id, 1));
   refused(db.list_events({}));
   refused(db.delete_events(writer.id));
-  refused(db.prune());
+  refused(db.vitals());
+  refused(db.list_empty_rows("", 1));
+  refused(db.erase_replies(writer.id, "", 1));
 }
 
 }  // namespace engine_test

@@ -55,8 +55,8 @@ class GrainDirectory {
   // Returns false if the state, the weight or a policy of this node keeps such grains from it.
   virtual bool is_eligible(const GrainId& /*id*/) { return true; }
 
-  // Finds out whether a node has the grain, without activating it. In doubt, the result is false.
-  virtual void is_active(const GrainId& id, std::function<void(bool)> done) {
+  // Finds out whether a node has the grain, without activating it. In doubt, it is an error.
+  virtual void is_active(const GrainId& id, std::function<void(Result<bool>)> done) {
     done(cached(id).is_confirmed);
   }
 

@@ -99,4 +99,12 @@ std::optional<std::string> canonical_bytes(const Envelope& message) {
   return deterministic_bytes(*copy);
 }
 
+std::string comparable_bytes(const Message& message) {
+  const std::optional<std::string> bytes = deterministic_bytes(*message.get());
+  if (!bytes) return message.serialize().value_or("");
+  // The URL of an Any has a slash, so most messages need not be searched for one.
+  if (bytes->find('/') == std::string::npos) return *bytes;
+  return canonical_bytes(*message.get()).value_or(*bytes);
+}
+
 }  // namespace goakt::internal

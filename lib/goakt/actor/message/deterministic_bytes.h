@@ -22,4 +22,8 @@ std::string deterministic_bytes(const google::protobuf::Message& message);
 // Returns nothing if the message has no Any.
 std::optional<std::string> canonical_bytes(const Envelope& message);
 
+// Returns the first of canonical_bytes(), deterministic_bytes() and the ordinary encoding that the
+// message has. Requires that it can be serialized.
+std::string comparable_bytes(const Message& message);
+
 }  // namespace goakt::internal

@@ -17,6 +17,7 @@
 #include <chrono>
 #include <typeinfo>
 #include <utility>
+#include "goakt/actor/message/deterministic_bytes.h"
 
 namespace goakt::internal {
 
@@ -152,6 +153,8 @@ Task<Result<storage::Value>> Attempt::call(ReceiveContext* handler) {
 Result<storage::Value> Attempt::storable(const Message& result) const {
   if (!result) return storage::Value();
   GOAKT_TRY(std::string bytes, result.serialize());
+  // The id of the outcome depends on these bytes.
+  if (auto ordered = deterministic_bytes(*result.get())) bytes = *std::move(ordered);
   if (const std::size_t limit = system_.options.state.max_size; bytes.size() > limit)
     return fail(ErrorCode::state_too_large, "the result has " + std::to_string(bytes.size()) +
                                                 " bytes, and the limit is " +

@@ -7,7 +7,6 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/random.h"
-#include "goakt/base/uuid.h"
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/activities/activity_kinds.h"
 #include "goakt/durable/activities/attempt.h"
@@ -18,6 +17,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include "goakt/durable/storage/stable_id.h"
 
 namespace goakt::internal {
 
@@ -43,10 +43,10 @@ std::string failure_type_of(const Error& error) {
 
 }  // namespace
 
-storage::Value new_activity(std::string_view kind, storage::Value request) {
+storage::Value new_activity(std::string_view kind, std::string_view nonce, storage::Value request) {
   StoredActivity stored;
   stored.set_kind(std::string(kind));
-  stored.set_id(Uuid::random().to_string());
+  stored.set_id(storage::activity_id(nonce));
   stored.mutable_request()->set_type_url(std::string(kTypeUrlPrefix) + request.type);
   stored.mutable_request()->set_value(std::move(request.bytes));
   return {std::string(kStoredActivityType), stored.SerializeAsString()};
@@ -58,10 +58,10 @@ struct GrainActivities::Entry {
     if (attempt) attempt->cancel();
   }
 
-  Effect row_with(storage::Value message, Duration delay) const {
+  Effect row_with(storage::Value message, Duration delay, std::string nonce = {}) const {
     return {Effect::Op::remind, reminder,
             std::chrono::ceil<std::chrono::milliseconds>(delay).count(),
-            encode(storage::MessageBody{std::move(message), sender, context})};
+            encode(storage::MessageBody{std::move(message), sender, context, 0, std::move(nonce)})};
   }
 
   Effect row(Duration delay) const {
@@ -282,7 +282,8 @@ std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome
 
 Effect GrainActivities::conclude(const Entry& entry, storage::Value message) {
   host_.fetch_after_commit();
-  return entry.row_with(std::move(message), Duration::zero());
+  std::string nonce = storage::derived_nonce(entry.stored.id(), entry.reminder, message);
+  return entry.row_with(std::move(message), Duration::zero(), std::move(nonce));
 }
 
 void GrainActivities::proceed() {

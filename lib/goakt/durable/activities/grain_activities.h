@@ -24,8 +24,8 @@ namespace goakt::internal {
 
 struct Cell;
 
-// Returns the message of the row of a new activity, which gets its id here.
-storage::Value new_activity(std::string_view kind, storage::Value request);
+// Returns the message of the row of a new activity, whose id follows from the nonce.
+storage::Value new_activity(std::string_view kind, std::string_view nonce, storage::Value request);
 
 // The activities that one durable grain is working on (docs/design/050-activities.md).
 //

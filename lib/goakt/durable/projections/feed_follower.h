@@ -18,6 +18,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include "goakt/durable/storage/stable_id.h"
 
 namespace goakt::internal {
 
@@ -62,10 +63,8 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   // Returns the position of that event.
   std::int64_t position_of_event() const { return current().position; }
 
-  // Returns what distinguishes it from an event that had this position before a restore.
-  std::string identity_of_event() const {
-    return current().id + "\n" + std::to_string(current().tag);
-  }
+  // Returns its id, which does not depend on that position.
+  std::string identity_of_event() const { return storage::event_id(current()); }
 
   // The handler has accepted the event, or `refusal` says why not.
   void settle(const Error* refusal, storage::Transaction& changes);

@@ -16,6 +16,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include "goakt/durable/storage/upkeep.h"
 
 // The contract between the runtime and the databases that keep the state of durable grains.
 //
@@ -275,6 +276,7 @@ struct StoreStatus {
   std::int64_t reminders = 0;   // including those that are not due
   std::int64_t last_event = 0;  // the highest position that was assigned
   std::int64_t keys = 0;        // idempotency keys, including expired ones that are still stored
+  bool is_estimate = false;  // A table is too large to be counted.
 };
 
 // The row of an actor that has a state.
@@ -292,6 +294,9 @@ struct MessageRow {
   WallTime due{};               // by the database's clock; for a dead letter, when it became one
   std::string error = {};       // of the last attempt
   bool is_dead_letter = false;  // It was given up, and has not been retried since.
+  // The query has examined MessageQuery::kMaxExamined rows. This is the last of them, which is
+  // returned as the place to continue, whether or not it passes the filters.
+  bool ends_scan = false;
 };
 
 // Selects messages, in the order of id and number. With `only_reminders`, the order is that of id
@@ -310,6 +315,15 @@ struct MessageQuery {
   std::int64_t after_number = 0;    // of that row, unless `only_reminders` is set
   std::string after_reminder = {};  // of that row, if it is set
   std::size_t limit = 100;          // of rows
+
+  // Bounds the work for filters that few rows pass; see MessageRow::ends_scan.
+  static constexpr std::int64_t kMaxExamined = 10'000;
+
+  // Returns true if a row passes the filters for which a database may have no index.
+  bool passes(std::string_view name, int attempts, bool is_dead_letter) const {
+    return name.starts_with(reminder_prefix) && (!only_sent || name.empty()) &&
+           (!only_failed || attempts > 0) && (!only_dead_letters || is_dead_letter);
+  }
 };
 
 // An event that an actor has recorded.
@@ -416,8 +430,10 @@ class Connection {
   virtual Result<std::int64_t> acknowledge_losses() = 0;
   // Reads only indexed rows, so nodes call it regularly.
   virtual Result<Backlog> backlog() = 0;
-  // Counts the rows of all tables.
+  // Counts the rows of small tables, and estimates those of large ones.
   virtual Result<StoreStatus> status() = 0;
+  // Waits for no lock on the tables that it describes.
+  virtual Result<Vitals> vitals() = 0;
   // Returns the first actors whose ids begin with `prefix` and are greater than `after`.
   virtual Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
                                                     std::size_t limit) = 0;
@@ -448,9 +464,11 @@ class Connection {
   // below kMaxDeletedEvents, none are left and the history is forgotten. In the feed, the events
   // keep their positions and tags, and lose all else.
   virtual Result<std::int64_t> delete_events(std::string_view id) = 0;
-  // Removes the rows without a state, which fences their activations, and returns their number.
-  // Also removes the histories of actors that have neither a state nor a stored event.
-  virtual Result<std::int64_t> prune() = 0;
+  // Empties the bodies of an actor's first stored replies whose keys are greater than `after`. The
+  // keys remain until they expire.
+  virtual Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after, std::size_t limit) = 0;
+  // Returns the first rows without a state whose ids are greater than `after`, and reads no others.
+  virtual Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after, std::size_t limit) = 0;
   // Copies the store to a new file. Error: invalid_argument if the engine cannot do that.
   virtual Status backup(const std::string& path) = 0;
 };

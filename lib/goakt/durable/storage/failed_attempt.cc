@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <string>
 #include <utility>
+#include "goakt/durable/storage/stable_id.h"
 
 namespace goakt::storage {
 
@@ -23,8 +24,9 @@ Effect notice_to_sender(std::string_view id, const DueMessage& message, MessageB
   notice.mutable_message()->set_value(std::move(body.message.bytes));
   notice.set_error(short_utf8(error.message()));
   notice.set_error_type(short_utf8(error.type_name()));
-  const MessageBody reply{
+  MessageBody reply{
       {notice.GetTypeName(), notice.SerializeAsString()}, std::string(id), std::move(body.context)};
+  reply.nonce = derived_nonce(message_id(id, message), "failure " + std::to_string(message.attempts), reply.message);
   return {Effect::Op::send, std::move(body.sender), 0, encode(reply)};
 }
 

@@ -12,7 +12,8 @@ namespace goakt::storage {
 
 namespace {
 
-constexpr std::uint32_t kFields = 5;
+constexpr std::uint32_t kFields = 6;
+constexpr std::uint32_t kFieldsOfRelease2 = 5;
 
 Result<msgpack::Token> read(msgpack::Reader& reader, msgpack::Type type) {
   const auto token = reader.next();
@@ -40,6 +41,7 @@ std::string encode(const MessageBody& body) {
     writer.raw(value);
   }
   writer.number(static_cast<std::uint64_t>(body.max_attempts));
+  writer.raw(body.nonce);
   return bytes;
 }
 
@@ -56,9 +58,11 @@ Result<MessageBody> decode_message_body(std::string_view bytes) {
     GOAKT_TRY(std::string key, read_text(reader));
     GOAKT_TRY(body.context[std::move(key)], read_text(reader));
   }
-  if (fields.number < kFields) return body;  // Release 1.2 has stored it.
+  if (fields.number < kFieldsOfRelease2) return body;  // Release 1.2 has stored it.
   GOAKT_TRY(const msgpack::Token limit, read(reader, msgpack::Type::positive));
   body.max_attempts = static_cast<int>(std::min<std::uint64_t>(limit.number, INT_MAX));
+  if (fields.number < kFields) return body;
+  GOAKT_TRY(body.nonce, read_text(reader));
   return body;
 }
 

@@ -17,9 +17,11 @@ struct MessageBody {
   std::string sender = {};                                       // the id of the actor
   std::map<std::string, std::string, std::less<>> context = {};  // MessageContext::values
   int max_attempts = 0;                                          // 0 for no limit
+  // Distinguishes it from all other messages; see stable_id.h. Release 2.0 has stored none.
+  std::string nonce = {};
 };
 
-// Returns the stored form: a MessagePack array of type, bytes, sender, context and max_attempts.
+// Returns the stored form: a MessagePack array of the members, in their order.
 GOAKT_INTERNAL_API std::string encode(const MessageBody& body);
 // Error: state_unreadable.
 GOAKT_INTERNAL_API Result<MessageBody> decode_message_body(std::string_view bytes);

@@ -5,6 +5,7 @@
 
 #include <string_view>
 #include <utility>
+#include <algorithm>
 
 namespace goakt::storage {
 
@@ -77,9 +78,7 @@ Repair cancel_reminder(const std::string& id, const std::string& name) {
 }
 
 Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Repair& repair) {
-  Save save{repair.id, {}, 0, repair.state, repair.effects};
-  // The load creates the row of an actor that has none.
-  save.effects.push_back({Effect::Op::release});
+  Save save{repair.id, {}, 0, repair.state};
   const std::string_view ids[] = {repair.id};
   const Save* const saves[] = {&save};
   GOAKT_TRY(bool applies, repair.condition(database));
@@ -92,6 +91,13 @@ Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Rep
     // The actor could write until the load. If it writes later, the save is refused.
     GOAKT_TRY(applies, repair.condition(database));
     if (!applies) break;
+    save.effects = repair.effects;
+    if (repair.find_effects) {
+      GOAKT_TRY(const std::vector<Effect> found, repair.find_effects(database));
+      save.effects.insert(save.effects.end(), found.begin(), found.end());
+    }
+    // The load creates the row of an actor that has none.
+    save.effects.push_back({Effect::Op::release});
     save.token = rows.front().token;
     save.created = rows.front().created;
     save.version = rows.front().version + 1;
@@ -99,6 +105,17 @@ Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Rep
     if (saved.front()) return save.version;
   }
   return std::nullopt;
+}
+
+Result<std::int64_t> remove_empty_rows(Connection& database, std::span<const EmptyRow> rows) {
+  if (rows.empty()) return 0;
+  std::vector<Save> releases;
+  for (const EmptyRow& row : rows)
+    releases.push_back({row.id, row.token, row.version + 1, {}, {Effect{Effect::Op::release}}, row.created});
+  std::vector<const Save*> batch;
+  for (const Save& release : releases) batch.push_back(&release);
+  GOAKT_TRY(const std::vector<Saved> results, database.save(batch));
+  return std::ranges::count_if(results, [](const Saved& saved) { return saved.has_value(); });
 }
 
 }  // namespace goakt::storage

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include <span>
 
 namespace goakt::storage {
 
@@ -21,6 +22,8 @@ struct Repair {
   std::function<Result<bool>(Connection&)> condition;
   std::optional<Value> state = {};
   std::vector<Effect> effects = {};
+  // Returns further effects. It is called after the fence, when the actor can no longer write.
+  std::function<Result<std::vector<Effect>>(Connection&)> find_effects = {};
 };
 
 // Replaces the state if it has that version. Version 0 stands for an actor without a state.
@@ -37,5 +40,9 @@ GOAKT_INTERNAL_API Repair cancel_reminder(const std::string& id, const std::stri
 // state_conflict if the actor keeps loading its row before the save.
 GOAKT_INTERNAL_API Result<std::optional<std::int64_t>> apply_repair(Connection& database,
                                                                     const Repair& repair);
+
+// Removes the rows that have been neither loaded nor saved since they were listed, as their
+// activations would have at their ends. Returns their number.
+GOAKT_INTERNAL_API Result<std::int64_t> remove_empty_rows(Connection& database, std::span<const EmptyRow> rows);
 
 }  // namespace goakt::storage

@@ -15,6 +15,7 @@ namespace goakt::storage {
 namespace {
 
 constexpr auto kBackgroundRetryDelay = std::chrono::seconds(1);
+constexpr auto kVitalsInterval = std::chrono::seconds(30);
 constexpr auto kBacklogInterval = std::chrono::seconds(4);
 constexpr std::size_t kMaxWaitingReads = 4'096;
 // While polls succeed, no probe is needed.
@@ -249,7 +250,12 @@ void Client::add_projection(const std::string& id) {
 
 void Client::read_backlog() {
   projections_.check();
-  send_background<Backlog>(backlog_reading_, &Connection::backlog, [this](Result<Backlog> backlog) {
+  const auto read = [this](Connection& database) {
+    Result<Backlog> backlog = database.backlog();
+    if (backlog) read_vitals_if_due(database);
+    return backlog;
+  };
+  send_background<Backlog>(backlog_reading_, read, [this](Result<Backlog> backlog) {
     host_.timers(backlog ? kBacklogInterval : kBackgroundRetryDelay, [this] { read_backlog(); });
     if (!backlog) return;
     poller_.on_backlog(backlog->kinds);
@@ -259,6 +265,20 @@ void Client::read_backlog() {
     if (backlog->lost_actors != 0 || backlog_reading_.began > last_loss_)
       metrics_.backlog = *std::move(backlog);
   });
+}
+
+// A server may deny its statistics to this role, which is no fault of the store.
+void Client::read_vitals_if_due(Connection& database) {
+  const TimePoint now = host_.clock.now();
+  MutexLock lock(mutex_);
+  if (now < next_vitals_) return;
+  next_vitals_ = now + kVitalsInterval;
+  lock.unlock();
+  Vitals vitals = database.vitals().value_or(Vitals());
+  lock.lock();
+  const std::optional<Snapshot>& oldest = vitals.oldest_snapshot;
+  metrics_.has_old_snapshot = oldest && oldest->is_old(metrics_.vitals.oldest_snapshot);
+  metrics_.vitals = std::move(vitals);
 }
 
 void Client::check_retention(Duration retention) {

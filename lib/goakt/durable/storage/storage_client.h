@@ -39,6 +39,8 @@ struct ClientMetrics {
   std::uint64_t conflicts = 0;    // saves and verifies that were refused with Refusal::fenced
   std::uint64_t losses = 0;       // those with Refusal::lost
   Backlog backlog;                // of the whole database, a few seconds ago
+  Vitals vitals;  // up to a minute ago
+  bool has_old_snapshot = false;  // see Snapshot::is_old
   Blockage blockage;              // at this moment; empty during an outage
   // The ids of the projections for which events are kept beyond their retention.
   std::vector<std::string> retaining_projections;
@@ -160,6 +162,7 @@ class GOAKT_INTERNAL_API Client {
   Status health_of(const BackgroundRequest& background) const GOAKT_REQUIRES(mutex_);
   void send_poll(Poll poll, Callback<std::vector<DueActor>> done);
   void read_backlog();
+  void read_vitals_if_due(Connection& database);
   void check_retention(Duration retention);
   void send_next_read();
   void probe_if_silent();
@@ -197,6 +200,7 @@ class GOAKT_INTERNAL_API Client {
   BackgroundRequest backlog_reading_{
       "the backlog cannot be read, so failed messages and lost data are not reported"};
   BackgroundRequest projection_reading_{"the positions of projections cannot be read"};
+  TimePoint next_vitals_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   TimePoint last_loss_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   TimePoint last_failure_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   std::string last_error_ GOAKT_GUARDED_BY(mutex_);  // of that failure

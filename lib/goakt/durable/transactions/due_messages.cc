@@ -25,6 +25,8 @@
 #include <utility>
 #include <variant>
 #include <vector>
+#include "goakt/durable/storage/stable_id.h"
+#include "goakt/actor/message/deterministic_bytes.h"
 
 // How a durable actor handles the durable messages and reminders that it fetches from the database.
 
@@ -39,6 +41,14 @@ bool is_activity(const storage::DueMessage& due, const storage::MessageBody& bod
 // An event passes for a due message whose number is its negative position in the feed.
 bool is_event(const storage::DueMessage& due) {
   return due.number < 0;
+}
+
+// A recurring reminder that release 2.0 has stored gets its nonce with its next run.
+void add_missing_nonce(std::string_view id, const storage::DueMessage& run, storage::Effect& next) {
+  Result<storage::MessageBody> body = storage::decode_message_body(run.body);
+  if (!body || !body->nonce.empty()) return;
+  body->nonce = storage::derived_nonce(storage::message_id(id, run), run.reminder, body->message);
+  next.body = encode(*body);
 }
 
 // Each run of a reminder has a trace of its own, if it is sampled. Otherwise a reminder that sets
@@ -172,8 +182,10 @@ void Durability::settle(const storage::DueMessage& due, const Error* refusal,
     reminders_.settle(due, Op::done, now);
     expiry_.settle(due, Op::done);
     changes.effects.push_back({Op::done, {}, due.number});
-    if (auto next = reminders_.next_run(due, changes.effects, now))
+    if (auto next = reminders_.next_run(due, changes.effects, now)) {
+      add_missing_nonce(id_, due, *next);
       changes.effects.push_back(std::move(*next));
+    }
     return;
   }
   std::vector<storage::Effect> effects =
@@ -186,6 +198,26 @@ void Durability::settle(const storage::DueMessage& due, const Error* refusal,
         *refusal,
         {{"actor", GrainId(id_).text()}, {"message", id_ + "/" + std::to_string(due.number)}});
   std::ranges::move(effects, std::back_inserter(changes.effects));
+}
+
+// -- Ids
+
+std::string Durability::id_of_due_message() const {
+  const storage::DueMessage& due = *handling_->due_message;
+  // After a restore, an event that was not yet in the feed may get another position.
+  if (is_event(due)) return storage::stable_id(GrainId(id_).text() + "\nevent\n" + due.body);
+  return storage::message_id(id_, due);
+}
+
+// An idempotency key is no cause to derive from: once it has expired, it may begin other work.
+std::string Durability::next_nonce(std::string_view name, const Message& message) {
+  if (!handling_->due_message) return storage::random_nonce();
+  std::unique_ptr<Cause>& cause = handling_->cause;
+  if (!cause) cause = std::make_unique<Cause>(Cause{id_of_due_message()});
+  const storage::Value content{std::string(message.type_name()), comparable_bytes(message)};
+  std::string nonce = storage::derived_nonce(cause->id, name, content);
+  const int earlier = cause->uses[nonce]++;
+  return earlier == 0 ? nonce : storage::derived_nonce(nonce, std::to_string(earlier), {});
 }
 
 // -- Projections

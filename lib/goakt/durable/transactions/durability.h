@@ -26,6 +26,8 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include <map>
+#include <string_view>
 
 namespace goakt::internal {
 
@@ -94,6 +96,9 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
     return handling_ && handling_->due_message ? &*handling_->due_message : nullptr;
   }
 
+  // Returns its ReceiveContext::request_id(). Requires due_message().
+  std::string id_of_due_message() const;
+
   // KIND/NAME, with the kind as the class spells it and the name without escapes.
   const std::string& id() const { return id_; }
 
@@ -110,8 +115,9 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void add_effect(storage::Effect effect);
   // Must precede the first effect that starts an activity. Other grains pay nothing for them.
   GrainActivities& use_activities();
-  // Returns what is stored of a message that the running handler sends.
-  storage::MessageBody body_of(const Message& message, int max_attempts) const;
+  // Returns what is stored of a message that the running handler sends. `name` is the id of its
+  // receiver, or the name of its reminder.
+  storage::MessageBody body_of(std::string_view name, const Message& message, int max_attempts);
 
  private:
   enum class Write : std::uint8_t { none, changed, erased };
@@ -120,6 +126,13 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   struct Key {
     std::string text;
     std::uint64_t digest;  // of the message
+  };
+
+
+  // What the handler of a durable message derives the ids of its own messages from.
+  struct Cause {
+    std::string id;
+    std::map<std::string, int> uses = {};  // of each nonce, because equal sends must differ
   };
 
   // What a handler has done so far.
@@ -133,6 +146,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
     bool has_side_effect = false;                         // a timer, or output other than its reply
     Write write = Write::none;
     std::vector<storage::Effect> effects = {};
+    std::unique_ptr<Cause> cause = {};  // null until it is needed
 
     bool has_changes() const { return write != Write::none || !effects.empty(); }
   };
@@ -154,6 +168,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void pass_on_wake_ups();
   Status follow_feed(const storage::Loaded& row);
   Envelope* begin_event();
+  std::string next_nonce(std::string_view name, const Message& message);
   void rest_after_slice();
   void settle(const storage::DueMessage& due, const Error* refusal, storage::Transaction& changes);
   void reload();

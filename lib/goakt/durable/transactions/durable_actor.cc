@@ -61,8 +61,9 @@ void DurableActor::add_send(std::string_view kind, std::string_view name, const 
                             AttemptLimit limit) {
   Durability& durability = Durability::of_handler(*this);
   if (Status valid = GrainId(kind, name).validate(); !valid) throw std::move(valid).error();
-  durability.add_effect({Op::send, std::string(kind).append("/").append(name), 0,
-                         encode(durability.body_of(message, limit.count_))});
+  std::string receiver = std::string(kind).append("/").append(name);
+  std::string body = encode(durability.body_of(receiver, message, limit.count_));
+  durability.add_effect({Op::send, std::move(receiver), 0, std::move(body)});
 }
 
 void DurableActor::add_to_outbox(std::string_view outbox, const Message& message) {
@@ -77,7 +78,7 @@ void DurableActor::add_reminder(std::string_view name, Duration delay, const Mes
   if (delay >= kLongestTimespan) delay = Duration::max();
   const auto milliseconds =
       std::chrono::ceil<std::chrono::milliseconds>(std::max(delay, Duration::zero()));
-  std::string body = encode(durability.body_of(message, limit.count_));
+  std::string body = encode(durability.body_of(name, message, limit.count_));
   remove_reminder(name);
   durability.add_effect({Op::remind, std::string(name), milliseconds.count(), std::move(body)});
 }
@@ -92,7 +93,7 @@ void DurableActor::add_reminder_at(std::string_view name, const google::protobuf
   const milliseconds due =
       std::max(std::chrono::ceil<milliseconds>(wanted),
                std::chrono::floor<milliseconds>(durability.database_time().time_since_epoch()));
-  std::string body = encode(durability.body_of(message, limit.count_));
+  std::string body = encode(durability.body_of(name, message, limit.count_));
   remove_reminder(name);
   durability.add_effect({Op::remind_at, std::string(name), due.count(), std::move(body)});
 }
@@ -102,7 +103,7 @@ void DurableActor::add_interval_reminder(std::string_view name, Duration interva
   Durability& durability = Durability::of_handler(*this);
   auto first = storage::Recurrence::every(interval, durability.database_time());
   if (!first) throw std::move(first).error();
-  std::string body = body_of_runs(durability.body_of(message, limit.count_));
+  std::string body = body_of_runs(durability.body_of(name, message, limit.count_));
   remove_reminder(name);
   // By a delay, because database_time() can be too early.
   durability.add_effect(
@@ -114,7 +115,7 @@ Status DurableActor::add_cron_reminder(std::string_view name, std::string_view e
   Durability& durability = Durability::of_handler(*this);
   GOAKT_TRY(const storage::Recurrence first,
             storage::Recurrence::of_cron(expression, zone, durability.database_time()));
-  std::string body = body_of_runs(durability.body_of(message, limit.count_));
+  std::string body = body_of_runs(durability.body_of(name, message, limit.count_));
   remove_reminder(name);
   durability.add_effect({Op::remind_at, std::string(name), first.planned.time_since_epoch().count(),
                          std::move(body), first.encode()});
@@ -138,8 +139,8 @@ void DurableActor::remove_reminder(std::string_view name) {
 void DurableActor::add_activity(std::string_view name, std::string_view kind,
                                 const Message& request) {
   Durability& durability = Durability::of_handler(*this);
-  storage::MessageBody body = durability.body_of(request, 0);
-  body.message = new_activity(kind, std::move(body.message));
+  storage::MessageBody body = durability.body_of(reminder_of_activity(name), request, 0);
+  body.message = new_activity(kind, std::exchange(body.nonce, {}), std::move(body.message));
   remove_activity(name);
   durability.use_activities();
   durability.add_effect({Op::remind, reminder_of_activity(name), 0, encode(body)});

@@ -16,6 +16,7 @@
 #include <functional>
 #include <string>
 #include <utility>
+#include "goakt/durable/transactions/pruning.h"
 
 namespace goakt::internal {
 
@@ -109,6 +110,7 @@ Result<std::shared_ptr<const IndexSet>> DurableGrains::admit(std::string_view na
   client_->poller().add_kind(std::string(GrainId(name, "0").kind()));
   if (kind.followed_types != nullptr)
     client_->add_projection(std::string(kind.name).append("/").append(kProjectionName));
+  if (!is_pruning_.exchange(true)) prune_regularly(*system_.facade);
   // Polling delivers stored reminders to grains that are not active. It starts after a delay, so
   // that the program can register its other kinds first. A cluster member starts it after its join.
   if (!system_.ports.grains)

@@ -71,8 +71,8 @@ void IsolatedRetries::wake(const storage::DueActor& wake_up, Callback<void> done
   if (grains.find(id) || exempt_.contains(id) || grains.find_kind(id.kind()) == nullptr)
     return send(id, std::move(done));
   if (waiting_.contains(id)) return done(fail(ErrorCode::held_off));
-  const auto decide = [this, id, done](bool may_be_active) {
-    workers_(Duration::zero(), [this, id, done, may_be_active] {
+  const auto decide = [this, id, done](const Result<bool>& is_active) {
+    workers_(Duration::zero(), [this, id, done, may_be_active = is_active.value_or(false)] {
       if (may_be_active) return send(id, done);
       done(enqueue(id));
     });

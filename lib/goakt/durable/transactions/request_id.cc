@@ -9,13 +9,11 @@ namespace goakt {
 
 std::string ReceiveContext::request_id() const {
   const internal::Cell& cell = *internal::PidAccess::cell(self_);
+  const internal::Durability* const durability = internal::durability_of(cell);
+  if (durability != nullptr && durability->due_message() != nullptr)
+    return durability->id_of_due_message();
   const std::string receiver =
       cell.has(internal::kGrain) ? grain().text() : std::string(cell.name());
-  const internal::Durability* const durability = internal::durability_of(cell);
-  // After a restore from a backup, a number may belong to another message.
-  if (const storage::DueMessage* const due = durability ? durability->due_message() : nullptr)
-    return storage::stable_id(receiver + "\nmessage\n" + std::to_string(due->number) + "\n" +
-                              due->body);
   if (const MessageContext* const sent = envelope_ ? envelope_->context : nullptr;
       sent != nullptr && !sent->idempotency_key.empty())
     return storage::stable_id(receiver + "\nkey\n" + sent->idempotency_key + "\n" +

@@ -14,7 +14,7 @@
 
 // The stored form is a MessagePack array: the digest, the type and the bytes of a reply, and an
 // array with the code, type, message and hint of an error and of each of its causes. The reply Ack
-// has an empty type.
+// has an empty type. Connection::erase_replies leaves no bytes at all.
 
 namespace goakt::internal {
 
@@ -177,12 +177,14 @@ std::string encode_reply(std::uint64_t digest, const Result<Message>& result,
 }
 
 Result<Message> decode_reply(RequestDigest digest, std::string_view stored) {
+  if (stored.empty()) return unexpected(lost_result("was erased"));
   msgpack::Reader reader(stored);
   GOAKT_CHECK(check_digest(reader, digest));
   return read_result(reader);
 }
 
 Result<Message> wrap_replay(RequestDigest digest, std::string_view stored) {
+  if (stored.empty()) return unexpected(lost_result("was erased"));
   msgpack::Reader reader(stored);
   GOAKT_CHECK(check_digest(reader, digest));
   return Message::make<UnknownMessage>(std::string(kReplayType), std::string(stored));

@@ -39,7 +39,7 @@ inline constexpr std::string_view kStreamRefType = "goaktd.v1.StreamRef";
 std::string encode_reply(std::uint64_t digest, const Result<Message>& result, std::size_t max_size);
 
 // Returns the stored result. Further errors: idempotency_mismatch if the digest differs, and
-// invalid_response if the result is corrupt.
+// invalid_response if the result is corrupt or erased.
 Result<Message> decode_reply(RequestDigest digest, std::string_view stored);
 
 // An asker that sets MessageAttributes::reports_replay gets a stored result in its stored form, as

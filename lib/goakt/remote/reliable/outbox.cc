@@ -25,6 +25,8 @@
 #include <unordered_map>
 #include <utility>
 #include <vector>
+#include "goakt/durable/storage/stable_id.h"
+#include <unordered_set>
 
 namespace goakt {
 
@@ -113,7 +115,8 @@ class Outbox::Relay {
   storage::Client& database_;
   const std::string id_;
   std::optional<storage::Loaded> row_;  // with the version of the last save; none after an error
-  std::unordered_map<std::string, std::int64_t> taken_;  // the numbers, by id
+  std::unordered_set<std::int64_t> taken_;  // their numbers
+  std::unordered_map<std::string, std::int64_t> produced_;  // the numbers, by id
   std::deque<storage::DueMessage> queued_;
   std::vector<storage::Effect> settled_;
   bool may_have_messages_ = true;
@@ -124,8 +127,8 @@ class Outbox::Relay {
 
 // The flow may still have had messages of an earlier outbox, which this one produces again.
 void Outbox::Relay::confirm(const std::string& id) {
-  if (const auto taken = taken_.find(id); taken != taken_.end())
-    settled_.push_back({storage::Effect::Op::done, {}, taken->second});
+  if (const auto confirmed = produced_.extract(id))
+    settled_.push_back({storage::Effect::Op::done, {}, confirmed.mapped()});
 }
 
 Task<> Outbox::Relay::proceed(ReceiveContext& ctx) {
@@ -196,7 +199,7 @@ Task<Status> Outbox::Relay::save(ReceiveContext& ctx) {
   const auto pending = submit(
       ctx, storage::Save{id_, row_->token, ++row_->version, std::nullopt, settled_, row_->created});
   GOAKT_CO_CHECK(co_await pending);
-  for (std::size_t i = 0; i < count; ++i) taken_.erase(std::to_string(settled_[i].number));
+  for (std::size_t i = 0; i < count; ++i) taken_.erase(settled_[i].number);
   settled_.erase(settled_.begin(), settled_.begin() + static_cast<std::ptrdiff_t>(count));
   may_have_messages_ |= was_fetch_full_;
   co_return Status();
@@ -211,7 +214,7 @@ Task<Status> Outbox::Relay::fetch(ReceiveContext& ctx) {
   std::size_t bytes = 0;
   for (storage::DueMessage& message : response.messages) {
     bytes += message.body.size();
-    if (taken_.emplace(std::to_string(message.number), message.number).second)
+    if (taken_.insert(message.number).second)
       queued_.push_back(std::move(message));
   }
   was_fetch_full_ = response.messages.size() >= limit || bytes >= storage::kMaxFetchedBytes;
@@ -224,14 +227,17 @@ Task<Status> Outbox::Relay::fetch(ReceiveContext& ctx) {
 Task<Status> Outbox::Relay::produce_next(ReceiveContext& ctx) {
   const storage::DueMessage due = std::move(queued_.front());
   queued_.pop_front();
-  const std::string id = std::to_string(due.number);
   Result<storage::MessageBody> body = storage::decode_message_body(due.body);
   Status produced;
   if (body) {
+    // Release 2.0 has stored no nonce, and may have produced the message under its number.
+    const std::string id = body->nonce.empty() ? std::to_string(due.number) : storage::message_id(id_, due);
+    produced_[id] = due.number;
     Message message = Message::make<UnknownMessage>(std::move(body->message.type),
                                                     std::move(body->message.bytes));
     const Task<Status> producing = ctx.produce(std::move(message), id);
     produced = co_await producing;
+    if (!produced) produced_.erase(id);
   } else {
     produced = unexpected(std::move(body).error());
   }
@@ -242,14 +248,14 @@ Task<Status> Outbox::Relay::produce_next(ReceiveContext& ctx) {
         {storage::Effect::Op::give_up, storage::short_utf8(error.message()), due.number});
     co_return Status();
   }
-  taken_.erase(id);
+  taken_.erase(due.number);
   forget_queued();  // They must not overtake it.
   co_return produced;
 }
 
 void Outbox::Relay::forget_queued() {
   for (const storage::DueMessage& message : std::exchange(queued_, {}))
-    taken_.erase(std::to_string(message.number));
+    taken_.erase(message.number);
 }
 
 Outbox::Outbox() = default;

@@ -533,12 +533,13 @@ bool GrainPlacer::is_eligible(const GrainId& id) {
   return open && open->is_eligible(id);
 }
 
-void GrainPlacer::is_active(const GrainId& id, std::function<void(bool)> done) {
+void GrainPlacer::is_active(const GrainId& id, std::function<void(Result<bool>)> done) {
   const auto open = protocol();
-  if (!open) return done(false);
-  open->cluster.registry->resolve(
-      id.path(),
-      [done = std::move(done)](const Result<Address>& found) { done(found.has_value()); });
+  if (!open) return done(fail(ErrorCode::system_shutting_down));
+  open->cluster.registry->resolve(id.path(), [done = std::move(done)](const Result<Address>& found) {
+    if (found || found.error().is(ErrorCode::actor_not_found)) return done(found.has_value());
+    done(unexpected(found.error().clone()));
+  });
 }
 
 bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type) {

@@ -33,7 +33,7 @@ class GOAKT_INTERNAL_API GrainPlacer final : public GrainDirectory {
   CachedActor cached(const GrainId& id) override;
   void forget(const GrainId& id) override;
   bool is_eligible(const GrainId& id) override;
-  void is_active(const GrainId& id, std::function<void(bool)> done) override;
+  void is_active(const GrainId& id, std::function<void(Result<bool>)> done) override;
   bool has_newer_member(std::string_view kind, std::string_view type) override;
   bool has_ready_newer_member(std::string_view kind, std::string_view type,
                               bool is_durable) override;

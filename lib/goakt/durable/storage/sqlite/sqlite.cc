@@ -17,6 +17,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <utility>
+#include "goakt/durable/storage/sqlite/internal/maintenance.h"
 
 namespace goakt::storage {
 
@@ -337,50 +338,20 @@ backlog.first_lost = row.bytes(1);
   }
 
   Result<StoreStatus> status() override {
-    return read<StoreStatus>([&](Database& db) {
-      StoreStatus status{.store = store_->id, .version = "SQLite "};
-      if (auto row =
-              db.query("SELECT sqlite_version(), sum(type <> ''), sum(type = '') FROM actors");
-          row.next()) {
-        status.version += row.bytes(0);
-        status.actors = row.number(1);
-        status.empty_rows = row.number(2);
-      }
-      if (auto row = db.query("SELECT sum(name = ''), sum(name <> '') FROM messages"); row.next()) {
-        status.messages = row.number(0);
-        status.reminders = row.number(1);
-      }
-      status.last_event = db.number("SELECT seq FROM sqlite_sequence WHERE name = 'events'");
-      status.keys = db.number("SELECT count(*) FROM replies");
-      return status;
-    });
+    return read<StoreStatus>([&](Database& db) { return Maintenance(db).status(store_->id); });
+  }
+
+  Result<Vitals> vitals() override {
+    return read<Vitals>([&](Database& db) { return Maintenance(db).vitals(); });
   }
 
   Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
                                             std::size_t limit) override {
-    return read<std::vector<ActorRow>>([&](Database& db) {
-      std::vector<ActorRow> rows;
-      auto row = db.query(
-          "SELECT id, version, length(state), type FROM actors "
-          "WHERE id >= ? AND id <> ? AND type <> '' ORDER BY id LIMIT ?",
-          std::max(prefix, after), after, row_limit(limit));
-      while (row.next() && row.bytes(0).starts_with(prefix))
-        rows.push_back({row.bytes(0),
-                        row.number(1),
-                        static_cast<std::size_t>(row.number(2)),
-                        {row.bytes(3), {}}});
-      return rows;
-    });
+    return read<std::vector<ActorRow>>([&](Database& db) { return Maintenance(db).list_actors(prefix, after, limit); });
   }
 
   Result<std::optional<ActorRow>> get_actor(std::string_view id) override {
-    return read<std::optional<ActorRow>>([&](Database& db) -> std::optional<ActorRow> {
-      auto row =
-          db.query("SELECT version, type, state FROM actors WHERE id = ? AND type <> ''", id);
-      if (!row.next()) return {};
-      Value state{row.bytes(1), row.bytes(2)};
-      return ActorRow{std::string(id), row.number(0), state.bytes.size(), std::move(state)};
-    });
+    return read<std::optional<ActorRow>>([&](Database& db) { return Maintenance(db).get_actor(id); });
   }
 
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
@@ -405,14 +376,12 @@ backlog.first_lost = row.bytes(1);
         [&](Database& db) { return Events(db).delete_oldest(id, stored_time()); });
   }
 
-  Result<std::int64_t> prune() override {
-    return write<std::int64_t>([](Database& db) {
-      db.run(
-          "INSERT OR REPLACE INTO tombstones "
-          "SELECT id, created, ? FROM actors WHERE type = '' AND version > 0",
-          stored_time(kTombstoneTime));
-      return db.run("DELETE FROM actors WHERE type = ''");
-    });
+  Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after, std::size_t limit) override {
+    return write<ErasedReplies>([&](Database& db) { return Maintenance(db).erase_replies(id, after, limit); });
+  }
+
+  Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after, std::size_t limit) override {
+    return read<std::vector<EmptyRow>>([&](Database& db) { return Maintenance(db).list_empty_rows(after, limit); });
   }
 
   Status backup(const std::string& path) override {

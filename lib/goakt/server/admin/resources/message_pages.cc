@@ -85,12 +85,15 @@ Result<MessagePage> read_message_page(storage::Connection& database, const Messa
   std::map<MessagePlace, storage::MessageRow> merged;
   for (const storage::MessageQuery& query : message_queries(filter, after, limit)) {
     GOAKT_TRY(std::vector<storage::MessageRow> rows, database.list_messages(query));
-    // The merged rows are complete only up to the earliest end of a result that is full.
-    if (rows.size() == query.limit) {
-      const MessagePlace end = place_of_message(rows.back());
+    // The merged rows are complete only up to the earliest end of a result that is cut off.
+    if (rows.size() == query.limit || (!rows.empty() && rows.back().ends_scan)) {
+      const storage::MessageRow& last = rows.back();
+      // A scan for sent messages can end at a reminder.
+      const MessagePlace end = query.only_reminders ? place_of_message(last) : MessagePlace{last.id, {}, last.message.number};
       if (!page.last || end < *page.last) page.last = end;
     }
     for (storage::MessageRow& row : rows) {
+      if (!query.passes(row.message.reminder, row.message.attempts, row.is_dead_letter)) continue;
       const MessagePlace place = place_of_message(row);
       merged.insert_or_assign(place, std::move(row));
     }

@@ -28,6 +28,8 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include "goakt/durable/storage/erasure.h"
+#include "goakt/durable/transactions/pruning.h"
 
 // The rows of durable actors: their state, and the messages and reminders that wait for them.
 namespace goakt::admin {
@@ -54,6 +56,17 @@ Prepared plan_removal(const StateStore& store, const storage::Repair& repair,
   return plan_if(store, repair, unmet, std::move(plan));
 }
 
+// Returns the plan of a change that runs as an operation.
+PlannedChange plan_store_operation(operations::Operations& operations, const Request& request, PlannedChange plan, operations::Operations::Work work) {
+  const operations::OperationRequest spec{plan.action, plan.target, request.caller, request.request_id};
+  plan.run = [&operations, spec, work = std::move(work)]() -> HandlerResult {
+    const auto operation = operations.start(spec, work);
+    if (!operation) return problem(operation.error());
+    return accepted_response(**operation);
+  };
+  return plan;
+}
+
 // -- The store
 
 HandlerResult get_store(const Request&, const StateStore& store) {
@@ -69,16 +82,31 @@ HandlerResult get_store(const Request&, const StateStore& store) {
   json.set("messageDelaySeconds", std::chrono::duration<double>(backlog->delay).count());
   json.set("lastEvent", status->last_event).set("idempotencyKeys", status->keys);
   json.set("lostActors", backlog->lost_actors).set("deadLetters", backlog->dead_letters);
+  json.set("estimated", status->is_estimate);
   return json_response(json);
 }
 
-Prepared prune_store(const Request&, const StateStore& store) {
-  return PlannedChange{"state.prune", "store", "would delete the rows that have no state",
-                       [store]() -> HandlerResult {
-                         const auto rows = store.database->prune();
-                         if (!rows) return problem(rows.error());
-                         return json_response(Json{{"deletedRows", *rows}});
-                       }};
+Status prune_pages(ActorSystem& system, operations::Operation& operation) {
+  using goakt::internal::PrunedPage;
+  // A page takes two requests, each of which may wait for a connection, and lookups in between.
+  const Duration timeout = 5 * Duration(state_client(system)->options().timeout);
+  PrunedPage page;
+  std::int64_t removed = 0;
+  const auto prune_next = [&](Callback<PrunedPage> done) {
+    goakt::internal::prune_page(system, page.last_id, Duration::min(), std::move(done));
+  };
+  do {
+    GOAKT_TRY(page, block_on_call<PrunedPage>(prune_next, timeout));
+    removed += page.removed;
+    operation.item_done(static_cast<std::uint64_t>(page.removed));
+    operation.item_skipped(static_cast<std::uint64_t>(page.kept));
+    operation.add_result(Json{{"deletedRows", removed}});
+  } while (!page.last_id.empty() && !operation.is_cancelled());
+  return {};
+}
+
+Prepared prune_store(operations::Operations& operations, const Request& request, const StateStore& store) {
+  return plan_store_operation(operations, request, {"state.prune", "store", "would delete the empty rows of inactive grains", {}}, std::bind_front(prune_pages, std::ref(store.node.system())));
 }
 
 Prepared reassign_store(const operations::LocalNode& node, const schema::CurrentTypes& types) {
@@ -123,16 +151,10 @@ Prepared back_up_store(operations::Operations& operations, bool is_sqlite, const
   const std::string place = file + " on " + store.node.name();
   if (std::error_code ignored; exists(std::filesystem::symlink_status(file, ignored)))
     return problem(Problem::already_exists, place + " exists");
-  const operations::OperationRequest spec{"state.backup", file, request.caller, request.request_id};
   const auto work = [database = store.database, file](operations::Operation& operation) -> Status {
     return operation.commit() ? database->backup(file) : Status();
   };
-  return PlannedChange{spec.type, file, "would copy the store to " + place,
-                       [&operations, spec, work]() -> HandlerResult {
-                         const auto operation = operations.start(spec, work);
-                         if (!operation) return problem(operation.error());
-                         return accepted_response(**operation);
-                       }};
+  return plan_store_operation(operations, request, {"state.backup", file, "would copy the store to " + place, {}}, work);
 }
 
 // -- State
@@ -242,21 +264,34 @@ Prepared replace_state(const Request& request, const StateStore& store) {
 Prepared remove_state(const Request& request, const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
   if (const auto allowed = check_not_reserved_row(id); !allowed) return problem(allowed.error());
-  const bool with_events = query_flag(request, "events");
   const storage::Repair repair = storage::delete_state(id);
-  const auto run = [=]() -> HandlerResult {
-    const auto removed = run_repair(store, repair, no_state(id));
-    if (!removed && removed.error().code() != Problem::not_found) return problem(removed.error());
-    const auto events = with_events ? store.database->delete_events(id) : Result<std::int64_t>(0);
-    if (!events) return problem(events.error());
-    if (!removed && *events == 0) return problem(removed.error());
-    return json_response(Json{{"id", id}, {"deletedEvents", *events}});
+  const auto run = [=] {
+    return run_repair(store, repair, no_state(id)).map([&](auto) { return json_response(Json{{"id", id}}); });
   };
-  const char* const what = with_events ? "state, reminders and events" : "state and reminders";
-  PlannedChange plan{"state.delete", id, std::string("would delete the ") + what + " of " + id,
-                     run};
-  // Events outlive the state of their actor.
-  return with_events ? plan : plan_if(store, repair, no_state(id), plan);
+  return plan_if(store, repair, no_state(id), {"state.delete", id, "would delete the state and reminders of " + id, run});
+}
+
+Status erase_in_steps(const StateStore& store, const std::string& id, operations::Operation& operation) {
+  storage::Erasure erasure(*store.database, id);
+  const storage::Erasure::Counts& erased = erasure.counts();
+  Status outcome;
+  while (outcome && !erasure.is_done() && !operation.is_cancelled()) {
+    const std::int64_t before = erased.total();
+    outcome = erasure.step();
+    operation.item_done(static_cast<std::uint64_t>(erased.total() - before));
+  }
+  operation.add_result(Json{{"states", erased.states}, {"messages", erased.messages}, {"events", erased.events}, {"replies", erased.replies}});
+  // An active grain has its state in memory until it notices the fence.
+  wake_durable(store.node.system(), id);
+  return outcome;
+}
+
+Prepared erase_grain(operations::Operations& operations, const Request& request, const StateStore& store) {
+  const std::string id = stored_id(store.node, request.param("id"));
+  if (const auto allowed = check_not_reserved_row(id); !allowed) return problem(allowed.error());
+  if (const Status valid = GrainId(id).validate(); !valid)
+    return problem(Problem::invalid_argument, valid.error().message());
+  return plan_store_operation(operations, request, {"state.erase", id, "would erase the state, messages, events and stored replies of " + id, {}}, std::bind_front(erase_in_steps, store, id));
 }
 
 // -- Messages and reminders
@@ -381,7 +416,7 @@ void add_state_routes(Router& router, const operations::LocalNode& node,
              });
   const auto with = [&node, &types](auto function) { return with_store(node, types, function); };
   router.add("GET", "/v1/state", Role::viewer, with(get_store));
-  router.change("POST", "/v1/state/prune", Role::operate, with(prune_store));
+  router.change("POST", "/v1/state/prune", Role::operate, with(std::bind_front(prune_store, std::ref(operations))));
   router.change("POST", "/v1/state/reassign", Role::admin,
                 [&node, &types](const Request&) { return reassign_store(node, types); });
   router.change("POST", "/v1/state/acknowledge-loss", Role::admin, with(acknowledge_losses));
@@ -396,6 +431,7 @@ void add_state_routes(Router& router, const operations::LocalNode& node,
   router.change("PUT", "/v1/state/actors/{id}", Role::admin, with(replace_state),
                 Router::kMessageBody);
   router.change("DELETE", "/v1/state/actors/{id}", Role::admin, with(remove_state));
+  router.change("POST", "/v1/state/actors/{id}/erase", Role::admin, with(std::bind_front(erase_grain, std::ref(operations))));
   router.change("DELETE", "/v1/state/actors/{id}/reminders/{reminder}", Role::admin,
                 with(cancel_stored_reminder));
   router.add("GET", "/v1/state/messages", Role::viewer, with(list_stored_messages));

@@ -28,6 +28,21 @@ OrProblem<void> check_query_parameter_names(const Request& request) {
   return {};
 }
 
+// Counts a bounded number of grains, and says where to continue.
+HandlerResult count_some_states(const operations::LocalNode& node, std::string_view kind, Query query) {
+  constexpr std::int64_t kMaxCounted = 10'000;
+  query.limit(Query::kMaxLimit);
+  std::int64_t count = 0;
+  while (count < kMaxCounted) {
+    Result<StoredPage> page = query_grains(node.system(), kind, query);
+    if (!page) return respond_with_count(node, unexpected(std::move(page).error()));
+    count += std::ssize(page->items);
+    if (page->next.empty()) return respond_with_count(node, count);
+    query.after(page->next);
+  }
+  return json_response(Json{{"count", count}, {"next", query.clauses().after}});
+}
+
 }  // namespace
 
 bool is_state_query(const Request& request) {
@@ -51,7 +66,7 @@ HandlerResult query_states(const Request& request, const operations::LocalNode& 
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return problem(too_many_waits());
   if (parameters->counts)
-    return respond_with_count(node, count_grains(node.system(), kind, parameters->query));
+    return count_some_states(node, kind, parameters->query);
 
   const std::string id_prefix = stored_id(node, std::string(kind) + "/");
   const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {

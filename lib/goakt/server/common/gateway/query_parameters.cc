@@ -56,7 +56,8 @@ OrProblem<void> read_query_options(const Request& request, QuerySyntax syntax,
   if (!limit) return problem(limit.error());
   const std::string_view order = request.query_value("order");
   const std::string_view cursor = request.query_value(syntax.cursor);
-  if (*counts && (*with_states || *limit != 0 || !order.empty() || !cursor.empty()))
+  const bool has_stray_cursor = !cursor.empty() && !syntax.counts_in_pages;
+  if (*counts && (*with_states || *limit != 0 || !order.empty() || has_stray_cursor))
     return problem(Problem::invalid_argument, "count cannot be used with states, limit, order or " +
                                                   std::string(syntax.cursor));
 

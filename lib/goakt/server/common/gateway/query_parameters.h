@@ -24,16 +24,17 @@ inline constexpr std::pair<std::string_view, Comparison> kComparisonSuffixes[] =
     {".lte", Comparison::lte}};
 inline constexpr std::string_view kUnsetSuffix = ".unset";
 
-// The names in which the two ports differ.
+// The ways in which the two ports differ.
 struct QuerySyntax {
   // With an empty prefix, every parameter that has no other meaning is a condition.
   std::string_view condition_prefix;
   std::string_view cursor;
+  bool counts_in_pages = false;
 };
 
 inline constexpr QuerySyntax kApiQuerySyntax{"", "after"};
 // All routes of the admin API share further parameters, such as `node` and `fields`.
-inline constexpr QuerySyntax kAdminQuerySyntax{"where.", "page"};
+inline constexpr QuerySyntax kAdminQuerySyntax{"where.", "page", true};
 
 struct QueryParameters {
   Query query = {};

@@ -56,7 +56,9 @@ class ServerConnection final : public Connection {
   Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
                                             std::size_t limit) override;
   Result<std::optional<ActorRow>> get_actor(std::string_view id) override;
-  Result<std::int64_t> prune() override;
+  Result<Vitals> vitals() override;
+  Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after, std::size_t limit) override;
+  Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after, std::size_t limit) override;
   Status backup(const std::string&) override;
 
   // meta.cc

@@ -5,14 +5,7 @@
 namespace goakt::storage::postgres {
 
 Result<StoreStatus> ServerConnection::status() {
-  GOAKT_TRY(const Table row, execute(R"(
-      SELECT split_part(current_setting('server_version'), ' ', 1), a.*, m.*, last_event,
-        (SELECT count(*) FROM {schema}.replies)
-      FROM {schema}.meta,
-        (SELECT count(*) FILTER (WHERE type <> ''), count(*) FILTER (WHERE type = '')
-         FROM {schema}.actors) a,
-        (SELECT count(*) - count(name), count(name) FROM {schema}.messages) m
-      WHERE {schema}.guard($1))"));
+  GOAKT_TRY(const Table row, execute_read("SELECT * FROM {schema}.store_status($1)"));
   GOAKT_CHECK(check_rows(row, 1));
   return StoreStatus{.store = store_->id(),
                      .version = "PostgreSQL " + row.text(0, 0),
@@ -21,16 +14,13 @@ Result<StoreStatus> ServerConnection::status() {
                      .messages = row.number(0, 3),
                      .reminders = row.number(0, 4),
                      .last_event = row.number(0, 5),
-                     .keys = row.number(0, 6)};
+                     .keys = row.number(0, 6), .is_estimate = row.number(0, 7) != 0};
 }
 
 Result<std::vector<ActorRow>> ServerConnection::list_actors(std::string_view prefix,
                                                             std::string_view after,
                                                             std::size_t limit) {
-  GOAKT_TRY(const Table rows, execute(R"(
-      SELECT id, version, length(state), type, ''::bytea FROM {schema}.actors
-      WHERE {schema}.guard($1) AND starts_with(id, $2) AND id > $3 AND type <> ''
-      ORDER BY id LIMIT $4)",
+  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.list_actors($1, $2, $3, $4)",
                                       text(prefix), text(after), row_limit(limit)));
   std::vector<ActorRow> actors;
   for (int i = 0; i < rows.rows(); ++i) actors.push_back(actor_of(rows, i));
@@ -38,28 +28,35 @@ Result<std::vector<ActorRow>> ServerConnection::list_actors(std::string_view pre
 }
 
 Result<std::optional<ActorRow>> ServerConnection::get_actor(std::string_view id) {
-  GOAKT_TRY(const Table rows, execute(R"(
-      SELECT id, version, length(state), type, state FROM {schema}.actors
-      WHERE {schema}.guard($1) AND id = $2 AND type <> '')",
+  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.get_actor($1, $2)",
                                       text(id)));
   if (rows.rows() == 0) return std::nullopt;
   return actor_of(rows, 0);
 }
 
-Result<std::int64_t> ServerConnection::prune() {
-  // Waiting for a row that is in use could deadlock with a batch.
-  GOAKT_TRY(const Table row, execute(R"(
-      WITH deleted AS (DELETE FROM {schema}.actors WHERE {schema}.guard($1) AND id IN (
-        SELECT id FROM {schema}.actors WHERE type = '' FOR UPDATE SKIP LOCKED)
-        RETURNING id, created, version),
-      marked AS (INSERT INTO {schema}.tombstones
-        SELECT id, created, {schema}.after($2) FROM deleted WHERE version > 0 ON CONFLICT DO NOTHING),
-      forgotten AS (DELETE FROM {schema}.horizons h WHERE {schema}.guard($1) AND id <> ''
-        AND NOT EXISTS (SELECT FROM {schema}.events WHERE id = h.id)
-        AND NOT EXISTS (SELECT FROM {schema}.actors WHERE id = h.id AND type <> ''))
-      SELECT count(*) FROM deleted)",
-                                     in_milliseconds(kTombstoneTime)));
-  return row.number(0, 0);
+Result<Vitals> ServerConnection::vitals() {
+  Vitals vitals;
+  GOAKT_TRY(const Table sizes, execute_read("SELECT * FROM {schema}.table_sizes($1)"));
+  for (int i = 0; i < sizes.rows(); ++i)
+    vitals.tables.push_back({std::string(sizes.bytes(i, 0)), sizes.number(i, 1), sizes.number(i, 2)});
+  GOAKT_TRY(const Table oldest, execute_read("SELECT * FROM {schema}.oldest_snapshot($1)"));
+  if (oldest.rows() != 0)
+    vitals.oldest_snapshot = Snapshot{std::string(oldest.bytes(0, 0)), oldest.number(0, 1), oldest.number(0, 2)};
+  return vitals;
+}
+
+Result<ErasedReplies> ServerConnection::erase_replies(std::string_view id, std::string_view after, std::size_t limit) {
+  GOAKT_TRY(const Table row, execute("SELECT * FROM {schema}.erase_replies($1, $2, $3, $4)", text(id), text(after), row_limit(limit)));
+  GOAKT_CHECK(check_rows(row, 1));
+  return ErasedReplies{row.number(0, 0), row.text(0, 1)};
+}
+
+Result<std::vector<EmptyRow>> ServerConnection::list_empty_rows(std::string_view after, std::size_t limit) {
+  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.list_empty_rows($1, $2, $3)", text(after), row_limit(limit)));
+  std::vector<EmptyRow> found;
+  for (int i = 0; i < rows.rows(); ++i)
+    found.push_back({rows.text(i, 0), rows.uuid(i, 1), rows.number(i, 2), rows.number(i, 3), std::chrono::seconds(rows.number(i, 4))});
+  return found;
 }
 
 Status ServerConnection::backup(const std::string&) {

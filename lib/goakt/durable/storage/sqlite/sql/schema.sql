@@ -119,6 +119,9 @@ CREATE INDEX entries_by_value ON index_entries (kind, field, value, id);
 -- The states by kind, stamp and name, which finds those whose entries are stale.
 CREATE INDEX stamps ON actors (substr(id, 1, instr(id, '/') - 1), stamp, id) WHERE type <> '';
 
+-- Lets a prune find the rows without a state.
+CREATE INDEX empty_rows ON actors (id) WHERE type = '';
+
 -- The fields of all protobuf types that applications may have stored, as JSON.
 CREATE TABLE type_catalog (
   is_only_row INTEGER PRIMARY KEY CHECK (is_only_row = 1),

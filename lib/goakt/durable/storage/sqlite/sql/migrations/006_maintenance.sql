@@ -1,0 +1,1 @@
+CREATE INDEX empty_rows ON actors (id) WHERE type = '';

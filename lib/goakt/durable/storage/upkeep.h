@@ -1,0 +1,57 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/uuid.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+// What a database reports for its upkeep. The cost of reading it does not grow with the tables.
+namespace goakt::storage {
+
+// The estimated size of a table.
+struct TableSize {
+  std::string name;        // without the schema
+  std::int64_t rows = 0;   // without dead ones
+  std::int64_t bytes = 0;  // with its indexes
+};
+
+// A snapshot for which PostgreSQL keeps dead rows. A session, a standby, a replication slot or a
+// prepared transaction holds it.
+struct Snapshot {
+  std::string holder;        // for example "the replication slot reports"
+  std::int64_t horizon = 0;  // the id of the oldest transaction that it does not see
+  std::int64_t age = 0;      // the number of transactions that have written since
+
+  // Returns true if it makes requests noticeably slower. `earlier` is from the previous reading.
+  // The age is not a time, because PostgreSQL shows the times of a session only to its own role.
+  bool is_old(const std::optional<Snapshot>& earlier) const {
+    const bool has_lasted = earlier && earlier->horizon == horizon;
+    return age >= (has_lasted ? 1'000 : 100'000);
+  }
+};
+
+// How a store has aged.
+struct Vitals {
+  std::vector<TableSize> tables = {};            // in the order of their names
+  std::optional<Snapshot> oldest_snapshot = {};  // only of PostgreSQL
+};
+
+// The row of an actor that has no state.
+struct EmptyRow {
+  std::string id;            // KIND/NAME
+  Uuid token;                // of its last load
+  std::int64_t version = 0;  // of its last save
+  std::int64_t created = 0;  // see Loaded::created
+  Duration age{};            // since then
+};
+
+// One page of the stored replies of an actor.
+struct ErasedReplies {
+  std::int64_t count = 0;     // of those that were not erased before
+  std::string last_key = {};  // The next page begins after it. It is empty at the end.
+};
+
+}  // namespace goakt::storage
