@@ -86,9 +86,8 @@ void require_full_page(std::size_t rows) {
   if (rows != kPageSize) give_up(Error(ErrorCode::internal, "a page is not full"));
 }
 
-// The statement `settle` follows the filling. `by_id` is the order of ids that the index of the
-// entries has.
-void measure(Run& run, const Database& db, const std::string& settle, std::string_view by_id) {
+// The statement `settle` follows the filling.
+void measure(Run& run, const Database& db, const std::string& settle) {
   SystemOptions options;
   options.state.engine = db.engine;
   const auto system = start_system(std::move(options));
@@ -111,13 +110,13 @@ void measure(Run& run, const Database& db, const std::string& settle, std::strin
                           std::string_view order) {
     return fmt::format(
         "SELECT a.id, version, type, state FROM (SELECT e.id FROM index_entries e {} WHERE {} "
-        "ORDER BY {}e.{} LIMIT 100) page JOIN actors a ON a.id = page.id",
-        join, conditions, order, by_id);
+        "ORDER BY {}e.id LIMIT 100) page JOIN actors a ON a.id = page.id",
+        join, conditions, order);
   };
   // Both are written so that PostgreSQL takes its best plan; a plain join can be far slower.
   const std::string probe = " AND EXISTS (SELECT 1 FROM index_entries o WHERE o.id = e.id AND " +
                             condition(db, 'o', "name") + " LIMIT 1 OFFSET 0)";
-  const std::string merge = "JOIN index_entries o ON o.id = e." + std::string(by_id);
+  const std::string merge = "JOIN index_entries o ON o.id = e.id";
   const Query by_status = where("name", "status-1").with_states();
   compare("", by_status, select("", condition(db, 'e', "name"), ""));
   compare(
@@ -126,8 +125,8 @@ void measure(Run& run, const Database& db, const std::string& settle, std::strin
   compare("range", Query(by_status).where("number", Comparison::gte, 501),
           select("", condition(db, 'e', "number", ">=") + probe, "e.value, "));
   compare("names", where("name", "status-1"),
-          fmt::format("SELECT id FROM index_entries e WHERE {} ORDER BY {} LIMIT 100",
-                      condition(db, 'e', "name"), by_id));
+          fmt::format("SELECT id FROM index_entries e WHERE {} ORDER BY id LIMIT 100",
+                      condition(db, 'e', "name")));
   must(system->stop());
 }
 
@@ -184,7 +183,7 @@ GOAKT_BENCHMARK("query-sqlite", "D4: pages of 100 from a million durable grains"
   SqliteClient client(folder.file("state.db"));
   // The filling gets a large cache, and the queries the default, as in the engine.
   client("PRAGMA cache_size = -500000");
-  measure(run, {engine, std::ref(client), "quote(value)"}, "PRAGMA cache_size = -2000", "id");
+  measure(run, {engine, std::ref(client), "quote(value)"}, "PRAGMA cache_size = -2000");
 }
 
 // This workload exists only if there is a database for it.
@@ -199,8 +198,7 @@ GOAKT_BENCHMARK("query-sqlite", "D4: pages of 100 from a million durable grains"
     sql("SET search_path = goakt_query_bench");
     const auto engine =
         storage::open_postgres([] { return std::string(url); }, {}, "goakt_query_bench");
-    measure(run, {engine, sql, "quote_literal(value)"}, "VACUUM ANALYZE actors, index_entries",
-            "id COLLATE \"POSIX\"");
+    measure(run, {engine, sql, "quote_literal(value)"}, "VACUUM ANALYZE actors, index_entries");
     sql("DROP SCHEMA goakt_query_bench CASCADE");
   });
   return true;

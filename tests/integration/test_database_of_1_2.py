@@ -92,3 +92,33 @@ def test_grains_have_the_states_messages_reminders_keys_and_events_of_release_1_
         node.ctl("state", "put", "durable.counter/short", json.dumps(state["state"]), "--type", state["type"], "--if-version", "0", "-y")
         node.ctl("state", "delete", TOO_LONG, "-y")
         assert add("durable.counter/short", 0) == 3
+
+
+@pytest.mark.slow
+def test_a_waiting_node_takes_over_the_migration_of_one_that_is_killed(folder):
+    def start(name):
+        return Node(folder / name, f"--plugin={build.plugin('durable_plugin')}", "--state.engine=postgres",
+                    f"--state.postgres.url={server.url}")
+
+    def sleeping_sessions():
+        return server.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+
+    with contextlib.closing(sqlite3.connect(":memory:")) as database, Postgres(folder) as server:
+        fill(database)
+        copy_to_postgres(database, server)
+        server.sql("CREATE FUNCTION stall() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN "
+                   "PERFORM pg_sleep(3600) WHERE to_regclass('goakt.feed') IS NOT NULL; END $$",
+                   "CREATE EVENT TRIGGER halfway ON ddl_command_end EXECUTE FUNCTION stall()")
+        with start("first") as first:
+            eventually("the migration is halfway", sleeping_sessions)
+            server.sql("DROP EVENT TRIGGER halfway")
+            assert "1 of" in first.said("migrating the store")[0]["step"]
+            with start("second") as second:
+                for node in (first, second):
+                    node.ready().ctl("health", "--live")
+                    node.ctl("health", "--startup")
+                eventually("the second node waits", lambda: "being migrated" in second.try_ctl("state", "status").stderr)
+                first.kill()
+                assert second.said("the store has been migrated")[0]["from"] == 1
+                assert not sleeping_sessions()
+                assert json.loads(second.ctl("state", "get", TOO_LONG, "-o", "json"))["state"]["value"] == 3

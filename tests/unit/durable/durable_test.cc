@@ -554,10 +554,12 @@ TEST_CASE_FIXTURE(Fixture, "an actor does not start while its state cannot be lo
   engine_test::SqliteStore sqlite;
   database->connection = sqlite.connect();
   store("kept");
-  sqlite.sql("UPDATE meta SET layout = layout + 1");  // The engine refuses all requests.
+  sqlite.sql(
+      "UPDATE meta SET layout = layout + 1, oldest_version = layout + 1");  // The engine refuses
+                                                                            // all requests.
   kit.register_grain<Journal>();
   CHECK(kit.ask_error(grain_a, text_of("x"), 1min).is(ErrorCode::state_unavailable));
-  sqlite.sql("UPDATE meta SET layout = layout - 1");
+  sqlite.sql("UPDATE meta SET layout = layout - 1, oldest_version = layout - 1");
   kit.advance(1s);
   CHECK(read(start()) == "kept");
 }

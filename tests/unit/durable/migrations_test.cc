@@ -1,6 +1,10 @@
 // The migrations of the SQL engines, and to which actor system their stores belong.
 
+#include "goakt/durable/storage/sqlite/internal/migrations.h"
+
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/durable/storage/feed.h"
+#include "goakt/durable/storage/postgres/internal/store.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/repair.h"
 #include "tests/unit/durable/stores.h"
@@ -11,6 +15,8 @@
 #include <fstream>
 #include <iterator>
 #include <latch>
+#include <set>
+#include <sstream>
 #include <thread>
 #include <type_traits>
 
@@ -44,10 +50,68 @@ void on_sql_engines(const Test& test) {
   }
 }
 
-// Repeats the first request, as a node does while another one migrates the store.
+SqlSchema sql_of(const SqliteStore&) {
+  return {sqlite::sql_files()};
+}
+
+SqlSchema sql_of(const PostgresStore&) {
+  return {postgres::sql_files()};
+}
+
+// A minor release that follows this one. It must outlive its engines.
+class NextRelease {
+ public:
+  NextRelease(const SqlSchema& current, std::string migration)
+      : migration_(std::move(migration)), files_(current.files.begin(), current.files.end()) {
+    files_.push_back({name_, migration_});
+  }
+
+  std::unique_ptr<Connection> connect(SqliteStore& store,
+                                      const EngineOptions& options = kPatient) const {
+    return value_of(sqlite::open_engine(sql(), store.path, options))->connect("shop");
+  }
+
+  std::unique_ptr<Connection> connect(PostgresStore& store,
+                                      const EngineOptions& options = kPatient) const {
+    const auto url = [text = store.url()] { return text; };
+    return postgres::open_engine(std::make_shared<postgres::Store>(sql(), url, "goakt", Logger()),
+                                 options)
+        ->connect("shop");
+  }
+
+ private:
+  SqlSchema sql() const { return {files_, kSchemaVersion + 1}; }
+
+  const std::string name_ = "migrations/" + std::to_string(kSchemaVersion + 1) + "_test.sql";
+  const std::string migration_;
+  std::vector<EmbeddedFile> files_;
+};
+
+// Returns one line for each table, column, index and so on.
+template <class Store>
+std::set<std::string> describe_schema(Store& store) {
+  std::istringstream text(store.sql(script_of(
+      std::is_same_v<Store, SqliteStore> ? "describe-sqlite.sql" : "describe-postgres.sql")));
+  std::set<std::string> lines;
+  for (std::string line; std::getline(text, line);) lines.insert(line);
+  return lines;
+}
+
+template <class Store>
+std::vector<std::string> table_names(Store& store) {
+  constexpr std::string_view kLabel = "table ";
+  std::vector<std::string> names;
+  for (const std::string& line : describe_schema(store))
+    if (line.starts_with(kLabel)) names.push_back(line.substr(kLabel.size()));
+  REQUIRE(!names.empty());
+  return names;
+}
+
+// Repeats the first request, as a node does while the store is locked.
 Result<Uuid> first_request(Connection& db) {
   Result<Uuid> id = db.store_id();
-  while (!id && id.error().message().find("lock timeout") != std::string::npos) id = db.store_id();
+  while (!id && id.error().message().find("SQLSTATE 55P03") != std::string::npos)
+    id = db.store_id();
   return id;
 }
 
@@ -100,12 +164,13 @@ TEST_CASE(
     "migrations: the states in a store of schema version 4 are stale until they are indexed") {
   on_sql_engines([](auto& store) {
     fill_as_1_2(store);
-    value_of(store.open(kPatient)->connect()->store_id());
-    store.sql("DROP TABLE index_entries; DROP INDEX stamps; UPDATE meta SET layout = 4");
-    for (const std::string column : {"stamp", "digest", "state_version"})
-      store.sql("ALTER TABLE actors DROP COLUMN " + column);
-    if (std::is_same_v<decltype(store), PostgresStore&>)
-      store.sql("ALTER TABLE actors DROP COLUMN has_new_digest");
+    for (const EmbeddedFile& migration : SqlSchema{sql_of(store).files, 4}.scripts_from(1)) {
+      const std::string script(migration.content);
+      store.sql(std::is_same_v<decltype(store), SqliteStore&>
+                    ? script
+                    : "DO $$ BEGIN " + script + " END $$");
+    }
+    store.sql("UPDATE meta SET layout = 4");
 
     const auto db = store.open(kPatient)->connect();
     const IndexQuery query{.kind = "a", .equal = {{"x", "1"}}, .timeout = kPatient.timeout};
@@ -164,7 +229,8 @@ TEST_CASE("migrations: a migration numbers the events, and keeps the positions o
     CHECK(numbers_after(1) == "112");
     CHECK(numbers_after(4) == "2");
     CHECK(numbers_after(6) == "");
-    check_error(read_events(*db, {.after = EventCursor()}), ErrorCode::cursor_expired, "have expired");
+    check_error(read_events(*db, {.after = EventCursor()}), ErrorCode::cursor_expired,
+                "have expired");
     Writer(*db, "b/1").commit({{Effect::Op::event, "t"}});
     value_of(db->poll({}));
     CHECK(numbers_after(6) == "3");
@@ -180,6 +246,77 @@ TEST_CASE("migrations: a migration that fails changes nothing") {
     CHECK(store.sql("SELECT layout FROM meta") == "1");
     store.sql("DROP TABLE losses");
     check_migrated(*db);
+  });
+}
+
+TEST_CASE("migrations: their result equals schema.sql, in which each table has a primary key") {
+  on_sql_engines([](auto& store) {
+    std::remove_reference_t<decltype(store)> fresh;
+    fill_as_1_2(store);
+    value_of(store.connect()->store_id());
+    value_of(fresh.connect()->store_id());
+    const std::set<std::string> migrated = describe_schema(store), created = describe_schema(fresh);
+    for (const std::string& line : migrated) CHECK_MESSAGE(created.contains(line), line);
+    for (const std::string& line : created) CHECK_MESSAGE(migrated.contains(line), line);
+    for (const std::string& table : table_names(fresh))
+      CHECK_MESSAGE(created.contains("primary key of " + table), table);
+  });
+}
+
+TEST_CASE("migrations: a rolling update adds a column to each table") {
+  on_sql_engines([](auto& store) {
+    fill_as_1_2(store);
+    const auto old_node = store.open(kPatient)->connect("shop");
+    Writer running(*old_node, "b/1");
+    running.write("before");
+    std::string migration;
+    for (const std::string& table : table_names(store))
+      migration += "ALTER TABLE " + table + " ADD COLUMN note text NOT NULL DEFAULT 'new';";
+    const NextRelease release(sql_of(store), migration);
+    const auto new_node = release.connect(store);
+
+    if (std::is_same_v<decltype(store), PostgresStore&>) {
+      store.sql("BEGIN; LOCK actors IN ACCESS SHARE MODE");  // as pg_dump does
+      check_error(new_node->store_id(), ErrorCode::state_unavailable, "waits for a table");
+      running.write("during a backup");
+      store.sql("ROLLBACK");
+    }
+    value_of(first_request(*new_node));
+    running.write("after");
+    CHECK(store.sql("SELECT note FROM actors WHERE id = 'b/1'") == "new");
+    check_migrated(*old_node);
+
+    Writer moved(*new_node, "b/1");
+    CHECK(moved.row.state.bytes == "after");
+    moved.write("by the new node");
+    CHECK(running.refusal() == Refusal::fenced);
+    const auto rolled_back = store.open(kPatient)->connect("shop");
+    CHECK(Writer(*rolled_back, "b/1").row.state.bytes == "by the new node");
+    CHECK(store.sql("SELECT layout FROM meta") == std::to_string(kSchemaVersion + 1));
+  });
+}
+
+TEST_CASE(
+    "migrations: a node that stops interrupts its migration, which then has changed nothing") {
+  on_sql_engines([](auto& store) {
+    fill_as_1_2(store);
+    value_of(store.connect()->store_id());
+    const bool is_sqlite = std::is_same_v<decltype(store), SqliteStore&>;
+    const std::string endless = is_sqlite ? "WITH RECURSIVE ones AS (SELECT 1 UNION ALL SELECT 1 "
+                                            "FROM ones) SELECT count(*) FROM ones;"
+                                          : "PERFORM pg_sleep(3600);";
+    const NextRelease release(sql_of(store), "DELETE FROM actors;" + endless);
+    auto node = release.connect(store, {.timeout = is_sqlite ? 100ms : 2000ms});
+    for (PollLoop poll(1ms, kPatient.timeout);;) {
+      const Result<Uuid> refused = node->store_id();
+      REQUIRE(!refused);
+      if (refused.error().message().find("_test.sql, 1 of 1") != std::string::npos) break;
+      REQUIRE(poll.pause());
+    }
+    node.reset();
+    // This one waits for the end of the other's transaction.
+    const NextRelease corrected(sql_of(store), "CREATE TABLE notes (id text PRIMARY KEY);");
+    check_migrated(*corrected.connect(store));
   });
 }
 
@@ -256,7 +393,7 @@ TEST_CASE("PostgreSQL: a check accepts a store of schema version 2") {
   PostgresStore store;
   value_of(store.open(kPatient)->connect("shop")->store_id());
   // The function `guard`, which is all that a check calls, is the same in that schema version.
-  store.sql("UPDATE goakt.meta SET layout = 2");
+  store.sql("UPDATE goakt.meta SET layout = 2, oldest_version = 2");
   CHECK(store.open(kPatient)->check("shop").has_value());
   check_error(store.open(kPatient)->check("bank"), ErrorCode::state_unavailable, "belongs to");
   CHECK(store.sql("SELECT layout FROM goakt.meta") == "2");
@@ -281,9 +418,16 @@ TEST_CASE("PostgreSQL: nodes of another schema version are refused") {
   store.sql(
       "DO $$ BEGIN PERFORM store FROM goakt.meta WHERE goakt.guard(store); "
       "EXCEPTION WHEN OTHERS THEN PERFORM set_config('test.error', SQLERRM, false); END $$");
-  CHECK(store.sql("SHOW test.error").ends_with("this version supports only layout 1"));
-  store.sql("UPDATE goakt.meta SET layout = 99");
-  check_all_refused(actor, "layout 99");
+  CHECK(store.sql("SHOW test.error")
+            .ends_with("nodes of schema version 1 cannot use; upgrade this node"));
+  // That of release 2.0.
+  store.sql(
+      "DO $$ BEGIN PERFORM goakt.guard(ARRAY[store::text, '', '5']) FROM goakt.meta; "
+      "EXCEPTION WHEN OTHERS THEN PERFORM set_config('test.error', SQLERRM, false); END $$");
+  CHECK(store.sql("SHOW test.error")
+            .ends_with("nodes of schema version 5 cannot use; upgrade this node"));
+  store.sql("UPDATE goakt.meta SET layout = 99, oldest_version = 99");
+  check_all_refused(actor, "schema version 99");
 }
 
 TEST_CASE("PostgreSQL: a role that may not create or migrate a store learns what it needs") {
@@ -317,9 +461,11 @@ TEST_CASE("PostgreSQL: a migration that takes longer than the timeout is complet
       "PERFORM pg_advisory_xact_lock(1); END $$ LANGUAGE plpgsql; "
       "CREATE EVENT TRIGGER slow ON ddl_command_end EXECUTE FUNCTION wait(); SELECT "
       "pg_advisory_lock(1)");
+  store.sql("ALTER DATABASE " + store.name + " SET statement_timeout = '1s'");
   const auto db = store.connect({.timeout = 1s});
   do REQUIRE(!db->store_id());
   while (store.sql("SELECT count(*) FROM pg_locks WHERE objid = 1 AND NOT granted") == "0");
+  CHECK(!db->store_id());  // This takes longer than either timeout.
   store.sql("SELECT pg_advisory_unlock(1)");
   store.wait_until("SELECT layout > 1 FROM meta", "t");
 }

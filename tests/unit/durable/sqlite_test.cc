@@ -108,9 +108,9 @@ TEST_CASE("SQLite: a newer schema version is refused") {
   SqliteStore store;
   const auto db = store.connect();
   Writer actor(*db, "a/1");
-  store.sql("UPDATE meta SET layout = 99");
-  check_all_refused(actor, "layout 99");
-  check_error(open_sqlite(store.path), ErrorCode::state_unavailable, "layout 99");
+  store.sql("UPDATE meta SET layout = 99, oldest_version = 99");
+  check_all_refused(actor, "schema version 99");
+  check_error(open_sqlite(store.path), ErrorCode::state_unavailable, "schema version 99");
 }
 
 TEST_CASE("SQLite: nothing is committed to a file that was deleted or replaced") {

@@ -30,8 +30,8 @@ CREATE FUNCTION caller_problem(expected_store uuid, own_system text, own_version
 $$ LANGUAGE sql;
 
 -- Fails unless the caller may use the store on this server. It is part of every request, because
--- settings and the store's system can change, and a pooler can change the server. PostgreSQL prepares
--- each expression that it reaches anew in each transaction, so the explanations are kept apart.
+-- settings and the store's system can change, and a pooler can change the server. It reads one page,
+-- because `meta` is not updated in normal operation.
 --
 -- All schema versions must keep this signature, so that older nodes learn why they are refused.
 CREATE FUNCTION guard(caller text[]) RETURNS bool STABLE AS $$
