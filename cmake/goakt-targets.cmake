@@ -42,7 +42,7 @@ function(goakt_component)
 endfunction()
 
 # goakt_embed_files(goakt_server goakt::admin::console_files FOLDER) defines that function, which returns
-# the files below the folder; see base/embedded_file.h. A changed file compiles only this function again.
+# the files below the folder; see base/formats/embedded_file.h. A changed file compiles only this function again.
 function(goakt_embed_files target function folder)
   find_package(Python3 COMPONENTS Interpreter REQUIRED)
   file(GLOB_RECURSE files CONFIGURE_DEPENDS ${folder}/*)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""embed_files.py OUT.cc FUNCTION FOLDER FILE...: a C++ function that returns files of a folder; see base/embedded_file.h."""
+"""embed_files.py OUT.cc FUNCTION FOLDER FILE...: a C++ function that returns files of a folder; see base/formats/embedded_file.h."""
 import pathlib
 import sys
 
@@ -17,7 +17,7 @@ def entry(folder, path):
 def main(target, function, folder, *sources):
     namespace, _, name = function.rpartition("::")
     entries = "".join(entry(folder, pathlib.Path(source)) for source in sorted(sources))
-    pathlib.Path(target).write_text(f'''#include "goakt/base/embedded_file.h"
+    pathlib.Path(target).write_text(f'''#include "goakt/base/formats/embedded_file.h"
 
 namespace {namespace} {{
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/embedded_file.h"
+#include "goakt/base/formats/embedded_file.h"
 
 namespace goakt::admin {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/result.h"
-#include "goakt/durable/storage/migrator.h"
+#include "goakt/durable/storage/migration/migrator.h"
 #include "goakt/durable/storage/postgres/internal/targets.h"
 
 #include <string>

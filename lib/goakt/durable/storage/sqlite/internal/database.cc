@@ -1,7 +1,7 @@
 #include "goakt/durable/storage/sqlite/internal/database.h"
 
 #include "goakt/base/backoff.h"
-#include "goakt/durable/storage/sql_schema.h"
+#include "goakt/durable/storage/migration/sql_schema.h"
 
 #include <algorithm>
 #include <chrono>
@@ -127,12 +127,14 @@ const Database::Prepared* Database::prepare(const char* name, std::size_t parame
   if (error_) return nullptr;
   Prepared& prepared = statements_[name];
   if (prepared.statement == nullptr) {
-    const NamedStatement named = SqlSchema{sql_files()}.statement(name).value_or(NamedStatement{{}, name});
+    const NamedStatement named =
+        SqlSchema{sql_files()}.statement(name).value_or(NamedStatement{{}, name});
     check(sqlite3_prepare_v3(handle_, named.sql.data(), static_cast<int>(named.sql.size()),
                              SQLITE_PREPARE_PERSISTENT, &prepared.statement, nullptr));
     if (error_) return nullptr;
     for (const std::string& parameter : named.parameters)
-      prepared.places.push_back(sqlite3_bind_parameter_index(prepared.statement, (':' + parameter).c_str()));
+      prepared.places.push_back(
+          sqlite3_bind_parameter_index(prepared.statement, (':' + parameter).c_str()));
   }
   if (prepared.places.size() == parameters) return &prepared;
   error_.emplace(ErrorCode::internal, std::string(name) + " has another number of parameters");

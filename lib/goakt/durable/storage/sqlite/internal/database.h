@@ -1,12 +1,13 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/base/embedded_file.h"
+#include "goakt/base/formats/embedded_file.h"
 #include "goakt/base/result.h"
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -15,7 +16,6 @@
 #include <unordered_map>
 #include <utility>
 #include <vector>
-#include <functional>
 
 struct sqlite3;
 struct sqlite3_stmt;
@@ -39,9 +39,9 @@ inline std::int64_t row_limit(std::size_t limit) {
 // One connection of the SQLite library. After a statement has failed, the following ones do nothing
 // and return no rows, so a transaction needs only one check, at its end.
 //
-// A statement is named as "FILE.NAME" of sql/statements, and takes its parameters in the order that is
-// declared there. A command without parameters, such as "COMMIT", stands for itself. Either must be a
-// literal, because its address identifies the prepared statement.
+// A statement is named as "FILE.NAME" of sql/statements, and takes its parameters in the order that
+// is declared there. A command without parameters, such as "COMMIT", stands for itself. Either must
+// be a literal, because its address identifies the prepared statement.
 class Database {
  public:
   // The result of a query. Its parameters must outlive it.

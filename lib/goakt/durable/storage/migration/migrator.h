@@ -5,7 +5,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/durable/storage/sql_schema.h"
+#include "goakt/durable/storage/migration/sql_schema.h"
 
 #include <chrono>
 #include <cstdint>
@@ -39,7 +39,8 @@ class Migrator {
   // -- For the running migration
 
   // Passes each script that a store of that version needs to `run`, until one fails.
-  Status run_scripts(std::int64_t stored_version, const std::function<Status(std::string_view)>& run);
+  Status run_scripts(std::int64_t stored_version,
+                     const std::function<Status(std::string_view)>& run);
   // Returns false if the migration has to stop. Call it often while the database works.
   bool goes_on();
 
@@ -62,7 +63,8 @@ class Migrator {
   TimePoint began_;
   TimePoint reported_;
   std::int64_t migrated_version_ = 0;  // 0 unless this node changes an existing store
-  BlockingPool thread_{"goakt-migrate", 1, ThreadRole::application, /*max_idle=*/std::chrono::milliseconds(1)};
+  BlockingPool thread_{"goakt-migrate", 1, ThreadRole::application,
+                       /*max_idle=*/std::chrono::milliseconds(1)};
 };
 
 }  // namespace goakt::storage

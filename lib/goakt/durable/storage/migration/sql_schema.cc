@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/sql_schema.h"
+#include "goakt/durable/storage/migration/sql_schema.h"
 
 #include <algorithm>
 #include <charconv>
@@ -19,7 +19,8 @@ std::int64_t version_of_migration(std::string_view name) {
 std::vector<std::string> parameter_names(std::string_view list) {
   constexpr std::string_view kSeparators = ", \n-";  // The list may continue in the next comment.
   std::vector<std::string> names;
-  for (std::size_t begin, end = 0; (begin = list.find_first_not_of(kSeparators, end)) != std::string_view::npos;) {
+  for (std::size_t begin, end = 0;
+       (begin = list.find_first_not_of(kSeparators, end)) != std::string_view::npos;) {
     end = list.find_first_of(kSeparators, begin);
     names.emplace_back(list.substr(begin, end - begin));
   }
@@ -36,7 +37,8 @@ std::string_view SqlSchema::file(std::string_view name) const {
 std::optional<NamedStatement> SqlSchema::statement(std::string_view name) const {
   constexpr std::string_view kMarker = "-- name: ";
   const std::size_t dot = name.find('.');
-  std::string_view text = file(std::string("statements/").append(name.substr(0, dot)).append(".sql"));
+  std::string_view text =
+      file(std::string("statements/").append(name.substr(0, dot)).append(".sql"));
   const std::string heading = std::string(kMarker).append(name.substr(dot + 1)).append("(");
   const std::size_t begin = text.find(heading);
   if (begin == std::string_view::npos) return {};
@@ -50,7 +52,8 @@ std::vector<EmbeddedFile> SqlSchema::scripts_from(std::int64_t stored_version) c
   if (stored_version == 0) return {EmbeddedFile{"schema.sql", file("schema.sql")}};
   std::vector<EmbeddedFile> scripts;
   for (const EmbeddedFile& script : files)
-    if (const std::int64_t next = version_of_migration(script.name); stored_version < next && next <= version)
+    if (const std::int64_t next = version_of_migration(script.name);
+        stored_version < next && next <= version)
       scripts.push_back(script);
   return scripts;
 }

@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/migrator.h"
+#include "goakt/durable/storage/migration/migrator.h"
 
 #include <vector>
 
@@ -17,7 +17,8 @@ Status Migrator::await(Migration migration, TimePoint deadline) {
   lock.unlock();
   if (outcome->wait_for(deadline - SystemClock::instance().now())) return outcome->wait();
   return fail(ErrorCode::state_unavailable, "the store is being migrated to schema version " +
-                                                std::to_string(schema_.version) + " (" + step_.get() + ")");
+                                                std::to_string(schema_.version) + " (" +
+                                                step_.get() + ")");
 }
 
 Status Migrator::attempt(const Migration& migration) {
@@ -25,20 +26,24 @@ Status Migrator::attempt(const Migration& migration) {
   migrated_version_ = 0;
   if (const Status done = migration(); !done) {
     if (migrated_version_ != 0)
-      log_.warn("the migration of the store was not completed", {{"step", step_.get()}, {"error", done.error().message()}});
+      log_.warn("the migration of the store was not completed",
+                {{"step", step_.get()}, {"error", done.error().message()}});
     return fail(ErrorCode::state_unavailable, done.error().message());
   }
   if (migrated_version_ != 0)
-    log_.info("the store has been migrated", {{"from", migrated_version_}, {"to", schema_.version},
+    log_.info("the store has been migrated", {{"from", migrated_version_},
+                                              {"to", schema_.version},
                                               {"elapsed", SystemClock::instance().now() - began_}});
   return {};
 }
 
-Status Migrator::run_scripts(std::int64_t stored_version, const std::function<Status(std::string_view)>& run) {
+Status Migrator::run_scripts(std::int64_t stored_version,
+                             const std::function<Status(std::string_view)>& run) {
   migrated_version_ = stored_version;
   const std::vector<EmbeddedFile> scripts = schema_.scripts_from(stored_version);
   for (std::size_t i = 0; i < scripts.size(); ++i) {
-    step_.set(std::string(scripts[i].name) + ", " + std::to_string(i + 1) + " of " + std::to_string(scripts.size()));
+    step_.set(std::string(scripts[i].name) + ", " + std::to_string(i + 1) + " of " +
+              std::to_string(scripts.size()));
     if (stored_version != 0) report();
     GOAKT_CHECK(run(scripts[i].content));
   }
@@ -53,7 +58,8 @@ bool Migrator::goes_on() {
 
 void Migrator::report() {
   reported_ = SystemClock::instance().now();
-  log_.info("migrating the store", {{"to", schema_.version}, {"step", step_.get()}, {"elapsed", reported_ - began_}});
+  log_.info("migrating the store",
+            {{"to", schema_.version}, {"step", step_.get()}, {"elapsed", reported_ - began_}});
 }
 
 }  // namespace goakt::storage
