@@ -329,12 +329,22 @@ def test_a_save_whose_response_is_lost_is_applied_once(folder, database, bank, h
 
 @pytest.mark.slow
 def test_saves_wait_while_the_synchronous_standby_is_missing(folder, database, bank):
-    with node_with("ab", folder, database.url, "--state.timeout=3s") as node:
+    reason = "commits wait for the synchronous standby 'missing'"
+    with member_with("ab", folder, database.url, "--state.timeout=3s") as node, concurrent.futures.ThreadPoolExecutor(16) as pool:
         bank.pay(node)
+        spares = [f"spare-{number}" for number in range(8)]
+        for spare in spares:
+            eventually("a state to delete", lambda spare=spare: ask_tally(node, spare, "sink", 1))
         database.configure("synchronous_standby_names", "missing")
         told = bank.tell(node, 3)
-        # The first attempt of the save has timed out, and keeps the row locked.
-        eventually("a repetition fails", lambda: "lock timeout" in (folder / "postgres.log").read_text())
+        for spare in spares:
+            pool.submit(node.try_ctl, "state", "delete", f"{TALLY}/{spare}", "-y", "--retries", "0")
+            pool.submit(ask, node, spare, timeout=1)
+        check_says(node, {"state-store": reason})
+        eventually("a call names the standby", lambda: reason in str(request(node, "POST", f"/v1/grains/{KIND}/new/ask", message(None))))
+        pool.shutdown()
+        waiting = int(database.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND application_name = 'goakt'"))
+        assert 0 < waiting <= 4 + 2, "the connections of grains and of operators"
         assert bank.transfer(node, timeout=1).outcome != Outcome.DONE
         database.configure("synchronous_commit", "local")
         bank.wait_until_unavailable(node, "synchronous_commit = local")
@@ -342,6 +352,16 @@ def test_saves_wait_while_the_synchronous_standby_is_missing(folder, database, b
         bank.pay(node)
         assert told < bank.audit(node, database)
         assert "discarded its uncommitted changes" not in node.log()
+
+
+@pytest.mark.slow
+def test_a_frozen_host_does_not_keep_the_only_connection_from_the_next_host(folder, database, bank):
+    with PostgresProxy(database) as proxy, \
+            node_with("ab", folder, url_of(proxy, database), "--state.timeout=3s", "--state.connections=1") as node:
+        bank.pay(node)
+        with proxy.holding_responses():
+            bank.pay(node)
+            bank.audit(node, database)
 
 
 def test_transactions_can_be_pooled(folder, database, bank):

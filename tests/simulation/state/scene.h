@@ -24,7 +24,9 @@ struct Scene {
   static constexpr std::size_t kMaxSize = 32 << 10;
 
   explicit Scene(std::uint64_t seed)
-      : world(seed), retention(std::chrono::seconds(seed % 6 == 0 ? 1 : 0)) {
+      : world(seed),
+        retention(std::chrono::seconds(seed % 6 == 0 ? 1 : 0)),
+        loaded_keys(seed % 4 == 1 ? 1 : 1'000) {
     if (seed % 3 == 0) projection.emplace(ledger, *engine);
   }
 
@@ -41,10 +43,12 @@ struct Scene {
   }
 
   World world;
-  const Duration retention;  // of events, in every second run with a projection
+  const Duration retention;       // of events, in every second run with a projection
+  const std::size_t loaded_keys;  // In every fourth run, actors have to look up all keys.
   // Machine 0 has no process. It gives the database its clock.
-  const std::shared_ptr<db::Engine> engine = db::open_memory(
-      std::make_shared<MachineClock>(world, world.add({})), {.event_retention = retention});
+  const std::shared_ptr<db::Engine> engine =
+      db::open_memory(std::make_shared<MachineClock>(world, world.add({})),
+                      {.event_retention = retention, .max_loaded_keys = loaded_keys});
   Ledger ledger{world, *engine};
   std::optional<ProjectionAudit> projection;  // if the run has one
   Queries queries{*this, *engine};

@@ -303,6 +303,9 @@ TEST_CASE("PostgreSQL: a save writes only the entries that have changed") {
 // Runs its requests when the test says so.
 class HeldPool final : public Pool {
  public:
+  explicit HeldPool(std::unique_ptr<Connection> connection = MemoryStore().connect())
+      : connection_(std::move(connection)) {}
+
   void run(std::function<void(Connection&)> request, std::function<void()> done) override {
     held.emplace_back(std::move(request), std::move(done));
   }
@@ -317,8 +320,63 @@ class HeldPool final : public Pool {
   std::deque<std::pair<std::function<void(Connection&)>, std::function<void()>>> held;
 
  private:
-  const std::unique_ptr<Connection> connection_ = MemoryStore().connect();
+  const std::unique_ptr<Connection> connection_;
 };
+
+TEST_CASE("PostgreSQL: waiting pages share a round trip") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto pool = std::make_shared<HeldPool>(store.connect());
+  const storage::Options options{.index_pool = pool};
+  FakeClock clock;
+  IndexRequests requests(options, clock);
+  std::size_t answered = 0;
+  // Without any actors, no query can exceed its slice.
+  for (std::size_t i = 0; i < IndexRequests::kConnections + IndexRequests::kMaxPipelined; ++i)
+    requests.query({"a"}, [&](const Result<IndexPage>& page) { answered += page ? 1U : 0U; });
+  for (int round_trip = 0; round_trip < 2; ++round_trip) pool->finish_last();
+  CHECK(answered == 1 + IndexRequests::kMaxPipelined);
+}
+
+TEST_CASE("PostgreSQL: a query that times out leaves the results of those before it") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  for (const char* id : {"a/1", "b/1"}) add_actor(*db, id, {});
+  const IndexQuery queries[] = {{.kind = "a", .timeout = 1min},
+                                {.kind = "b", .timeout = 1min},
+                                {.kind = "a", .timeout = 0s},
+                                {.kind = "a", .timeout = 1min}};
+  check_error(db->query_some(std::span(queries).subspan(2)), ErrorCode::request_timeout, "");
+  const std::vector<IndexPage> pages = value_of(db->query_some(queries));
+  REQUIRE(pages.size() == 2);
+  CHECK(pages[1].rows.at(0).position.id == "b/1");
+}
+
+TEST_CASE("slow pages of one kind leave a connection to the others, and get a second attempt") {
+  const auto pool = std::make_shared<HeldPool>();
+  int timeouts = 3;
+  const auto admit = [&](Connection&) -> Status {
+    if (timeouts-- > 0) return fail(ErrorCode::request_timeout);
+    return {};
+  };
+  const storage::Options options{.admit = admit, .index_pool = pool};
+  FakeClock clock;
+  IndexRequests requests(options, clock);
+  std::string answered;
+  const auto ask = [&](const std::string& kind) {
+    requests.query({kind},
+                   [&, kind](const Result<IndexPage>& page) { answered += page ? kind : "!"; });
+  };
+  for (int i = 0; i < 50; ++i) ask("a");
+  for (int i = 0; i < 2; ++i) pool->finish_last();
+  std::swap(pool->held.at(0), pool->held.at(1));  // The second attempt of a page stays open.
+  ask("b");
+  for (int i = 0; i < 3; ++i) pool->finish_last();
+  CHECK(answered == "ab");
+  while (!pool->held.empty()) pool->finish_last();
+  CHECK(std::ranges::count(answered, 'a') == 50);
+}
 
 TEST_CASE("counts leave a connection to pages, and waiting queries are limited") {
   const auto pool = std::make_shared<HeldPool>();

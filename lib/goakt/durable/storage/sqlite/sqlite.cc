@@ -9,6 +9,7 @@
 #include "goakt/durable/storage/sqlite/internal/events.h"
 #include "goakt/durable/storage/sqlite/internal/files.h"
 #include "goakt/durable/storage/sqlite/internal/indexes.h"
+#include "goakt/durable/storage/sqlite/internal/maintenance.h"
 #include "goakt/durable/storage/sqlite/internal/messages.h"
 #include "goakt/durable/storage/sqlite/internal/migrations.h"
 #include "goakt/durable/storage/sqlite/internal/writer_queue.h"
@@ -17,7 +18,6 @@
 #include <cstdio>
 #include <filesystem>
 #include <utility>
-#include "goakt/durable/storage/sqlite/internal/maintenance.h"
 
 namespace goakt::storage {
 
@@ -62,31 +62,24 @@ void apply_effect(Database& db, Messages& messages, const std::string& id, const
     case Effect::Op::event:
       return Events(db).add(id, effect, stored_time());
     case Effect::Op::reply:
-      db.run("INSERT OR REPLACE INTO replies (id, key, expires, body) VALUES (?, ?, ?, ?)", id,
-             effect.key, stored_time(saturated(std::chrono::milliseconds(effect.number))),
-             Blob{effect.body});
+      db.run("replies.store", id, effect.key,
+             stored_time(saturated(std::chrono::milliseconds(effect.number))), Blob{effect.body});
       return;
     case Effect::Op::release:
-      db.run(
-          "losses.add_tombstone",
-          id, stored_time(kTombstoneTime));
+      db.run("losses.add_tombstone", id, stored_time(kTombstoneTime));
       db.run("actors.release", id);
       return;
   }
 }
 
 bool has_version(Database& db, const std::string& id, Uuid token, std::int64_t version) {
-  return db.number("actors.has_version", id,
-                   token.to_string(), version) != 0;
+  return db.number("actors.has_version", id, token.to_string(), version) != 0;
 }
 
 // Refuses the request of an activation that has seen that version of that row committed.
 tl::unexpected<Refusal> refuse_request(Database& db, const std::string& id, std::int64_t created,
                                        std::int64_t seen) {
-  const bool is_lost =
-      db.number(
-          "losses.is_lost",
-          id, created, seen) != 0;
+  const bool is_lost = db.number("losses.is_lost", id, created, seen) != 0;
   return tl::unexpected(is_lost ? Refusal::lost : Refusal::fenced);
 }
 
@@ -97,26 +90,21 @@ void record_loss(Database& db, const std::string& id, std::int64_t seen) {
 // Writes the version and the state, if the row has the token and the version before.
 bool update_row(Database& db, const Save& save) {
   const std::string token = save.token.to_string();
-  if (!save.state)
-    return db.run(
-               "actors.write_version",
-               save.id, token, save.version) != 0;
+  if (!save.state) return db.run("actors.write_version", save.id, token, save.version) != 0;
   const auto update = [&, digest = save.indexed.digest()](const char* sql) {
     return db.run(sql, save.id, token, save.version, Blob{save.state->bytes}, save.state->type,
                   save.indexed.stamp, digest) != 0;
   };
-  if (update("actors.write_state"))
-    return true;
-  if (!update("actors.write_state_and_digest") &&
-      !update("actors.write_all"))
-    return false;
+  if (update("actors.write_state")) return true;
+  if (!update("actors.write_state_and_digest") && !update("actors.write_all")) return false;
   write_entries(db, save.id, save.indexed.entries);
   return true;
 }
 
 Saved save_one(Database& db, Messages& messages, const Save& save) {
   if (update_row(db, save)) {
-    for (const NetEffect& effect : net_effects(save.effects)) apply_effect(db, messages, save.id, effect);
+    for (const NetEffect& effect : net_effects(save.effects))
+      apply_effect(db, messages, save.id, effect);
   } else if (!has_version(db, save.id, save.token, save.version)) {
     const auto refusal = refuse_request(db, save.id, save.created, save.version - 1);
     if (refusal.value() == Refusal::lost) record_loss(db, save.id, save.version - 1);
@@ -139,12 +127,13 @@ Verified verify_one(Database& db, const Verify& verify, std::size_t& bytes) {
 std::size_t size_of_response(const Loaded& row) {
   std::size_t bytes = row.state.bytes.size() + row.waiting.size() * sizeof(WaitingMessage);
   for (const std::string& key : row.keys) bytes += sizeof(key) + key.size();
-  for (const StoredReminder& reminder : row.reminders) bytes += sizeof(reminder) + reminder.name.size() + reminder.schedule.size();
+  for (const StoredReminder& reminder : row.reminders)
+    bytes += sizeof(reminder) + reminder.name.size() + reminder.schedule.size();
   return bytes;
 }
 
 void read_keys(Database& db, std::string_view id, std::size_t limit, Loaded& loaded) {
-  auto row = db.query("SELECT key FROM replies WHERE id = ? AND expires > ?", id, stored_time());
+  auto row = db.query("replies.keys", id, stored_time());
   while (!loaded.has_more_keys && row.next()) {
     loaded.has_more_keys = loaded.keys.size() == limit;
     if (!loaded.has_more_keys) loaded.keys.push_back(row.bytes(0));
@@ -152,16 +141,13 @@ void read_keys(Database& db, std::string_view id, std::size_t limit, Loaded& loa
 }
 
 Found look_up_one(Database& db, const Lookup& lookup) {
-  auto row = db.query("SELECT body FROM replies WHERE id = ? AND key = ? AND expires > ?",
-                      lookup.id, lookup.key, stored_time());
+  auto row = db.query("replies.look_up", lookup.id, lookup.key, stored_time());
   return row.next() ? Found(row.bytes(0)) : std::nullopt;
 }
 
 void remove_expired_tombstones(Database& db) {
   std::int64_t newest = 0;
-  for (auto row = db.query("losses.expire_tombstones",
-                           stored_time(), kMaxExpired);
-       row.next();)
+  for (auto row = db.query("losses.expire_tombstones", stored_time(), kMaxExpired); row.next();)
     newest = std::max(newest, row.number(0));
   db.run("losses.forget_rows_until", newest);
 }
@@ -182,16 +168,14 @@ class FileConnection final : public Connection {
   Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
     return write<std::vector<Loaded>>([&](Database& db) {
       std::vector<Loaded> rows;
-std::size_t bytes = 0;
+      std::size_t bytes = 0;
       for (const std::string_view id : ids) {
         if (bytes >= kMaxResponseBytes) {
           rows.emplace_back().is_deferred = true;
           continue;
         }
         const Uuid token = Uuid::random();
-        db.run(
-            "actors.fence",
-            id, token.to_string(), stored_time());
+        db.run("actors.fence", id, token.to_string(), stored_time());
         auto row = db.query("actors.read", id);
         if (!row.next()) continue;
         rows.push_back({.token = token,
@@ -200,10 +184,10 @@ std::size_t bytes = 0;
                         .created = row.number(3),
                         .reminders = Messages(db).reminders_of(id),
                         .now = SystemClock::instance().wall(),
-.has_due_messages = Messages(db).outlook_of(std::string(id)).has_due});
+                        .has_due_messages = Messages(db).outlook_of(std::string(id)).has_due});
         read_keys(db, id, store_->options.max_loaded_keys, rows.back());
         if (Expiry::is_due(rows.back())) rows.back().waiting = Messages(db).waiting_for(id);
- bytes += size_of_response(rows.back());
+        bytes += size_of_response(rows.back());
       }
       return rows;
     });
@@ -223,7 +207,7 @@ std::size_t bytes = 0;
     std::vector<const Verify*> lost;
     auto results = read<std::vector<Verified>>([&](Database& db) {
       std::vector<Verified> all;
- std::size_t bytes = 0;
+      std::size_t bytes = 0;
       for (const Verify* request : verifies) {
         all.push_back(verify_one(db, *request, bytes));
         if (!all.back() && all.back().error() == Refusal::lost) lost.push_back(request);
@@ -240,7 +224,11 @@ std::size_t bytes = 0;
   Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override {
     return read<std::vector<Found>>([&](Database& db) {
       std::vector<Found> results;
-      for (const Lookup* request : lookups) results.push_back(look_up_one(db, *request));
+      std::size_t bytes = 0;
+      for (const Lookup* request : lookups) {
+        const Found& body = results.emplace_back(look_up_one(db, *request));
+        if (body && (bytes += body->size()) >= kMaxFetchedBytes) break;
+      }
       return results;
     });
   }
@@ -258,19 +246,15 @@ std::size_t bytes = 0;
     // An idle poll does not take the write lock.
     GOAKT_TRY(const bool has_work, read<bool>([&](Database& db) {
                 return Messages(db).has_due_wake_up(poll) ||
-                       db.number("SELECT 1 FROM replies WHERE expires <= ?", stored_time()) != 0 ||
-                       db.number("losses.has_expired_tombstone", stored_time()) !=
-                           0 ||
+                       db.number("replies.has_expired", stored_time()) != 0 ||
+                       db.number("losses.has_expired_tombstone", stored_time()) != 0 ||
                        last_expired(db, 1) != 0;
               }));
     if (!has_work) return {};
     return write<std::vector<DueActor>>([&](Database& db) {
       if (const std::int64_t last = last_expired(db, kMaxExpired))
         Events(db).expire(last, stored_time(), horizon_time(store_->options));
-      db.run(
-          "DELETE FROM replies WHERE rowid IN "
-          "(SELECT rowid FROM replies WHERE expires <= ? ORDER BY expires LIMIT ?)",
-          stored_time(), row_limit(kMaxExpiredKeys));
+      db.run("replies.expire", stored_time(), row_limit(kMaxExpiredKeys));
       remove_expired_tombstones(db);
       return Messages(db).take(poll);
     });
@@ -329,10 +313,10 @@ std::size_t bytes = 0;
     return read<Backlog>([&](Database& db) {
       Backlog backlog = Messages(db).backlog();
       backlog.event_retention = store_->options.event_retention;
-if (auto row = db.query("losses.summary", Backlog::kMaxRows); row.next()) {
-backlog.lost_actors = row.number(0);
-backlog.first_lost = row.bytes(1);
-}
+      if (auto row = db.query("losses.summary", Backlog::kMaxRows); row.next()) {
+        backlog.lost_actors = row.number(0);
+        backlog.first_lost = row.bytes(1);
+      }
       return backlog;
     });
   }
@@ -347,11 +331,13 @@ backlog.first_lost = row.bytes(1);
 
   Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
                                             std::size_t limit) override {
-    return read<std::vector<ActorRow>>([&](Database& db) { return Maintenance(db).list_actors(prefix, after, limit); });
+    return read<std::vector<ActorRow>>(
+        [&](Database& db) { return Maintenance(db).list_actors(prefix, after, limit); });
   }
 
   Result<std::optional<ActorRow>> get_actor(std::string_view id) override {
-    return read<std::optional<ActorRow>>([&](Database& db) { return Maintenance(db).get_actor(id); });
+    return read<std::optional<ActorRow>>(
+        [&](Database& db) { return Maintenance(db).get_actor(id); });
   }
 
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
@@ -376,12 +362,16 @@ backlog.first_lost = row.bytes(1);
         [&](Database& db) { return Events(db).delete_oldest(id, stored_time()); });
   }
 
-  Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after, std::size_t limit) override {
-    return write<ErasedReplies>([&](Database& db) { return Maintenance(db).erase_replies(id, after, limit); });
+  Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after,
+                                      std::size_t limit) override {
+    return write<ErasedReplies>(
+        [&](Database& db) { return Maintenance(db).erase_replies(id, after, limit); });
   }
 
-  Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after, std::size_t limit) override {
-    return read<std::vector<EmptyRow>>([&](Database& db) { return Maintenance(db).list_empty_rows(after, limit); });
+  Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after,
+                                                std::size_t limit) override {
+    return read<std::vector<EmptyRow>>(
+        [&](Database& db) { return Maintenance(db).list_empty_rows(after, limit); });
   }
 
   Status backup(const std::string& path) override {

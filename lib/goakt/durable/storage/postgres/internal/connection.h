@@ -48,6 +48,7 @@ class ServerConnection final : public Connection {
 
   // indexes.cc
   Result<IndexPage> query(const IndexQuery& query) override;
+  Result<std::vector<IndexPage>> query_some(std::span<const IndexQuery> queries) override;
   Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) override;
   Result<std::int64_t> reindex(std::span<const Reindex> rows) override;
 
@@ -57,7 +58,8 @@ class ServerConnection final : public Connection {
                                             std::size_t limit) override;
   Result<std::optional<ActorRow>> get_actor(std::string_view id) override;
   Result<Vitals> vitals() override;
-  Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after, std::size_t limit) override;
+  Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after,
+                                      std::size_t limit) override;
   Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after, std::size_t limit) override;
   Status backup(const std::string&) override;
 

@@ -9,14 +9,21 @@ Result<EventRows> ServerConnection::list_events(const EventRange& range) {
   return std::move(found.front());
 }
 
-Result<std::vector<EventRows>> ServerConnection::list_event_ranges(std::span<const EventRange> ranges) {
+Result<std::vector<EventRows>> ServerConnection::list_event_ranges(
+    std::span<const EventRange> ranges) {
   enum Column : std::uint8_t { place, id, type, body, at, number, tag };
 
   Array wanted(Type::inferred);
   for (const EventRange& range : ranges)
-    wanted.add(Record().add(text(range.id)).add(bigint(range.after)).add(row_limit(range.limit)).add(boolean(range.omits_bodies)).finish());
-  GOAKT_TRY(const Table rows, execute("SELECT * FROM {schema}.list_events($1, $2, $3, $4)",
-      std::move(wanted).finish(), row_limit(kMaxBatchedEvents), row_limit(kMaxFetchedBytes)));
+    wanted.add(Record()
+                   .add(text(range.id))
+                   .add(bigint(range.after))
+                   .add(row_limit(range.limit))
+                   .add(boolean(range.omits_bodies))
+                   .finish());
+  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.list_events($1, $2, $3, $4)",
+                                           std::move(wanted).finish(), row_limit(kMaxBatchedEvents),
+                                           row_limit(kMaxFetchedBytes)));
   if (rows.rows() == 0 || !rows.is_null(0, id)) return wrong_number_of_rows();
   std::vector<EventRows> found;
   for (int i = 0; i < rows.rows(); ++i) {
@@ -26,15 +33,17 @@ Result<std::vector<EventRows>> ServerConnection::list_event_ranges(std::span<con
       found.push_back({cursor});
     else
       found.back().rows.push_back({cursor.position, rows.text(i, id),
-                            Value{rows.text(i, type), std::string(rows.bytes(i, body))}, rows.time(i, at),
-                            rows.number(i, number), cursor.tag.value_or(0)});
+                                   Value{rows.text(i, type), std::string(rows.bytes(i, body))},
+                                   rows.time(i, at), rows.number(i, number),
+                                   cursor.tag.value_or(0)});
   }
   if (found.size() > ranges.size()) return wrong_number_of_rows();
   return found;
 }
 
 Result<std::int64_t> ServerConnection::delete_events(std::string_view id) {
-  GOAKT_TRY(const Table row, execute("SELECT * FROM {schema}.delete_events($1, $2, $3)", text(id), bigint(kMaxDeletedEvents)));
+  GOAKT_TRY(const Table row, execute("SELECT * FROM {schema}.delete_events($1, $2, $3)", text(id),
+                                     bigint(kMaxDeletedEvents)));
   GOAKT_CHECK(check_rows(row, 1));
   return row.number(0, 0);
 }

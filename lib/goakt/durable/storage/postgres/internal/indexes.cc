@@ -40,9 +40,20 @@ Statement statement_of(const IndexQuery& query, Duration request_timeout) {
 }  // namespace
 
 Result<IndexPage> ServerConnection::query(const IndexQuery& query) {
-  auto results = execute_all(deadline(), statement_of(query, options_.timeout));
-  GOAKT_TRY(const Table rows, std::move(results.front()));
-  return page_of(query, rows);
+  GOAKT_TRY(auto pages, query_some({&query, 1}));
+  return std::move(pages.front());
+}
+
+// The queries share a transaction, from whose beginning their timeouts count.
+Result<std::vector<IndexPage>> ServerConnection::query_some(std::span<const IndexQuery> queries) {
+  std::vector<Statement> statements;
+  for (const IndexQuery& one : queries) statements.push_back(statement_of(one, options_.timeout));
+  auto results = sessions_->execute_all(system_, std::move(statements), deadline());
+  if (!results.front()) return unexpected(std::move(results.front()).error());
+  std::vector<IndexPage> pages;
+  for (std::size_t i = 0; i < results.size() && results[i]; ++i)
+    pages.push_back(page_of(queries[i], *results[i]));
+  return pages;
 }
 
 Result<std::vector<StaleRow>> ServerConnection::list_stale(const StaleQuery& query) {

@@ -151,10 +151,8 @@ std::vector<Result<Table>> Session::execute_all(std::span<const Statement> state
   Status outcome = is_overdue_ || SystemClock::instance().now() >= deadline
                        ? Status(failure(ErrorCode::state_unavailable, kNoResponse))
                        : send_all(statements);
-  if (outcome) {
-    outcome = receive_all(statements, deadline, results);
-    if (is_overdue_ && only_reads(statements.subspan(results.size()))) cancel();
-  }
+  if (outcome) outcome = receive_all(statements, deadline, results);
+  cancel_reads();
   while (results.size() < statements.size())
     results.emplace_back(unexpected(outcome.error().clone()));
   return results;
@@ -183,6 +181,8 @@ Status Session::send_all(std::span<const Statement> statements) {
       if (parameter.bytes.size() > INT_MAX / 4)
         return failure(ErrorCode::internal, "the request is too large");
   warning_.clear();
+  open_commits_ =
+      static_cast<int>(std::ranges::count(statements, Access::write, &Statement::access));
   const bool is_sent = std::ranges::all_of(statements, [&](const Statement& statement) {
     if (!send(statement.sql, statement.parameters)) return false;
     if (&statement == &statements.back()) return PQpipelineSync(handle_.get()) != 0;
@@ -209,13 +209,19 @@ Status Session::receive_all(std::span<const Statement> statements, TimePoint dea
   return {};
 }
 
+Table Session::take_result() {
+  PGresult* const result = PQgetResult(handle_.get());
+  if (result != nullptr && std::string_view(PQcmdStatus(result)) == "COMMIT") --open_commits_;
+  return Table(result);
+}
+
 // Returns the response to the next command or to the synchronization point.
 Result<Table> Session::receive(TimePoint deadline) {
   GOAKT_CHECK(wait_for_result(deadline));
-  Table result(PQgetResult(handle_.get()));
+  Table result = take_result();
   if (result.get() == nullptr) {  // This separates two responses.
     GOAKT_CHECK(wait_for_result(deadline));
-    result = Table(PQgetResult(handle_.get()));
+    result = take_result();
   }
   if (result.get() == nullptr)
     return close(ErrorCode::state_outcome_unknown, "the response has no result");
@@ -239,7 +245,7 @@ Status Session::receive_commit(TimePoint deadline) {
 Status Session::skip_to_end(TimePoint deadline) {
   for (int separators = 0; separators < 2;) {
     GOAKT_CHECK(wait_for_result(deadline));
-    const Table result(PQgetResult(handle_.get()));
+    const Table result = take_result();
     if (PQresultStatus(result.get()) == PGRES_PIPELINE_SYNC) return {};
     separators = result.get() == nullptr ? separators + 1 : 0;
   }
@@ -248,9 +254,11 @@ Status Session::skip_to_end(TimePoint deadline) {
 
 // libpq blocks until the server has taken the request, so this happens on a thread that is left
 // behind. They do not pile up, because a server that hangs grants no further sessions.
-void Session::cancel() const {
+void Session::cancel_reads() {
+  if (!is_overdue_ || open_commits_ != 0 || !cancellation_.expired()) return;
   const std::shared_ptr<PGcancel> request(PQgetCancel(handle_.get()), &PQfreeCancel);
   if (!request) return;
+  cancellation_ = request;
   auto thread = start_thread("goakt-cancel", ThreadRole::application, [request] {
     char ignored[256];
     PQcancel(request.get(), ignored, sizeof ignored);

@@ -54,6 +54,9 @@ class Session {
   // Returns true if a statement has missed its deadline, and its response has not arrived since.
   // The server may then still work on it. Does not block.
   bool is_overdue();
+  // Cancels what is overdue, unless a write is left. It may be repeated, because the server ignores
+  // a cancellation that overtakes its statement. Does not block.
+  void cancel_reads();
 
   // The comment with which all its statements begin. Unlike a process id, it finds them in
   // pg_stat_activity even behind a pooler.
@@ -81,10 +84,10 @@ class Session {
   Status send_all(std::span<const Statement> statements);
   Status receive_all(std::span<const Statement> statements, TimePoint deadline,
                      std::vector<Result<Table>>& results);
+  Table take_result();
   Result<Table> receive(TimePoint deadline);
   Status receive_commit(TimePoint deadline);
   Status skip_to_end(TimePoint deadline);
-  void cancel() const;
   bool wait_for(short events, TimePoint deadline) const;
   Status wait_for_result(TimePoint deadline);
   tl::unexpected<Error> close(ErrorCode code, std::string_view reason);
@@ -92,7 +95,9 @@ class Session {
   const std::string name_;  // of the server, for errors
   const std::string label_;
   bool is_overdue_ = false;
-  std::string warning_;  // of the current statement
+  int open_commits_ = 0;              // of the current round trip
+  std::weak_ptr<void> cancellation_;  // while it is being sent
+  std::string warning_;               // of the current statement
   std::function<bool()> goes_on_;
   Handle handle_;
 };

@@ -5,7 +5,7 @@
 namespace goakt::storage::postgres {
 
 Result<Uuid> ServerConnection::store_id() {
-  GOAKT_CHECK(execute("SELECT {schema}.guard($1)"));
+  GOAKT_CHECK(execute_read("SELECT {schema}.guard($1)"));
   return store_->id();
 }
 

@@ -129,10 +129,12 @@ Status SessionPool::open_and_inspect(SessionPtr& session, std::string_view syste
     const auto found = std::ranges::find_if(
         overdue_, [&](const Overdue& late) { return late.session->label() == rows.bytes(i, 0); });
     if (found == overdue_.end()) continue;
-    if (const bool is_running = rows.number(i, 1) != 0; is_running)
+    if (const bool is_running = rows.number(i, 1) != 0; is_running) {
       found->awaits_standby = rows.number(i, 2) != 0;
-    else
+      found->session->cancel_reads();
+    } else {
       overdue_.erase(found);
+    }
   }
   return {};
 }
