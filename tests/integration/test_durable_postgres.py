@@ -4,6 +4,7 @@ import contextlib
 import itertools
 import json
 import math
+import pathlib
 import secrets
 import signal
 import threading
@@ -555,3 +556,16 @@ def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, 
             becomes(lambda: metric(node, "goakt_state_lost_actors"), 2)
             node.ctl("state", "acknowledge-loss", "-y")
             check_says_healthy(node)
+
+
+def test_an_old_snapshot_makes_no_request_expensive(folder, database, bank):
+    with node_with("ab", folder, database.url, LONG_TIMEOUT) as node:
+        bank.pay(node)
+    traffic = (pathlib.Path(__file__).parents[1] / "support/store_traffic.sql").read_text()
+    # An automatic ANALYZE would have the measured statements planned again, which reads the catalog.
+    database.sql("ALTER SYSTEM SET autovacuum = off", "SELECT pg_reload_conf()")
+    with database.holding("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT 1"):
+        pages = json.loads(database.sql(traffic, "CALL measure_after(600)"))
+    assert max(pages["poll"], pages["backlog"]) < 50 < pages["poll without bookmark"], pages
+    assert pages["save"] <= 3 * pages["by hand"], pages
+    assert pages["fetch and save"] < 130, pages

@@ -38,6 +38,8 @@ CREATE TABLE actors (
   has_new_digest bool,                         -- tells a save what it has replaced, which RETURNING cannot
   fronts queue_fronts
 ) WITH (fillfactor = 70);
+-- A backward scan would meet the versions of a row oldest first if their entries were merged.
+ALTER INDEX actors_pkey SET (deduplicate_items = off);
 
 -- The rows that were recently removed from `actors`, and whose absence is therefore no loss.
 CREATE TABLE tombstones (
@@ -87,8 +89,8 @@ CREATE INDEX queues ON messages (id,
   (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END), number);
 CREATE INDEX reminders ON messages (id, name,
   (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END))
-  WHERE name IS NOT NULL;
-CREATE INDEX positions ON messages (split_part(id, '/', 1)) WHERE name = '.position';
+  WITH (deduplicate_items = off) WHERE name IS NOT NULL;
+CREATE INDEX positions ON messages (split_part(id, '/', 1)) WITH (deduplicate_items = off) WHERE name = '.position';
 CREATE INDEX retries ON messages (due) WHERE attempts > 0 AND NOT dead;
 CREATE INDEX dead_letters ON messages (id, number) WHERE dead;
 

@@ -7,7 +7,7 @@ CREATE FUNCTION or_beginning(fronts queue_fronts) RETURNS queue_fronts IMMUTABLE
   RETURN coalesce(fronts, '(0,0,-infinity,0,,)');
 
 CREATE FUNCTION fronts_of(actor text) RETURNS queue_fronts AS $$ BEGIN
-  RETURN or_beginning((SELECT fronts FROM actors WHERE id = actor));
+  RETURN or_beginning((SELECT fronts FROM row_of(actor)));
 END $$ LANGUAGE plpgsql;
 
 -- Returns the first messages of a queue whose places are not later than `until`. The planner inlines it.
@@ -50,6 +50,6 @@ BEGIN
     moved.drawn := drawn;
     moved.drawn_before := pg_current_xact_id();
   END IF;
-  UPDATE actors SET fronts = moved WHERE id = request.id;
+  UPDATE actors SET fronts = moved WHERE ctid = (SELECT address FROM row_of(request.id));
   RETURN moved;
 END $$ LANGUAGE plpgsql;

@@ -53,7 +53,7 @@ DECLARE
 BEGIN
   PERFORM guard(caller);
   FOREACH actor IN ARRAY ids LOOP
-    SELECT type, state, version, created, actors.fronts INTO stored FROM actors WHERE id = actor;
+    SELECT * INTO stored FROM row_of(actor);
     fronts := or_beginning(stored.fronts);
     RETURN NEXT ('state', stored.type, stored.state, stored.version, stored.created, NULL, NULL,
       due_since(actor, fronts) IS NOT NULL)::loaded_part;

@@ -142,7 +142,8 @@ BEGIN
     stamp = coalesce(request.stamp, stamp),
     digest = coalesce(request.digest, digest),
     has_new_digest = digest <> request.digest
-  WHERE id = request.id AND token = request.token AND version = request.version - 1
+  WHERE ctid = (SELECT address FROM row_of(request.id))
+    AND token = request.token AND version = request.version - 1
     AND (has_lock OR is_free(xmin, xmax))
   RETURNING has_new_digest, actors.fronts INTO stored;
   is_applied := FOUND;

@@ -27,7 +27,7 @@ BEGIN
   at := now();
   FOREACH request IN ARRAY checks LOOP
     verdict := NULL;
-    SELECT fronts INTO stored FROM actors WHERE id = request.id AND token = request.token AND version = request.version;
+    SELECT fronts INTO stored FROM row_of(request.id) WHERE token = request.token AND version = request.version;
     IF NOT FOUND THEN
       verdict := refuse(request.id, request.created, request.version);
     ELSIF request.most_reminders > 0 AND response_bytes <= 0 THEN

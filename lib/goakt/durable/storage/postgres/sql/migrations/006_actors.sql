@@ -2,6 +2,7 @@
 CREATE TYPE queue_fronts AS (
   version bigint, sent bigint, due timestamptz, wake_up bigint, drawn bigint, drawn_before xid8);
 ALTER TABLE actors ADD fronts queue_fronts;
+ALTER INDEX actors_pkey SET (deduplicate_items = off);
 
 CREATE TABLE expired_tombstones (created bigint PRIMARY KEY);
 INSERT INTO expired_tombstones (created) SELECT forgotten FROM meta WHERE forgotten > 0;
@@ -22,8 +23,8 @@ CREATE INDEX queues ON messages (id,
   (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END), number);
 CREATE INDEX reminders ON messages (id, name,
   (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END))
-  WHERE name IS NOT NULL;
-CREATE INDEX positions ON messages (split_part(id, '/', 1)) WHERE name = '.position';
+  WITH (deduplicate_items = off) WHERE name IS NOT NULL;
+CREATE INDEX positions ON messages (split_part(id, '/', 1)) WITH (deduplicate_items = off) WHERE name = '.position';
 CREATE INDEX retries ON messages (due) WHERE attempts > 0 AND NOT dead;
 
 DROP INDEX wake_ups_of_reminders;
