@@ -39,8 +39,9 @@ CREATE FUNCTION time_out() RETURNS bool AS $$ BEGIN
   RAISE query_canceled USING MESSAGE = 'the query has examined too many index entries to end in time';
 END $$ LANGUAGE plpgsql COST 1;
 
+-- The time counts from the beginning of the transaction, so the queries of one round trip share it.
 CREATE FUNCTION in_time(limits query_limits) RETURNS bool
-  RETURN clock_timestamp() - statement_timestamp() < (limits).milliseconds * interval '1 millisecond' OR time_out();
+  RETURN clock_timestamp() - now() < (limits).milliseconds * interval '1 millisecond' OR time_out();
 
 -- Returns the first positions of a range.
 CREATE FUNCTION positions_in(scope index_scope, steps bigint) RETURNS SETOF index_position STABLE AS $$
