@@ -10,7 +10,7 @@ def multiply_reminder(run, original, count, on_postgres=False):
     for table in ("messages", "wake_ups"):
         columns = [row[0] for row in run(
             f"SELECT column_name FROM information_schema.columns WHERE table_schema = 'goakt' AND table_name = '{table}'"
-            if on_postgres else f"SELECT name FROM pragma_table_info('{table}')") if row[0] != "n"]
+            if on_postgres else f"SELECT name FROM pragma_table_info('{table}')") if row[0] not in ("n", "number", "written_by")]
         if not columns:
             continue
         changed = {"id": "id || i", "due": now, "wake": now, "at": now}

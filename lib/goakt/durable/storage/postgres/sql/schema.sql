@@ -75,18 +75,19 @@ CREATE TABLE messages (
   PRIMARY KEY (id, number)
 ) WITH (fillfactor = 80);
 
--- Each message is in one of four queues of its receiver, which are ordered by place and number. The
+-- Unless it is dead, a message is in one of three queues of its receiver, ordered by place and number. The
 -- place is the due time before any postponement. All sent messages have the same place, so that they
 -- keep their order if the clock steps back. The indexes repeat the expressions of the view.
 CREATE VIEW queued_messages AS
   SELECT id, number, name, body, schedule, attempts, error, dead, ctid AS address,
     coalesce(postponed_to, due) AS due,
-    CASE WHEN dead THEN 'dead letters' WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END AS queue,
+    CASE WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END AS queue,
     CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END AS place
   FROM messages;
 CREATE INDEX queues ON messages (id,
-  (CASE WHEN dead THEN 'dead letters' WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END),
-  (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END), number);
+  (CASE WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END),
+  (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END), number)
+  WHERE NOT dead;
 CREATE INDEX reminders ON messages (id, name,
   (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END))
   WITH (deduplicate_items = off) WHERE name IS NOT NULL;

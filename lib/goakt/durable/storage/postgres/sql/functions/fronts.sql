@@ -14,7 +14,7 @@ END $$ LANGUAGE plpgsql;
 CREATE FUNCTION head_of_queue(actor text, which text, fronts queue_fronts, until timestamptz, most bigint)
 RETURNS SETOF queued_messages STABLE AS $$
   SELECT * FROM queued_messages
-  WHERE id = actor AND queue = which AND place <= until AND (place, number) >= (
+  WHERE id = actor AND queue = which AND NOT dead AND place <= until AND (place, number) >= (
     CASE which WHEN 'sent' THEN '-infinity' ELSE fronts.due END,
     CASE which WHEN 'sent' THEN fronts.sent ELSE 0 END)
   ORDER BY place, number LIMIT most

@@ -62,7 +62,7 @@ END $$ LANGUAGE plpgsql;
 
 -- Returns the first place of a queue that is in the future.
 CREATE FUNCTION next_place(actor text, which text) RETURNS timestamptz AS $$ BEGIN
-  RETURN (SELECT place FROM queued_messages WHERE id = actor AND queue = which AND place > now() ORDER BY place LIMIT 1);
+  RETURN (SELECT place FROM queued_messages WHERE id = actor AND queue = which AND NOT dead AND place > now() ORDER BY place LIMIT 1);
 END $$ LANGUAGE plpgsql;
 
 CREATE TYPE due_actor AS (id text, is_repeated bool);

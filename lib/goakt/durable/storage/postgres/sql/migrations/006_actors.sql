@@ -15,12 +15,13 @@ ALTER TABLE messages ADD postponed_to timestamptz, SET (fillfactor = 80);
 CREATE VIEW queued_messages AS
   SELECT id, number, name, body, schedule, attempts, error, dead, ctid AS address,
     coalesce(postponed_to, due) AS due,
-    CASE WHEN dead THEN 'dead letters' WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END AS queue,
+    CASE WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END AS queue,
     CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END AS place
   FROM messages;
 CREATE INDEX queues ON messages (id,
-  (CASE WHEN dead THEN 'dead letters' WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END),
-  (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END), number);
+  (CASE WHEN attempts > 0 THEN 'retries' WHEN name IS NULL THEN 'sent' ELSE 'reminders' END),
+  (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END), number)
+  WHERE NOT dead;
 CREATE INDEX reminders ON messages (id, name,
   (CASE WHEN dead THEN 'infinity' WHEN name IS NULL AND attempts = 0 THEN '-infinity' ELSE due END))
   WITH (deduplicate_items = off) WHERE name IS NOT NULL;
