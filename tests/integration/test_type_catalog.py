@@ -26,7 +26,7 @@ def flags_of(server):
 
 def fill(folder, store):
     with Node(folder / "first", FIRST, *store, "--state.timeout=30s") as node:
-        node.wait_for("goaktd ready")
+        node.ready()
         assert ask(node, "Add", amount=500)[0] == 200
         assert ask(node, "Remind", delayMs=3_600_000)[0] == 200
 
@@ -44,7 +44,7 @@ def test_breaking_changes_are_refused_unless_they_are_declared(folder, engine):
             assert "without shop.Add" not in refused.stderr, "no such message waits"
 
         with Node(folder / "declared", CARELESS, *store, environment={"SHOP_DECLARES_CHANGES": "1"}) as node:
-            node.wait_for("goaktd ready")
+            node.ready()
             assert ask(node, "Get")[0] == 200
         assert run_goaktd("config", "check", "--connect", CARELESS, *store).returncode == 0
 
@@ -53,7 +53,7 @@ def test_a_node_that_started_without_its_database_serves_no_misread_state(folder
     with (server := Postgres(folder)):
         fill(folder, flags_of(server))
     with Node(folder / "careless", CARELESS, *flags_of(server), "--state.timeout=2s") as node:
-        node.wait_for("goaktd ready")
+        node.ready()
         with server:
             eventually("the node says why it is not ready", lambda: "does not fit" in json.dumps(request(node, "GET", "/readyz")))
             assert ask(node, "Get")[0] == 503
