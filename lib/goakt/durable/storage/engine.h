@@ -6,6 +6,7 @@
 #include "goakt/durable/storage/engine_options.h"
 #include "goakt/durable/storage/event_cursor.h"
 #include "goakt/durable/storage/index.h"
+#include "goakt/durable/storage/upkeep.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -16,7 +17,6 @@
 #include <string>
 #include <string_view>
 #include <vector>
-#include "goakt/durable/storage/upkeep.h"
 
 // The contract between the runtime and the databases that keep the state of durable grains.
 //
@@ -276,7 +276,7 @@ struct StoreStatus {
   std::int64_t reminders = 0;   // including those that are not due
   std::int64_t last_event = 0;  // the highest position that was assigned
   std::int64_t keys = 0;        // idempotency keys, including expired ones that are still stored
-  bool is_estimate = false;  // A table is too large to be counted.
+  bool is_estimate = false;     // A table is too large to be counted.
 };
 
 // The row of an actor that has a state.
@@ -300,7 +300,7 @@ struct MessageRow {
 };
 
 // Selects messages, in the order of id and number. With `only_reminders`, the order is that of id
-// and name instead, because a reminder gets a new number whenever it is set again.
+// and name instead, because a reminder can get a new number when it is set again.
 struct MessageQuery {
   std::string id = {};               // empty: of all actors
   std::string reminder = {};         // with `only_reminders`, only the one of that name
@@ -466,9 +466,11 @@ class Connection {
   virtual Result<std::int64_t> delete_events(std::string_view id) = 0;
   // Empties the bodies of an actor's first stored replies whose keys are greater than `after`. The
   // keys remain until they expire.
-  virtual Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after, std::size_t limit) = 0;
+  virtual Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after,
+                                              std::size_t limit) = 0;
   // Returns the first rows without a state whose ids are greater than `after`, and reads no others.
-  virtual Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after, std::size_t limit) = 0;
+  virtual Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after,
+                                                        std::size_t limit) = 0;
   // Copies the store to a new file. Error: invalid_argument if the engine cannot do that.
   virtual Status backup(const std::string& path) = 0;
 };
