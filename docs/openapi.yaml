@@ -222,7 +222,7 @@ paths:
   /v1/schedules/{ref}/resume: {parameters: [{$ref: "#/components/parameters/ref"}], post: {tags: [schedule], operationId: resumeSchedule, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Resumes a schedule, responses: {"200": {$ref: "#/components/responses/ScheduleOrPlan"}, default: {$ref: "#/components/responses/Problem"}}}}
 
   /v1/state: {get: {tags: [state], operationId: getStateStore, x-role: viewer, summary: The database and the numbers of its rows, responses: {"200": {description: store, content: {application/json: {schema: {$ref: "#/components/schemas/StateStore"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/state/prune: {post: {tags: [state], operationId: pruneState, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deletes the rows without a state, which fences their actors", responses: {"200": {description: the number of rows, content: {application/json: {schema: {$ref: "#/components/schemas/StatePruned"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/prune: {post: {tags: [state], operationId: pruneState, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deletes the empty rows of inactive grains; the result of the operation has deletedRows", responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/reassign: {post: {tags: [state], operationId: reassignState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Assigns the store to the actor system of this node, also if the node is refused; other systems are then refused", responses: {"200": {description: the new and the former system, content: {application/json: {schema: {$ref: "#/components/schemas/StateReassigned"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/acknowledge-loss: {post: {tags: [state], operationId: acknowledgeStateLoss, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deletes the records of lost data, which ends the finding data-loss", responses: {"200": {description: the number of records, content: {application/json: {schema: {$ref: "#/components/schemas/StateLossAcknowledged"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/backup: {post: {tags: [state], operationId: backUpState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Copies a SQLite store to a new file on the machine of the node, requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -239,7 +239,7 @@ paths:
         - {name: conditions, in: query, style: form, explode: true, schema: {type: object, patternProperties: {"^where[.]": {type: string}}}, description: "parameters of the form where.FIELD=VALUE, where.FIELD.gte=VALUE (also eq, gt, lt and lte) and where.FIELD.unset"}
         - {name: order, in: query, schema: {type: string}, description: an indexed field; a leading minus reverses the order}
         - {name: states, in: query, schema: {type: boolean}, description: "adds the states, with their versions, types and sizes"}
-        - {name: count, in: query, schema: {type: boolean}, description: "returns the number of grains instead of a page; not with order, states, limit or page"}
+        - {name: count, in: query, schema: {type: boolean}, description: "returns the number of grains instead of their ids, up to 10,000 in each response; not with order, states or limit"}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/statePage"}
       responses: {"200": {description: a list or a count, content: {application/json: {schema: {oneOf: [{$ref: "#/components/schemas/StoredStateList"}, {$ref: "#/components/schemas/StoredStateCount"}]}}}}, default: {$ref: "#/components/responses/Problem"}}
@@ -247,7 +247,10 @@ paths:
     parameters: [{$ref: "#/components/parameters/stateId"}]
     get: {tags: [state], operationId: getStoredState, x-role: operator, summary: The stored state; the actor is not affected, responses: {"200": {description: state, content: {application/json: {schema: {$ref: "#/components/schemas/StoredState"}}}}, default: {$ref: "#/components/responses/Problem"}}}
     put: {tags: [state], operationId: putStoredState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Replaces the state and fences the actor; 412 if the state has another version", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/StateRequest"}}}}, responses: {"200": {description: state, content: {application/json: {schema: {$ref: "#/components/schemas/StoredState"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}
-    delete: {tags: [state], operationId: deleteStoredState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}, {name: events, in: query, schema: {type: boolean}, description: also delete the events of the actor}], summary: Deletes the state and the reminders and fences the actor, responses: {"200": {description: what was deleted, content: {application/json: {schema: {$ref: "#/components/schemas/StateDeleted"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {tags: [state], operationId: deleteStoredState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Deletes the state and the reminders and fences the actor, responses: {"200": {description: what was deleted, content: {application/json: {schema: {$ref: "#/components/schemas/StateDeleted"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/state/actors/{id}/erase:
+    parameters: [{$ref: "#/components/parameters/stateId"}]
+    post: {tags: [state], operationId: eraseGrain, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Erases all data of the grain and fences it; the result of the operation counts states, messages, events and replies", responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/state/actors/{id}/reminders/{reminder}:
     parameters: [{$ref: "#/components/parameters/stateId"}, {name: reminder, in: path, required: true, schema: {type: string}}]
     delete: {tags: [state], operationId: cancelReminder, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Cancels a reminder and fences the actor, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: cancelled}, default: {$ref: "#/components/responses/Problem"}}}
@@ -1164,6 +1167,7 @@ components:
         id: {type: string, description: identifies the database; a backup has the same id}
         database: {type: string, examples: [SQLite 3.40.1]}
         actors: {type: integer, minimum: 0, description: rows with a state}
+        estimated: {type: boolean, description: "The tables are large, so actors, emptyRows, messages, reminders and idempotencyKeys are estimates."}
         emptyRows: {type: integer, minimum: 0, description: rows without a state}
         messages: {type: integer, minimum: 0, description: "waiting messages, without reminders"}
         reminders: {type: integer, minimum: 0}
@@ -1185,7 +1189,7 @@ components:
         size: {type: integer, minimum: 0, description: in bytes}
         state: {description: "absent in lists, except in a query with states; {\"@type\", \"@raw\"} with base64 if the type or one of its fields is unknown, or the bytes are corrupt"}
     StoredStateList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredState"}}, next: {type: string}}}
-    StoredStateCount: {type: object, required: [count], properties: {count: {type: integer, minimum: 0}}}
+    StoredStateCount: {type: object, required: [count], properties: {count: {type: integer, minimum: 0}, next: {type: string, description: "if there are more grains, the page from which to count on"}}}
     StateRequest:
       type: object
       additionalProperties: false
@@ -1194,8 +1198,7 @@ components:
         ifVersion: {type: integer, minimum: 0, description: the stored version; 0 if the actor has no state}
         type: {type: string, description: by default the stored type}
         state: {description: the whole state in protobuf's JSON mapping}
-    StateDeleted: {type: object, required: [id, deletedEvents], properties: {id: {type: string}, deletedEvents: {type: integer, minimum: 0}}}
-    StatePruned: {type: object, required: [deletedRows], properties: {deletedRows: {type: integer, minimum: 0}}}
+    StateDeleted: {type: object, required: [id], properties: {id: {type: string}}}
     StateReassigned: {type: object, required: [system, previousSystem], properties: {system: {type: string}, previousSystem: {type: string, description: empty if the store had none}}}
     StateLossAcknowledged: {type: object, required: [lostActors], properties: {lostActors: {type: integer, minimum: 0}}}
     BackupRequest: {type: object, additionalProperties: false, required: [file], properties: {file: {type: string, description: an absolute path that does not exist}}}

@@ -358,6 +358,15 @@ groups:
           description: Run goaktctl projection list.
           runbook_url: docs/operations/troubleshooting.md#retention-blocked
 
+      - alert: GoaktOldSnapshot
+        expr: max by (job) (goakt_state_old_snapshot) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: An old snapshot keeps the database of {{ $labels.job }} from removing dead rows.
+          description: Run goaktctl cluster check, which names its holder.
+          runbook_url: docs/operations/troubleshooting.md#old-snapshot
+
       - alert: GoaktDurableMessagesDelayed
         expr: max by (job) (goakt_state_message_delay_seconds) > 60
         for: 2m

@@ -237,6 +237,20 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="GoaktIndexIncomplete", severity="warning", job="goakt", kind="trip"}'}
 
+  - name: A snapshot outlasts a backup
+    interval: 1m
+    input_series:
+      - {series: 'up{job="goakt", instance="a"}', values: 1x40}
+      - {series: 'goakt_state_old_snapshot{job="goakt", instance="a"}', values: 0 1x39}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 25m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 35m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktOldSnapshot", severity="warning", job="goakt"}'}
+
   - name: A projection stops at an event
     interval: 1m
     input_series:

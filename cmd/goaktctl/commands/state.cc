@@ -59,7 +59,15 @@ Command state_status_command() {
       .summary = "Show the database of durable grains and the numbers of its rows",
       .http = "GET /v1/state",
       .examples = {"goaktctl state status"},
-      .run = [](Session& session) { return get_object(session, schema_of("store"), "/v1/state"); },
+      .run = [](Session& session) -> int {
+        int exit = Exit::ok;
+        const auto store = session.get("/v1/state", exit);
+        if (!store) return exit;
+        session.out().object(schema_of("store"), *store);
+        if (session.out().is_table() && store->is_true("estimated"))
+          session.info("the numbers of rows are estimates, because the tables are large");
+        return exit;
+      },
   };
 }
 
@@ -134,18 +142,15 @@ Command state_delete_command() {
       .examples = {"goaktctl state delete account/4711 -y"},
       .flags = {{"ID", ids.get(), "KIND/NAME of grains", true, "@state"}},
       .run = [ids](Session& session) -> int {
-        if (const auto exit = confirm_each(session, "Delete the state of", "actors", *ids)) return *exit;
-        return change_each(
-            session, *ids,
-            {.objects = "actors",
-             .schema = schema_of("state"),
-             .request = [&](const std::string& id) -> goakt::admin::Call {
-               return {"DELETE", state_target(id), {}, {}, {}};
-             },
-             .line =
-                 [&](const Json& row) {
-                   return "deleted " + row.text("id");
-                 }});
+        if (const auto exit = confirm_each(session, "Delete the state of", "actors", *ids))
+          return *exit;
+        return change_each(session, *ids,
+                           {.objects = "actors",
+                            .schema = schema_of("state"),
+                            .request = [&](const std::string& id) -> goakt::admin::Call {
+                              return {"DELETE", state_target(id), {}, {}, {}};
+                            },
+                            .line = [&](const Json& row) { return "deleted " + row.text("id"); }});
       },
       .exits = {Exit::not_found, Exit::partial},
       .confirms = true,

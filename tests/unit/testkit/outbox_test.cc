@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace testkit_outbox_test {
@@ -54,9 +55,13 @@ class Sales final : public Projection<Count> {
 };
 
 class Billing final : public Actor {
-  void route(const Order&, ReceiveContext& ctx) { ctx.forward(GrainOf<Account>("a")); }
+  void route(const Order&, ReceiveContext& ctx) {
+    last_id = ctx.request_id();
+    ctx.forward(GrainOf<Account>("a"));
+  }
 
  public:
+  static inline std::string last_id;
   static constexpr auto handles = handlers(&Billing::route);
 };
 
@@ -71,7 +76,7 @@ void add_kinds(Plugin& plugin) {
 // The outbox shares its node with the projection. The account is alone on another, and the rest is
 // on the third.
 struct Shops {
-  Shops() {
+  explicit Shops(std::uint64_t seed = 1) : cluster(seed, {}, add_kinds) {
     cluster.run_until([&] { return cluster.node_of(sales).has_value(); });
     of_outbox = *cluster.node_of(sales);
     of_account = (of_outbox + 1) % 3;
@@ -94,11 +99,20 @@ struct Shops {
     CHECK(kit().ask(sales, Get()).value() == orders);
   }
 
-  TestCluster cluster{1, {}, add_kinds};
+  TestCluster cluster;
   const GrainOf<Account> account{"a"};
   const GrainOf<Sales> sales = projection_of<Sales>();
   std::size_t of_outbox = 0, of_account = 0, healthy = 0;
 };
+
+// The second database is like the first one after the restore of an empty backup.
+TEST_CASE("a new message of an outbox does not get the id of a lost one") {
+  const auto first_id = [](std::uint64_t seed) {
+    const Shops shops(seed);
+    return Billing::last_id;
+  };
+  CHECK(first_id(1) != first_id(2));
+}
 
 TEST_CASE_FIXTURE(Shops, "an outbox and a projection leave a node that has lost the database") {
   cluster.disconnect_database(of_outbox);

@@ -12,6 +12,7 @@ export interface StateStore {
   lastEvent: number;
   idempotencyKeys: number;
   lostActors: number;
+  estimated?: boolean;
 }
 
 export interface FieldIndex {

@@ -67,6 +67,7 @@ function Status({ store }: { store: StateStore }) {
             delay > 0 ? `The oldest message has been due for ${duration(delay)}.` : "No message is overdue.",
           Feed: `${plural(store.lastEvent, "event")} recorded`,
           Keys: plural(store.idempotencyKeys, "idempotency key"),
+          Counts: store.estimated ? "Estimated, because the tables are large" : "Exact",
         }}
       />
     </>
@@ -74,7 +75,7 @@ function Status({ store }: { store: StateStore }) {
 }
 
 export function Database() {
-  const store = usePoll((get) => get<StateStore>("/v1/state"), [], { intervalMs: 10_000, isStoreScan: true });
+  const store = usePoll((get) => get<StateStore>("/v1/state"), [], { intervalMs: 10_000 });
   const kinds = useKinds();
   return (
     <DurablePage>

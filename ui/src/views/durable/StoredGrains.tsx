@@ -48,14 +48,16 @@ function Grains({ query, indexes, empty }: { query: Query; indexes: FieldIndex[]
 
 function Matches({ query }: { query: Query }) {
   const { data } = usePoll(
-    (get) => get<{ count: number }>(PATH, { ...query, count: true }),
+    (get) => get<{ count: number; next?: string }>(PATH, { ...query, count: true }),
     [JSON.stringify(query)],
     {
       intervalMs: 10_000,
       isStoreScan: true,
     },
   );
-  return data?.count ? <p class="footnote">The query finds {plural(data.count, "grain")}.</p> : null;
+  if (!data?.count) return null;
+  const found = (data.next ? "more than " : "") + plural(data.count, "grain");
+  return <p class="footnote">The query finds {found}.</p>;
 }
 
 /** A list by name needs no index and no role. A query shows the indexed fields, and cannot select names. */

@@ -1,10 +1,12 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/durable/storage/erasure.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
 #include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/storage/write_check.h"
+#include "goakt/durable/transactions/pruning.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/operations.h"
@@ -28,8 +30,6 @@
 #include <memory>
 #include <optional>
 #include <utility>
-#include "goakt/durable/storage/erasure.h"
-#include "goakt/durable/transactions/pruning.h"
 
 // The rows of durable actors: their state, and the messages and reminders that wait for them.
 namespace goakt::admin {
@@ -57,8 +57,10 @@ Prepared plan_removal(const StateStore& store, const storage::Repair& repair,
 }
 
 // Returns the plan of a change that runs as an operation.
-PlannedChange plan_store_operation(operations::Operations& operations, const Request& request, PlannedChange plan, operations::Operations::Work work) {
-  const operations::OperationRequest spec{plan.action, plan.target, request.caller, request.request_id};
+PlannedChange plan_store_operation(operations::Operations& operations, const Request& request,
+                                   PlannedChange plan, operations::Operations::Work work) {
+  const operations::OperationRequest spec{plan.action, plan.target, request.caller,
+                                          request.request_id};
   plan.run = [&operations, spec, work = std::move(work)]() -> HandlerResult {
     const auto operation = operations.start(spec, work);
     if (!operation) return problem(operation.error());
@@ -105,8 +107,12 @@ Status prune_pages(ActorSystem& system, operations::Operation& operation) {
   return {};
 }
 
-Prepared prune_store(operations::Operations& operations, const Request& request, const StateStore& store) {
-  return plan_store_operation(operations, request, {"state.prune", "store", "would delete the empty rows of inactive grains", {}}, std::bind_front(prune_pages, std::ref(store.node.system())));
+Prepared prune_store(operations::Operations& operations, const Request& request,
+                     const StateStore& store) {
+  return plan_store_operation(
+      operations, request,
+      {"state.prune", "store", "would delete the empty rows of inactive grains", {}},
+      std::bind_front(prune_pages, std::ref(store.node.system())));
 }
 
 Prepared reassign_store(const operations::LocalNode& node, const schema::CurrentTypes& types) {
@@ -154,7 +160,8 @@ Prepared back_up_store(operations::Operations& operations, bool is_sqlite, const
   const auto work = [database = store.database, file](operations::Operation& operation) -> Status {
     return operation.commit() ? database->backup(file) : Status();
   };
-  return plan_store_operation(operations, request, {"state.backup", file, "would copy the store to " + place, {}}, work);
+  return plan_store_operation(operations, request,
+                              {"state.backup", file, "would copy the store to " + place, {}}, work);
 }
 
 // -- State
@@ -264,14 +271,22 @@ Prepared replace_state(const Request& request, const StateStore& store) {
 Prepared remove_state(const Request& request, const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
   if (const auto allowed = check_not_reserved_row(id); !allowed) return problem(allowed.error());
+  // A client of release 2.0 must not believe that the events are gone.
+  if (query_flag(request, "events"))
+    return problem(Problem::invalid_argument, "this route does not delete events",
+                   "use goaktctl state erase");
   const storage::Repair repair = storage::delete_state(id);
   const auto run = [=] {
-    return run_repair(store, repair, no_state(id)).map([&](auto) { return json_response(Json{{"id", id}}); });
+    return run_repair(store, repair, no_state(id)).map([&](auto) {
+      return json_response(Json{{"id", id}});
+    });
   };
-  return plan_if(store, repair, no_state(id), {"state.delete", id, "would delete the state and reminders of " + id, run});
+  return plan_if(store, repair, no_state(id),
+                 {"state.delete", id, "would delete the state and reminders of " + id, run});
 }
 
-Status erase_in_steps(const StateStore& store, const std::string& id, operations::Operation& operation) {
+Status erase_in_steps(const StateStore& store, const std::string& id,
+                      operations::Operation& operation) {
   storage::Erasure erasure(*store.database, id);
   const storage::Erasure::Counts& erased = erasure.counts();
   Status outcome;
@@ -280,18 +295,28 @@ Status erase_in_steps(const StateStore& store, const std::string& id, operations
     outcome = erasure.step();
     operation.item_done(static_cast<std::uint64_t>(erased.total() - before));
   }
-  operation.add_result(Json{{"states", erased.states}, {"messages", erased.messages}, {"events", erased.events}, {"replies", erased.replies}});
+  operation.add_result(Json{{"states", erased.states},
+                            {"messages", erased.messages},
+                            {"events", erased.events},
+                            {"replies", erased.replies}});
   // An active grain has its state in memory until it notices the fence.
   wake_durable(store.node.system(), id);
   return outcome;
 }
 
-Prepared erase_grain(operations::Operations& operations, const Request& request, const StateStore& store) {
+Prepared erase_grain(operations::Operations& operations, const Request& request,
+                     const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
   if (const auto allowed = check_not_reserved_row(id); !allowed) return problem(allowed.error());
   if (const Status valid = GrainId(id).validate(); !valid)
     return problem(Problem::invalid_argument, valid.error().message());
-  return plan_store_operation(operations, request, {"state.erase", id, "would erase the state, messages, events and stored replies of " + id, {}}, std::bind_front(erase_in_steps, store, id));
+  return plan_store_operation(
+      operations, request,
+      {"state.erase",
+       id,
+       "would erase the state, messages, events and stored replies of " + id,
+       {}},
+      std::bind_front(erase_in_steps, store, id));
 }
 
 // -- Messages and reminders
@@ -416,7 +441,8 @@ void add_state_routes(Router& router, const operations::LocalNode& node,
              });
   const auto with = [&node, &types](auto function) { return with_store(node, types, function); };
   router.add("GET", "/v1/state", Role::viewer, with(get_store));
-  router.change("POST", "/v1/state/prune", Role::operate, with(std::bind_front(prune_store, std::ref(operations))));
+  router.change("POST", "/v1/state/prune", Role::operate,
+                with(std::bind_front(prune_store, std::ref(operations))));
   router.change("POST", "/v1/state/reassign", Role::admin,
                 [&node, &types](const Request&) { return reassign_store(node, types); });
   router.change("POST", "/v1/state/acknowledge-loss", Role::admin, with(acknowledge_losses));
@@ -431,7 +457,8 @@ void add_state_routes(Router& router, const operations::LocalNode& node,
   router.change("PUT", "/v1/state/actors/{id}", Role::admin, with(replace_state),
                 Router::kMessageBody);
   router.change("DELETE", "/v1/state/actors/{id}", Role::admin, with(remove_state));
-  router.change("POST", "/v1/state/actors/{id}/erase", Role::admin, with(std::bind_front(erase_grain, std::ref(operations))));
+  router.change("POST", "/v1/state/actors/{id}/erase", Role::admin,
+                with(std::bind_front(erase_grain, std::ref(operations))));
   router.change("DELETE", "/v1/state/actors/{id}/reminders/{reminder}", Role::admin,
                 with(cancel_stored_reminder));
   router.add("GET", "/v1/state/messages", Role::viewer, with(list_stored_messages));

@@ -17,15 +17,16 @@ Result<std::vector<DueActor>> ServerConnection::poll(const Poll& poll) {
   cleanup.add(bigint(passed)).add(row_limit(kMaxExpiredKeys));
   GOAKT_TRY(const Table rows,
             execute("SELECT * FROM {schema}.poll($1, $2, $3, $4, $5, $6)", store_->bookmark(),
-                    std::move(kinds).finish(), row_limit(poll.limit), in_milliseconds(kWakeInterval),
-                    cleanup.finish()));
+                    std::move(kinds).finish(), row_limit(poll.limit),
+                    in_milliseconds(kWakeInterval), cleanup.finish()));
   const int last = rows.rows() - 1;
   if (last < 0) return wrong_number_of_rows();
   store_->keep_bookmark(rows.bytes(last, 2));
   std::vector<DueActor> actors;
   std::unordered_set<std::string_view> seen;
   for (int i = 0; i < last; ++i)
-    if (seen.insert(rows.bytes(i, 0)).second) actors.push_back({rows.text(i, 0), rows.number(i, 1) != 0});
+    if (seen.insert(rows.bytes(i, 0)).second)
+      actors.push_back({rows.text(i, 0), rows.number(i, 1) != 0});
   return actors;
 }
 
@@ -36,10 +37,10 @@ Result<std::int64_t> ServerConnection::passed_position(const Poll& poll) {
 }
 
 Result<Backlog> ServerConnection::backlog() {
-  GOAKT_TRY(const Table rows,
-            execute_read("SELECT * FROM {schema}.backlog($1, $2, $3, $4, $5, $6)", store_->bookmark(),
-                         in_milliseconds(kWakeInterval), bigint(Backlog::kMaxRows),
-                         bigint(Backlog::kMaxKinds), bigint(Backlog::kMaxActors)));
+  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.backlog($1, $2, $3, $4, $5, $6)",
+                                           store_->bookmark(), in_milliseconds(kWakeInterval),
+                                           bigint(Backlog::kMaxRows), bigint(Backlog::kMaxKinds),
+                                           bigint(Backlog::kMaxActors)));
   const int last = rows.rows() - 1;
   if (last < 0) return wrong_number_of_rows();
   const auto delay_in = [&](int row) { return rows.time(row, 2) - rows.time(row, 1); };
@@ -56,17 +57,20 @@ Result<Backlog> ServerConnection::backlog() {
 Result<std::vector<MessageRow>> ServerConnection::list_messages(const MessageQuery& query) {
   Record wanted;
   wanted.add(text(query.id)).add(text(query.reminder)).add(text(query.reminder_prefix));
-  for (const bool filter : {query.only_failed, query.only_sent, query.only_reminders, query.only_dead_letters})
+  for (const bool filter :
+       {query.only_failed, query.only_sent, query.only_reminders, query.only_dead_letters})
     wanted.add(boolean(filter));
   wanted.add(text(query.after_id)).add(bigint(query.after_number)).add(text(query.after_reminder));
   wanted.add(row_limit(query.limit));
-  GOAKT_TRY(const Table rows, query.only_positions
-      ? execute_read("SELECT * FROM {schema}.projection_positions($1)")
-      : execute_read("SELECT * FROM {schema}.list_messages($1, $2)", wanted.finish()));
+  GOAKT_TRY(const Table rows,
+            query.only_positions
+                ? execute_read("SELECT * FROM {schema}.projection_positions($1)")
+                : execute_read("SELECT * FROM {schema}.list_messages($1, $2, $3)", wanted.finish(),
+                               bigint(MessageQuery::kMaxExamined)));
   std::vector<MessageRow> messages;
   for (int i = 0; i < rows.rows(); ++i)
     messages.push_back({rows.text(i, 5), message_of(rows, i), rows.time(i, 6), rows.text(i, 7),
-                        rows.number(i, 8) != 0});
+                        rows.number(i, 8) != 0, !query.only_positions && rows.number(i, 9) != 0});
   return messages;
 }
 

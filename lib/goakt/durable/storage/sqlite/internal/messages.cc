@@ -27,8 +27,7 @@ DueMessage message_in(const Database::Rows& row) {
 }  // namespace
 
 void Messages::send(const Effect& effect) {
-  db_.run("messages.send", effect.key,
-          ticks_of(now_), Blob{effect.body});
+  db_.run("messages.send", effect.key, ticks_of(now_), Blob{effect.body});
   wake_now(effect.key, wake_up_of_send(effect, now_));
 }
 
@@ -36,11 +35,12 @@ void Messages::remind(const std::string& id, const Effect& effect, bool replaces
   const WallTime due = time_after(effect.op == Effect::Op::remind ? now_ : WallTime(),
                                   std::chrono::milliseconds(effect.number));
   if (replaces) {
-    if (db_.run("messages.postpone_reminder", id, effect.key, ticks_of(due), Blob{effect.body}, effect.schedule, ticks_of(now_)) != 0) return;
+    if (db_.run("messages.postpone_reminder", id, effect.key, ticks_of(due), Blob{effect.body},
+                effect.schedule, ticks_of(now_)) != 0)
+      return;
     forget(id, effect);
   }
-  db_.run("messages.remind", id,
-          effect.key, ticks_of(due), Blob{effect.body}, effect.schedule);
+  db_.run("messages.remind", id, effect.key, ticks_of(due), Blob{effect.body}, effect.schedule);
   changed_.try_emplace(id);
   if (due <= now_) wake_now(id, {.at = now_, .is_reminder = true});
 }
@@ -62,16 +62,12 @@ void Messages::postpone_failed(const std::string& id, const Effect& effect) {
   const auto attempts = db_.number("messages.attempts", effect.number);
   const bool is_dead = effect.op == Effect::Op::give_up;
   const WallTime due = is_dead ? now_ : now_ + retry_delay(static_cast<int>(attempts));
-  db_.run(
-      "messages.record_failure",
-      effect.key, ticks_of(due), is_dead, id, effect.number);
+  db_.run("messages.record_failure", effect.key, ticks_of(due), is_dead, id, effect.number);
   changed_.try_emplace(id);
 }
 
 bool Messages::retry(const std::string& id, std::int64_t number) {
-  if (db_.run("messages.retry", ticks_of(now_), id,
-              number) == 0)
-    return false;
+  if (db_.run("messages.retry", ticks_of(now_), id, number) == 0) return false;
   wake_now(id, {now_});
   return true;
 }
@@ -84,8 +80,7 @@ void Messages::wake_now(const std::string& id, StoredWakeUp wake_up) {
 void Messages::update_wake_ups() {
   for (const auto& [id, added] : std::exchange(changed_, {})) {
     std::optional<StoredWakeUp> stored;
-    if (auto row = db_.query("wake_ups.of_actor", id);
-        row.next())
+    if (auto row = db_.query("wake_ups.of_actor", id); row.next())
       stored = StoredWakeUp{time_in(row, 0), row.number(1) != 0, row.number(2) != 0};
     const auto next = next_wake_up(
         outlook_of(id), added ? merge(stored, *added) : stored.value_or(StoredWakeUp{now_}));
@@ -94,8 +89,7 @@ void Messages::update_wake_ups() {
 }
 
 Outlook Messages::outlook_of(const std::string& id) {
-  auto row = db_.query("wake_ups.outlook",
-                       id, ticks_of(now_));
+  auto row = db_.query("wake_ups.outlook", id, ticks_of(now_));
   if (!row.next()) return {};
   const auto time_if_any = [&](int column) {
     return row.number(column) == 0 ? std::nullopt : std::optional(time_in(row, column));
@@ -105,17 +99,17 @@ Outlook Messages::outlook_of(const std::string& id) {
 
 void Messages::store(const std::string& id, const std::optional<StoredWakeUp>& wake_up) {
   if (wake_up)
-    db_.run(
-        "wake_ups.set",
-        id, wake_up_kind(id), ticks_of(wake_up->at), wake_up->is_reminder, wake_up->was_taken);
+    db_.run("wake_ups.set", id, wake_up_kind(id), ticks_of(wake_up->at), wake_up->is_reminder,
+            wake_up->was_taken);
   else
     db_.run("wake_ups.remove", id);
 }
 
 std::vector<DueActor> Messages::find(const std::string& kind, Order order, std::size_t limit) {
   std::vector<DueActor> found;
-  for (auto row = db_.query(order == Order::oldest ? "wake_ups.oldest" : "wake_ups.newest_reminders", kind,
-                            ticks_of(now_), row_limit(limit));
+  for (auto row =
+           db_.query(order == Order::oldest ? "wake_ups.oldest" : "wake_ups.newest_reminders", kind,
+                     ticks_of(now_), row_limit(limit));
        row.next();)
     found.push_back({row.bytes(0), row.number(1) != 0});
   return found;
@@ -150,8 +144,7 @@ std::vector<DueMessage> Messages::fetch(const Verify& verify) {
 
 std::vector<StoredReminder> Messages::reminders_of(std::string_view id) {
   std::vector<StoredReminder> reminders;
-  for (auto row = db_.query("messages.reminders_of",
-                            id, row_limit(kMaxLoadedReminders + 1));
+  for (auto row = db_.query("messages.reminders_of", id, row_limit(kMaxLoadedReminders + 1));
        row.next();)
     reminders.push_back({row.bytes(0), time_in(row, 1), row.bytes(2), row.number(3) != 0});
   return reminders;
@@ -159,8 +152,7 @@ std::vector<StoredReminder> Messages::reminders_of(std::string_view id) {
 
 std::vector<WaitingMessage> Messages::waiting_for(std::string_view id) {
   std::vector<WaitingMessage> waiting;
-  for (auto row = db_.query("messages.waiting_for",
-                            id, row_limit(WaitingMessage::kMaxLoaded));
+  for (auto row = db_.query("messages.waiting_for", id, row_limit(WaitingMessage::kMaxLoaded));
        row.next();)
     waiting.push_back({row.number(0), row.bytes(1), time_in(row, 2), row.number(3) != 0});
   return waiting;
@@ -168,8 +160,7 @@ std::vector<WaitingMessage> Messages::waiting_for(std::string_view id) {
 
 std::vector<MessageRow> Messages::positions() {
   std::vector<MessageRow> rows;
-  auto row = db_.query("messages.projection_positions",
-                       ProjectionPosition::kReminder);
+  auto row = db_.query("messages.projection_positions", ProjectionPosition::kReminder);
   while (row.next()) rows.push_back({row.bytes(5), message_in(row), time_in(row, 6)});
   return rows;
 }
@@ -177,34 +168,34 @@ std::vector<MessageRow> Messages::positions() {
 std::vector<MessageRow> Messages::list(const MessageQuery& query) {
   if (query.only_positions) return positions();
   std::vector<MessageRow> rows;
-  auto row = query.only_reminders
-   ? db_.query("messages.list_by_name", query.id, query.after_id, query.after_reminder, query.reminder, query.reminder_prefix, query.only_failed, query.only_dead_letters, row_limit(query.limit))
-   : db_.query("messages.list_by_number", query.id, query.after_id, query.after_number, query.only_sent, query.only_failed, query.only_dead_letters, row_limit(query.limit));
-  while (row.next())
-    rows.push_back(
-        {row.bytes(5), message_in(row), time_in(row, 6), row.bytes(7), row.number(8) != 0});
+  auto row = query.only_reminders ? db_.query("messages.list_by_name", query.id, query.after_id,
+                                              query.after_reminder, query.reminder)
+                                  : db_.query("messages.list_by_number", query.id, query.after_id,
+                                              query.after_number);
+  for (auto left = MessageQuery::kMaxExamined;
+       left > 0 && rows.size() < query.limit && row.next();) {
+    const bool ends_scan = --left == 0, is_dead = row.number(8) != 0;
+    if (ends_scan || query.passes(row.bytes(1), static_cast<int>(row.number(4)), is_dead))
+      rows.push_back(
+          {row.bytes(5), message_in(row), time_in(row, 6), row.bytes(7), is_dead, ends_scan});
+  }
   return rows;
 }
 
 Backlog Messages::backlog() {
-  Backlog backlog{
-      .failed = db_.number("messages.count_failed",
-                           Backlog::kMaxRows),
-      .dead_letters = db_.number("messages.count_dead_letters",
-                                 Backlog::kMaxRows)};
+  Backlog backlog{.failed = db_.number("messages.count_failed", Backlog::kMaxRows),
+                  .dead_letters = db_.number("messages.count_dead_letters", Backlog::kMaxRows)};
   std::string kind;
   for (std::int64_t i = 0; i < Backlog::kMaxKinds; ++i) {
     {
-      auto next = db_.query(
-          "wake_ups.first_of_next_kind", kind);
+      auto next = db_.query("wake_ups.first_of_next_kind", kind);
       if (!next.next()) break;
       if (time_in(next, 2) <= now_)
         backlog.kinds.push_back({next.bytes(1), now_ - time_in(next, 2)});
       kind = next.bytes(0);
     }
-    const Duration delay(db_.number("wake_ups.longest_delay",
-                                    ticks_of(now_), kind, ticks_of(now_ + kWakeInterval),
-                                    Backlog::kMaxActors));
+    const Duration delay(db_.number("wake_ups.longest_delay", ticks_of(now_), kind,
+                                    ticks_of(now_ + kWakeInterval), Backlog::kMaxActors));
     backlog.delay = std::max(backlog.delay, delay);
   }
   return backlog;

@@ -44,17 +44,26 @@ CREATE TYPE listed_message AS (
 );
 
 -- Each call is planned anew, because the best index depends on the filters.
-CREATE FUNCTION list_messages(caller text[], wanted message_query) RETURNS SETOF listed_message
-SET plan_cache_mode = force_custom_plan SET enable_bitmapscan = on AS $$ BEGIN
+-- The inner query has the conditions that an index serves, so its limit bounds the work.
+CREATE FUNCTION list_messages(caller text[], wanted message_query, max_examined bigint)
+RETURNS TABLE (number bigint, name text, body bytea, schedule text, attempts int, id text, due timestamptz,
+  error text, dead bool, ends_scan bool)
+SET plan_cache_mode = force_custom_plan SET enable_sort = off AS $$
+#variable_conflict use_column
+BEGIN
   PERFORM guard(caller);
-  RETURN QUERY SELECT number, name, body, schedule, attempts, id, due, error, dead FROM queued_messages
-  WHERE (wanted.id = '' OR id = wanted.id)
-    AND (NOT wanted.only_failed OR attempts > 0 AND NOT dead OR dead)
-    AND (NOT wanted.only_dead_letters OR dead)
-    AND CASE WHEN wanted.only_reminders
-      THEN name IS NOT NULL AND (id, name) > (wanted.after_id, wanted.after_reminder)
-        AND (wanted.reminder = '' OR name = wanted.reminder) AND starts_with(name, wanted.reminder_prefix)
-      ELSE (id, number) > (wanted.after_id, wanted.after_number) AND (NOT wanted.only_sent OR name IS NULL) END
-  ORDER BY id, CASE WHEN wanted.only_reminders THEN name END, CASE WHEN NOT wanted.only_reminders THEN number END
+  RETURN QUERY WITH examined AS (
+    SELECT number, name, body, schedule, attempts, id, due, error, dead FROM queued_messages
+    WHERE (wanted.id = '' OR id = wanted.id) AND (NOT wanted.only_dead_letters OR dead)
+      AND CASE WHEN wanted.only_reminders
+        THEN name IS NOT NULL AND (id, name) > (wanted.after_id, wanted.after_reminder)
+          AND (wanted.reminder = '' OR name = wanted.reminder)
+        ELSE (id, number) > (wanted.after_id, wanted.after_number)
+          AND (wanted.id = '' OR wanted.id <> wanted.after_id OR number > wanted.after_number) END
+    ORDER BY id, CASE WHEN wanted.only_reminders THEN name END, CASE WHEN NOT wanted.only_reminders THEN number END
+    LIMIT max_examined)
+  SELECT * FROM (SELECT *, row_number() OVER (ROWS UNBOUNDED PRECEDING) = max_examined AS is_last FROM examined) counted
+  WHERE is_last OR (NOT wanted.only_failed OR attempts > 0) AND (NOT wanted.only_sent OR name IS NULL)
+    AND starts_with(coalesce(name, ''), wanted.reminder_prefix)
   LIMIT wanted.most;
 END $$ LANGUAGE plpgsql;

@@ -59,19 +59,21 @@ SELECT n, name, body, schedule, attempts, id, due
 FROM kinds CROSS JOIN messages INDEXED BY reminders
 WHERE name <> '' AND id = kind || '/main' AND name = :name;
 
--- name: list_by_number(id, after_id, after_number, only_sent, only_failed, only_dead, most)
--- A BLOB sorts behind every TEXT.
-SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages
-WHERE id BETWEEN max(:id, :after_id) AND iif(:id = '', x'', :id) AND (id > :after_id OR n > :after_number)
-  AND (name = '' OR NOT :only_sent) AND (attempts > 0 OR NOT :only_failed) AND (dead OR NOT :only_dead)
-ORDER BY id, n LIMIT :most;
+-- name: list_by_number(id, after_id, after_number)
+-- The caller applies the filters, and ends the scan. A BLOB sorts behind every TEXT. SQLite cannot seek
+-- to a row value that includes the rowid, so the rest of the first actor is read separately.
+SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY messages_by_id
+WHERE :id IN ('', :after_id) AND id = :after_id AND n > :after_number
+UNION ALL
+SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY messages_by_id
+WHERE id BETWEEN max(:id, :after_id || char(0)) AND iif(:id = '', x'', :id)
+ORDER BY id, n;
 
--- name: list_by_name(id, after_id, after_name, name, prefix, only_failed, only_dead, most)
-SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages
-INDEXED BY reminders WHERE name <> ''
-  AND id BETWEEN max(:id, :after_id) AND iif(:id = '', x'', :id) AND (id > :after_id OR name > :after_name)
-  AND (:name = '' OR name = :name) AND substr(name, 1, length(:prefix)) = :prefix
-  AND (attempts > 0 OR NOT :only_failed) AND (dead OR NOT :only_dead) ORDER BY id, name LIMIT :most;
+-- name: list_by_name(id, after_id, after_name, name)
+SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY reminders
+WHERE name <> '' AND (id, name) >= (max(:id, :after_id), iif(:id > :after_id, :name, max(:name, :after_name)))
+  AND id <= iif(:id = '', x'', :id) AND (id <> :after_id OR name <> :after_name) AND (:name = '' OR name = :name)
+ORDER BY id, name;
 
 -- name: count_failed(most)
 SELECT count(*) FROM (SELECT 1 FROM messages INDEXED BY retry_queue
