@@ -512,6 +512,16 @@ TEST_CASE_FIXTURE(Shop,
   CHECK((*database->connection->get_actor("buyer/a"))->version < 20 * (4 + 5));
 }
 
+TEST_CASE_FIXTURE(Shop, "activities that have waited long continue within a minute of a crash") {
+  open({.delay = 1h, .options = {.timeout = 2h, .concurrency = 1}});
+  for (int i = 0; i < 10; ++i) charge("x", "pay" + std::to_string(i));
+  kit.advance(6min);
+  kit.crash(buyer);
+  kit.advance(70s);
+  CHECK(calls.size() == 2);
+  CHECK(metric().waiting == 9);
+}
+
 TEST_CASE_FIXTURE(Shop, "activities beyond the line wait in the database") {
   open({.delay = 1s, .options = {.concurrency = 1}});
   kit.stub<Charge>([](const StringValue&, ActivityContext&) { return text_of("x"); },

@@ -32,6 +32,9 @@ constexpr auto kCommitAllowance = std::chrono::seconds(2);
 constexpr auto kLongestAttemptLease = std::chrono::seconds(10);
 // The row of a waiting activity is written ever more rarely, so that a long backlog costs little.
 constexpr Backoff kWaitBackoff{std::chrono::seconds(5), std::chrono::minutes(10)};
+// A place in the line is lost with its node, which only the end of the lease reveals. The line is
+// bounded, so it can afford leases of at most a minute.
+constexpr Backoff kLineBackoff{std::chrono::seconds(5), std::chrono::seconds(55)};
 // An activity that ends its process without a signal must not do so for ever.
 constexpr int kMaxInterruptions = 10;
 
@@ -75,7 +78,7 @@ struct GrainActivities::Entry {
           std::min<Duration>(kind->options().timeout + kCommitAllowance, kLongestAttemptLease));
     const auto waits = static_cast<unsigned>(stored.waits());
     stored.set_waits(stored.waits() + 1);
-    return row(kWaitBackoff.jittered(waits, Rng::local()));
+    return row((ticket ? kLineBackoff : kWaitBackoff).jittered(waits, Rng::local()));
   }
 
   storage::Value failure_notice(const Error& error) const {
