@@ -29,7 +29,7 @@ goakt_planted_fault(crash-taken-for-split cluster/members/split_brain_resolver.c
 goakt_planted_fault(members-not-asked cluster/members/split_brain_resolver.cc
   "message.name_use == NameUse::none" "true")
 goakt_planted_fault(failed-relocation-removes-record cluster/names/claims.cc
-  "mode == Mode::spawn" "false")
+  "mode != Mode::take_back" "false")
 goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc
   "preferred.front()" "preferred.back()")
 goakt_planted_fault(running-singleton-refused cluster/placement/spawn.cc

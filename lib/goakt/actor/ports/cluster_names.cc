@@ -75,6 +75,9 @@ void ClusterNames::claim(Cell& cell, CompletionPtr claimed) {
   directory_.claim(pid_of(cell), [claimed = std::move(claimed)](Status done) {
     claimed->finish(std::move(done));
   });
+  // From here on, an orphan starts like a new actor.
+  CellExtension* const x = extension_or_null(cell);
+  if (x != nullptr && x->arrival && x->arrival->is_orphan) x->arrival.reset();
 }
 
 // The address of a new actor may have belonged to one that has moved away. Local senders use the

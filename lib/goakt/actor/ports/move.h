@@ -32,9 +32,12 @@ struct Arrival {
   std::uint64_t version = 0;
   // The address in that record.
   Address source = {};
+  // The actor has ended with its former node, and brings nothing along. Only the Directory sees
+  // such an arrival.
+  bool is_orphan = false;
 };
 
-// Returns null unless the actor moves to this node. Call it while the actor starts.
+// Returns null unless the actor comes from another node. Call it while the actor starts.
 GOAKT_INTERNAL_API const Arrival* arrival_of(const Pid& actor);
 
 // Lets a top-level actor handle the messages that it has, takes its snapshot, stops its children

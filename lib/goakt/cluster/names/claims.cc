@@ -53,6 +53,10 @@ coro::Task<Result<std::optional<StoreEntry>>> Claims::claim_if_free(ActorRecord 
   co_return std::nullopt;
 }
 
+coro::Task<Status> Claims::adopt(ActorRecord record) {
+  return acquire(std::move(record), Mode::adopt, {});
+}
+
 coro::Task<Status> Claims::take_over(ActorRecord record, MovingName name) {
   return acquire(std::move(record), Mode::take_over, std::move(name));
 }
@@ -81,7 +85,7 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   // The map, which has no watch, can lose the key with its identity but keep other keys, so nodes
   // may disagree about its identity. It never uses a version twice.
   const bool is_same_store = !session_.has_watch() || former.store == session_.store_identity();
-  if (mode != Mode::spawn && former.version != 0 && is_same_store)
+  if (former.version != 0 && is_same_store)
     expected = Expected(former.version, former.encoded);
   if (mode == Mode::take_over && expected.version == 0) co_return unexpected(outdated_move());
 
@@ -125,8 +129,16 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
   // asked after a failed move, because the fault may have given the target another copy of the map.
   const bool asks_all = mode == Mode::take_back || singletons_.contains(name);
   if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, claim.last_version, asks_all));
-  auto written = co_await write_own(name, claim.value, expected, claim.fallback, session_.key());
+  Result<StoreWrite> written = StoreWrite();
+  if (mode == Mode::adopt) {
+    GOAKT_CO_TRY(const auto former, co_await store_.get(actor_key(name)));
+    if (former) written->entry = *former;
+  } else {
+    written = co_await write_own(name, claim.value, expected, claim.fallback, session_.key());
+  }
   while (written && !written->applied) {
+    if (mode == Mode::adopt && written->entry.version == 0)
+      co_return unexpected(errors::actor_not_found(name));
     if (mode == Mode::take_over) co_return unexpected(outdated_move());
     if (obstacle != nullptr) {
       *obstacle = std::move(written->entry);
@@ -175,13 +187,13 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
   GOAKT_CO_TRY(const bool has_ended, co_await session_.has_ended(record->owner));
   if (has_ended) {
     if (Status allowed = options_.check_restart(*record); !allowed)
-      co_return mode == Mode::spawn ? unexpected(std::move(allowed).error())
+      co_return mode != Mode::take_back ? unexpected(std::move(allowed).error())
                                     : unexpected(errors::actor_already_exists(name));
     // The losing side of a split may offer its duplicate of an actor that still runs.
     if (is_store_lossy() && record->owner.number == NodeSession::kNone)
       GOAKT_CO_CHECK(co_await admit(name, claim.last_version, true));
     claim.value = continuing(*record, claim.value);
-    if (mode == Mode::spawn) {
+    if (mode != Mode::take_back) {
       co_await note_takeover(claim, *record);
       claim.fallback = ownerless(value);
     }

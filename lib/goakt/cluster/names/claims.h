@@ -81,6 +81,9 @@ class GOAKT_INTERNAL_API Claims {
   // Like claim(), but never replaces a record, even one of an ended session. If the name has a
   // record, returns it and claims nothing.
   coro::Task<Result<std::optional<StoreEntry>>> claim_if_free(ActorRecord record);
+  // Like claim(), for an actor that is being relocated: it only replaces a record. Without one, the
+  // actor has been stopped since its relocation began, and the error is actor_not_found.
+  coro::Task<Status> adopt(ActorRecord record);
   // Returns the result of the first attempt. A failed one is repeated until it succeeds.
   coro::Task<Status> release(std::string name, Reason reason);
   // Refuses further claims and releases all names. The records of what must run remain.
@@ -146,7 +149,7 @@ class GOAKT_INTERNAL_API Claims {
   void register_all(bool is_disputed);
 
  private:
-  enum class Mode : std::uint8_t { spawn, take_over, take_back };
+  enum class Mode : std::uint8_t { spawn, adopt, take_over, take_back };
 
   enum class State : std::uint8_t { acquiring, held, registering, releasing };
 
@@ -183,7 +186,7 @@ class GOAKT_INTERNAL_API Claims {
     std::string successor = {};
   };
 
-  // `former` is ignored for a spawn. With `obstacle`, a record in the way is stored there instead
+  // `former` is empty except in a move. With `obstacle`, a record in the way is stored there instead
   // of being displaced.
   coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former,
                              StoreEntry* obstacle = nullptr);

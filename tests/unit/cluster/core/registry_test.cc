@@ -175,13 +175,13 @@ class Node {
     registry->start([this](Status result) { started = outcome(result); });
   }
 
-  std::string claim(const std::string& name, bool is_relocatable = false) {
+  std::string claim(const std::string& name, bool is_relocatable = false, decltype(&Claims::claim) how = &Claims::claim) {
     ActorRecord record{
         .address = *Address::parse("goakt://sys@" + address_ + "/" + name, Uuid::random()),
         .kind = "kind",
         .relocatable = is_relocatable};
     return outcome(store_contract::wait<void>(
-        [&](auto done) { registry->serve(done, &Claims::claim, std::move(record)); }));
+        [&](auto done) { registry->serve(done, how, std::move(record)); }));
   }
 
   std::string release(const std::string& name) {
@@ -1179,6 +1179,25 @@ TEST_CASE("an actor that fails to start after the failure of its node keeps its 
   b.claim("y", true);
   b.registry->serve(nullptr, &Claims::release, "y", Claims::Reason::start_failed);
   CHECK(b.resolve("y") == "actor_not_found");
+}
+
+TEST_CASE("a relocation does not start an actor that has been stopped since it began") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  a.claim("x", true);
+  CHECK(b.claim("x", true, &Claims::adopt) == "actor_already_exists");
+  pass(world, 11s, {&b});
+  SUBCASE("while it waited") {
+    world.store.remove("actors::x", world.entry("actors::x").version, [](const auto&) {});
+  }
+  SUBCASE("after an earlier request had started it") {
+    REQUIRE(b.claim("x", true, &Claims::adopt) == "ok");
+    b.release("x");
+  }
+  CHECK(b.claim("x", true, &Claims::adopt) == "actor_not_found");
+  CHECK(b.resolve("x") == "actor_not_found");
+  CHECK(b.claim("x", true) == "ok");
 }
 
 TEST_CASE("an offered actor keeps its record if its claim fails halfway") {

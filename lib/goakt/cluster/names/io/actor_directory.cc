@@ -249,13 +249,16 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
     if (claimed) return done({});
     done(unexpected(explain_store_error(std::move(claimed).error())));
   };
-  if (const Arrival* arrival = arrival_of(actor))
-    names->resolver().registry().serve(
-        std::move(on_claimed), &Claims::take_over, std::move(record),
+  Registry& registry = names->resolver().registry();
+  const Arrival* const arrival = arrival_of(actor);
+  if (arrival == nullptr)
+    registry.serve(std::move(on_claimed), &Claims::claim, std::move(record));
+  else if (arrival->is_orphan)
+    registry.serve(std::move(on_claimed), &Claims::adopt, std::move(record));
+  else
+    registry.serve(std::move(on_claimed), &Claims::take_over, std::move(record),
         {ActorRecord::decode(arrival->record).value_or(ActorRecord()), arrival->store,
          arrival->version, arrival->record});
-  else
-    names->resolver().registry().serve(std::move(on_claimed), &Claims::claim, std::move(record));
 }
 
 void ActorDirectory::claim_record(Record record, std::function<void(Status)> done) {

@@ -220,7 +220,10 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
     names.push_back(std::move(name));
     prepared.push_back(*std::move(actor));
   };
-  for (const internalpb::Actor& record : query.actors()) add(record, nullptr);
+  // The records of GoAkt nodes have just been removed, so their actors claim free names.
+  const auto orphan = std::make_shared<const Arrival>(Arrival{.is_orphan = true});
+  for (const internalpb::Actor& record : query.actors())
+    add(record, record.owner_birthdate() != 0 ? orphan : nullptr);
   const std::size_t first_moving = names.size();
   for (const MovingActor& moving : query.moving()) {
     Arrival arrival{.record = moving.record().SerializeAsString(),
