@@ -1081,6 +1081,7 @@ components:
         target: {type: string, description: "the name of an actor, or grain/KIND/NAME"}
         ref: {type: string}
         inMs: {type: integer, minimum: 0}
+        stored: {type: boolean, description: "false keeps the schedule out of the placement rules, so that it ends with this node, like one of application code"}
         everyMs: {type: integer, minimum: 1}
         cron: {type: string}
         zone: {enum: [local, utc]}

@@ -3,7 +3,7 @@ import json
 import re
 import time
 
-from support.admin import create_actor
+from support.admin import create_actor, schedule_on_node
 from support.api import Api
 from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes
 from support.console import DIALOG, NAVIGATION, TOKEN, change, confirm, enter_token, row_of, sign_in
@@ -54,7 +54,7 @@ def visit_a_member(page, node, name):
 def plan_a_drain(page, node):
     create_actor(node, {"name": "pinned", "kind": "demo.tree", "relocatable": False})
     node.ctl("spawn", "leaf", "--kind", "demo.counter", "--parent", "pinned")
-    node.ctl("schedule", "create", "pinned/leaf", "--in", "24h", "--int", "1", "--ref", "tomorrow")
+    schedule_on_node(node, "pinned/leaf", ref="tomorrow", inMs=86_400_000)
     page.click("Drain", "//main")
     page.eventually("the plan", lambda: not page.try_click("Check again", DIALOG) and "1 schedule will end" in page.text(DIALOG))
     page.shows("pinned/leaf: it exists only on this node", DIALOG)

@@ -11,7 +11,7 @@ import time
 import pytest
 
 from support import build
-from support.admin import get
+from support.admin import get, schedule_on_node
 from support.cluster import Cluster, rows, three_nodes
 from support.network import Network
 from support.waiting import DEADLINE, eventually
@@ -45,7 +45,7 @@ def test_lists_cover_all_members_unless_a_node_is_chosen(folder):
             node.ctl("spawn", f"sum-{number}", "--kind", "demo.counter")
             node.ctl("send", f"sum-{number}", "--int", str(2**62), "--count", "2")  # The second one overflows.
             node.ctl("spawn", "part", "--kind", "demo.counter", "--parent", f"sum-{number}")
-            node.ctl("schedule", "create", f"sum-{number}/part", "--every", "1h", "--int", "1", "--ref", "tick")
+            schedule_on_node(node, f"sum-{number}/part", ref="tick", everyMs=3_600_000)
         eventually("the dead letters", lambda: nodes_of(first, "deadletter", "list") == ids)
         for words in (["ls"], ["tree"], ["top"], ["deadletter", "list"], ["schedule", "list"],
                       ["events", "--type", "actor.started"], ["events", "--type", "actor.started"]):
@@ -69,10 +69,9 @@ def test_a_shared_cron_schedule_is_paused_and_cancelled_on_all_members(folder):
     with three_nodes(Cluster(folder, 3, TRUSTED)) as nodes:
         first = nodes[0]
         first.ctl("spawn", "clock", "--kind", "demo.counter")
-        # As in an application, each node has its own copy of a schedule for a child.
         first.ctl("spawn", "ticks", "--kind", "demo.counter", "--parent", "clock")
         for node in nodes:
-            node.ctl("schedule", "create", "clock/ticks", "--cron", "* * * * * *", "--int", "1", "--ref", "tick")
+            schedule_on_node(node, "clock/ticks", ref="tick", cron="* * * * * *")
         first.ctl("schedule", "create", "clock", "--cron", "* * * * * *", "--int", "1")
 
         def count(actor):

@@ -55,6 +55,8 @@ def check_names_fall_back_only_if_not_found(node, fra, nyc):
     assert node.ctl("get", "a@fra", "-o", "name").strip() == "actor/a", "in its own datacenter"
     node.ctl("wait", "actor/a@busnyc", "--for", "running")
     assert "ams" in node.ctl("wait", "actor/a@ams", "--for", "gone", "--wait-timeout", "1s", code=8), "not gone"
+    later = json.loads(node.ctl("schedule", "create", "a@nyc", "--in", "1h", "--string", "x", "-o", "json"))
+    assert (later["target"], later["stored"]) == ("a@nyc", True)
     node.ctl("stop", "c", "-y", code=3)
     node.ctl("stop", "c@nyc", "-y")
     eventually("it has stopped", lambda: status_of(node, "/v1/actors/c@nyc") == 404)

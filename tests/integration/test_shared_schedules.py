@@ -18,12 +18,11 @@ def test_runs_that_are_due_together_fire_once_and_share_their_leases(folder, etc
         nodes = [stack.enter_context(cluster.start(number)).ready() for number in range(2)]
         wait_for_members(nodes[0], [cluster.id(0), cluster.id(1)])
         create_actor(nodes[0], {"name": "clock", "kind": "demo.echo"})
-        # As in an application, each node has its own copy of a schedule for a child.
         nodes[0].ctl("spawn", "runs", "--kind", "demo.counter", "--parent", "clock")
 
         def schedule(node, reference, at):
             cron = f"{at.second} {at.minute} {at.hour} {at.day} {at.month} ? {at.year}"
-            return post(node, "/v1/schedules", {"target": "clock/runs", "ref": reference, "cron": cron, "zone": "utc",
+            return post(node, "/v1/schedules", {"target": "clock/runs", "ref": reference, "cron": cron, "zone": "utc", "stored": False,
                                                 "type": "google.protobuf.Int64Value", "message": 1})[0]
 
         def after(seconds):

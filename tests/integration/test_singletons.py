@@ -6,6 +6,7 @@ import json
 import pytest
 
 from support.actors import places
+from support.admin import schedule_on_node
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE
 from support.waiting import becomes, eventually
@@ -80,13 +81,12 @@ def test_a_schedule_with_a_reference_sends_one_message_for_all_nodes(folder):
     cluster = Cluster(folder, 3)
     with three_nodes(cluster) as nodes:
         nodes[0].ctl("spawn", "clock", "--kind", "demo.echo")
-        # As in an application, each node has its own copy of a schedule for a child.
         nodes[0].ctl("spawn", "ticks", "--kind", "demo.counter", "--parent", "clock")
         # Ten seconds within one minute. All nodes have the schedule before, unless the machine is very busy.
         start = eventually("a suitable time", lambda: (
             at := datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=8)).second < 50 and at)
         cron = f"{start.second}-{start.second + 9} {start.minute} {start.hour} {start.day} {start.month} ? {start.year}"
         for node in nodes:
-            node.ctl("schedule", "create", "clock/ticks", "--cron", cron, "--int", "1", "--ref", "tick")
+            schedule_on_node(node, "clock/ticks", ref="tick", cron=cron, zone="utc")
         eventually("the schedules have ended", lambda: not any(rows(node, "schedule", "list")[0] for node in nodes))
         eventually("the messages", lambda: nodes[1].ctl("ask", "clock/ticks", "--int", "0").strip() == '"10"')

@@ -17,8 +17,8 @@ def schedules(node):
     return sorted((one["ref"], one["stored"], one["paused"]) for one in rows(node, "schedule", "list")[0])
 
 
-def count(node):
-    return int(json.loads(node.ctl("ask", "sum", "--int", "0")))
+def count(node, actor="sum"):
+    return int(json.loads(node.ctl("ask", actor, "--int", "0")))
 
 
 def test_schedules_outlive_their_node_and_a_restart_of_all_nodes(folder):
@@ -32,15 +32,16 @@ def test_schedules_outlive_their_node_and_a_restart_of_all_nodes(folder):
         assert add(second, "sum", ref="tick", everyMs=200) == 201
         assert add(first, "sum", ref="tick", everyMs=HOUR) == 409
         assert add(second, "sum", ref="held", inMs=HOUR) == 201
-        assert add(second, "sum/part", ref="child", everyMs=HOUR) == 201
+        assert add(second, "sum/part", ref="child", everyMs=200) == 201
+        assert add(second, "sum", ref="brief", everyMs=HOUR, stored=False) == 201
         first.ctl("schedule", "pause", "held")
-        stored = [("held", True, True), ("tick", True, False)]
+        stored = [("child", True, False), ("held", True, True), ("tick", True, False)]
         for node in (first, second):
-            becomes(lambda node=node: schedules(node), [("child", False, False), *stored])
+            becomes(lambda node=node: schedules(node), [("brief", False, False), *stored])
 
         assert "1 schedule would end with the node" in second.ctl("drain", "self", "--dry-run")
         second.stop()
-        assert [line["schedule"] for line in second.lines("a schedule ends with this node")] == ["child"]
+        assert [line["schedule"] for line in second.lines("a schedule ends with this node")] == ["brief"]
         before = count(first)
         eventually("further runs", lambda: count(first) > before + 1)
         first.stop()
@@ -49,7 +50,9 @@ def test_schedules_outlive_their_node_and_a_restart_of_all_nodes(folder):
     with cluster.start(0) as node:
         create_actor(node.ready(), {"name": "sum", "kind": "demo.counter"})
         eventually("a run after the restart", lambda: count(node) > 0)
+        node.ctl("spawn", "part", "--kind", "demo.counter", "--parent", "sum")
+        eventually("a run for the new child", lambda: count(node, "sum/part") > 0)
         assert schedules(node) == stored
         node.ctl("schedule", "resume", "held")
-        node.ctl("schedule", "cancel", "tick", "-y")
+        node.ctl("schedule", "cancel", "tick", "child", "-y")
         assert schedules(node) == [("held", True, False)]

@@ -74,6 +74,13 @@ def create_actor(node, body):
     return eventually(f"{body['name']} is spawned", attempt)
 
 
+def schedule_on_node(node, target, **fields):
+    """Schedules the number 1 in the memory of that node, as application code would."""
+    status, document = post(node, "/v1/schedules", {"target": target, "stored": False, "type": "google.protobuf.Int64Value",
+                                                    "message": 1, **fields})
+    invariant(status == 201, f"status of {document}")
+
+
 def request(node, method, path, body=None, timeout=DEADLINE, headers=None):
     """Returns the status and the document of the response. Never repeats the request."""
     with contextlib.closing(UnixConnection(node, timeout)) as connection:

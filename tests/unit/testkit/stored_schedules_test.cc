@@ -35,6 +35,19 @@ class Runs final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Runs::add);
 };
 
+class ParentOfRuns final : public goakt::Actor {
+  void start(const goakt::PostStart&, goakt::ReceiveContext& ctx) {
+    static_cast<void>(ctx.spawn<Runs>("child", {}, count_));
+  }
+
+  std::int64_t* count_;
+
+ public:
+  explicit ParentOfRuns(std::int64_t* count) : count_(count) {}
+
+  static constexpr auto handles = goakt::handlers(&ParentOfRuns::start);
+};
+
 void change_rules(TestCluster& cluster, const goakt::cluster::SharedRules::Change& change) {
   auto& world = ClusterAccess::site(cluster).world;
   const auto strand = std::make_shared<goakt::coro::Strand>(
@@ -71,6 +84,9 @@ TEST_CASE("each run of a stored schedule is sent once while members crash and re
           rule.type = "google.protobuf.Int64Value";
           rule.raw = goakt::base64_encode("\x08\x01");
         }
+        cluster.node(2).spawn<ParentOfRuns>("parent", {}, &runs["child"]);
+        schedules["child"] = schedules["cron"];
+        schedules["child"].target = "parent/child";
         advance_to(-5s);
         change_rules(cluster, [&](PlacementRules& rules) {
           rules.schedules = schedules;
@@ -94,6 +110,7 @@ TEST_CASE("each run of a stored schedule is sent once while members crash and re
         CHECK(runs["once"] == 1);
         CHECK(runs["fast"] == 360);
         CHECK(runs["cron"] == 9);
+        CHECK(runs["child"] == 9);
         CHECK(runs["paused"] == 0);
       });
 }

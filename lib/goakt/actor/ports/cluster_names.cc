@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/dispatch/job_scope.h"
+#include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/forwarders.h"

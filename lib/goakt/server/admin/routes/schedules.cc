@@ -4,7 +4,6 @@
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
-#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/node/operations/maintenance.h"
@@ -127,15 +126,21 @@ HandlerResult list_schedules(const Request& request, const operations::LocalNode
   return json_response(list_json(std::move(items)));
 }
 
-// Returns the name of an actor that is in the registry of this cluster, and otherwise the handle.
-// Only a name stays valid wherever the actor moves, and on every member.
-Ref lasting_address(const Pid& actor, const operations::LocalNode& node) {
-  const auto address = Address::parse(actor.path());
-  if (node.registry() == nullptr || !address) return actor;
-  const bool is_registered =
-      address->parent_name().empty() && !names::is_reserved(address->name()) &&
-      (actor.is_local() || node.registry()->directory.is_member(address->host_port()));
-  return is_registered ? Ref(address->name()) : Ref(actor);
+// Returns the name by which every member finds the actor, wherever it moves. `text` is that by
+// which this node has found it. An actor of the runtime has only its handle.
+Ref lasting_address(const Pid& actor, const std::string& text, const operations::LocalNode& node) {
+  if (node.registry() == nullptr) return actor;
+  if (!actor.is_local()) return text;
+  // On its own node, a child is also found by a path that omits its top-level actor.
+  std::string path;
+  for (Pid each = actor; each; each = each.parent()) {
+    const auto address = Address::parse(each.path());
+    if (!address || names::is_reserved(address->qualified_name())) break;
+    path.insert(0, address->name());
+    if (address->parent_name().empty()) return path;
+    path.insert(0, 1, '/');
+  }
+  return actor;
 }
 
 // Returns the handle of an actor, or a grain, which need not be active.
@@ -200,19 +205,21 @@ Result<KnownSchedule> add_stored_schedule(const operations::LocalNode& node, con
   return *added;
 }
 
-// {"target", "ref", "inMs" | "everyMs" | "cron", "type", "message", "raw"}
+// {"target", "ref", "inMs" | "everyMs" | "cron", "zone", "stored", "type", "message", "raw"}
 Prepared add(const Request& request, const operations::LocalNode& node,
              const schema::CurrentTypes& types) {
   std::string target;
   std::optional<std::int64_t> in, every;
   std::optional<std::string> cron;
   ScheduleOptions options;
+  bool may_store = true;
   auto body = MessageBody::of_operator(request.body, types.get(), [&](Fields& fields) {
     target = fields.required_text("target");
     in = fields.integer("inMs", 0, kMaxScheduleMs);
     every = fields.integer("everyMs", 1, kMaxScheduleMs);
     cron = fields.text("cron");
     options.reference = fields.text("ref");
+    may_store = fields.flag("stored").value_or(true);
     if (const auto zone = fields.word("zone", {"local", "utc"}))
       options.zone = *zone == "utc" ? Zone::utc : Zone::local;
     if (int{in.has_value()} + int{every.has_value()} + int{cron.has_value()} != 1)
@@ -223,8 +230,10 @@ Prepared add(const Request& request, const operations::LocalNode& node,
   if (!found) return problem(found.error());
   auto message = body->parse_for(await_kind_of(*found, node));
   if (!message) return problem(message.error());
-  const Ref to = found->handle() != nullptr ? lasting_address(*found->handle(), node) : *found;
-  const bool is_stored = node.registry() != nullptr && to.handle() == nullptr;
+  const Ref to = may_store && found->handle() != nullptr
+                     ? lasting_address(*found->handle(), target, node)
+                     : *found;
+  const bool is_stored = may_store && node.registry() != nullptr && to.handle() == nullptr;
   if (cron) {
     const auto parsed = CronExpression::parse(*cron);
     if (!parsed) return problem(parsed.error());
