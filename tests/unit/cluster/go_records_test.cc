@@ -150,8 +150,16 @@ TEST_CASE("a record that was removed for a spawn on a Go node returns, unless th
                             {"actors::unanswered", actor("go", "unanswered").encode()}});
 }
 
+TEST_CASE("an actor whose record has been removed is not relocated to a Go node") {
+  GoStarts f;
+  f.begin("stopped");
+  CHECK(f.respond.empty());
+  CHECK(f.contents().empty());
+}
+
 TEST_CASE("a record is not removed while the copy of another one has the key of its copy") {
   GoStarts f;
+  f.put("gone", "x");
   f.begin("x");
   f.store.list("goaktd.", [&](const auto& copies) {
     f.store.replace(copies->at(0).key, actor("gone", "y").encode(), copies->at(0).version,

@@ -99,6 +99,9 @@ coro::Task<Status> start_on_go_node(Store& store, std::string name, std::string 
 
 coro::Task<Status> relocate_to_go_node(Store& store, std::string name, std::string record,
                                        coro::Task<Status> spawn) {
+  // The actor may have been stopped since its relocation began.
+  GOAKT_CO_TRY(const std::optional<StoreEntry> stored, co_await store.get(actor_key(name)));
+  if (!stored) co_return unexpected(errors::actor_not_found(name));
   GOAKT_CO_TRY(const StoreWrite copy,
                co_await store.create(copy_key(record), record, Duration::zero()));
   if (copy.entry.value != record)
