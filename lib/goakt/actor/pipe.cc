@@ -106,7 +106,10 @@ Status pipe(ActorSystem& facade, const Pid& from, RefView to, PipeTask task, Pip
       if (pipe->end()) pipe->failed(Error(ErrorCode::request_timeout, "context deadline exceeded"));
     });
   const ThreadPool pool = from ? PidAccess::cell(from)->pool : ThreadPool::blocking;
-  emit([pipe, pool] { pipe->system.dispatcher.submit(pool, [pipe] { pipe->run(); }); });
+  auto run = system.hooks.quarantine->blame_on_caller([pipe] { pipe->run(); });
+  emit([&system, pool, run = std::move(run)]() mutable {
+    system.dispatcher.submit(pool, std::move(run));
+  });
   return {};
 }
 

@@ -477,6 +477,16 @@ struct BlockingWitness {
   }
 };
 
+struct OffloadingWitness {
+  static constexpr std::string_view kind = Charge::kind;
+
+  Task<Result<StringValue>> run(const StringValue&, ActivityContext& ctx) const {
+    const auto witness = [] { return text_of(std::string(running_actor().root)); };
+    Result<StringValue> blamed = co_await ctx.offload(witness);
+    co_return blamed;
+  }
+};
+
 TEST_CASE_FIXTURE(Shop, "a signal in an attempt is blamed on its grain") {
   start<Buyer>();
   SUBCASE("coroutine") {
@@ -484,6 +494,9 @@ TEST_CASE_FIXTURE(Shop, "a signal in an attempt is blamed on its grain") {
   }
   SUBCASE("blocking") {
     REQUIRE(kit.system().register_activity<BlockingWitness>({}));
+  }
+  SUBCASE("offloaded") {
+    REQUIRE(kit.system().register_activity<OffloadingWitness>({}));
   }
   charge();
   CHECK(text() == "pay=" + buyer.text() + ";");

@@ -57,12 +57,15 @@ RunningActor running_actor() noexcept {
   return actor;
 }
 
+std::string blamed_name(const RunningActor& actor) {
+  const std::string root(actor.root);
+  const auto grain = GrainId::from_path(std::string(actor.root_parent) + "/" + root);
+  return grain ? grain->text() : root;
+}
+
 Blame blame_for(const RunningActor& actor, std::string_view signal) {
-  Blame blame{.actor = std::string(actor.root),
-              .kind = std::string(actor.kind),
-              .cause = std::string(signal)};
-  if (const auto grain = GrainId::from_path(std::string(actor.root_parent) + "/" + blame.actor))
-    blame.actor = grain->text();
+  Blame blame{
+      .actor = blamed_name(actor), .kind = std::string(actor.kind), .cause = std::string(signal)};
   if (!actor.parent.empty())
     blame.cause.append(" in ").append(actor.parent).append("/").append(actor.name);
   if (actor.message_type.empty()) return blame;

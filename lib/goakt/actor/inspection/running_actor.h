@@ -30,6 +30,9 @@ struct RunningActor {
 // Async-signal-safe. Threads that run actors have an alternate signal stack.
 GOAKT_INTERNAL_API RunningActor running_actor() noexcept;
 
+// Returns the name of its `root` in the quarantine.
+std::string blamed_name(const RunningActor& actor);
+
 // Returns what a crash of that actor is blamed on. Requires a `root`, and that the thread is held.
 GOAKT_INTERNAL_API Blame blame_for(const RunningActor& actor, std::string_view signal);
 

@@ -377,8 +377,11 @@ void PendingReply::offload(ReceiveContext& ctx, PipeTask task) {
       complete_with_error(origin, current_exception_error());
     }
   };
-  emit([&dispatcher = System::of(ctx.system()).dispatcher, pool = PidAccess::cell(ctx.self())->pool,
-        run = std::move(run)]() mutable { dispatcher.submit(pool, std::move(run)); });
+  System& system = System::of(ctx.system());
+  emit([&dispatcher = system.dispatcher, pool = PidAccess::cell(ctx.self())->pool,
+        run = system.hooks.quarantine->blame_on_caller(std::move(run))]() mutable {
+    dispatcher.submit(pool, std::move(run));
+  });
 }
 
 Status PendingSleep::await_resume() {

@@ -309,6 +309,8 @@ class QuarantineHooks {
   virtual Status admit_actor(std::string_view name) const = 0;
   // Called before each handler while System::filters_messages is set.
   virtual Status admit_message(const Cell& cell, const Envelope& message) const = 0;
+  // Wraps a task for another thread, so that a crash in it is blamed on the actor that runs now.
+  virtual std::function<void()> blame_on_caller(std::function<void()> task) const = 0;
 };
 
 // The features of one actor system: System::hooks. Constant after its creation.

@@ -1,6 +1,7 @@
 #include "goakt/actor/quarantine/construction.h"
 
 #include "goakt/actor/internal/dispatch/worker_pool.h"
+#include "goakt/actor/internal/spawn.h"
 
 #include <utility>
 
@@ -18,7 +19,8 @@ Construction::Construction(std::string_view its_name, std::string_view its_kind)
     : name(its_name),
       kind(its_kind),
       outer_(std::exchange(innermost_construction, this)),
-      turn_(internal::this_thread.running) {}
+      turn_(internal::this_thread.running),
+      start_(internal::starting_actor()) {}
 
 Construction::~Construction() {
   innermost_construction = outer_;
@@ -26,8 +28,8 @@ Construction::~Construction() {
 
 const Construction* Construction::current() noexcept {
   const Construction* const innermost = innermost_construction;
-  return innermost != nullptr && innermost->turn_ == internal::this_thread.running ? innermost
-                                                                                   : nullptr;
+  if (innermost == nullptr || innermost->turn_ != internal::this_thread.running) return nullptr;
+  return innermost->start_ == internal::starting_actor() ? innermost : nullptr;
 }
 
 }  // namespace goakt

@@ -8,8 +8,8 @@
 
 namespace goakt {
 
-// Marks a thread that runs the constructor of a top-level actor, so that a crash can be attributed
-// to the actor although it has no control block yet. The texts must outlive it.
+// Marks a thread that runs code of a top-level actor outside its turns, such as its constructor or
+// an offloaded task, so that a crash can be attributed to the actor. The texts must outlive it.
 class GOAKT_INTERNAL_API Construction {
  public:
   Construction(std::string_view its_name, std::string_view its_kind);
@@ -17,7 +17,7 @@ class GOAKT_INTERNAL_API Construction {
   Construction(const Construction&) = delete;
   Construction& operator=(const Construction&) = delete;
 
-  // Returns null if there is none, or if the constructor has let another actor run.
+  // Returns null if there is none, or if that code has let another actor start or run.
   // Async-signal-safe.
   static const Construction* current() noexcept;
 
@@ -26,7 +26,8 @@ class GOAKT_INTERNAL_API Construction {
 
  private:
   const Construction* const outer_;
-  const void* const turn_;  // the actor in whose turn it has begun
+  const void* const turn_;   // the actor in whose turn it has begun
+  const void* const start_;  // or in whose first start
 };
 
 // Returns the Result of `make`, which runs the constructor of that top-level actor, unless the

@@ -1,13 +1,16 @@
 #include "goakt/actor/quarantine/quarantine_filter.h"
 
+#include "goakt/actor/inspection/running_actor.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/actor/message/type.h"
+#include "goakt/actor/quarantine/construction.h"
 #include "goakt/base/hash.h"
 
 #include <optional>
+#include <utility>
 
 namespace goakt::internal {
 
@@ -18,6 +21,16 @@ Status QuarantineFilter::admit_message(const Cell& cell, const Envelope& message
   return quarantine.admit_message(cell.kind->name, message.type->name, [&] {
     return has_history(cell, 0) ? std::string() : digest_of_message(message);
   });
+}
+
+std::function<void()> QuarantineFilter::blame_on_caller(std::function<void()> task) const {
+  const RunningActor caller = running_actor();
+  if (caller.root.empty()) return task;
+  // The task may outlive the actor, so it needs copies of the names.
+  return [name = blamed_name(caller), kind = std::string(caller.kind), task = std::move(task)] {
+    const Construction blamed(name, kind);
+    task();
+  };
 }
 
 Quarantine& quarantine_of(const System& system) {

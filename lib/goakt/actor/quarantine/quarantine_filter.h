@@ -6,6 +6,7 @@
 #include "goakt/base/result.h"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -21,6 +22,7 @@ class QuarantineFilter final : public QuarantineHooks {
   Status admit_actor(std::string_view name) const override { return quarantine.admit(name); }
 
   Status admit_message(const Cell& cell, const Envelope& message) const override;
+  std::function<void()> blame_on_caller(std::function<void()> task) const override;
 
   Quarantine quarantine;
 };
