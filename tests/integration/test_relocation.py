@@ -263,7 +263,14 @@ def test_actors_return_after_a_shutdown_of_the_whole_cluster(folder, etcd):
         for node in nodes:
             node.stop()
 
-    for life, stop in enumerate((stop_at_once, stop_in_turn, None)):
+    def leave_without_drains(nodes):
+        for node in nodes:
+            # The node may end before its response has been sent.
+            node.try_ctl("node", "leave", "self", "--no-drain", "--detach", "-y")
+        for node in nodes:
+            node.ends(0)
+
+    for life, stop in enumerate((stop_at_once, stop_in_turn, leave_without_drains, None)):
         cluster.folder = folder / f"life{life}"
         with three_nodes(cluster) as nodes:
             if not names:

@@ -3,6 +3,7 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/clock.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 
@@ -174,6 +175,11 @@ inline constexpr Duration kIdleReadInterval = std::chrono::seconds(60);
 static_assert(kBusyRelocatorInterval <= kMinReadInterval &&
               kMinReadInterval <= kGraceReadInterval && kGraceReadInterval <= kRetryReadInterval &&
               kRetryReadInterval <= kIdleReadInterval);
+
+// Returns that interval when the change was `waited` ago.
+constexpr Duration read_interval(Duration waited, Duration longest) {
+  return std::clamp(waited, kMinReadInterval, longest);
+}
 
 // After kUnsettledTime without a change, the interval is at least this time for each record, so
 // that the cost of an idle leader does not grow with their number.

@@ -199,6 +199,7 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
   if (directory_) {
     departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
     placement_ = std::make_shared<cluster::PlacementService>();
+    grain_hand_over_ = std::make_shared<cluster::GrainHandOver>(system);
   }
   states_ = placement_ ? placement_->states() : std::make_shared<cluster::MemberStates>();
   states_->change_own([this](cluster::MemberStatus& status) {
@@ -251,9 +252,6 @@ void ClusterServices::prepare_join(const std::shared_ptr<remote::Client>& client
 
 Status ClusterServices::open(Environment environment) {
   environment_ = std::move(environment);
-  if (directory_)
-    grain_hand_over_ = std::make_shared<cluster::GrainHandOver>(
-        system_, environment_.bulk, *environment_.store, self_.remoting_address());
   crdt::replicate_with(system_, environment_.members);
   watch_->follow(environment_.members, states_);
   if (!directory_) return {};
@@ -281,21 +279,10 @@ Status ClusterServices::restore_rules() {
     reason = "the state database has not responded yet";
     return read->is_done();
   }));
-  adopt_own_rules();
-  return {};
-}
-
-void ClusterServices::adopt_own_rules() {
   const auto rules = rules_->cached();
-  const cluster::Cordon* const cordon = rules_->own().find(rules->cordons);
-  states_->change_own([&](cluster::MemberStatus& status) {
-    status.weight = rules_->own().weight(*rules);
-    if (cordon == nullptr) return;
-    status.state = cluster::NodeState::cordoned;
-    status.reason = cordon->reason;
-    status.by = cordon->by;
-    status.since = status.birthdate;
-  });
+  states_->change_own(
+      [&](cluster::MemberStatus& status) { rules_->own().adopt(*rules, status, birthdate_); });
+  return {};
 }
 
 void ClusterServices::create_registry() {
@@ -581,7 +568,6 @@ void ClusterServices::close() {
   if (relocator_) relocator_->stop();
   if (balancer_) balancer_->close();
   if (evacuator_) evacuator_->close();
-  grain_hand_over_->keeper().close();  // A start that has failed leaves no relocator to do it.
   grains_->close();
   const auto released = Completion<>::of([this](auto done) { registry_->stop(std::move(done)); });
   const TimePoint begun = clock_.now();

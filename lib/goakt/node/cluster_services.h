@@ -160,7 +160,6 @@ class GOAKT_INTERNAL_API ClusterServices {
   Status await_lease();
   Status await_same_store();
   Status restore_rules();
-  void adopt_own_rules();
   void open_directory();
   void start_placement_by_registry();
   cluster::PlacementDependencies parts() const;

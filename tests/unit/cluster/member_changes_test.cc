@@ -59,7 +59,7 @@ class Deployment final : private wire::RpcClient {
     options.view = [this] { return view_; };
     options.rules = [] { return std::make_shared<const PlacementRules>(); };
     options.trusts_gossip = true;
-    options.activate_grain = [](const GrainId&) {};
+    options.activate_grain = [](const GrainId&, const auto& done) { done(Status()); };
     wire::RpcClient& peers = *this;
     relocator_ =
         std::make_unique<Relocator>(map_.clock(), executor(), store(), peers, std::move(options));

@@ -1,3 +1,5 @@
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>
@@ -106,6 +108,17 @@ TEST_CASE("drain: actors move with their state, and a rebalance brings them back
     CHECK(counts(cluster) == Counts{2, 2, 2});
     check_sums(cluster);
   });
+}
+
+TEST_CASE("drain: a node that stops moves its actors to cordoned members if there are no others") {
+  TestCluster cluster(1, {}, sums());
+  spawn_sums(cluster, 2);
+  auto& drainer = goakt::testkit::ClusterAccess::process(cluster, 0).maintenance().drainer();
+  REQUIRE(drainer.cordon({}).has_value());
+  cluster.stop(2);
+  CHECK(counts(cluster) == Counts{0, kActors, 0});
+  cluster.stop(1);
+  check_sums(cluster);
 }
 
 TEST_CASE("drain: a rolling update keeps the state of actors, and fails no call") {

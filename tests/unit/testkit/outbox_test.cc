@@ -2,6 +2,8 @@
 
 #include "goakt/durable/durable.h"
 #include "goakt/durable/projections/projection.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>
@@ -115,6 +117,13 @@ TEST_CASE("a new message of an outbox does not get the id of a lost one") {
 }
 
 TEST_CASE_FIXTURE(Shops, "an outbox and a projection leave a node that has lost the database") {
+  SUBCASE("for an active member") {}
+  SUBCASE("although all others are cordoned") {
+    for (const std::size_t node : {of_account, healthy}) {
+      auto& drainer = goakt::testkit::ClusterAccess::process(cluster, node).maintenance().drainer();
+      REQUIRE(drainer.cordon({}).has_value());
+    }
+  }
   cluster.disconnect_database(of_outbox);
   order();
   expect_after(25s, 2);

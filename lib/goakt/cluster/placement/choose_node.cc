@@ -123,9 +123,10 @@ class NodeChooser {
     const auto state = [](const Host& host) {
       return "the node is " + std::string(to_string(host.status.state));
     };
+    const bool obeys_cordons =
+        options_.is_live_move && options_.use_excluded != UseExcluded::if_no_other;
     const auto is_open = [&](const Host& host) {
-      return options_.ignores_states ||
-             (options_.is_live_move ? host.is_active() : host.is_in_service());
+      return options_.ignores_states || (obeys_cordons ? host.is_active() : host.is_in_service());
     };
     const auto is_other = [&](const Host& host) {
       return actor_.node.empty() || host.id() != actor_.node;

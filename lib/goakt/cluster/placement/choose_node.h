@@ -41,7 +41,7 @@ struct PlacedActor {
 // Whether a host can be chosen against a preference of the operators.
 enum class UseExcluded {
   never,           // a spawn, a drain or a rebalance, whose caller gets the refusal
-  if_no_other,     // a forced drain
+  if_no_other,     // a forced drain, a shutdown, or the loss of the database
   if_others_fail,  // a failover or an activation
   like_any_other,  // a move to nodes that the operator has named
 };
@@ -92,7 +92,8 @@ struct NodeChoice {
 //
 // 1. Constraints: the host responds, is in service, has the kind and the role, supports the actor's
 //    options, and is not its node. It is not too old for a grain: it meets `newer_than`, and no
-//    newer host has a handler that it lacks. A cordoned host takes no live move.
+//    newer host has a handler that it lacks. A cordoned host takes a live move only if the actor
+//    cannot stay (UseExcluded::if_no_other).
 // 2. Preferences: it is not cordoned, and its weight and the policy allow it unless the actor is
 //    pinned or sent to it. See UseExcluded. A grain for which the allowed hosts are too old or have
 //    no database may use the others.

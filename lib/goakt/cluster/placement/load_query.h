@@ -34,19 +34,19 @@ struct KnownMember {
 // act at the same time, so their work must be safe without being exclusive.
 GOAKT_INTERNAL_API std::optional<Duration> standby_delay(const std::vector<KnownMember>& members);
 
-// Asks the active members that are working for their kinds and loads, and returns those that
-// respond in time, in the order of `members`. Does not fail.
-coro::Task<Result<std::vector<Host>>> query_loads(wire::RpcClient& peers,
+// Asks the present members for their kinds and, if they are active, their loads. Returns all of
+// them in the order of `members`, and sets Host::responds. Does not fail.
+coro::Task<Result<std::vector<Host>>> query_hosts(wire::RpcClient& peers,
                                                   std::vector<KnownMember> members,
                                                   Duration timeout);
 
-// Asks all present members for their kinds, and sets Host::responds. Does not fail.
-coro::Task<Result<std::vector<Host>>> query_kinds(wire::RpcClient& peers,
-                                                  std::vector<KnownMember> members,
-                                                  Duration timeout);
+// Asks only the members that are working and in service, and returns those that respond in time.
+coro::Task<Result<std::vector<Host>>> query_targets(wire::RpcClient& peers,
+                                                    std::vector<KnownMember> members,
+                                                    Duration timeout);
 
-// As query_loads(), followed by the cordoned members as a last resort. These are left out if an
-// active member has not responded, because that one may be able to run the actors.
+// The same for actors that lose nothing by waiting. The cordoned members are left out if an active
+// one has not responded, because that one may be able to run the actors.
 coro::Task<Result<std::vector<Host>>> query_failover_targets(wire::RpcClient& peers,
                                                              std::vector<KnownMember> members,
                                                              Duration timeout);

@@ -143,8 +143,13 @@ MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Hos
       auto& list = actor.is_singleton ? plan.staying : plan.blocked;
       list.push_back({actor.name, actor.node, {}, choice.reason, choice.problem});
     } else {
-      ++hosts[choice.best].actors;
-      plan.moves.push_back({actor.name, actor.node, hosts[choice.best].id(), choice.reason});
+      Host& target = hosts[choice.best];
+      ++target.actors;
+      plan.moves.push_back({.name = actor.name,
+                            .from = actor.node,
+                            .to = target.id(),
+                            .reason = choice.reason,
+                            .overrides_cordon = target.is_cordoned()});
     }
   }
   return plan;

@@ -23,6 +23,8 @@ struct PlannedMove {
   std::string reason;
   // The same for programs, if it does not move.
   Problem problem = Problem::wrong_state;
+  // The target was chosen despite its cordon. One that is cordoned later refuses the move.
+  bool overrides_cordon = false;
 };
 
 struct MovePlan {
@@ -40,11 +42,11 @@ struct EvacuationOptions {
   // For a node that leaves. Singletons move to the oldest goaktd that can run them.
   bool moves_singletons = false;
   // For a forced drain, or a move to a named node. Policies and weights then exclude none of `to`;
-  // without `to`, they are broken only if they exclude all targets.
+  // without `to`, they and cordons are broken only if they exclude all targets.
   bool may_break_rules = false;
 };
 
-// Plans to move all `actors` to other active members, as choose_node() decides.
+// Plans to move all `actors` to other members, as choose_node() decides.
 GOAKT_INTERNAL_API MovePlan plan_evacuation(const std::vector<PlacedActor>& actors,
                                             std::vector<Host> hosts, const PlacementRules& rules,
                                             const EvacuationOptions& options);

@@ -95,7 +95,7 @@ void MoveProgress::set_plan(const MovePlan& plan, TimePoint now) {
     if (admit(move, now) == nullptr) continue;
     MoveBatch*& batch = filling[{move.from, move.to, GrainId::from_text(move.name).has_value()}];
     if (batch == nullptr || batch->names.size() >= batch_size_)
-      batch = &batches_.emplace_back(MoveBatch{move.from, move.to, {}});
+      batch = &batches_.emplace_back(MoveBatch{move.from, move.to, {}, move.overrides_cordon});
     batch->names.push_back(move.name);
   }
   if (entries_.size() > known) ++rounds_;

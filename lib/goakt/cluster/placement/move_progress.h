@@ -26,6 +26,7 @@ struct MoveBatch {
   std::string from;
   std::string to;
   std::vector<std::string> names;
+  bool overrides_cordon = false;  // as in PlannedMove
 };
 
 // What has become of an actor.

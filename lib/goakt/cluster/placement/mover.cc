@@ -32,6 +32,7 @@ struct Mover::Batch {
       : target(std::move(to)),
         grace(options.grace),
         start_timeout(options.start_timeout),
+        overrides_cordon(options.overrides_cordon),
         outcomes(size),
         undecided(size),
         all_stopped(strand),
@@ -58,6 +59,7 @@ struct Mover::Batch {
   Status kinds_queried;
   const Duration grace;
   const Duration start_timeout;
+  const bool overrides_cordon;
 
   // The actors that are finishing their work.
   std::vector<MovableActor*> stopping;
@@ -144,7 +146,8 @@ coro::Task<> Mover::send_waiting(BatchPtr batch) {
     if (!batch->stopping.empty()) co_await batch->all_stopped.wait_for(kMoveGatherTime);
     std::vector<Batch::Waiting> sent =
         batch->take_waiting(std::min(kMoveBytesPerRequest, peers_.max_batch_bytes()));
-    wire::TakeOver request{batch->source.text()};
+    wire::TakeOver request{.source = batch->source.text(),
+                           .overrides_cordon = batch->overrides_cordon};
     for (Batch::Waiting& one : sent) request.actors.push_back(std::move(one.actor));
     auto response =
         peers_.call(batch->node(), std::move(request), batch->start_timeout).on(*strand_);

@@ -25,6 +25,8 @@ struct MoveOptions {
   Duration start_timeout = std::chrono::seconds(10);
   // Polled while actors finish their work. If it returns true, those that have not stopped stay.
   std::function<bool()> is_cancelled = [] { return false; };
+  // See wire::TakeOver.
+  bool overrides_cordon = false;
 };
 
 // A top-level actor of this node, for the duration of one move. actor/ports/move.h describes the

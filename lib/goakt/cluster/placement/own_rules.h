@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/cluster/members/member_status.h"
 #include "goakt/cluster/placement/placement_rules.h"
 
@@ -27,9 +28,16 @@ struct OwnRules {
     return by_node.erase(id) + by_node.erase(name) != 0;
   }
 
-  int weight(const PlacementRules& rules) const {
-    const int* const found = find(rules.weights);
-    return found != nullptr ? *found : MemberStatus().weight;
+  // Gives the status its weight and, if it is active, its cordon.
+  void adopt(const PlacementRules& rules, MemberStatus& status, WallTime now) const {
+    const int* const weight = find(rules.weights);
+    status.weight = weight != nullptr ? *weight : MemberStatus().weight;
+    const Cordon* const cordon = find(rules.cordons);
+    if (cordon == nullptr || status.state != NodeState::active) return;
+    status.state = NodeState::cordoned;
+    status.reason = cordon->reason;
+    status.by = cordon->by;
+    status.since = now.time_since_epoch().count();
   }
 };
 

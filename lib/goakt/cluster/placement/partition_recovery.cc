@@ -28,6 +28,8 @@ std::vector<std::string> marker_keys(const Partitioning& partitioning) {
   return keys;
 }
 
+// Owners cannot judge this, because the session may have been lost with the partition. It decides
+// afterwards whether a restored singleton starts.
 bool is_process_present(const NodeSession& owner, const std::vector<KnownMember>& members) {
   return std::ranges::any_of(members, [&](const KnownMember& member) {
     return member.is_present() && member.address() == owner.node &&

@@ -153,19 +153,6 @@ static void json_fields(json_struct::Is<PlacementRules> auto& rules, auto field)
   field("writers", rules.writers);
 }
 
-// The stored form of the rules. See PlacementRules::kExtendedWriter.
-struct EncodedRules {
-  PlacementRules rules = {};
-  std::map<std::string, RuleStamp> extended_stamps = {};
-  std::map<std::string, RuleWriter> extended_writers = {};
-};
-
-static void json_fields(json_struct::Is<EncodedRules> auto& encoded, auto field) {
-  json_fields(encoded.rules, field);
-  field("extended_stamps", encoded.extended_stamps);
-  field("extended_writers", encoded.extended_writers);
-}
-
 static void json_fields(json_struct::Is<PlannedMove> auto& move, auto field) {
   field("name", move.name);
   field("from", move.from);
@@ -198,26 +185,16 @@ std::optional<MemberStatus> MemberStatus::decode(std::string_view text) {
 }
 
 std::string PlacementRules::encode() const {
-  EncodedRules encoded{*this};
-  for (const auto& [key, set] : stamps)
-    if (set.writer.ends_with(kExtendedWriter))
-      encoded.extended_stamps.insert(encoded.rules.stamps.extract(key));
-  for (const auto& [id, writer] : writers)
-    if (id.ends_with(kExtendedWriter))
-      encoded.extended_writers.insert(encoded.rules.writers.extract(id));
-  return json_struct::write(encoded).dump();
+  return json_struct::write(*this).dump();
 }
 
 std::optional<PlacementRules> PlacementRules::decode(std::string_view text) {
-  auto encoded = json_struct::parse<EncodedRules>(text);
-  if (!encoded) return std::nullopt;
-  PlacementRules rules = std::move(encoded->rules);
-  rules.stamps.merge(encoded->extended_stamps);
-  rules.writers.merge(encoded->extended_writers);
+  auto rules = json_struct::parse<PlacementRules>(text);
+  if (!rules) return std::nullopt;
   // Up to release 2.0, whose stamps have no revision, `rr` was the default and had no effect.
-  for (auto& [kind, policy] : rules.policies) {
-    const auto set = rules.stamps.find("kind/" + kind);
-    const bool is_old = set == rules.stamps.end() || set->second.revision == 0;
+  for (auto& [kind, policy] : rules->policies) {
+    const auto set = rules->stamps.find("kind/" + kind);
+    const bool is_old = set == rules->stamps.end() || set->second.revision == 0;
     if (is_old && policy.strategy == Strategy::round_robin) policy.strategy = Strategy::unset;
   }
   return rules;

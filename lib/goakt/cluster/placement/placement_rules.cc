@@ -179,10 +179,8 @@ void PlacementRules::stamp(const PlacementRules& before, const std::string& writ
     if (auto unchanged = earlier.extract(key)) {
       stamps.insert(std::move(unchanged));
     } else {
-      const bool is_extended = !key.starts_with(kPolicyScope) && !key.starts_with(kPinScope);
-      const std::string id = is_extended ? writer + kExtendedWriter : writer;
-      stamps[key] = {.time = now, .writer = id, .revision = before.revision + 1};
-      writers[id].changed = now;
+      stamps[key] = {.time = now, .writer = writer, .revision = before.revision + 1};
+      writers[writer].changed = now;
     }
   };
   for_each_rule_table([&](auto table, const std::string& scope) {

@@ -139,10 +139,6 @@ struct GOAKT_INTERNAL_API PlacementRules {
   static constexpr const char* kDefault = "default";
   // Begins the id of the row of the state database that has a copy of the rules.
   static constexpr const char* kRowPrefix = "goaktd.placement/";
-  // Release 2.0 drops weights, cordons and schedules when it writes the rules. A process therefore
-  // changes them as a second writer, whose id has this suffix, and encode() hides such writers from
-  // that release. Its copies then do not know these changes, and so cannot remove them.
-  static constexpr const char* kExtendedWriter = "+";
 
   // By kind, in lower case.
   std::map<std::string, PlacementPolicy> policies = {};

@@ -25,12 +25,22 @@ Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::RpcCli
       recovery_(store_, store_.partitioning(), *options_.singletons,
                 std::bind_front(&Relocator::report_loss, this)),
       relocation_(peers.max_batch_bytes()),
-      grains_(store_, options_.activate_grain),
+      grains_(store_,
+              [this](const GrainId& id) {
+                options_.missing_grains->add(id, MissingGrains::Cause::owner_gone, strand_->now());
+              }),
       wakeup_(*strand_),
       looked_at_(clock.now()) {
   strand_->after(kBusyRelocatorInterval, [this] { strand_->start(run()); });
   options_.singletons->set_listener([this] {
     strand_->after(Duration::zero(), [this] { reporter_.update(options_.view().members); });
+  });
+  // A drain waits for the first attempts, so these do not wait for a step that reads the store.
+  options_.missing_grains->set_listener([this] {
+    strand_->after(Duration::zero(), [this] {
+      start_missing_grains();
+      if (options_.missing_grains->next_due() < next_step_) wakeup_.set();
+    });
   });
 }
 
@@ -48,27 +58,40 @@ void Relocator::wake() {
 
 void Relocator::close() {
   options_.singletons->set_listener(nullptr);
+  options_.missing_grains->close();
   strand_->close();
 }
 
 RelocatorStatus Relocator::status(std::size_t examples) const {
-  return strand_->access([&] {
-    if (!is_coordinator()) return RelocatorStatus();
-    RelocatorStatus status{.waiting = relocation_.missing_count(),
-                           .examples = relocation_.first_missing(examples, strand_->now()),
-                           .error = look_error_};
+  RelocatorStatus status;
+  strand_->access([&] {
+    if (!is_coordinator()) return;
+    status = {.waiting = relocation_.missing_count(),
+              .examples = relocation_.first_missing(examples, strand_->now()),
+              .error = look_error_};
     const std::vector<NodeAddress> present = present_nodes();
     for (const StoreEntry& session : sessions_)
       if (const NodeAddress node(session.value); std::ranges::count(present, node) == 0)
         status.absent.push_back(name_of(node));
-    return status;
   });
+  for (const MissingGrains::Grain& grain : options_.missing_grains->list()) {
+    if (grain.failures == 0) continue;
+    ++status.waiting;
+    if (status.examples.size() < examples)
+      status.examples.push_back({grain.id.text(), grain.reason});
+  }
+  return status;
 }
 
 coro::Task<> Relocator::run() {
   for (;;) {
+    start_missing_grains();
     const Duration interval = co_await step();
-    co_await wakeup_.wait_for(interval);
+    const TimePoint now = strand_->now();
+    // Grains that are due at nearly the same time share a step.
+    next_step_ = std::min(now + interval, std::max(options_.missing_grains->next_due(),
+                                                   now + kBusyRelocatorInterval));
+    co_await wakeup_.wait_for(next_step_ - now);
   }
 }
 
@@ -123,6 +146,12 @@ std::vector<NodeAddress> Relocator::present_nodes() const {
   return present;
 }
 
+bool Relocator::is_self(const NodeAddress& node) const {
+  return std::ranges::any_of(view_.members, [&](const KnownMember& member) {
+    return member.is_self && member.address() == node;
+  });
+}
+
 bool Relocator::is_goaktd(const NodeAddress& node) const {
   return std::ranges::any_of(view_.members, [&](const KnownMember& member) {
     return member.host.is_goaktd && member.address() == node;
@@ -153,7 +182,7 @@ TimePoint Relocator::next_read() const {
   if (relocation_.has_backlog()) return TimePoint::max();
   const Duration unchanged_for = *read_at_ - changed_at_;
   const auto doubling_up_to = [&](Duration longest) {
-    return *read_at_ + std::clamp(unchanged_for, kMinReadInterval, longest);
+    return *read_at_ + read_interval(unchanged_for, longest);
   };
   if (relocation_.is_in_grace_period() || (is_coordinator() && grains_.is_in_grace_period()) ||
       options_.departed_go_nodes->is_waiting())
@@ -288,17 +317,17 @@ coro::Task<Status> Relocator::adopt_go_actors(std::vector<StoreEntry>& records) 
     }
   }
   grain_count_ = std::ssize(grains);
-  if (!grains.empty() && !is_activating_grains_)
-    strand_->start(activate_grains(std::move(grains), present_go_nodes()));
+  if (!grains.empty() && !is_activating_go_grains_)
+    strand_->start(activate_go_grains(std::move(grains), present_go_nodes()));
   co_return Status();
 }
 
-coro::Task<> Relocator::activate_grains(std::vector<StoreEntry> grains,
-                                        std::vector<NodeAddress> go_nodes) {
-  is_activating_grains_ = true;
+coro::Task<> Relocator::activate_go_grains(std::vector<StoreEntry> grains,
+                                           std::vector<NodeAddress> go_nodes) {
+  is_activating_go_grains_ = true;
   const auto failures =
       co_await activate_eager_grains(peers_, std::move(grains), std::move(go_nodes));
-  is_activating_grains_ = false;
+  is_activating_go_grains_ = false;
   for (const auto& [id, reason] : failures)
     options_.log.warn("an eager grain of a node that has left could not be activated",
                       {{"actor", GrainId(id).text()}, {"reason", reason}});
@@ -376,6 +405,44 @@ coro::Task<std::vector<wire::NotRelocated>> Relocator::send_to_go_node(
       failures.push_back({batch.names[i], started.error().message()});
   }
   co_return std::move(failures);
+}
+
+void Relocator::start_missing_grains() {
+  for (MissingGrains::Attempt& attempt : options_.missing_grains->take_due(strand_->now()))
+    strand_->start(start_grain(std::move(attempt)));
+}
+
+coro::Task<> Relocator::start_grain(MissingGrains::Attempt attempt) {
+  const Status outcome = co_await activate(attempt);
+  options_.missing_grains->finish(attempt.id, outcome, strand_->now());
+}
+
+coro::Task<Status> Relocator::activate(const MissingGrains::Attempt& attempt) {
+  if (attempt.is_retry) {
+    // More would make the claims and lookups behind them time out.
+    constexpr std::size_t kReadsAtOnce = 256;
+    coro::Signal& turn = grain_reads_ended_;
+    while (open_grain_reads_ == kReadsAtOnce) co_await turn;
+    ++open_grain_reads_;
+    Result<bool> is_missing = co_await is_still_missing(attempt);
+    if (--open_grain_reads_ == 0) grain_reads_ended_.notify(*strand_);
+    if (!is_missing) co_return unexpected(std::move(is_missing).error());
+    if (!*is_missing) co_return Status();
+  }
+  auto response = strand_->call<void>(std::bind_front(options_.activate_grain, attempt.id));
+  co_return co_await response;
+}
+
+coro::Task<Result<bool>> Relocator::is_still_missing(const MissingGrains::Attempt& attempt) {
+  GOAKT_CO_TRY(const auto entry, co_await store_.get(actor_key(attempt.id.path())));
+  const auto record = entry ? ActorRecord::decode(entry->value) : std::nullopt;
+  if (!record || !record->owner.is_goaktd()) co_return false;
+  GOAKT_CO_TRY(const bool has_ended, co_await has_session_ended(store_, record->owner));
+  // A claim alone proves little, because the start may still fail. But a grain that is too busy to
+  // respond is left to its new node. A record of this node may be the one that is being released.
+  if (!has_ended) co_return !attempt.follows_timeout || is_self(record->owner.node);
+  GOAKT_CO_CHECK(options_.check_restart(*record));
+  co_return true;
 }
 
 void Relocator::take_responses() {

@@ -8,6 +8,7 @@
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/load_query.h"
+#include "goakt/cluster/placement/missing_grains.h"
 #include "goakt/cluster/placement/orphaned_grains.h"
 #include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/relocation.h"
@@ -25,9 +26,9 @@
 
 namespace goakt::cluster {
 
-// What holds up the relocation. It is empty on members that are not responsible for it.
+// What holds up the relocation. Members other than the coordinator report only their own grains.
 struct RelocatorStatus {
-  // The number of actors without a node, and the first of them by name, each with the reason.
+  // The number of actors and eager grains without a node, and some of them, each with the reason.
   std::size_t waiting = 0;
   std::vector<wire::NotRelocated> examples = {};
   // The names of the nodes that have a session but are not present. Their actors can neither be
@@ -57,9 +58,10 @@ struct RelocatorOptions {
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
   // For a store that can lose partitions.
   std::shared_ptr<KnownSingletons> singletons = std::make_shared<KnownSingletons>();
-  // Passes an eager grain whose owner is gone to the GrainKeeper. If it is empty, the records of
-  // such nodes' grains are not cleared.
-  std::function<void(const GrainId&)> activate_grain = {};
+  std::shared_ptr<MissingGrains> missing_grains = std::make_shared<MissingGrains>();
+  // Asks a grain, wherever it is. Succeeds when it has started, and ends within a bounded time. If
+  // it is empty, the records of the grains of failed nodes are not cleared.
+  std::function<void(const GrainId&, Callback<void>)> activate_grain = {};
   RestartCheck check_restart = always_restart;
   Logger log = {};
   NameOf name_of = unnamed;
@@ -77,7 +79,9 @@ struct RelocatorOptions {
   std::function<void(std::size_t partitions)> on_partitions_lost = [](std::size_t) {};
 };
 
-// Frees the names of nodes that have failed, and starts the actors of nodes that have left or
+// Keeps running what must run: relocatable actors, singletons and eager grains.
+//
+// It frees the names of nodes that have failed, and starts the actors of nodes that have left or
 // failed on other members, while this node is the coordinator (standby_delay) and the quorum is
 // present. The leader of the cluster can be a GoAkt (Go) node, which then does this for the other
 // nodes of GoAkt; what it has left after a minute is done here. So is what Go nodes omit: to
@@ -88,7 +92,7 @@ struct RelocatorOptions {
 // store once per standby_delay(), and starts the missing actors if two reads in a row have found
 // the same ones. It reports only what it has started. With the map, such a member isolates itself.
 //
-// On every node, it also reports the singletons to the other members.
+// On every node, it also activates the MissingGrains, and reports the singletons to the others.
 //
 // One coroutine reads the store and lets Relocation plan. Each request has another one, so a slow
 // start delays no other. They run as tasks of `executor`, which take long if there are many
@@ -127,6 +131,7 @@ class Relocator {
   bool is_coordinator() const { return delay_ == Duration::zero(); }
 
   std::vector<NodeAddress> present_nodes() const;
+  bool is_self(const NodeAddress& node) const;
   bool is_goaktd(const NodeAddress& node) const;
   std::vector<NodeAddress> present_go_nodes() const;
   std::string id_of(const NodeAddress& node) const;
@@ -154,7 +159,8 @@ class Relocator {
   coro::Task<Status> adopt_go_actors(std::vector<StoreEntry>& records);
   // Each controller of a reliable flow has a new name, so no later claim replaces its record.
   coro::Task<> remove_ended_controllers(const std::vector<StoreEntry>& records);
-  coro::Task<> activate_grains(std::vector<StoreEntry> grains, std::vector<NodeAddress> go_nodes);
+  coro::Task<> activate_go_grains(std::vector<StoreEntry> grains,
+                                  std::vector<NodeAddress> go_nodes);
   // Gives the names of actors that run on GoAkt nodes to these.
   coro::Task<Status> register_go_actors(std::vector<StoreEntry>& records);
 
@@ -164,6 +170,12 @@ class Relocator {
   // These return the actors that the target has not started.
   coro::Task<std::vector<wire::NotRelocated>> send_to_goaktd(const Relocation::Batch& batch);
   coro::Task<std::vector<wire::NotRelocated>> send_to_go_node(const Relocation::Batch& batch);
+  // Begins the attempts that are due. Does not wait for them.
+  void start_missing_grains();
+  coro::Task<> start_grain(MissingGrains::Attempt attempt);
+  // Succeeds if the grain runs, or no longer has to.
+  coro::Task<Status> activate(const MissingGrains::Attempt& attempt);
+  coro::Task<Result<bool>> is_still_missing(const MissingGrains::Attempt& attempt);
   void take_responses();
   void report();
   void report_loss(std::size_t partitions);
@@ -181,9 +193,12 @@ class Relocator {
   ClusterView view_;
   std::optional<Duration> delay_;
   coro::Notification wakeup_;
+  TimePoint next_step_{};
   bool have_members_changed_ = false;
   std::size_t open_requests_ = 0;
-  bool is_activating_grains_ = false;
+  std::size_t open_grain_reads_ = 0;
+  coro::Signal grain_reads_ended_;
+  bool is_activating_go_grains_ = false;
   // They wait for the next step, because records that are being read may be older than they are.
   std::vector<Response> responses_;
 

@@ -12,8 +12,9 @@
 namespace goakt::node {
 
 // Finds the members that have been without a session for so long that others take their actors
-// over. Such a member keeps its connections, but does not answer the asks in its mailboxes. Not
-// thread-safe.
+// over. Such a member keeps its connections, but does not answer the asks in its mailboxes. Unlike
+// cluster::Owners, this decides nothing about records, so gossip suffices and no member has to poll
+// the store. Not thread-safe.
 class PausedMembers {
  public:
   // Returns each of them once for each pause.

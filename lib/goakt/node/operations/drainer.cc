@@ -162,6 +162,10 @@ void Drainer::set_state(NodeState state, const Cause& cause) {
     }
     status.state = state;
   });
+  report_state(state, cause);
+}
+
+void Drainer::report_state(NodeState state, const Cause& cause) const {
   const std::string word(to_string(state));
   deps_.on_state(word);
   deps_.log.info("node state changed",
@@ -173,15 +177,17 @@ coro::Task<> Drainer::enter(NodeState state, const Cause& cause) {
   co_await deps_.placement.announce();
 }
 
-void Drainer::follow_cordon_rule() {
+void Drainer::follow_rules() {
   const auto rules = deps_.rules.cached();
   const cluster::Cordon* const rule = deps_.rules.own().find(rules->cordons);
   const bool had_rule = std::exchange(has_cordon_rule_, rule != nullptr);
-  if (!check_no_drain()) return;
   const NodeState state = deps_.placement.states()->own().state;
+  const WallTime now = deps_.clock.wall();
+  deps_.placement.states()->change_own(
+      [&](cluster::MemberStatus& status) { deps_.rules.own().adopt(*rules, status, now); });
   if (rule != nullptr && state == NodeState::active)
-    set_state(NodeState::cordoned, {rule->by, rule->reason});
-  else if (rule == nullptr && had_rule && state == NodeState::cordoned)
+    report_state(NodeState::cordoned, {rule->by, rule->reason});
+  else if (rule == nullptr && had_rule && state == NodeState::cordoned && check_no_drain())
     set_state(NodeState::active, {});
 }
 
@@ -201,7 +207,7 @@ coro::Task<OrProblem<void>> Drainer::set_cordoned(bool is_cordoned, const Cause&
     if (const auto idle = check_no_drain(); !idle) co_return idle;
     set_state(NodeState::active, cause);
   }
-  follow_cordon_rule();
+  follow_rules();
   co_await deps_.placement.announce();
   co_return OrProblem<void>();
 }
@@ -216,13 +222,15 @@ OrProblem<void> Drainer::uncordon(const Cause& cause) {
 
 // -- Plans
 
-std::size_t Drainer::count_active_others() const {
-  return static_cast<std::size_t>(std::ranges::count(deps_.placement.others(), NodeState::active,
-                                                     &cluster::MemberStatus::state));
+bool Drainer::is_another_in_service() const {
+  return std::ranges::any_of(deps_.placement.members(), [this](const cluster::Host& host) {
+    return host.id() != deps_.id && host.is_in_service();
+  });
 }
 
 OrProblem<void> Drainer::check_survivors() const {
-  const std::size_t active = count_active_others();
+  const auto active = static_cast<std::size_t>(std::ranges::count(
+      deps_.placement.others(), NodeState::active, &cluster::MemberStatus::state));
   const auto quorum =
       static_cast<std::size_t>(deps_.settings().get(config::kClusterMinimumPeersQuorum));
   if (active >= quorum) return {};
@@ -428,7 +436,7 @@ coro::Task<> Drainer::drain_for_shutdown(const Cause& cause) {
       deps_.membership.peers().empty())
     co_return;
   if (LocalActors(deps_.system).are_actors_paused() || !deps_.membership.has_quorum() ||
-      count_active_others() == 0) {
+      !is_another_in_service()) {
     if (deps_.system.num_actors() != 0)
       deps_.log.warn("the node stops without a drain, because no member can take its actors now",
                      {{"remaining", count_movable_actors()}});
@@ -438,8 +446,7 @@ coro::Task<> Drainer::drain_for_shutdown(const Cause& cause) {
                           .deadline = settings.get(config::kShutdownDrainTimeout)};
   const bool has_succeeded = co_await run_forced_drain(cause, limits);
   // If all other members stop too, there was no place for the actors.
-  is_drain_incomplete_ =
-      !has_succeeded && count_active_others() != 0 && count_movable_actors() != 0;
+  is_drain_incomplete_ = !has_succeeded && is_another_in_service() && count_movable_actors() != 0;
 }
 
 coro::Task<bool> Drainer::run_forced_drain(const Cause& cause, const MoveLimits& limits) {

@@ -59,8 +59,8 @@ class GOAKT_INTERNAL_API Drainer {
   // SharedRules::update.
   [[nodiscard]] OrProblem<void> cordon(const Cause& cause);
   [[nodiscard]] OrProblem<void> uncordon(const Cause& cause);
-  // Changes the state if the rules have gained or lost the cordon of this node. On the strand.
-  void follow_cordon_rule();
+  // Gives this node the weight and the cordon that the rules have for it. On the strand.
+  void follow_rules();
 
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
   // kind_not_registered, and wrong_state for a pin.
@@ -82,7 +82,7 @@ class GOAKT_INTERNAL_API Drainer {
   bool skip_drain();
 
   // Returns true if the drain of shut_down() has left actors that should have moved, although
-  // another member was active. They are relocated without their state and messages. Also
+  // another member was in service. They are relocated without their state and messages. Also
   // returns true if finish_forwarding() has left tells.
   bool is_drain_incomplete() const { return is_drain_incomplete_; }
 
@@ -92,7 +92,7 @@ class GOAKT_INTERNAL_API Drainer {
   OrProblem<void> check_grains(const cluster::PlacementRules& rules) const;
   // Returns the actors and, if the request names targets, the grains, which then move like actors.
   std::vector<cluster::PlacedActor> moving_by_name(const DrainRequest& request) const;
-  std::size_t count_active_others() const;
+  bool is_another_in_service() const;
   std::vector<cluster::PlacedActor> local_actors() const;
   // Singletons are not counted, because they are handed over afterwards.
   std::size_t count_movable_actors() const;
@@ -103,6 +103,7 @@ class GOAKT_INTERNAL_API Drainer {
   // -- On the strand.
   OrProblem<void> check_no_drain() const;
   void set_state(cluster::NodeState state, const Cause& cause);
+  void report_state(cluster::NodeState state, const Cause& cause) const;
   // Sets the state, and announces it.
   coro::Task<> enter(cluster::NodeState state, const Cause& cause);
   coro::Task<OrProblem<void>> set_cordoned(bool is_cordoned, const Cause& cause);

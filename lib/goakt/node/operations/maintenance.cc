@@ -30,7 +30,7 @@ Maintenance::~Maintenance() {
 coro::Task<> Maintenance::open() {
   // The first spawns already need both. After a failure, run() tries again.
   static_cast<void>(co_await rules().fetch());
-  adopt_own_rules();
+  drainer_.follow_rules();
   co_await placement().announce();
   runner_.strand().start(run());
   runner_.strand().start(schedules_.run());
@@ -40,21 +40,15 @@ coro::Task<> Maintenance::open() {
 coro::Task<> Maintenance::run() {
   for (;;) {
     co_await runner_.strand().sleep(kMaintenanceInterval);
-    adopt_own_rules();
+    drainer_.follow_rules();
     co_await rules().repair();
     runner_.strand().output([this] { rules().refresh(); });
     co_await rebalancer_.tick();
   }
 }
 
-void Maintenance::adopt_own_rules() {
-  const int weight = rules().own().weight(*rules().cached());
-  placement().states()->change_own([&](cluster::MemberStatus& status) { status.weight = weight; });
-  drainer_.follow_cordon_rule();
-}
-
 void Maintenance::follow_rules() {
-  runner_.strand().run([this] { adopt_own_rules(); });
+  runner_.strand().run([this] { drainer_.follow_rules(); });
   runner_.block_on(placement().announce());
 }
 

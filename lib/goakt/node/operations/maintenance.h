@@ -60,7 +60,6 @@ class GOAKT_INTERNAL_API Maintenance {
   coro::Task<> open();
   coro::Task<> run();
   coro::Task<OrProblem<void>> store_weight(int weight);
-  void adopt_own_rules();
 
   const Dependencies deps_;
   OperationRunner runner_;

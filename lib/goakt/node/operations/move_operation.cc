@@ -173,7 +173,7 @@ coro::Task<Result<cluster::MovePlan>> plan_moves(const cluster::PlacementService
                                                  const cluster::SharedRules& rules,
                                                  Evacuation evacuation) {
   if (evacuation.actors.empty()) co_return cluster::MovePlan();
-  std::vector<cluster::Host> hosts = co_await placement.query_loads();
+  std::vector<cluster::Host> hosts = co_await placement.query_targets();
   for (cluster::Host& other : placement.members())
     if (std::ranges::count(hosts, other.id(), &cluster::Host::id) == 0)
       hosts.emplace_back(std::move(other)).responds = false;

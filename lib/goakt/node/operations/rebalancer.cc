@@ -8,6 +8,8 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/load_query.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/owner_label.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/node/operations/move_operation.h"
@@ -20,7 +22,7 @@
 
 namespace goakt::operations {
 
-using cluster::MemberHealth;
+using cluster::OwnerState;
 using cluster::PlacementRules;
 using cluster::RebalanceClaim;
 using cluster::RebalanceOptions;
@@ -73,7 +75,7 @@ coro::Task<Result<cluster::MovePlan>> Rebalancer::plan(RebalanceOptions options)
     GOAKT_CO_TRY(const auto active, co_await lookup);
     actors.insert(actors.end(), active.begin(), active.end());
   }
-  const std::vector<cluster::Host> hosts = co_await deps_.placement.query_loads();
+  const std::vector<cluster::Host> hosts = co_await deps_.placement.query_targets();
   cluster::MovePlan ideal = cluster::plan_rebalance(actors, hosts, rules, options);
   if (ideal.moves.empty()) co_return std::move(ideal);
 
@@ -113,26 +115,38 @@ bool Rebalancer::is_own(const RebalanceClaim& claim) const {
   return claim.owner == deps_.id && WallTime(Duration(claim.birthdate)) == deps_.birthdate;
 }
 
-MemberHealth Rebalancer::health_of_owner(const RebalanceClaim& claim) const {
-  for (const cluster::MemberInfo& member : deps_.membership.members())
-    if (member.id == claim.owner && member.birthdate == WallTime(Duration(claim.birthdate)))
-      return member.health;
-  return MemberHealth::gone;
+coro::Task<Result<OwnerState>> Rebalancer::state_of_owner(const RebalanceClaim& claim) {
+  std::vector<cluster::NodeAddress> present;
+  cluster::NodeSession owner;
+  for (const cluster::KnownMember& member : cluster::known_members(deps_.membership, nullptr)) {
+    if (member.is_present()) present.push_back(member.address());
+    if (member.host.id() != claim.owner) continue;
+    owner = {member.address(), claim.birthdate};
+    // It announces a session, so the members need not poll the store during a rebalance.
+    if (member.is_working() && member.birthdate == WallTime(Duration(claim.birthdate))) {
+      owners_ = cluster::Owners();
+      co_return OwnerState::alive;
+    }
+  }
+  const auto store = deps_.placement.store();
+  if (!store) co_return fail(ErrorCode::system_shutting_down);
+  GOAKT_CO_TRY(const auto sessions, co_await store->list(cluster::kSessionPrefix));
+  owners_.update(cluster::sessions_in(sessions), present, deps_.clock.now());
+  co_return owners_.state_of(owner);
 }
 
-bool Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
-  const MemberHealth owner = claim.owner.empty() ? MemberHealth::working : health_of_owner(claim);
-  if (owner == MemberHealth::working) {
+coro::Task<bool> Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
+  const Result<OwnerState> owner = co_await state_of_owner(claim);
+  if (!owner) co_return false;
+  if (!cluster::needs_successor(*owner)) {
     abandoned_ = {};
-    return false;
+    co_return false;
   }
   const TimePoint now = deps_.clock.now();
   if (std::exchange(abandoned_, claim) != claim) abandoned_at_ = now;
-  const Duration grace =
-      owner == MemberHealth::gone ? Duration::zero() : cluster::kLostSessionGrace;
   const std::optional<Duration> delay = cluster::standby_delay(
       cluster::known_members(deps_.membership, deps_.placement.states().get()));
-  return delay && now >= abandoned_at_ + grace + *delay;
+  co_return delay.has_value() && now >= abandoned_at_ + *delay;
 }
 
 std::optional<std::string> Rebalancer::find_draining() const {
@@ -165,13 +179,18 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
   if (const auto name = find_draining())
     co_return problem(Problem::drain_in_progress, *name + " is being drained",
                       "try again afterwards");
+  const RebalanceClaim known = deps_.rules.cached()->rebalance;
+  Result<OwnerState> owner = OwnerState::gone;
+  if (!resumes && !known.owner.empty()) owner = co_await state_of_owner(known);
+  if (!owner) co_return problem(owner.error());
   RebalanceClaim found;
   auto claim = deps_.rules.apply([&](PlacementRules& rules) {
     found = rules.rebalance;
     rules.rebalance = {deps_.id, deps_.birthdate.time_since_epoch().count(), wanted.by,
                        wanted.options};
     if (resumes) return found == wanted;
-    return is_own(found) || health_of_owner(found) == MemberHealth::gone;
+    return found.owner.empty() || is_own(found) ||
+           (found == known && cluster::needs_successor(*owner));
   });
   Result<bool> is_claimed = co_await claim;
   if (!is_claimed) co_return problem(is_claimed.error());
@@ -296,7 +315,9 @@ coro::Task<> Rebalancer::tick() {
   } else if (is_own(claim)) {
     auto releasing = deps_.rules.apply(release_of_claim());
     static_cast<void>(co_await releasing);
-  } else if (is_turn_to_resume(claim)) {
+  } else if (!claim.owner.empty()) {
+    const bool is_turn = co_await is_turn_to_resume(claim);
+    if (!is_turn) co_return;
     auto resuming = claim_and_start(claim, true, {});
     static_cast<void>(co_await resuming);
   }

@@ -4,7 +4,7 @@
 #include "goakt/base/async/strand.h"
 #include "goakt/base/export.h"
 #include "goakt/base/problem/problem_details.h"
-#include "goakt/cluster/members/member_health.h"
+#include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/placement/grain_plan.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/move_plan.h"
@@ -53,15 +53,16 @@ class GOAKT_INTERNAL_API Rebalancer {
 
  private:
   bool is_own(const cluster::RebalanceClaim& claim) const;
-  cluster::MemberHealth health_of_owner(const cluster::RebalanceClaim& claim) const;
-  // Returns true if the owner of the claim has been out of service for this node's duty delay.
-  bool is_turn_to_resume(const cluster::RebalanceClaim& claim);
   // Returns the name of a member that is being drained.
   std::optional<std::string> find_draining() const;
   // Returns the change of the rules that removes a claim of this node.
   cluster::SharedRules::Change release_of_claim() const;
 
   // -- On the strand.
+  // Errors: those of the store.
+  coro::Task<Result<cluster::OwnerState>> state_of_owner(const cluster::RebalanceClaim& claim);
+  // Returns true if the claim has needed a successor for this node's standby_delay().
+  coro::Task<bool> is_turn_to_resume(const cluster::RebalanceClaim& claim);
   coro::Task<OrProblem<OperationPtr>> start_if_idle(cluster::RebalanceClaim wanted,
                                                     std::string request_id);
   // With `resumes`, `wanted` must still be the claim in the store. Requires the lock.
@@ -87,7 +88,8 @@ class GOAKT_INTERNAL_API Rebalancer {
   // until the operation has started.
   coro::Locks locks_{runner_.strand().scope()};
   OperationPtr operation_;  // the last one
-  // The claim of another member that is not working, and when this node has noticed that.
+  cluster::Owners owners_;
+  // The claim that needs a successor, and when this node has noticed that.
   cluster::RebalanceClaim abandoned_;
   TimePoint abandoned_at_{};
   bool is_stopped_ = false;

@@ -134,8 +134,10 @@ Encoded<std::vector<Status>> TakeOver::encode(const HostPort&) const {
     moving.set_version(actor.version);
     if (actor.snapshot) moving.set_snapshot(*actor.snapshot);
   }
-  return expect<Response, internalpb::RelocateBatchResponse>(
+  auto exchange = expect<Response, internalpb::RelocateBatchResponse>(
       std::move(query), [this](const auto& answer) { return read_moves(actors, answer); });
+  if (overrides_cordon) exchange.messages.headers.push_back({kOverridesCordonHeader, "1"});
+  return exchange;
 }
 
 Encoded<void> SpawnFromRecord::encode(const HostPort& node) const {

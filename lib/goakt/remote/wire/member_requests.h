@@ -125,6 +125,8 @@ struct GOAKT_INTERNAL_API TakeOver {
   using Response = std::vector<Status>;
   std::string source;
   std::vector<Actor> actors = {};
+  // As in Relocate.
+  bool overrides_cordon = false;
   Encoded<Response> encode(const HostPort& node) const;
 };
 

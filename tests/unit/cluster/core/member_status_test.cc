@@ -48,9 +48,7 @@ TEST_CASE("stored placement rules keep their JSON form, and numbers that do not 
       R"({"concurrency":1,"kind":"","max_moves":18446744073709551615,"min_age_ms":2,)"
       R"("tolerance":3},"owner":"o"},"revision":4,"stamps":{},"writers":{}})";
   auto written = *goakt::Json::parse(PlacementRules::decode(stored).value().encode());
-  for (const char* added_in_3_0 :
-       {"cordons", "schedules", "weights", "extended_stamps", "extended_writers"})
-    written.erase(added_in_3_0);
+  for (const char* added_in_3_0 : {"cordons", "schedules", "weights"}) written.erase(added_in_3_0);
   CHECK(written.dump() == stored);
   for (const char* text : {R"({"revision":-1})", R"({"revision":1.5})", R"({"pins":[]})",
                            R"({"rebalance":{"options":{"tolerance":4294967296}}})"})

@@ -1,7 +1,5 @@
 #include "goakt/cluster/placement/placement_rules.h"
 
-#include "goakt/base/formats/json.h"
-
 #include <doctest/doctest.h>
 
 #include <cstdint>
@@ -110,31 +108,6 @@ TEST_CASE("only the change of a rule is a new revision, and an older copy does n
   rules.stamp(before, "a", 300);
   CHECK(rules.revision == before.revision + 1);
   CHECK((merged(rules, before) == rules));
-}
-
-TEST_CASE("a change by release 2.0 takes effect, and removes no rule that it cannot read") {
-  PlacementRules rules{.pins = {{"changed", "1"}, {"removed", "1"}},
-                       .weights = {{"n1", 50}},
-                       .cordons = {{"n2", {}}},
-                       .schedules = {{"tick", {}}}};
-  commit(rules, "new", 100);
-  goakt::Json whole = *goakt::Json::parse(rules.encode());
-  goakt::Json known;
-  for (const char* key : {"pins", "revision", "stamps", "writers"}) known.set(key, whole[key]);
-  PlacementRules old = PlacementRules::decode(known.dump()).value();
-  old.pins.erase("removed");
-  old.set_pin("changed", "2");
-  commit(old, "old", 200);
-  old.stamps.at("actor/changed").revision = 0;
-  // A new node that has seen only this copy changes it further.
-  old.set_weight("n3", 70);
-  commit(old, "joined", 300);
-
-  const PlacementRules both = merged(rules, old);
-  CHECK((both.pins == Pins{{"changed", "2"}}));
-  CHECK(both.weights.size() == 2);
-  CHECK(both.cordons.contains("n2"));
-  CHECK(both.schedules.contains("tick"));
 }
 
 TEST_CASE(

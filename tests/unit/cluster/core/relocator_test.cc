@@ -40,7 +40,7 @@ std::string grain(const std::string& id, bool is_eager, const std::string& host 
 
 // The relocator of a:1, whose only goaktd peer is b:1. Requests to start actors wait for the test.
 struct Leader final : wire::RpcClient {
-  Leader() {
+  explicit Leader(decltype(RelocatorOptions::activate_grain) activate_grain = {}) {
     for (const char* node : {"a:1", "b:1"})
       view.members.push_back({.host = {{.id = node, .remoting = NodeAddress(node)}}});
     view.members[0].is_self = true;
@@ -49,6 +49,8 @@ struct Leader final : wire::RpcClient {
     options.view = [this] { return view; };
     options.rules = [] { return std::make_shared<const PlacementRules>(); };
     options.departed_go_nodes = departed_go_nodes;
+    options.missing_grains = missing_grains;
+    options.activate_grain = std::move(activate_grain);
     options.on_relocated = [this](const auto& name, const auto&) { relocated.push_back(name); };
     options.on_begun = [this](const auto&, std::size_t) { reports.push_back("begun"); };
     options.on_failed = [this](std::size_t) { reports.push_back("failed"); };
@@ -154,6 +156,7 @@ struct Leader final : wire::RpcClient {
   std::vector<goakt::Callback<std::vector<wire::NotRelocated>>> requests;
   std::vector<std::string> relocated, reports;
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
+  std::shared_ptr<MissingGrains> missing_grains = std::make_shared<MissingGrains>();
   // The Go nodes.
   std::set<NodeAddress> silent, without_grains;
   std::map<NodeAddress, std::vector<Address>> running;
@@ -276,6 +279,33 @@ TEST_CASE("an idle relocator reads many records less often than few, but at once
     leader.run_for(1ms);
   }
   CHECK(leader.requests.size() == 1);
+}
+
+TEST_CASE("a member that stands by retries and reports its eager grain while that has a record") {
+  int attempts = 0;
+  Leader member([&](const GrainId&, const goakt::Callback<void>& done) {
+    ++attempts;
+    done(fail(ErrorCode::no_eligible_node));
+  });
+  member.add_elder("elder:1");
+  member.run_for(1s);
+  const GrainId id("kind", "a");
+  const std::string key = actor_key(id.path());
+  const ActorRecord record{.address = *Address::parse("goakt://sys@a:1/a"),
+                           .kind = "kind",
+                           .owner = {"a:1", 1, NodeSession::kNone}};
+  member.put(key, record.encode());
+  member.missing_grains->add(id, MissingGrains::Cause::displaced, member.clock.now());
+  member.run_for(1ms);
+  CHECK(attempts == 1);
+  member.run_for((1 + 2 + 4) * kMinReadInterval);
+  CHECK(attempts == 4);
+  CHECK(member.relocator->status(1).examples.at(0).name == id.text());
+
+  member.store.remove(key, member.get(key).version, [](const auto&) {});
+  member.run_for(kRetryReadInterval);
+  CHECK(attempts == 4);
+  CHECK(member.relocator->status(1).waiting == 0);
 }
 
 TEST_CASE("a relocator that is closed ignores late responses") {

@@ -103,7 +103,7 @@ std::vector<PlacedActor> Evacuator::stranded_outboxes() const {
 coro::Task<> Evacuator::evacuate_outboxes() {
   is_evacuating_outboxes_ = true;
   Result<std::vector<Host>> hosts =
-      co_await query_loads(*cluster_.client, refuges_, kLoadQueryTimeout);
+      co_await query_targets(*cluster_.client, refuges_, kLoadQueryTimeout);
   std::map<std::string, std::vector<std::string>> by_member;
   for (const PlacedActor& outbox : stranded_outboxes()) {
     const NodeChoice choice = choose_node(
@@ -125,8 +125,9 @@ coro::Task<> Evacuator::move(std::vector<std::string> names, std::string member)
   const auto target = std::ranges::find(peers, member, &NodeMeta::peers_address);
   if (target == peers.end()) co_return;
   cluster_.log.warn("this node moves its outboxes, because it has lost the database");
+  const MoveOptions options{.overrides_cordon = true};
   auto moving = strand_->call<std::vector<Status>>(
-      std::bind_front(&ActorMover::begin_move, &mover_, names, *target, MoveOptions()));
+      std::bind_front(&ActorMover::begin_move, &mover_, names, *target, options));
   const Result<std::vector<Status>> outcomes = co_await moving;
   for (std::size_t i = 0; outcomes && i < names.size(); ++i)
     if (const Status& outcome = (*outcomes)[i]; !outcome)

@@ -2,32 +2,12 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
-#include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <cstddef>
 
 namespace goakt::cluster {
-
-namespace {
-
-void ask_to_activate(const RemoteAccess& runtime, const GrainId& id, Callback<void> done) {
-  runtime.ask_async(id, Message::make<ActivateGrain>(), {}, kHandOverTime,
-                    [done = std::move(done)](Result<Message> reply) {
-                      done(std::move(reply).map([](const Message&) {}));
-                    });
-}
-
-}  // namespace
-
-GrainHandOver::GrainHandOver(ActorSystem& system, Executor executor, Store& store, NodeAddress self)
-    : runtime_(system),
-      grains_(system),
-      keeper_(runtime_.clock(), std::move(executor), store,
-              {.self = std::move(self),
-               .activate = std::bind_front(ask_to_activate, runtime_),
-               .check_restart = restart_check_of(quarantine_of(system))}) {}
 
 void GrainHandOver::evacuate_some(std::string_view kind, Duration grace) const {
   // Deactivations that are faster than the store would fill its queues, so that the claims of the

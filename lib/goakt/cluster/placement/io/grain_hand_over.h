@@ -6,7 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/placement/grain_keeper.h"
+#include "goakt/cluster/placement/missing_grains.h"
 #include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -54,11 +54,10 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
     std::atomic<std::uint64_t> moved_{0};
   };
 
-  // `executor` and `store` must exist until the keeper has been closed.
-  GrainHandOver(ActorSystem& system, Executor executor, Store& store, NodeAddress self);
+  explicit GrainHandOver(ActorSystem& system) : runtime_(system), grains_(system) {}
 
-  // Sees to it that eager grains arrive.
-  GrainKeeper& keeper() { return keeper_; }
+  // The eager grains that have not arrived yet.
+  const std::shared_ptr<MissingGrains>& missing() const { return missing_; }
 
   // Begins to deactivate some grains of the kind, or of each kind if it is empty, unless the store
   // of names is behind. Their running handlers have `grace` to end. Call it until none is left.
@@ -89,7 +88,7 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
 
   const RemoteAccess runtime_;
   const GrainAccess grains_;
-  GrainKeeper keeper_;
+  const std::shared_ptr<MissingGrains> missing_ = std::make_shared<MissingGrains>();
   std::atomic<int> releasing_{0};
   Mutex mutex_;
   std::unordered_map<GrainId, std::shared_ptr<Batch>> leaving_ GOAKT_GUARDED_BY(mutex_);

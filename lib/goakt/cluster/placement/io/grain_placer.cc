@@ -138,9 +138,10 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     hand_over->begin_release();
     const auto on_released = [hand_over](const Status&) { hand_over->end_release(); };
     cluster.registry->serve(on_released, &Claims::release, id.path(), reason);
-    if (is_kept)
-      hand_over->keeper().keep(
-          id, is_displaced ? GrainKeeper::Cause::displaced : GrainKeeper::Cause::start_failed);
+    if (!is_kept) return;
+    using Cause = MissingGrains::Cause;
+    hand_over->missing()->add(id, is_displaced ? Cause::displaced : Cause::start_failed,
+                              cluster.client->runtime().clock().now());
   }
 
   Result<RemoteActor> remote_grain(const Address& grain) const {

@@ -31,9 +31,9 @@ std::vector<KnownMember> known_members(const std::vector<MemberInfo>& members,
   return known;
 }
 
-std::vector<Host> query_loads_blocking(wire::RpcClient& peers, std::vector<KnownMember> members,
-                                       Duration timeout) {
-  return *coro::block_on([&] { return query_loads(peers, std::move(members), timeout); });
+std::vector<Host> query_targets_blocking(wire::RpcClient& peers, std::vector<KnownMember> members,
+                                         Duration timeout) {
+  return *coro::block_on([&] { return query_targets(peers, std::move(members), timeout); });
 }
 
 }  // namespace goakt::cluster

@@ -17,8 +17,8 @@ std::vector<KnownMember> known_members(const MemberList& membership, const Membe
 std::vector<KnownMember> known_members(const std::vector<MemberInfo>& members,
                                        const MemberStates* states);
 
-// As query_loads(), but blocks.
-std::vector<Host> query_loads_blocking(wire::RpcClient& peers, std::vector<KnownMember> members,
-                                       Duration timeout);
+// As query_targets(), but blocks.
+std::vector<Host> query_targets_blocking(wire::RpcClient& peers, std::vector<KnownMember> members,
+                                         Duration timeout);
 
 }  // namespace goakt::cluster

@@ -9,6 +9,7 @@
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/go_requests.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
@@ -57,44 +58,68 @@ coro::Task<Result<std::vector<StoreEntry>>> read_actor_entries(Store& store, std
   co_return std::move(entries);
 }
 
-// The name in a record may be ambiguous: GoAkt 4.6 registers children as PARENT/NAME.
-std::string registered_name(const StoreEntry& entry) {
-  return entry.key.substr(kActorPrefix.size());
+// A record, and the member that runs its actor.
+struct HostedRecord {
+  // That in the record may be ambiguous: GoAkt 4.6 registers children as PARENT/NAME.
+  std::string name;
+  ActorRecord record;
+  std::string member;  // an id; empty if the owner is gone, or is not present
+};
+
+// Returns HostedRecord::member.
+coro::Task<Result<std::string>> member_of_owner(Store& store, const NodeSession& owner,
+                                                const std::vector<MemberInfo>& members) {
+  const auto member = std::ranges::find_if(members, [&](const MemberInfo& one) {
+    return one.node->remoting_address() == owner.node &&
+           (!owner.is_goaktd() || WallTime(Duration(owner.birthdate)) == one.birthdate);
+  });
+  if (member == members.end()) co_return std::string();
+  if (!owner.is_goaktd()) co_return member->id;
+  GOAKT_CO_TRY(const bool has_ended, co_await has_session_ended(store, owner));
+  co_return has_ended ? std::string() : member->id;
 }
 
-std::vector<PlacedActor> placed_actors_in(const std::vector<StoreEntry>& entries,
-                                          const PlacementService::Cluster& cluster) {
-  const GrainAccess grains(cluster.client.runtime().system());
-  std::map<NodeAddress, std::string> ids;
-  for (const MemberInfo& member : described_members(cluster.membership))
-    ids[member.node->remoting_address()] = member.id;
-  std::vector<PlacedActor> actors;
+coro::Task<Result<std::vector<HostedRecord>>> hosted_records(
+    const std::vector<StoreEntry>& entries, const PlacementService::Cluster& cluster) {
+  const std::vector<MemberInfo> members = described_members(cluster.membership);
+  std::map<std::string, std::string> ids;  // by session
+  std::vector<HostedRecord> records;
   for (const StoreEntry& entry : entries) {
-    const auto record = ActorRecord::decode(entry.value);
-    if (!record || !ids.contains(record->owner.node)) continue;
-    if (const auto id = GrainId::from_path(record->name())) {
+    auto record = ActorRecord::decode(entry.value);
+    if (!record) continue;
+    const std::string session = record->owner.to_string();
+    if (!ids.contains(session)) {
+      GOAKT_CO_TRY(std::string id, co_await member_of_owner(cluster.store, record->owner, members));
+      ids.emplace(session, std::move(id));
+    }
+    records.push_back({entry.key.substr(kActorPrefix.size()), *std::move(record), ids.at(session)});
+  }
+  co_return std::move(records);
+}
+
+coro::Task<Result<std::vector<PlacedActor>>> placed_actors_in(
+    const std::vector<StoreEntry>& entries, const PlacementService::Cluster& cluster) {
+  GOAKT_CO_TRY(const auto records, co_await hosted_records(entries, cluster));
+  const GrainAccess grains(cluster.client.runtime().system());
+  std::vector<PlacedActor> actors;
+  for (const auto& [name, record, member] : records) {
+    if (member.empty()) continue;
+    if (const auto id = GrainId::from_path(record.name())) {
       PlacedActor& grain = actors.emplace_back(placed_grain(*id, grains));
-      grain.node = ids.at(record->owner.node);
-      grain.is_relocatable = record->owner.is_goaktd();
+      grain.node = member;
+      grain.is_relocatable = record.owner.is_goaktd();
       grain.stays_because = "GoAkt (Go) cannot hand over a grain";
-    } else if (!names::is_reserved(record->address.name())) {
-      actors.push_back({.name = registered_name(entry),
-                        .kind = record->kind,
-                        .node = ids.at(record->owner.node),
-                        .role = record->role.value_or(""),
-                        .is_relocatable = record->relocatable,
-                        .is_singleton = record->is_singleton,
-                        .needs_go = record->needs_go});
+    } else if (!names::is_reserved(record.address.name())) {
+      actors.push_back({.name = name,
+                        .kind = record.kind,
+                        .node = member,
+                        .role = record.role.value_or(""),
+                        .is_relocatable = record.relocatable,
+                        .is_singleton = record.is_singleton,
+                        .needs_go = record.needs_go});
     }
   }
-  return actors;
-}
-
-// Returns true if the current process of the member is the owner. GoAkt (Go) writes no birthdate.
-bool is_record_owner(const MemberInfo& member, const NodeSession& owner) {
-  if (member.node->remoting_address() != owner.node) return false;
-  return owner.birthdate == 0 || (owner.number != NodeSession::kNone &&
-                                  WallTime(Duration(owner.birthdate)) == member.birthdate);
+  co_return std::move(actors);
 }
 
 // Moves an actor of a GoAkt (Go) node, which has no request for that.
@@ -205,10 +230,10 @@ std::string PlacementService::name_of(std::string_view address) const {
   return open ? open->membership.name_of(address) : unnamed(address);
 }
 
-coro::Task<std::vector<Host>> PlacementService::query_loads() const {
+coro::Task<std::vector<Host>> PlacementService::query_targets() const {
   const auto open = cluster();
   if (!open) co_return std::vector<Host>();
-  auto query = goakt::cluster::query_loads(
+  auto query = goakt::cluster::query_targets(
       open->client, known_members(open->membership, states_.get()), kLoadQueryTimeout);
   auto hosts = co_await query;
   co_return std::move(*hosts);
@@ -218,7 +243,7 @@ coro::Task<Result<std::vector<Host>>> PlacementService::query_members() const {
   const auto open = cluster();
   if (!open) co_return fail(ErrorCode::system_shutting_down);
   auto query =
-      query_kinds(open->client, known_members(open->membership, states_.get()), kLoadQueryTimeout);
+      query_hosts(open->client, known_members(open->membership, states_.get()), kLoadQueryTimeout);
   co_return co_await query;
 }
 
@@ -245,13 +270,13 @@ void PlacementService::evacuate_some_grains(Duration grace) const {
 
 bool PlacementService::is_handing_over_grains(unsigned attempts) const {
   const auto open = cluster();
-  return open && open->hand_over.keeper().is_handing_over(attempts);
+  return open && open->hand_over.missing()->is_handing_over(attempts);
 }
 
 std::map<std::string, std::string> PlacementService::unplaced_grains() const {
   std::map<std::string, std::string> reasons;
   if (const auto open = cluster())
-    for (const GrainKeeper::Missing& grain : open->hand_over.keeper().missing())
+    for (const MissingGrains::Grain& grain : open->hand_over.missing()->list())
       if (grain.has_left_here) reasons.emplace(grain.id.text(), grain.reason);
   return reasons;
 }
@@ -267,7 +292,7 @@ coro::Task<Result<std::vector<PlacedActor>>> PlacementService::find_actors(std::
   const auto cluster = this->cluster();
   if (!cluster) co_return fail(ErrorCode::system_shutting_down);
   GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster->store, name));
-  co_return placed_actors_in(entries, *cluster);
+  co_return co_await placed_actors_in(entries, *cluster);
 }
 
 coro::Task<Result<std::vector<PlacedActor>>> PlacementService::find_grains(std::string kind) const {
@@ -275,25 +300,17 @@ coro::Task<Result<std::vector<PlacedActor>>> PlacementService::find_grains(std::
   if (!cluster) co_return fail(ErrorCode::system_shutting_down);
   const std::string prefix = std::string(kGrainPrefix) + kind + "/";
   GOAKT_CO_TRY(const auto entries, co_await cluster->store.list(prefix));
-  co_return placed_actors_in(entries, *cluster);
+  co_return co_await placed_actors_in(entries, *cluster);
 }
 
 coro::Task<Result<std::map<std::string, std::string>>> PlacementService::locate_actors() const {
   const auto cluster = this->cluster();
   if (!cluster) co_return fail(ErrorCode::system_shutting_down);
   GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster->store, ""));
-  const std::vector<MemberInfo> members = described_members(cluster->membership);
+  GOAKT_CO_TRY(const auto records, co_await hosted_records(entries, *cluster));
   std::map<std::string, std::string> places;
-  for (const StoreEntry& entry : entries) {
-    const auto record = ActorRecord::decode(entry.value);
-    if (!record) continue;
-    const auto host = std::ranges::find_if(
-        members, [&](const MemberInfo& member) { return is_record_owner(member, record->owner); });
-    if (host != members.end())
-      places.emplace(registered_name(entry), host->id);
-    else if (record->relocatable)
-      places.emplace(registered_name(entry), "");
-  }
+  for (const auto& [name, record, member] : records)
+    if (!member.empty() || record.relocatable) places.emplace(name, member);
   co_return std::move(places);
 }
 
@@ -329,9 +346,10 @@ coro::Task<Result<std::vector<Status>>> PlacementService::move_own(const MoveBat
   const auto open = cluster();
   if (!open) co_return fail(ErrorCode::system_shutting_down);
   if (!GrainId::from_text(batch.names.empty() ? std::string() : batch.names.front())) {
-    const MoveOptions options{.grace = grace, .is_cancelled = [this, stop] {
-                                return stop.stop_requested() || !cluster();
-                              }};
+    const MoveOptions options{
+        .grace = grace,
+        .is_cancelled = [this, stop] { return stop.stop_requested() || !cluster(); },
+        .overrides_cordon = batch.overrides_cordon};
     auto moving = strand.call<std::vector<Status>>(
         std::bind_front(&ActorMover::begin_move, &open->mover, batch.names, to, options));
     co_return co_await moving;
@@ -411,7 +429,8 @@ std::optional<remote::Substitute> PlacementService::find_substitute(
                            .role = actor.role,
                            .is_singleton = actor.is_singleton,
                            .needs_go = actor.needs_go};
-  const std::vector<Host> hosts = query_loads_blocking(cluster->client, members, kLoadQueryTimeout);
+  const std::vector<Host> hosts =
+      query_targets_blocking(cluster->client, members, kLoadQueryTimeout);
   const auto host = choose_substitute(placed, self->host, hosts, *cluster->rules.cached());
   const auto address = host ? parse_host_port(host->status.remoting.text()) : std::nullopt;
   if (!address) return std::nullopt;

@@ -75,11 +75,11 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // See NodeNames::of.
   std::string name_of(std::string_view address) const;
 
-  // Asks the active members for their kinds and loads, and returns those that respond, the oldest
-  // first. Takes two seconds at most.
-  coro::Task<std::vector<Host>> query_loads() const;
-  // The same for all members that are present, whatever their state, and without their loads. One
-  // that does not respond has only the kinds of grains that it has reported.
+  // Asks the members in service for their kinds and loads, and returns those that respond, the
+  // oldest first. Takes two seconds at most.
+  coro::Task<std::vector<Host>> query_targets() const;
+  // The same for all members that are present, whatever their state. One that does not respond
+  // has only the kinds of grains that it has reported.
   coro::Task<Result<std::vector<Host>>> query_members() const;
   // Returns the present members without asking them, so they have only their kinds of grains.
   std::vector<Host> members() const;
@@ -106,7 +106,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   coro::Task<std::vector<GrainHost>> query_grain_loads() const;
   // See GrainHandOver::evacuate_some.
   void evacuate_some_grains(Duration grace) const;
-  // See GrainKeeper::is_handing_over.
+  // See MissingGrains::is_handing_over.
   bool is_handing_over_grains(unsigned attempts) const;
   // Returns the eager grains that have left this node and have not been seen on another one, each
   // with the reason.

@@ -37,6 +37,13 @@ std::string describe_failures(const std::vector<wire::NotRelocated>& failures) {
   return text;
 }
 
+void ask_to_activate(const RemoteAccess& runtime, const GrainId& id, Callback<void> done) {
+  runtime.ask_async(id, Message::make<ActivateGrain>(), {}, kHandOverTime,
+                    [done = std::move(done)](Result<Message> reply) {
+                      done(std::move(reply).map([](const Message&) {}));
+                    });
+}
+
 }  // namespace
 
 RelocationService::RelocationService(ActorSystem& system, Executor bulk,
@@ -60,9 +67,8 @@ RelocatorOptions RelocationService::relocator_options() {
   options.trusts_gossip = cluster_.resolver != nullptr;
   options.departed_go_nodes = cluster_.departed_go_nodes;
   options.singletons = cluster_.singletons;
-  options.activate_grain = [this](const GrainId& id) {
-    cluster_.hand_over->keeper().keep(id, GrainKeeper::Cause::owner_gone);
-  };
+  options.missing_grains = cluster_.hand_over->missing();
+  options.activate_grain = std::bind_front(ask_to_activate, RemoteAccess(system_));
   options.log = cluster_.log;
   options.name_of = std::bind_front(&MemberList::name_of, cluster_.membership);
   options.on_begun = [this](const std::string& departed, std::size_t actors) {
@@ -102,19 +108,11 @@ void RelocationService::wake() {
 }
 
 RelocatorStatus RelocationService::status(std::size_t examples) const {
-  RelocatorStatus status = relocator_->status(examples);
-  for (const GrainKeeper::Missing& grain : cluster_.hand_over->keeper().missing()) {
-    if (grain.failures == 0) continue;
-    ++status.waiting;
-    if (status.examples.size() < examples)
-      status.examples.push_back({grain.id.text(), grain.reason});
-  }
-  return status;
+  return relocator_->status(examples);
 }
 
 void RelocationService::stop() {
   relocator_->close();
-  cluster_.hand_over->keeper().close();
 }
 
 void RelocationService::hand_over_singletons() {
@@ -123,7 +121,7 @@ void RelocationService::hand_over_singletons() {
   std::erase_if(singletons,
                 [](const Pid& actor) { return !actor.is_singleton() || is_moving(actor); });
   if (singletons.empty()) return;
-  const std::vector<Host> hosts = query_loads_blocking(
+  const std::vector<Host> hosts = query_targets_blocking(
       *cluster_.client, known_members(*cluster_.membership, cluster_.states.get()),
       kRelocationLoadQueryTimeout);
   // At the same time, so that a slow start delays no other.
@@ -133,7 +131,8 @@ void RelocationService::hand_over_singletons() {
                                 .node = cluster_.states->own().id,
                                 .role = LocalActors::role_of(actor),
                                 .is_singleton = true};
-    const NodeChoice choice = choose_node(singleton, hosts, {}, {.is_live_move = true});
+    const NodeChoice choice = choose_node(
+        singleton, hosts, {}, {.use_excluded = UseExcluded::if_no_other, .is_live_move = true});
     if (choice.eligible.empty()) continue;
     transfers.submit([this, actor, target = hosts[choice.best]] { hand_over(actor, target); });
   }
@@ -148,7 +147,8 @@ void RelocationService::hand_over(const Pid& actor, const Host& target) {
   static_cast<void>(actor.stop_blocking());
   const auto record = offered->wait(kOfferTimeout);
   if (!record || !*record) return;
-  const wire::Relocate request{self.text(), {**record}};
+  const wire::Relocate request{
+      .departed = self.text(), .actors = {**record}, .overrides_cordon = target.is_cordoned()};
   const auto failures =
       cluster_.client->call(target.status.remoting, request, kRelocationStartTimeout).get();
   if (failures && failures->empty()) {

@@ -41,7 +41,7 @@ class GOAKT_INTERNAL_API RelocationService {
 
   WaitingActors waiting_actors() const { return WaitingActors(cluster_.store); }
 
-  // As Relocator::status(), with the eager grains that this node has failed to activate.
+  // See Relocator::status.
   RelocatorStatus status(std::size_t examples) const;
 
   // The numbers of actors since the start of this node.

@@ -227,8 +227,9 @@ Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& event
 Prepared unpin_actor(const operations::LocalNode&, telemetry::EventLog& events,
                      const Request& request, Fields& fields, operations::Maintenance& maintenance) {
   const std::string actor = pinned_target(request);
-  const auto apply = [actor](PlacementRules& rules) {
-    rules.pins.erase(actor);
+  const auto apply = [actor](PlacementRules& rules) -> HandlerResult {
+    if (rules.pins.erase(actor) == 0)
+      return problem(Problem::not_found, actor + " is not pinned", "see goaktctl placement get");
     return no_content();
   };
   return prepare_rule_change({"placement.unpin", actor, "unpin " + actor, apply}, fields, events,
