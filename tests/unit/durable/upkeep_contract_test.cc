@@ -1,6 +1,5 @@
 // Erasure, empty rows, sizes and old snapshots, on all engines.
 
-#include "goakt/durable/storage/erasure.h"
 #include "goakt/durable/storage/repair.h"
 #include "tests/unit/durable/contract.h"
 
@@ -19,7 +18,8 @@ ON_EACH_ENGINE("an erasure removes all of one actor, in steps, and keeps only it
   constexpr std::int64_t kRows = Erasure::kRowsPerStep + 10;
   Writer gone(db, "a/1"), other(db, "a/10");
   for (Writer* actor : {&gone, &other}) {
-    std::vector<Effect> effects = {{Op::remind, "activity:pay", 3'600'000, "secret"}, {Op::event, "test.Event", 1, "secret"}};
+    std::vector<Effect> effects = {{Op::remind, "activity:pay", 3'600'000, "secret"},
+                                   {Op::event, "test.Event", 1, "secret"}};
     for (std::int64_t i = 0; i < (actor == &gone ? kRows : 1); ++i) {
       effects.push_back({Op::send, actor->id, 0, "secret"});
       effects.push_back({Op::reply, "k" + std::to_string(i), 3'600'000, "secret"});
@@ -70,7 +70,11 @@ void check_large_table(Store& store, const std::string& table, const std::string
   constexpr std::int64_t kRows = 25'000;
   const auto db = store.connect();
   CHECK(!value_of(db->status()).is_estimate);
-  store.sql("WITH RECURSIVE counter (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM counter WHERE i < " + std::to_string(kRows) + ") INSERT INTO " + table + " (id, name, due, body) SELECT 'a/' || (100000 + i), " + values + " FROM counter; ANALYZE " + table);
+  store.sql(
+      "WITH RECURSIVE counter (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM counter WHERE i < " +
+      std::to_string(kRows) + ") INSERT INTO " + table +
+      " (id, name, due, body) SELECT 'a/' || (100000 + i), " + values + " FROM counter; ANALYZE " +
+      table);
   const auto is_close = [](std::int64_t rows) { return rows > kRows / 2 && rows < kRows * 2; };
   const StoreStatus status = value_of(db->status());
   CHECK(status.is_estimate);
@@ -81,7 +85,9 @@ void check_large_table(Store& store, const std::string& table, const std::string
   CHECK(size->rows > kRows / 2);
   CHECK(size->bytes > kRows * 20);
 
-  for (const MessageQuery& query : {MessageQuery{.only_sent = true}, MessageQuery{.reminder_prefix = "activity:", .only_reminders = true}}) {
+  for (const MessageQuery& query :
+       {MessageQuery{.only_sent = true},
+        MessageQuery{.reminder_prefix = "activity:", .only_reminders = true}}) {
     const std::vector<MessageRow> rows = value_of(db->list_messages(query));
     REQUIRE(rows.size() == 1);
     CHECK(rows[0].ends_scan);

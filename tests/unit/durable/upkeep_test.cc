@@ -2,8 +2,8 @@
 
 #include "durable_fixture.h"
 #include "goakt/durable/activities/activity.h"
-#include "goakt/durable/storage/erasure.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/transactions/pruning.h"
 #include "stores.h"
@@ -65,7 +65,9 @@ struct Office : Fixture {
   }
 
   void restore(const storage::DueMessage& reminder) {
-    engine_test::Writer(*database->connection, "clerk/a").commit({{Op::forget}, {Op::remind, reminder.reminder, 0, reminder.body, reminder.schedule}});
+    engine_test::Writer(*database->connection, "clerk/a")
+        .commit(
+            {{Op::forget}, {Op::remind, reminder.reminder, 0, reminder.body, reminder.schedule}});
   }
 
   const GrainOf<Clerk> clerk{"a"};
@@ -82,7 +84,8 @@ TEST_CASE_FIXTURE(Office, "restored work keeps its ids where cause, name and con
   restore(backup);
   kit.advance(10s);
   auto second = std::exchange(Clerk::ids, {});
-  for (const char* text : {"work", "twice", "later", "paid"}) CHECK(second.at(text) == first.at(text));
+  for (const char* text : {"work", "twice", "later", "paid"})
+    CHECK(second.at(text) == first.at(text));
   CHECK(second.at("renamed") != first.at("renamed"));
   second.at("activity").insert(first.at("activity").begin(), first.at("activity").end());
   CHECK(second.at("activity").size() == 3);
@@ -93,7 +96,8 @@ TEST_CASE_FIXTURE(Office, "restored work keeps its ids where cause, name and con
   fresh.number = backup.number;
   CHECK(storage::message_id("clerk/a", fresh) != storage::message_id("clerk/a", backup));
   kit.advance(10s);
-  for (const char* text : {"work", "twice", "later", "paid"}) CHECK(Clerk::ids.at(text) != first.at(text));
+  for (const char* text : {"work", "twice", "later", "paid"})
+    CHECK(Clerk::ids.at(text) != first.at(text));
 }
 
 TEST_CASE_FIXTURE(Office, "each run of a reminder has its own id, also if 2.0 has stored it") {
@@ -112,7 +116,8 @@ TEST_CASE_FIXTURE(Office, "each run of a reminder has its own id, also if 2.0 ha
   CHECK(Clerk::ids.at("run").size() > 3);
   CHECK(!storage::decode_message_body(messages().at(0).message.body)->nonce.empty());
   // The formula of release 2.0.
-  CHECK(storage::message_id("clerk/a", {.number = 7, .body = "x"}) == "e330521736a1d9129f492e40e97721d3");
+  CHECK(storage::message_id("clerk/a", {.number = 7, .body = "x"}) ==
+        "e330521736a1d9129f492e40e97721d3");
 }
 
 TEST_CASE_FIXTURE(Office, "a node removes the empty rows of inactive grains, and no others") {
@@ -128,7 +133,8 @@ TEST_CASE_FIXTURE(Office, "a node removes the empty rows of inactive grains, and
 
 TEST_CASE_FIXTURE(Office, "the retry of an erased key runs no handler") {
   kit.ask(clerk, with_key("k", text_of("plan")));
-  for (storage::Erasure erasure(*database->connection, "clerk/a"); !erasure.is_done();) REQUIRE(erasure.step());
+  for (storage::Erasure erasure(*database->connection, "clerk/a"); !erasure.is_done();)
+    REQUIRE(erasure.step());
   Clerk::ids.clear();
   wake_durable(kit.system(), "clerk/a");
   kit.advance(10s);

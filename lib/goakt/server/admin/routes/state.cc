@@ -1,6 +1,5 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/cluster/placement/placement_rules.h"
-#include "goakt/durable/storage/erasure.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
 #include "goakt/durable/storage/repair.h"
