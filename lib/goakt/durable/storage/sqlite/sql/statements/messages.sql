@@ -16,38 +16,38 @@ DELETE FROM messages INDEXED BY reminders WHERE id = :id AND name <> '';
 DELETE FROM messages WHERE id = :id AND name <> '' AND name = :name;
 
 -- name: remove(id, number)
-DELETE FROM messages WHERE id = :id AND n = :number;
+DELETE FROM messages WHERE id = :id AND number = :number;
 
 -- name: attempts(number)
-SELECT attempts FROM messages WHERE n = :number;
+SELECT attempts FROM messages WHERE number = :number;
 
 -- name: record_failure(error, due, is_dead, id, number)
 UPDATE messages SET attempts = attempts + 1, error = :error, due = :due, dead = :is_dead
-WHERE id = :id AND n = :number;
+WHERE id = :id AND number = :number;
 
 -- name: retry(now, id, number)
-UPDATE messages SET due = :now, dead = 0 WHERE id = :id AND n = :number;
+UPDATE messages SET due = :now, dead = 0 WHERE id = :id AND number = :number;
 
 -- name: due_reminders(id, now, most)
-SELECT n, name, body, schedule, attempts FROM messages INDEXED BY reminder_queue
-WHERE id = :id AND name <> '' AND attempts = 0 AND due <= :now ORDER BY due, n LIMIT :most;
+SELECT number, name, body, schedule, attempts FROM messages INDEXED BY reminder_queue
+WHERE id = :id AND name <> '' AND attempts = 0 AND due <= :now ORDER BY due, number LIMIT :most;
 
 -- name: sent(id, most)
 -- A sent message is due even if the clock has stepped back, so that no later one overtakes it.
-SELECT n, name, body, schedule, attempts FROM messages INDEXED BY sent_queue
-WHERE id = :id AND name = '' AND attempts = 0 ORDER BY n LIMIT :most;
+SELECT number, name, body, schedule, attempts FROM messages INDEXED BY sent_queue
+WHERE id = :id AND name = '' AND attempts = 0 ORDER BY number LIMIT :most;
 
 -- name: due_retries(id, now, most)
-SELECT n, name, body, schedule, attempts FROM messages INDEXED BY retry_queue
-WHERE id = :id AND attempts > 0 AND dead = 0 AND due <= :now ORDER BY due, n LIMIT :most;
+SELECT number, name, body, schedule, attempts FROM messages INDEXED BY retry_queue
+WHERE id = :id AND attempts > 0 AND dead = 0 AND due <= :now ORDER BY due, number LIMIT :most;
 
 -- name: reminders_of(id, most)
 SELECT name, due, schedule, dead FROM messages INDEXED BY reminders
 WHERE id = :id AND name <> '' ORDER BY name LIMIT :most;
 
 -- name: waiting_for(id, most)
-SELECT n, name, due, attempts FROM messages INDEXED BY messages_by_id
-WHERE id = :id AND dead = 0 ORDER BY n LIMIT :most;
+SELECT number, name, due, attempts FROM messages INDEXED BY messages_by_id
+WHERE id = :id AND dead = 0 ORDER BY number LIMIT :most;
 
 -- name: projection_positions(name)
 -- No index begins with the name, so this skips from kind to kind: '0' is the character after '/'.
@@ -55,22 +55,22 @@ WITH RECURSIVE kinds (kind) AS (
   SELECT '' UNION
   SELECT (SELECT substr(id, 1, instr(id, '/') - 1) FROM messages INDEXED BY reminders
     WHERE name <> '' AND id >= kind || '0' ORDER BY id LIMIT 1) FROM kinds)
-SELECT n, name, body, schedule, attempts, id, due
+SELECT number, name, body, schedule, attempts, id, due
 FROM kinds CROSS JOIN messages INDEXED BY reminders
 WHERE name <> '' AND id = kind || '/main' AND name = :name;
 
 -- name: list_by_number(id, after_id, after_number)
 -- The caller applies the filters, and ends the scan. A BLOB sorts behind every TEXT. SQLite cannot seek
 -- to a row value that includes the rowid, so the rest of the first actor is read separately.
-SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY messages_by_id
-WHERE :id IN ('', :after_id) AND id = :after_id AND n > :after_number
+SELECT number, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY messages_by_id
+WHERE :id IN ('', :after_id) AND id = :after_id AND number > :after_number
 UNION ALL
-SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY messages_by_id
+SELECT number, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY messages_by_id
 WHERE id BETWEEN max(:id, :after_id || char(0)) AND iif(:id = '', x'', :id)
-ORDER BY id, n;
+ORDER BY id, number;
 
 -- name: list_by_name(id, after_id, after_name, name)
-SELECT n, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY reminders
+SELECT number, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY reminders
 WHERE name <> '' AND (id, name) >= (max(:id, :after_id), iif(:id > :after_id, :name, max(:name, :after_name)))
   AND id <= iif(:id = '', x'', :id) AND (id <> :after_id OR name <> :after_name) AND (:name = '' OR name = :name)
 ORDER BY id, name;

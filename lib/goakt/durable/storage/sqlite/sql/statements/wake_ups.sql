@@ -34,9 +34,9 @@ SELECT kind, id, at FROM wake_ups WHERE kind > :kind ORDER BY kind, at LIMIT 1;
 -- name: longest_delay(now, kind, until, most)
 SELECT :now - min(min(
   coalesce((SELECT due FROM messages INDEXED BY sent_queue
-    WHERE id = w.id AND name = '' AND attempts = 0 ORDER BY n LIMIT 1), :now),
+    WHERE id = woken.id AND name = '' AND attempts = 0 ORDER BY number LIMIT 1), :now),
   coalesce((SELECT min(due) FROM messages INDEXED BY reminder_queue
-    WHERE id = w.id AND name <> '' AND attempts = 0), :now),
+    WHERE id = woken.id AND name <> '' AND attempts = 0), :now),
   coalesce((SELECT min(due) FROM messages INDEXED BY retry_queue
-    WHERE id = w.id AND attempts > 0 AND dead = 0), :now)))
-FROM (SELECT id FROM wake_ups WHERE kind = :kind AND at <= :until ORDER BY at LIMIT :most) w;
+    WHERE id = woken.id AND attempts > 0 AND dead = 0), :now)))
+FROM (SELECT id FROM wake_ups WHERE kind = :kind AND at <= :until ORDER BY at LIMIT :most) woken;
