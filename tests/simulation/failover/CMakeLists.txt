@@ -1,8 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_failover --sweep 5000 [--moves]
-file(GLOB sources CONFIGURE_DEPENDS *.cc)
-list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
-     ../moves/ledger.cc ../moves/messages.cc ../moves/runtime.cc ../moves/workload.cc)
+file(GLOB sources CONFIGURE_DEPENDS *.cc moves/*.cc)
+list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc)
 goakt_simulation(failover 14)
 goakt_sweep(sim.failover.moves failover 12 --moves)
 # The two members that see a crash know different incarnations of the node.
@@ -28,8 +27,6 @@ goakt_planted_fault(crash-taken-for-split cluster/members/split_brain_resolver.c
   "on_refused(key)" "void()")
 goakt_planted_fault(members-not-asked cluster/members/split_brain_resolver.cc
   "message.name_use == NameUse::none" "true")
-goakt_planted_fault(failed-relocation-removes-record cluster/names/claims.cc
-  "mode != Mode::take_back" "false")
 goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc
   "preferred.front()" "preferred.back()")
 goakt_planted_fault(running-singleton-refused cluster/placement/spawn.cc
@@ -44,5 +41,9 @@ goakt_planted_fault(singleton-not-admitted cluster/names/claims.cc
   "ActorRecord::is_of_singleton(claim.value)" "false" --moves)
 goakt_planted_fault(missing-record-ends-search cluster/names/actor_locator.cc
   "is_missing && was_denied" "is_missing" --moves)
+goakt_planted_fault(confirmation-never-expires cluster/names/actor_locator.cc
+  "environment_->clock.now() < last_.valid_until" "last_.valid_until != TimePoint::min()" --moves)
+goakt_planted_fault(lost-connection-ignored cluster/names/actor_locator.cc
+  "environment_->lost_connections(last_.actor) == last_.lost_connections" "true" --moves)
 
 goakt_fault_tests(failover)

@@ -1,7 +1,7 @@
 #include "tests/simulation/failover/node.h"
 
 #include "goakt/cluster/placement/spawn.h"
-#include "tests/simulation/moves/actor_names.h"
+#include "tests/simulation/failover/moves/actor_names.h"
 
 #include <algorithm>
 #include <chrono>

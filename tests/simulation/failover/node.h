@@ -6,9 +6,9 @@
 #include "goakt/cluster/placement/recent_starts.h"
 #include "goakt/cluster/placement/relocator.h"
 #include "goakt/cluster/store/io/map_store.h"
+#include "tests/simulation/failover/moves/runtime.h"
+#include "tests/simulation/failover/moves/workload.h"
 #include "tests/simulation/map/node.h"
-#include "tests/simulation/moves/runtime.h"
-#include "tests/simulation/moves/workload.h"
 #include "tests/simulation/names/store.h"
 
 #include <chrono>

@@ -2,21 +2,10 @@
 #   build/release/tests/test_sim_names --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 goakt_simulation(names 100)
-goakt_sweep(sim.names.relocation names 60 --relocation)
 
-goakt_planted_fault(never-paused cluster/names/lease.cc
-  "strand_->now() >= deadline()" "false")
-goakt_planted_fault(session-without-deadline cluster/names/lease.cc
-  "std::bind_front(events_.on_deadline, deadline())"
-  "std::bind_front(events_.on_deadline, TimePoint::max())")
-goakt_planted_fault(session-comes-back cluster/names/lease.cc
-  "++session_.number" "session_.number += 0")
-goakt_planted_fault(live-owner-replaced cluster/names/registry_session.cc
-  "other.number == NodeSession::kNone" "true")
-goakt_planted_fault(resumed-too-early cluster/names/registry_session.cc
-  "registrations_ != 0" "false")
 goakt_planted_fault(new-store-opened-too-early cluster/names/registry_session.cc
   "strand_.now() < founding_since_ + times_.repair_time()" "false")
+# ../whole notices only a side effect of this one: a claim that meets another record fails.
 goakt_planted_fault(claim-without-session cluster/store/io/etcd_store.cc
   "transaction.conditions.push_back({prefix_ + guard, etcd::Condition::kAnyRevision})"
   "void()")
@@ -36,7 +25,5 @@ goakt_planted_fault(renewal-ignores-key cluster/store/io/etcd_store.cc
   "renewal->lease_of_key == lease" "true")
 goakt_planted_fault(watch-continues-after-restore net/etcd/watch_cursor.cc
   "next_ > response.revision + 1" "false")
-goakt_planted_fault(actors-not-relocated cluster/placement/relocation.cc
-  "!needs_successor(state)" "true" --relocation)
 
 goakt_fault_tests(names)

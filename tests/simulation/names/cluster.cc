@@ -28,8 +28,7 @@ constexpr Duration kReport = 500ms;
 
 }  // namespace
 
-Cluster::Cluster(std::uint64_t seed, bool has_relocation)
-    : world(seed), disk_(world, kStore), has_relocation_(has_relocation) {
+Cluster::Cluster(std::uint64_t seed) : world(seed), disk_(world, kStore) {
   auto& random = world.random();
   can_watch_ = random.chance(0.7);
   world.cuts_refuse = seed % 3 == 0;
@@ -49,13 +48,11 @@ Cluster::Cluster(std::uint64_t seed, bool has_relocation)
                                                       .seeds = {1, 2},
                                                       .random_seed = world.random()(),
                                                       .can_watch = can_watch_,
-                                                      .members =
-                                                          [this, id] {
-                                                            auto others = running();
-                                                            std::erase(others, id);
-                                                            return others;
-                                                          },
-                                                      .is_relocatable = has_relocation_});
+                                                      .members = [this, id] {
+                                                        auto others = running();
+                                                        std::erase(others, id);
+                                                        return others;
+                                                      }});
         },
         offset, rate));
   }
@@ -84,7 +81,6 @@ void Cluster::run_for(Duration how_long, Mode mode) {
   if (mode == Mode::faults) calm_since_ = TimePoint::max();
   while (world.now() < end) {
     use_names();
-    relocate(mode);
     check_records();
     if (mode == Mode::faults && world.random().chance(0.02)) cause_fault();
     world.run_for(world.up_to(200ms));
@@ -100,8 +96,6 @@ void Cluster::use_names() {
   world.call(id, [&](TimePoint) {
     if (dice < 3)
       node(id).spawn(name);
-    else if (dice < 4 && has_relocation_ && world.random().chance(0.5))
-      node(id).offer_actor(name);
     else if (dice < 4)
       node(id).stop_actor(name);
     else
@@ -186,7 +180,7 @@ void Cluster::damage_store() {
       static_cast<void>(disk_.store.commit({{}, {deletion}}));
     }
   }
-  const bool is_used = has_relocation_ || random.chance(0.5);
+  const bool is_used = random.chance(0.5);
   is_used ? run_for(kRepairTime, Mode::calm) : world.run_for(kRepairTime);
   is_damaged_ = false;
   calm_since_ = world.now();
@@ -211,32 +205,10 @@ void Cluster::repair() {
   for (MachineId id = 0; id < world.size(); ++id)
     if (!world.is_up(id)) start(id);
   // Nobody uses the names, so what is wrong remains.
-  if (has_relocation_) {
-    for (const TimePoint end = world.now() + kRecovery; world.now() < end; world.run_for(250ms))
-      relocate(Mode::calm);
-    check_relocated();
-  } else {
-    world.run_for(kRecovery);
-  }
+  world.run_for(kRecovery);
   calm_since_ = world.now();
   check_records();
   world.run_for(kCacheAge + 2 * kReport);
-}
-
-void Cluster::relocate(Mode mode) {
-  if (!has_relocation_ || running().empty()) return;
-  const bool is_calm = mode == Mode::calm;
-  const MachineId leader = is_calm || world.random().chance(0.8) ? running().front() : any_node();
-  if (is_asleep_[leader]) return;
-  world.call(leader, [&](TimePoint) {
-    node(leader).relocate([this, is_calm](MachineId target, const std::string& name) {
-      if (!is_calm && world.random().chance(0.1)) return;
-      world.after(world.up_to(is_calm ? 100ms : 5s), [this, target, name] {
-        if (!world.is_up(target) || is_asleep_[target]) return;
-        world.call(target, [&](TimePoint) { node(target).spawn(name); });
-      });
-    });
-  });
 }
 
 void Cluster::start(MachineId id) {
@@ -318,7 +290,6 @@ void Cluster::on_record(const etcd::Event& change) {
     else
       gone_.emplace(record->address.incarnation(), now);
     records_[name] = {.address = record->address, .owner = owner};
-    if (record->owner.number == goakt::cluster::NodeSession::kNone) offered_[name] = now;
   }
 }
 
@@ -369,7 +340,7 @@ void Cluster::check_lookup(MachineId id, const std::string& name, TimePoint begu
       report("lookup", lookup + " has found a former actor");
   } else if (found.error().is(ErrorCode::actor_not_found)) {
     if (has_run_since(name, begun)) report("lookup", lookup + " has not found the actor");
-  } else if (is_too_old(offered_[name])) {
+  } else if (is_too_old(calm_since_)) {
     report("lookup", lookup + " has failed: " + found.error().message());
   }
 }
@@ -385,14 +356,6 @@ void Cluster::check_records() {
       record.unused_since = world.now();
     else if (is_too_old(*record.unused_since))
       throw Violation("free", "the store has a record of " + name + ", which has no actor");
-  }
-}
-
-void Cluster::check_relocated() {
-  for (const auto& [name, record] : records_) {
-    const Node::Actor* const actor = actor_of(name);
-    if (actor == nullptr || !actor->address.same_incarnation(record.address))
-      throw Violation("relocated", "the actor " + name + " does not run again");
   }
 }
 

@@ -29,14 +29,12 @@ namespace sim::names {
 //   docs/design/009-names-and-leases.md says.
 // - free: without faults, the store has no records of actors that do not run, except those of nodes
 //   that have failed. At the end, each name belongs to a running actor or can be claimed.
-// - relocated: with relocation, each record that is left when the faults have ended has an actor
-//   that runs: those of nodes that have failed run again.
 // - repaired: if a key is deleted or a backup is restored, all invariants hold again 15 s after the
 //   store is back. If nothing is spawned or stopped meanwhile, the same actors still run. A cache
 //   may keep the incarnation from the backup if the current actor has the same node.
 class Cluster {
  public:
-  explicit Cluster(std::uint64_t seed, bool has_relocation = false);
+  explicit Cluster(std::uint64_t seed);
   ~Cluster();
 
   void run();
@@ -63,9 +61,6 @@ class Cluster {
   void restore(const std::function<void()>& backup);
   void forget_records();
   void repair();
-  // Lets the leader look for actors of nodes that have failed. With faults, several nodes may lead,
-  // and their requests may be late or lost.
-  void relocate(Mode mode);
   void start(MachineId id);
   void pause(MachineId id, Duration how_long);
 
@@ -82,7 +77,6 @@ class Cluster {
   void check_lookup(MachineId id, const std::string& name, TimePoint begun,
                     const Result<Address>& found);
   void check_records();
-  void check_relocated();
   void check_end();
   // Returns the incarnations of the actors that may handle messages.
   std::set<goakt::Uuid> incarnations();
@@ -98,13 +92,10 @@ class Cluster {
 
   Disk disk_;
   bool can_watch_ = true;
-  const bool has_relocation_;
   std::vector<MachineId> nodes_;
   // Machines that were paused, until their next step.
   std::vector<bool> is_asleep_;
   std::map<std::string, Record> records_;
-  // When the actor of that name was last offered to other nodes.
-  std::map<std::string, TimePoint> offered_;
   // The sessions of nodes that have not ended.
   std::set<std::string> sessions_;
   // When the store forgot an actor, by incarnation.

@@ -63,8 +63,7 @@ void Node::spawn(const std::string& name) {
       [this, name, address = *address](const Status& claimed) {
         if (claimed) actors_[name] = {address, world_.now()};
       },
-      &goakt::cluster::Claims::claim,
-      {.address = *address, .kind = "kind", .relocatable = options_.is_relocatable});
+      &goakt::cluster::Claims::claim, {.address = *address, .kind = "kind", .relocatable = false});
 }
 
 void Node::stop_actor(const std::string& name) {
@@ -73,39 +72,8 @@ void Node::stop_actor(const std::string& name) {
                      goakt::cluster::Claims::Reason::stopped);
 }
 
-void Node::offer_actor(const std::string& name) {
-  if (actors_.erase(name) != 0) registry_->serve(nullptr, &goakt::cluster::Claims::offer, name);
-}
-
 void Node::resolve(const std::string& name, std::function<void(Result<Address>)> done) {
   registry_->resolve(name, std::move(done));
-}
-
-void Node::relocate(std::function<void(MachineId target, const std::string& name)> start) {
-  std::map<NodeAddress, MachineId> members;
-  std::vector<NodeAddress> present;
-  std::vector<goakt::cluster::Host> targets;
-  auto ids = options_.members();
-  ids.push_back(id_);
-  for (const MachineId id : ids) {
-    present.push_back(host_port_of(membership::name_of(id)));
-    members[present.back()] = id;
-    targets.push_back(
-        {.status = {.id = membership::name_of(id), .remoting = present.back()}, .kinds = {"kind"}});
-  }
-  store_.list(std::string(goakt::cluster::kActorPrefix), [=, this](auto listed) {
-    if (!listed) return;
-    store_.list(std::string(goakt::cluster::kSessionPrefix),
-                [=, this, records = *std::move(listed)](const auto& sessions) {
-                  if (!sessions) return;
-                  const TimePoint now = clock_.now();
-                  relocation_.update(records, *sessions, present, now);
-                  for (const auto& batch : relocation_.next(targets, {}, now)) {
-                    for (const auto& name : batch.names) start(members.at(batch.target), name);
-                    relocation_.finish(batch, {}, now);
-                  }
-                });
-  });
 }
 
 void Node::start_registry() {

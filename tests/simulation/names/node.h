@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/cluster/names/registry.h"
-#include "goakt/cluster/placement/relocation.h"
 #include "tests/simulation/membership/member_machine.h"
 #include "tests/simulation/names/store.h"
 #include "tests/simulation/pause.h"
@@ -32,8 +31,6 @@ class Node final : public Machine {
     bool can_watch = true;
     // The other members that are present.
     std::function<std::vector<MachineId>()> members;
-    // Actors may be started again on other nodes.
-    bool is_relocatable = false;
   };
 
   struct Actor {
@@ -47,13 +44,7 @@ class Node final : public Machine {
 
   void spawn(const std::string& name);
   void stop_actor(const std::string& name);
-  // Stops the actor, so that the leader starts it on any node.
-  void offer_actor(const std::string& name);
   void resolve(const std::string& name, std::function<void(Result<Address>)> done);
-
-  // Looks for actors of nodes that have failed, as the leader does. `start` requests the start of
-  // an actor on another node.
-  void relocate(std::function<void(MachineId target, const std::string& name)> start);
 
   bool has_started() const { return has_started_; }
 
@@ -101,7 +92,6 @@ class Node final : public Machine {
   // before.
   TimePoint safe_until_{};
   std::map<std::string, Actor> actors_;
-  goakt::cluster::Relocation relocation_;
   std::optional<std::string> forgotten_;
 };
 

@@ -15,9 +15,37 @@ goakt_planted_fault(outbox-stays-without-database cluster/placement/io/evacuator
   "flow.needs_database" "false" --recovery)
 goakt_planted_fault(flow-stalls-silently remote/reliable/consumer_endpoint.cc
   "now() + delay" "TimePoint::max()" --honesty)
-# With this fault of ../moves, a move reports a success that has not happened.
-list(APPEND faults failed-start-ignored)
-set(options_of_failed-start-ignored --honesty)
+goakt_planted_fault(failed-start-ignored cluster/placement/mover.cc
+  "has_started.value_or(false)" "true" --honesty)
+
+# Moves.
+goakt_planted_fault(record-not-given-back cluster/names/claims.cc
+  "claim.release == Reason::start_failed" "false")
+goakt_planted_fault(resumed-without-the-name cluster/placement/mover.cc
+  "taken.has_value()" "true")
+goakt_planted_fault(settling-given-up cluster/placement/mover.cc
+  "taken.error().is(ErrorCode::system_shutting_down)" "true")
+goakt_planted_fault(record-trusted cluster/names/actor_locator.cc
+  "actor == last_confirmed() && is_confirmed()" "true")
+
+# Leases and names.
+goakt_planted_fault(never-paused cluster/names/lease.cc
+  "strand_->now() >= deadline()" "false")
+goakt_planted_fault(session-without-deadline cluster/names/lease.cc
+  "std::bind_front(events_.on_deadline, deadline())"
+  "std::bind_front(events_.on_deadline, TimePoint::max())")
+goakt_planted_fault(session-comes-back cluster/names/lease.cc
+  "++session_.number" "session_.number += 0")
+goakt_planted_fault(live-owner-replaced cluster/names/registry_session.cc
+  "other.number == NodeSession::kNone" "true")
+goakt_planted_fault(resumed-too-early cluster/names/registry_session.cc
+  "registrations_ != 0" "false")
+
+# Relocation.
+goakt_planted_fault(actors-not-relocated cluster/placement/relocation.cc
+  "!needs_successor(state)" "true")
+goakt_planted_fault(failed-relocation-removes-record cluster/names/claims.cc
+  "mode != Mode::take_back" "false")
 
 # Connections that break.
 set(receiver remote/internal/handlers/message_requests.cc)

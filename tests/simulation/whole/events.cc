@@ -172,8 +172,12 @@ void Events::lose_machine(Machine node, const Hold& hold) {
 void Events::freeze(Machine node, const Hold& hold) {
   strike(node, hold, [=, this] {
     if (cluster_.is_up(node)) cluster_.freeze(node);
-    world_.after(draw_duration(), [this, node, hold] {
+    const Duration time = draw_duration();
+    world_.after(time, [this, node, hold, time, &process = deployment_.process(node)] {
       note(node, "resumes");
+      // An actor may get its turn before any timer of the node does.
+      if (time > kLease && process.is_up() && process.is_frozen() && !process.is_paused())
+        deployment_.verdict.violate(kSafety, whole::ACTOR, "a node continues without its lease");
       cluster_.resume(node);
     });
   });

@@ -49,6 +49,9 @@ void Probes::send(Track& track, Machine node) {
       judge(track, *reading);
     else
       track.state = reading.error().message();
+    // A node that stops ends its asks in the order of their slots, which earlier runs have
+    // shuffled.
+    if (!reading && reading.error().is(goakt::ErrorCode::system_shutting_down)) return;
     deployment_.verdict.note(Feature_Name(track.probe.feature()) + " through n" +
                              std::to_string(node) + ": " + track.state);
   };

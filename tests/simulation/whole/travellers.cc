@@ -35,8 +35,11 @@ class Travellers::Traveller final : public goakt::Actor {
   }
 
   goakt::Status pre_start(goakt::Context& ctx) override {
-    name_ = ctx.actor_name();
-    instance_ = ++all_.actors_.at(name_).instances;
+    const bool has_snapshot = !std::exchange(name_, ctx.actor_name()).empty();
+    Itinerary& own = all_.actors_.at(name_);
+    if (!has_snapshot) refuses_to_start_ = std::exchange(own.refuses_relocation, false);
+    if (refuses_to_start_) return goakt::fail("sim.Refused", "it does not start now");
+    instance_ = ++own.instances;
     all_.deployment_->verdict.note(name_ + " starts on " + ctx.system().cluster_state().self.name);
     return {};
   }
@@ -59,6 +62,7 @@ class Travellers::Traveller final : public goakt::Actor {
   Travellers& all_;
   const int process_;
   std::string name_;
+  bool refuses_to_start_ = false;
   int instance_ = 0;
   std::size_t handled_ = 0;
 
@@ -105,6 +109,7 @@ bool Travellers::spawn(Deployment& deployment) {
 
 void Travellers::begin(Promises promises) {
   promises_ = promises;
+  actors_.begin()->second.refuses_relocation = true;
   keep_going();
 }
 

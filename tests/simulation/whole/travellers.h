@@ -17,13 +17,14 @@ namespace sim::features {
 class Deployment;
 
 // Actors that an operator keeps moving during the events, while all nodes send them tells. Some
-// fail to start on their target. Unlike a probe, this class sees each instance and each message:
+// fail to start on their target, and so does one at its first relocation. Unlike a probe, this
+// class sees each instance and each message:
 //
 // - No instance handles a message after its successor has done so, and none is handled twice.
 // - Unless a node fails, each instance continues from the last state of its predecessor.
 // - Without any fault, each tell is handled, and those of one sender keep their order. The
-// exception is an actor that returns to a node while tells that the node has forwarded are on their
-// way.
+//   exception is an actor that returns to a node while tells that the node has forwarded are on
+//   their way.
 // - After the events, each actor handles tells again.
 class Travellers {
  public:
@@ -50,6 +51,7 @@ class Travellers {
     int last_instance = 0;  // that has handled a tell
     std::size_t handled = 0;
     bool refuses_to_arrive = false;
+    bool refuses_relocation = false;       // the next start without a snapshot fails
     std::map<int, std::size_t> last_tell;  // by sender
     std::map<int, goakt::TimePoint> left;  // by process
     goakt::TimePoint returned_at_once;

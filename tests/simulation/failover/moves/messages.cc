@@ -5,8 +5,8 @@
 #include "goakt/cluster/names/ordered_route.h"
 #include "goakt/cluster/timing.h"
 #include "tests/simulation/addresses.h"
-#include "tests/simulation/moves/runtime.h"
-#include "tests/simulation/moves/workload.h"
+#include "tests/simulation/failover/moves/runtime.h"
+#include "tests/simulation/failover/moves/workload.h"
 
 #include <chrono>
 #include <utility>

@@ -6,7 +6,7 @@
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/cluster/placement/mover.h"
 #include "goakt/remote/wire/member_requests.h"
-#include "tests/simulation/moves/ledger.h"
+#include "tests/simulation/failover/moves/ledger.h"
 #include "tests/simulation/pause.h"
 #include "tests/simulation/world.h"
 

@@ -49,8 +49,6 @@ class Ledger {
   // The names that the store does not protect, so that their actors may run twice until one of the
   // two is stopped. That may become known after its effects.
   std::set<std::string> may_double;
-  // Nothing fails, so that a message must not be refused even before an actor has accepted it.
-  bool must_accept = false;
 
   // -- Actors. `count` is the state: the number of messages that the actor has handled.
   Life on_spawn(const std::string& name);

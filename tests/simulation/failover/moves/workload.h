@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/cluster/placement/move_plan.h"
-#include "tests/simulation/moves/ledger.h"
+#include "tests/simulation/failover/moves/ledger.h"
 #include "tests/simulation/world.h"
 
 #include <cstdint>

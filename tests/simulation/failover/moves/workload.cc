@@ -1,8 +1,8 @@
-#include "tests/simulation/moves/workload.h"
+#include "tests/simulation/failover/moves/workload.h"
 
 #include "tests/simulation/addresses.h"
-#include "tests/simulation/moves/actor_names.h"
-#include "tests/simulation/moves/runtime.h"
+#include "tests/simulation/failover/moves/actor_names.h"
+#include "tests/simulation/failover/moves/runtime.h"
 
 #include <chrono>
 #include <iterator>

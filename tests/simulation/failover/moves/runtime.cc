@@ -1,10 +1,10 @@
-#include "tests/simulation/moves/runtime.h"
+#include "tests/simulation/failover/moves/runtime.h"
 
 #include "goakt/base/errors.h"
 #include "goakt/cluster/timing.h"
 #include "tests/simulation/addresses.h"
-#include "tests/simulation/moves/actor_names.h"
-#include "tests/simulation/moves/workload.h"
+#include "tests/simulation/failover/moves/actor_names.h"
+#include "tests/simulation/failover/moves/workload.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,7 +1,7 @@
-#include "tests/simulation/moves/ledger.h"
+#include "tests/simulation/failover/moves/ledger.h"
 
 #include "goakt/cluster/timing.h"
-#include "tests/simulation/moves/actor_names.h"
+#include "tests/simulation/failover/moves/actor_names.h"
 
 #include <algorithm>
 #include <chrono>
@@ -111,14 +111,12 @@ void Ledger::on_refuse(Message message) {
   const OpenMessage& refused = open_.at(message);
   const auto stay = stays_.find({refused.name, refused.node});
   const bool has_failed = stay != stays_.end() && stay->second.has_failed;
-  if (must_accept || (refused.accepted_by && !has_failed))
-    report("no message lost", describe(refused));
+  if (refused.accepted_by && !has_failed) report("no message lost", describe(refused));
   open_.erase(message);
 }
 
 void Ledger::on_give_up(Message message) {
   const OpenMessage lost = open_.extract(message).mapped();
-  if (must_accept) report("no message lost", describe(lost));
   for (auto& [place, stay] : stays_)
     if (!stay.end && stay.life == lost.accepted_by) stay.loss = describe(lost);
 }
