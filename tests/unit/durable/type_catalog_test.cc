@@ -30,7 +30,7 @@ std::string changes_of(std::initializer_list<std::string> releases) {
   for (const std::string& fields : releases) {
     pb::DescriptorPool pool;
     REQUIRE(pool.BuildFile(compiled(fields)) != nullptr);
-    TypeCatalog catalog = TypeCatalog::parse(stored).value();
+    TypeCatalog catalog = *TypeCatalog::parse(stored);
     for (const auto& change : catalog.add({pool.FindMessageTypeByName("M")}))
       changes += change.declaration + " " + change.reason + ".";
     stored = catalog.json();
