@@ -113,8 +113,8 @@ int run(Session& session, const ParsedArguments& arguments) {
       if (!value.text.empty()) call.headers.push_back({"If-Match", '"' + value.text + '"'});
     } else {
       add_member(body, part, value);
-      if (part.flag[0] != '-' && part.as == As::number)
-        operands += " " + std::to_string(value.number);
+      if (part.flag[0] != '-')
+        operands += " " + (part.as == As::number ? std::to_string(value.number) : value.text);
     }
   }
   call.method = command.method;

@@ -105,8 +105,8 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
     const auto receive_object = [&](const Json& object) {
       poll.reset();
       const std::string type = object.text("type");
-      // The events of durable actors are identified by their cursors.
-      if (auto id = object.text("id", object.text("cursor")); !id.empty()) last_id = std::move(id);
+      // The events of durable actors continue after a cursor, and not after their ids.
+      if (auto id = object.text("cursor", object.text("id")); !id.empty()) last_id = std::move(id);
       if (type == "heartbeat") return true;
       if (type == "end") {
         if (resumes)

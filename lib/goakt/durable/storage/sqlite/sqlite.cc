@@ -386,7 +386,7 @@ class FileConnection final : public Connection {
     if (!error) error = create_private_file(target);
     if (error)
       return fail(ErrorCode::invalid_argument, "cannot create " + path + ": " + error.message());
-    db_->run("VACUUM INTO ?", target);
+    db_->run("maintenance.back_up", target);
     const Status copied = db_->finish();
     if (copied) error = sync_file(target);
     if (copied && !error) return {};

@@ -33,3 +33,6 @@ WHERE rowid IN (SELECT rowid FROM replies WHERE id = :id AND key > :after ORDER 
 
 -- name: last_key_of_page(id, after, max_rows)
 SELECT key FROM replies WHERE id = :id AND key > :after ORDER BY key LIMIT 1 OFFSET :max_rows - 1;
+
+-- name: back_up(path)
+VACUUM INTO :path;
