@@ -10,7 +10,7 @@ from support.findings import check_says
 from support.ledger import node_flags
 from support.node import Node
 from support.postgres import PASSWORD, Postgres
-from support.waiting import DEADLINE
+from support.waiting import DEADLINE, becomes
 
 KIND = "durable.counter"
 LONG_TIMEOUT = f"--state.timeout={DEADLINE}s"
@@ -49,3 +49,7 @@ def test_an_unprivileged_role_finds_what_holds_an_old_snapshot(folder):
                 assert metric(node, "goakt_state_old_snapshot") == 1
                 assert metric(node, "goakt_state_snapshot_age_transactions") >= 100_000
                 assert metric(node, 'goakt_state_table_bytes{table="actors"}') > 0
+
+        database.sql("BEGIN; SELECT pg_current_xact_id(); PREPARE TRANSACTION 'forgotten'")
+        holder = "SELECT holder FROM goakt.meta, goakt.oldest_snapshot(ARRAY[store::text, '', layout::text])"
+        becomes(lambda: database.sql("SET ROLE app", holder).strip(), "the prepared transaction 'forgotten'")
