@@ -1,7 +1,6 @@
 // What becomes of requests to PostgreSQL that time out, and what its idempotency keys cost.
 
 #include "tests/unit/durable/contract.h"
-#include "tests/unit/durable/stores.cc"
 
 #include <doctest/doctest.h>
 

@@ -10,21 +10,10 @@
 #include <iterator>
 #include <libpq-fe.h>
 #include <sqlite3.h>
-#include <thread>
 
 namespace engine_test {
 
 namespace {
-
-template <class Condition>
-bool becomes_true(Condition condition) {
-  const auto deadline = std::chrono::steady_clock::now() + kPatient.timeout;
-  while (!condition()) {
-    if (std::chrono::steady_clock::now() > deadline) return false;
-    std::this_thread::sleep_for(10ms);
-  }
-  return true;
-}
 
 std::string content_of(const std::filesystem::path& path) {
   std::ifstream file(path);

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -25,6 +26,16 @@ using namespace goakt::storage;
 
 // For tests in which no request must time out, however busy the machine is.
 inline constexpr EngineOptions kPatient{.timeout = 60s};
+
+template <class Condition>
+bool becomes_true(Condition condition) {
+  const auto deadline = std::chrono::steady_clock::now() + kPatient.timeout;
+  while (!condition()) {
+    if (std::chrono::steady_clock::now() > deadline) return false;
+    std::this_thread::sleep_for(10ms);
+  }
+  return true;
+}
 
 template <class T>
 T value_of(Result<T> result) {
