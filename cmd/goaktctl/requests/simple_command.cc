@@ -95,7 +95,7 @@ int run(Session& session, const ParsedArguments& arguments) {
   const SimpleCommand& command = arguments.command;
   std::string path = command.path;
   std::string first_id;
-  std::string operands;  // the numbers among the arguments
+  std::string operands;  // the arguments that go into the body
   Query query("");
   Json body = Json::object();
   goakt::admin::Call call;
