@@ -421,8 +421,10 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const MemberStatus own = cluster.states->own_condition();
     const bool is_durable = own.lacks_database && grains_.is_durable(id.kind());
     const auto is_better = [&](const MemberStatus& other) {
-      return other.state == NodeState::active && other.has_grain_kind(id.kind()) &&
-             !other.is_impaired(is_durable);
+      // The lack of the database outweighs a cordon, but an overload does not.
+      const bool is_open =
+          other.state == NodeState::active || (is_durable && other.state == NodeState::cordoned);
+      return is_open && other.has_grain_kind(id.kind()) && !other.is_impaired(is_durable);
     };
     if (own.is_impaired(is_durable) && cluster.states->any_other(is_better)) return false;
     if (has_record) return own.state == NodeState::active;
@@ -537,10 +539,12 @@ bool GrainPlacer::is_eligible(const GrainId& id) {
 void GrainPlacer::is_active(const GrainId& id, std::function<void(Result<bool>)> done) {
   const auto open = protocol();
   if (!open) return done(fail(ErrorCode::system_shutting_down));
-  open->cluster.registry->resolve(id.path(), [done = std::move(done)](const Result<Address>& found) {
-    if (found || found.error().is(ErrorCode::actor_not_found)) return done(found.has_value());
-    done(unexpected(found.error().clone()));
-  });
+  open->cluster.registry->resolve(id.path(),
+                                  [done = std::move(done)](const Result<Address>& found) {
+                                    if (found || found.error().is(ErrorCode::actor_not_found))
+                                      return done(found.has_value());
+                                    done(unexpected(found.error().clone()));
+                                  });
 }
 
 bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type) {
