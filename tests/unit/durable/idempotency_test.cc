@@ -270,7 +270,11 @@ TEST_CASE_FIXTURE(KeyFixture, "a grain with more keys than it loads keeps its gr
   for (int i = 0; i < 100; ++i) kit.tell(actor, with_key(std::to_string(i), text_of("a")));
   auto duplicate = begin("50", "a");
   auto retry = begin("old7", "");
-  kit.run();
+  for (int round_trip = 0; round_trip < 12; ++round_trip) {
+    kit.run();
+    database->serve();
+  }
+  CHECK(retry.is_done());
   database->resume();
   CHECK(duplicate.get().value() == std::string(51, 'a'));
   CHECK(retry.get().value() == "");

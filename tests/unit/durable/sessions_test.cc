@@ -11,6 +11,7 @@ namespace {
 
 // The function `hang` runs until the table `gate` is empty. The sequence shows that it was called.
 constexpr const char* kCreateHang = R"(
+  SET search_path = public;
   CREATE TABLE gate AS SELECT;
   CREATE SEQUENCE hangs;
   CREATE FUNCTION hang() RETURNS bool AS $$ BEGIN
