@@ -107,7 +107,7 @@ TEST_CASE_FIXTURE(Following, "a projection starts by itself, and gets its events
   CHECK(Digest::last.time == clock->wall());
 }
 
-TEST_CASE_FIXTURE(Following, "an event keeps its id in a replay, and a reused number has another") {
+TEST_CASE_FIXTURE(Following, "an event keeps its id in a replay, and numbers outlast an erasure") {
   record_texts({"a"});
   kit.catch_up<Digest>();
   const EventInfo first = std::exchange(Digest::last, {});
@@ -117,8 +117,10 @@ TEST_CASE_FIXTURE(Following, "an event keeps its id in a replay, and a reused nu
   REQUIRE(database->delete_events("journal/a"));
   record_texts({"a"});
   kit.catch_up<Digest>();
-  CHECK(Digest::last.number == first.number);
+  CHECK(Digest::last.number > first.number);
   CHECK(Digest::last.id != first.id);
+  // A restore gives the same number to an event with another tag.
+  CHECK(storage::event_id({1, "a/1", {}, {}, 1, 7}) != storage::event_id({1, "a/1", {}, {}, 1, 8}));
 }
 
 TEST_CASE("another event at the same position, as after a restore, has another request id") {
