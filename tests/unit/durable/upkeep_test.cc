@@ -27,12 +27,16 @@ struct Bill {
 
 // Notes the id of each message under its text.
 class Clerk : public Durable<StringValue> {
-  void on(const StringValue& message, ReceiveContext& ctx) {
+  Status on(const StringValue& message, ReceiveContext& ctx) {
     const std::string& text = message.value();
     ids[text].insert(ctx.request_id());
     if (text == "plan") remind(this, text_of("work"), 1s, "work");
     if (text == "recur") remind_every(this, text_of("run"), 1s, "run");
-    if (text != "work") return;
+    if (text == "work") work();
+    return {};
+  }
+
+  void work() {
     if (!extra.empty()) send<Clerk>("b", text_of(extra));
     send<Clerk>("b", text_of("twice"));
     send<Clerk>("b", text_of("twice"));
