@@ -3,7 +3,7 @@
 -- message is due, and the counts, each up to `most_rows`.
 CREATE FUNCTION backlog(caller text[], kept_bookmark text, lease_ms bigint, most_rows bigint, most_kinds bigint, most_actors bigint)
 RETURNS TABLE (first_id text, since timestamptz, read_at timestamptz, failed bigint, dead_letters bigint, lost bigint)
-SET enable_sort = off AS $$
+SET enable_sort = off SET DateStyle = ISO AS $$
 DECLARE
   mark bookmark;
   front kind_front;

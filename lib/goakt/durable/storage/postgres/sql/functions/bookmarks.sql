@@ -1,5 +1,6 @@
 -- A bookmark says where the queues that all actors share begin, so that a node passes each dead row
--- only once. The node keeps it as an opaque text, because an idle poll must not write.
+-- only once. The node keeps it as an opaque text, because an idle poll must not write. Functions
+-- that take one set DateStyle, because other styles print time zones that cannot always be read back.
 
 CREATE TYPE kind_front AS (
   kind text,
@@ -18,10 +19,10 @@ CREATE TYPE bookmark AS (
 
 -- Changes whenever transaction ids may have lost their meaning, which a pooler can hide from a node:
 -- with another server, with a crash, which resets the statistics, and with a restore, which builds the
--- indexes anew.
+-- indexes anew or puts a copy of the database in its place.
 CREATE FUNCTION current_history() RETURNS text STABLE AS $$ BEGIN
   RETURN concat_ws(' ', pg_postmaster_start_time(), pg_stat_get_bgwriter_stat_reset_time(),
-    pg_relation_filenode('wake_ups_by_time'));
+    pg_relation_filepath('wake_ups_by_time'));
 END $$ LANGUAGE plpgsql;
 
 -- Returns a bookmark at the beginning of all queues.

@@ -2,7 +2,7 @@ CREATE FUNCTION after(milliseconds float8) RETURNS timestamptz STABLE
   RETURN now() + milliseconds * interval '1 millisecond';
 
 -- Returns true if no transaction has locked a row, except for the one that has committed it. This
--- spares the usual request a lock of its own.
+-- spares the usual request a lock of its own. The arguments are the row's xmin and xmax.
 CREATE FUNCTION is_free(creator xid, locker xid) RETURNS bool IMMUTABLE
   RETURN locker = '0' OR locker = creator;
 

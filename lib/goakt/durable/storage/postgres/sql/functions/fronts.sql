@@ -1,6 +1,10 @@
 -- While an old snapshot is open, the rows that an actor has removed from its queues stay in the indexes,
 -- ahead of the live ones. So the actor's row says where each queue begins, and all scans start there.
 -- The fronts commit together with the messages, so they are also right after a failover or a restore.
+--
+-- A message before its front would never be found. Two rules prevent that: whoever gives a reminder or
+-- a retry an earlier place, or adds one, holds the lock of the actor's row; and the sequence of message
+-- numbers neither caches values nor is set back.
 
 -- An actor has no fronts until it has used its queues for a while.
 CREATE FUNCTION or_beginning(fronts queue_fronts) RETURNS queue_fronts IMMUTABLE
@@ -41,7 +45,9 @@ BEGIN
     (SELECT place FROM head_of_queue(request.id, 'retries', former, now(), 1)));
 
   -- Senders do not commit in the order of their numbers. The front passes a number only when all
-  -- transactions that could have it have ended. An id in the future is from before a restore.
+  -- transactions that could have it have ended. So it takes two moves: one notes the last number drawn
+  -- and its own id, and a later one passes that number if no lower id is running. An id in the future
+  -- is from before a restore.
   IF former.drawn IS NULL OR former.drawn_before <= pg_snapshot_xmin(pg_current_snapshot())
     OR former.drawn_before > pg_current_xact_id()
   THEN

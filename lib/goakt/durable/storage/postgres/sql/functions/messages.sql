@@ -25,7 +25,9 @@ END $$ LANGUAGE plpgsql;
 CREATE FUNCTION retry_message(caller text[], actor text, message bigint) RETURNS bool AS $$ BEGIN
   PERFORM guard(caller);
   -- The new place may be before the front. The lock keeps saves from passing it until it is visible.
-  UPDATE actors SET fronts = NULL WHERE id = actor;
+  -- If the actor has no row to lock, one that exists only within this transaction makes its load wait.
+  INSERT INTO actors (id) VALUES (actor) ON CONFLICT (id) DO UPDATE SET fronts = NULL;
+  DELETE FROM actors WHERE id = actor AND token IS NULL AND type = '';
   UPDATE messages SET due = now(), postponed_to = NULL, dead = false WHERE id = actor AND number = message;
   IF NOT FOUND THEN RETURN false; END IF;
   INSERT INTO wake_ups (id, kind, at) VALUES (actor, wake_up_kind(actor), now());

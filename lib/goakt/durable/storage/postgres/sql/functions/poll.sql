@@ -12,7 +12,8 @@ CREATE TYPE cleanup AS (
 --
 -- A poll never waits for a row, and writes nothing if there is nothing to do.
 CREATE FUNCTION poll(caller text[], kept_bookmark text, kinds text[], most bigint, lease_ms bigint, rules cleanup)
-RETURNS TABLE (actor text, is_repeated bool, next_bookmark text) AS $$
+RETURNS TABLE (actor text, is_repeated bool, next_bookmark text)
+SET DateStyle = ISO AS $$
 DECLARE
   mark bookmark;
 BEGIN

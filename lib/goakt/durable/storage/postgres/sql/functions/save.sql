@@ -3,7 +3,8 @@
 --
 -- A save applies only if the actor's row still has the token that its activation got from the load,
 -- and the version before the new one. So an activation that was replaced cannot write, and a save that
--- is sent again after a lost response is not applied twice.
+-- is sent again after a lost response is not applied twice. It is reported as stored, unless the row
+-- has been loaded again or removed since: a refusal says nothing about earlier attempts.
 
 -- What has become of a message that the actor has fetched.
 CREATE TYPE handled_message AS (
@@ -52,7 +53,8 @@ CREATE TYPE actor_save AS (
 );
 
 -- Returns a verdict for each save, in order: NULL if it is stored, 'locked' if another transaction is
--- in the way, and otherwise that of `refuse`. `entries` has the index entries of all new states.
+-- in the way, and otherwise 'fenced' or 'lost'; see losses.sql. `entries` has the index entries of all
+-- new states.
 --
 -- Only a save that is alone waits for its row, so one locked row does not hold up other actors.
 CREATE FUNCTION save(caller text[], saves actor_save[], entries index_entry[]) RETURNS SETOF text
@@ -191,6 +193,7 @@ BEGIN
   -- A postponement only makes the wake-up early, which does no harm.
   IF NOT has_changed_queues THEN RETURN; END IF;
 
+  -- The queues must be read after this; see wake_ups.sql.
   former := remove_wake_ups(request.id, fronts);
   fronts := move_fronts(request, fronts, least(earliest, now()), former.last_number, drawn);
   -- Messages that were due before keep their wake-up. A new reminder that is due needs one now.
@@ -198,5 +201,6 @@ BEGIN
     former.at := now();
     former.is_reminder := true;
   END IF;
-  PERFORM add_next_wake_up(request.id, fronts, coalesce(former.at, now()), former.is_reminder, former.was_taken);
+  PERFORM add_next_wake_up(request.id, fronts,
+    due_at => coalesce(former.at, now()), is_for_reminder => former.is_reminder, is_taken => former.was_taken);
 END $$ LANGUAGE plpgsql;

@@ -1,0 +1,44 @@
+"""Calls the functions of a PostgreSQL store directly, in situations that a node cannot bring about at will."""
+import pytest
+
+from support.ledger import activate, node_flags
+from support.node import Node
+from support.postgres import Postgres
+from support.waiting import DEADLINE, becomes, eventually
+
+CALLER = "(SELECT ARRAY[store::text, '', layout::text] FROM goakt.meta)"
+# The receiver k/1 has no row.
+ADD_DEAD_LETTER = "INSERT INTO goakt.messages (id, number, body, due, attempts, dead) VALUES ('k/1', 7, '', now(), 1, true)"
+RETRY = f"SELECT goakt.retry_message({CALLER}, 'k/1', 7)"
+
+
+def poll(column, bookmark=""):
+    return f"SELECT max({column}) FROM goakt.poll({CALLER}, '{bookmark}', ARRAY['k'], 10, 3600000, (0, 0, 0, 10))"
+
+
+@pytest.fixture
+def store(folder):
+    with Postgres(folder, "autovacuum=off") as database:
+        with Node(folder, *node_flags(database.url), f"--state.timeout={DEADLINE}s") as node:
+            node.ready()
+            eventually("the store exists", lambda: activate(node, "a") == 200)
+        becomes(lambda: database.sql("SELECT count(*) FROM pg_stat_activity WHERE datname = 'postgres'"), "1")
+        yield database
+
+
+def test_no_activation_can_move_its_fronts_past_a_retry_that_has_yet_to_commit(store):
+    store.sql(ADD_DEAD_LETTER)
+    with store.holding(RETRY), pytest.raises(AssertionError, match="lock timeout"):
+        store.sql(f"SELECT goakt.fence({CALLER}, ARRAY['k/1'])")
+    store.sql("BEGIN; LOCK goakt.actors; COMMIT")  # Waits for the rollback of the first retry.
+    assert store.sql(RETRY, "SELECT count(*) FROM goakt.actors WHERE id = 'k/1'", poll("actor")).split() == ["t", "0", "k/1"]
+
+
+def test_a_bookmark_is_readable_in_any_date_style_and_void_in_a_copy_of_the_database(store):
+    store.sql(ADD_DEAD_LETTER, RETRY, "CREATE DATABASE backup TEMPLATE postgres")
+    assert store.sql(poll("actor")) == "k/1"
+    # PostgreSQL prints this zone as WIB, which it cannot read.
+    style = "SET DateStyle = 'SQL, DMY'; SET TimeZone = '<WIB>-7'"
+    bookmark = store.sql(style, poll("next_bookmark"))
+    assert store.sql(style, poll("actor", bookmark)) == ""
+    assert store.sql(r"\connect backup", style, poll("actor", bookmark)) == "k/1"
