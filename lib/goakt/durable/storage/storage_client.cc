@@ -250,32 +250,30 @@ void Client::add_projection(const std::string& id) {
 
 void Client::read_backlog() {
   projections_.check();
-  const auto read = [this](Connection& database) {
+  MutexLock planning(mutex_);
+  const auto vitals = host_.clock.now() >= next_vitals_ ? std::make_shared<Vitals>() : nullptr;
+  planning.unlock();
+  const auto read = [vitals](Connection& database) {
     Result<Backlog> backlog = database.backlog();
-    if (backlog) read_vitals_if_due(database);
+    // A server may deny its statistics to this role, which is no fault of the store.
+    if (backlog && vitals) *vitals = database.vitals().value_or(Vitals());
     return backlog;
   };
-  send_background<Backlog>(backlog_reading_, read, [this](Result<Backlog> backlog) {
+  send_background<Backlog>(backlog_reading_, read, [this, vitals](Result<Backlog> backlog) {
     host_.timers(backlog ? kBacklogInterval : kBackgroundRetryDelay, [this] { read_backlog(); });
     if (!backlog) return;
     poller_.on_backlog(backlog->kinds);
     if (backlog->event_retention > Duration::zero()) check_retention(backlog->event_retention);
     MutexLock lock(mutex_);
+    if (vitals) record_vitals(std::move(*vitals));
     // A reading that began before a loss may not show it.
     if (backlog->lost_actors != 0 || backlog_reading_.began > last_loss_)
       metrics_.backlog = *std::move(backlog);
   });
 }
 
-// A server may deny its statistics to this role, which is no fault of the store.
-void Client::read_vitals_if_due(Connection& database) {
-  const TimePoint now = host_.clock.now();
-  MutexLock lock(mutex_);
-  if (now < next_vitals_) return;
-  next_vitals_ = now + kVitalsInterval;
-  lock.unlock();
-  Vitals vitals = database.vitals().value_or(Vitals());
-  lock.lock();
+void Client::record_vitals(Vitals vitals) {
+  next_vitals_ = host_.clock.now() + kVitalsInterval;
   const std::optional<Snapshot>& oldest = vitals.oldest_snapshot;
   metrics_.has_old_snapshot = oldest && oldest->is_old(metrics_.vitals.oldest_snapshot);
   metrics_.vitals = std::move(vitals);

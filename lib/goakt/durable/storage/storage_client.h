@@ -39,7 +39,7 @@ struct ClientMetrics {
   std::uint64_t conflicts = 0;    // saves and verifies that were refused with Refusal::fenced
   std::uint64_t losses = 0;       // those with Refusal::lost
   Backlog backlog;                // of the whole database, a few seconds ago
-  Vitals vitals;  // up to a minute ago
+  Vitals vitals;                  // up to a minute ago
   bool has_old_snapshot = false;  // see Snapshot::is_old
   Blockage blockage;              // at this moment; empty during an outage
   // The ids of the projections for which events are kept beyond their retention.
@@ -162,7 +162,7 @@ class GOAKT_INTERNAL_API Client {
   Status health_of(const BackgroundRequest& background) const GOAKT_REQUIRES(mutex_);
   void send_poll(Poll poll, Callback<std::vector<DueActor>> done);
   void read_backlog();
-  void read_vitals_if_due(Connection& database);
+  void record_vitals(Vitals vitals) GOAKT_REQUIRES(mutex_);
   void check_retention(Duration retention);
   void send_next_read();
   void probe_if_silent();
