@@ -196,10 +196,21 @@ class NodeChooser {
             [&](const Host& host) { return !actor_.is_durable || !host.status.lacks_database; });
   }
 
+  // Returns true if obeying the cordons would send an actor that has to move to a GoAkt (Go) node,
+  // where it loses its state.
+  bool cordons_cost_state() {
+    const auto keeps_state = [&](std::size_t i) {
+      return hosts_[i].is_goaktd && !hosts_[i].is_cordoned();
+    };
+    return options_.is_live_move && options_.use_excluded == UseExcluded::if_no_other &&
+           std::ranges::none_of(left(), keeps_state);
+  }
+
   // Returns false if the hosts that are left break a preference.
   bool prefer_allowed() {
+    const bool ignores_cordons = options_.ignores_states || cordons_cost_state();
     const bool is_open = narrow(Rank::avoided, "the node is cordoned", [&](const Host& host) {
-      return options_.ignores_states || !host.is_cordoned();
+      return ignores_cordons || !host.is_cordoned();
     });
     const auto objection = [&](const Host& host) {
       return objection_to_kind(actor_.kind, host, rules_);

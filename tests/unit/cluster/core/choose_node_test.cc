@@ -232,6 +232,18 @@ TEST_CASE_FIXTURE(Fleet, "an activation gives up one preference after another, b
   }
 }
 
+TEST_CASE_FIXTURE(Fleet, "a shutdown prefers a cordoned goaktd to a Go node, but a drain does not") {
+  const ChoiceOptions shutdown{.use_excluded = UseExcluded::if_no_other, .is_live_move = true};
+  hosts[0].is_goaktd = false;
+  hosts[1].status.state = NodeState::cordoned;
+  CHECK(choose(shutdown) == "c");
+  hosts.resize(2);
+  CHECK(choose(shutdown) == "b");
+  CHECK(choose({.is_live_move = true}) == "a");
+  actor.failed_targets.insert("b");
+  CHECK(choose(shutdown) == "a");
+}
+
 TEST_CASE_FIXTURE(Fleet, "a rule is refused unless a member that has the kind satisfies it") {
   hosts[0].roles = {"big"};
   CHECK(check_policy("cart", {.role = "big"}, hosts).has_value());
