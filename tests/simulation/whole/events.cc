@@ -66,6 +66,7 @@ std::span<const Event> Events::all() {
       {"connections", disturbance, &Events::break_connections},
       {"registry-one", failure, &Events::cut_one<kRegistryServer>},
       {"registry-all", disturbance, &Events::cut_all<kRegistryServer>},
+      {"registry-wiped", failure, &Events::wipe_registry},
       {"database-one", disturbance, &Events::cut_one<kDatabaseServer>},
       {"database-all", disturbance, &Events::cut_all<kDatabaseServer>},
       {"drain", operation, &Events::drain},
@@ -215,6 +216,12 @@ void Events::cut_one(Machine node, const Hold& hold) {
 template <Machine kServer>
 void Events::cut_all(Machine, const Hold& hold) {
   cut(links_to_nodes(kServer), hold);
+}
+
+// The nodes register their actors again. The application replaces those of a node that cannot.
+void Events::wipe_registry(Machine, const Hold& hold) {
+  deployment_.site.servers.clear_registry();
+  start_application(30, hold);
 }
 
 void Events::reach_day_50(Machine, const Hold& hold) {

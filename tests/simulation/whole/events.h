@@ -73,6 +73,7 @@ class Events {
   void cut_one(Machine node, const Hold& hold);
   template <Machine kServer>
   void cut_all(Machine node, const Hold& hold);
+  void wipe_registry(Machine node, const Hold& hold);
   void drain(Machine node, const Hold& hold);
   void update(Machine node, const Hold& hold);
   void roll_back(Machine node, const Hold& hold);

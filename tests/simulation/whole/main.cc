@@ -60,7 +60,7 @@ std::optional<std::uint64_t> run_features(std::uint64_t seed, bool prints_histor
   // Consecutive seeds go through all ordered pairs.
   const auto all = Events::all();
   const Event& first = all[seed % all.size()];
-  const Event& second = all[(seed / all.size() + 7 * seed) % all.size()];
+  const Event& second = all[(seed / all.size() + 8 * seed) % all.size()];
   bool has_passed = true;
   const auto report = [&](const std::string& what) {
     std::cout << "--seed " << seed << " --history: " << first.name << " and " << second.name << ": "

@@ -25,7 +25,8 @@ constexpr auto kExceptions = std::to_array<Exception>({
 // The runs do not demand these, so they cause no violations.
 constexpr std::string_view kInherent =
     "State in memory is lost with its node. After empty-registry, the application starts its "
-    "spawned actors and eager grains again. After long-outage, a follower may be told that its "
+    "spawned actors and eager grains again; after registry-wiped, those of a node that fails "
+    "before it has registered them. After long-outage, a follower may be told that its "
     "cursor has expired.";
 
 }  // namespace

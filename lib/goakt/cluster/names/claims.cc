@@ -62,7 +62,16 @@ coro::Task<Status> Claims::take_over(ActorRecord record, MovingName name) {
 }
 
 coro::Task<Status> Claims::take_back(MovingName name) {
-  return acquire(name.record, Mode::take_back, name);
+  // No claim succeeds while a store is being founded, but without a record the actor would be lost
+  // with this node. The former record names an ended session, so a target that has the actor
+  // replaces it.
+  if (session_.has_watch() && session_.is_active() && !session_.is_store_open()) {
+    const std::string actor = name.record.name();
+    auto restored = write_own(actor, name.encoded, Expected(0), std::string(), session_.key());
+    GOAKT_CO_CHECK(co_await restored);
+  }
+  auto claim = acquire(name.record, Mode::take_back, name);
+  co_return co_await claim;
 }
 
 coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName former,
@@ -85,8 +94,7 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   // The map, which has no watch, can lose the key with its identity but keep other keys, so nodes
   // may disagree about its identity. It never uses a version twice.
   const bool is_same_store = !session_.has_watch() || former.store == session_.store_identity();
-  if (former.version != 0 && is_same_store)
-    expected = Expected(former.version, former.encoded);
+  if (former.version != 0 && is_same_store) expected = Expected(former.version, former.encoded);
   if (mode == Mode::take_over && expected.version == 0) co_return unexpected(outdated_move());
 
   record.owner = session_.id();
@@ -188,7 +196,7 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
   if (has_ended) {
     if (Status allowed = options_.check_restart(*record); !allowed)
       co_return mode != Mode::take_back ? unexpected(std::move(allowed).error())
-                                    : unexpected(errors::actor_already_exists(name));
+                                        : unexpected(errors::actor_already_exists(name));
     // The losing side of a split may offer its duplicate of an actor that still runs.
     if (is_store_lossy() && record->owner.number == NodeSession::kNone)
       GOAKT_CO_CHECK(co_await admit(name, claim.last_version, true));

@@ -56,18 +56,19 @@ std::vector<MissingGrains::Attempt> MissingGrains::take_due(TimePoint now) {
   return attempts;
 }
 
-void MissingGrains::finish(const GrainId& id, const Status& outcome, TimePoint now) {
+void MissingGrains::finish(Attempt attempt, const Status& outcome, TimePoint now) {
   MutexLock lock(mutex_);
-  Entry& entry = entries_.at(id);
+  Entry& entry = entries_.at(attempt.id);
   if (!outcome) {
     ++entry.grain.failures;
     entry.grain.reason = outcome.error().message();
   } else if (!entry.is_outdated) {
-    entries_.erase(id);
+    entries_.erase(attempt.id);
     return;
   }
-  const bool has_timed_out = !outcome && outcome.error().code() == ErrorCode::request_timeout;
-  schedule({.id = id, .is_retry = true, .follows_timeout = has_timed_out}, now);
+  attempt.is_retry = true;
+  attempt.follows_timeout = !outcome && outcome.error().code() == ErrorCode::request_timeout;
+  schedule(std::move(attempt), now);
 }
 
 void MissingGrains::schedule(Attempt attempt, TimePoint now) {

@@ -46,6 +46,9 @@ class GOAKT_INTERNAL_API MissingGrains {
     // The grain may have been started or removed meanwhile, which only its record can tell.
     bool is_retry = false;
     bool follows_timeout = false;
+    // The identity of the store that had the record of the grain; empty if that is unknown. Later
+    // attempts inherit it.
+    std::string store = {};
   };
 
   void add(const GrainId& id, Cause cause, TimePoint now);
@@ -65,7 +68,7 @@ class GOAKT_INTERNAL_API MissingGrains {
   // Each of the attempts must be followed by one call of finish().
   std::vector<Attempt> take_due(TimePoint now);
   // A success means that the grain runs, or no longer has to.
-  void finish(const GrainId& id, const Status& outcome, TimePoint now);
+  void finish(Attempt attempt, const Status& outcome, TimePoint now);
 
  private:
   struct Entry {

@@ -413,8 +413,9 @@ void Relocator::start_missing_grains() {
 }
 
 coro::Task<> Relocator::start_grain(MissingGrains::Attempt attempt) {
+  if (!attempt.is_retry) attempt.store = options_.store_identity();
   const Status outcome = co_await activate(attempt);
-  options_.missing_grains->finish(attempt.id, outcome, strand_->now());
+  options_.missing_grains->finish(std::move(attempt), outcome, strand_->now());
 }
 
 coro::Task<Status> Relocator::activate(const MissingGrains::Attempt& attempt) {
@@ -435,6 +436,12 @@ coro::Task<Status> Relocator::activate(const MissingGrains::Attempt& attempt) {
 
 coro::Task<Result<bool>> Relocator::is_still_missing(const MissingGrains::Attempt& attempt) {
   GOAKT_CO_TRY(const auto entry, co_await store_.get(actor_key(attempt.id.path())));
+  if (!entry && !attempt.store.empty()) {
+    // Nobody has removed a record that was lost together with its store.
+    const std::string key(kStoreIdentityKey);
+    GOAKT_CO_TRY(const auto identity, co_await store_.get(key));
+    co_return !identity || identity->value != attempt.store;
+  }
   const auto record = entry ? ActorRecord::decode(entry->value) : std::nullopt;
   if (!record || !record->owner.is_goaktd()) co_return false;
   GOAKT_CO_TRY(const bool has_ended, co_await has_session_ended(store_, record->owner));

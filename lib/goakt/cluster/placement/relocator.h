@@ -62,6 +62,8 @@ struct RelocatorOptions {
   // Asks a grain, wherever it is. Succeeds when it has started, and ends within a bounded time. If
   // it is empty, the records of the grains of failed nodes are not cleared.
   std::function<void(const GrainId&, Callback<void>)> activate_grain = {};
+  // Returns Session::store_identity(), or an empty text if the members may disagree about it.
+  std::function<std::string()> store_identity = [] { return std::string(); };
   RestartCheck check_restart = always_restart;
   Logger log = {};
   NameOf name_of = unnamed;

@@ -51,7 +51,7 @@ class Servers::EtcdClient final : public etcd::Api {
         if (!weak.expired()) call_listener();
       });
     };
-    *watcher = [=, &listener](const etcd::Event& event) {
+    watcher->on_event = [=, &listener](const etcd::Event& event) {
       if (!event.entry.key.starts_with(prefix) || (only_deletions && !event.deleted)) return;
       notify([event, &listener] {
         if (event.deleted) return listener.on_delete(event.entry.key, event.entry.revision);
@@ -59,7 +59,8 @@ class Servers::EtcdClient final : public etcd::Api {
       });
     };
     servers_.watchers_.push_back(watcher);
-    notify([&listener] { listener.on_reset(); });
+    watcher->on_reset = [notify, &listener] { notify([&listener] { listener.on_reset(); }); };
+    watcher->on_reset();
     return watcher;
   }
 
@@ -113,7 +114,7 @@ Servers::Servers(World& world, const std::shared_ptr<FakeClock>& clock)
     : world_(world), clock_(clock), etcd_(*clock) {
   etcd_.on_event = [this](const etcd::Event& event) {
     for (const auto& weak : watchers_)
-      if (const auto watcher = weak.lock()) (*watcher)(event);
+      if (const auto watcher = weak.lock()) watcher->on_event(event);
   };
 }
 
@@ -121,6 +122,12 @@ const std::shared_ptr<storage::Engine>& Servers::open_database(
     const storage::EngineOptions& options) {
   if (!engine_) engine_ = storage::open_memory(clock_, options);
   return engine_;
+}
+
+void Servers::clear_registry() {
+  etcd_.clear();
+  for (const auto& weak : watchers_)
+    if (const auto watcher = weak.lock()) watcher->on_reset();
 }
 
 std::shared_ptr<cluster::Store> Servers::connect_store(std::shared_ptr<Channel> channel) {

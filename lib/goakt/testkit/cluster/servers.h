@@ -25,8 +25,8 @@ class Servers {
   // The first call creates the database, with its options.
   const std::shared_ptr<storage::Engine>& open_database(const storage::EngineOptions& options);
 
-  // Lets etcd lose its data. Requires that no process is up.
-  void clear_registry() { etcd_.clear(); }
+  // Lets etcd lose its data. The watches begin anew.
+  GOAKT_INTERNAL_API void clear_registry();
 
   // The results must not outlive this object.
   std::shared_ptr<cluster::Store> connect_store(std::shared_ptr<Channel> channel);
@@ -36,7 +36,10 @@ class Servers {
   class EtcdClient;
   class DatabasePool;
 
-  using Watcher = std::function<void(const etcd::Event&)>;
+  struct Watcher {
+    std::function<void(const etcd::Event&)> on_event;
+    std::function<void()> on_reset;
+  };
 
   World& world_;
   const std::shared_ptr<const Clock> clock_;

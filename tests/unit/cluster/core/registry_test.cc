@@ -175,7 +175,8 @@ class Node {
     registry->start([this](Status result) { started = outcome(result); });
   }
 
-  std::string claim(const std::string& name, bool is_relocatable = false, decltype(&Claims::claim) how = &Claims::claim) {
+  std::string claim(const std::string& name, bool is_relocatable = false,
+                    decltype(&Claims::claim) how = &Claims::claim) {
     ActorRecord record{
         .address = *Address::parse("goakt://sys@" + address_ + "/" + name, Uuid::random()),
         .kind = "kind",
@@ -893,6 +894,28 @@ TEST_CASE("a move with an unknown outcome leaves the record of the actor on its 
   CHECK(b.claim("x") == "actor_already_exists");
   pass(world, 11s, {&b});
   CHECK(b.resolve("x") == "relocation_in_progress");
+}
+
+TEST_CASE("a moving actor gets its record back if the store has lost its data") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  a.claim("x", true);
+  const MovingName moving = *a.registry->run(&Claims::begin_move, "x");
+  std::string expected = "relocation_in_progress";
+  SUBCASE("it has not arrived") {}
+  SUBCASE("it runs on the target, which notices the loss later") {
+    ActorRecord arriving = moving.record;
+    arriving.address = *Address::parse("goakt://sys@10.0.0.2:1/x", Uuid::random());
+    b.registry->serve(nullptr, &Claims::take_over, arriving, moving);
+    expected = "10.0.0.2:1";
+  }
+  world.store.clear();
+  pass(world, 5s, {&a});
+  a.registry->serve(nullptr, &Claims::take_back, moving);
+  INFO("the source fails before names can be claimed again");
+  pass(world, 20s, {&b});
+  CHECK(b.resolve("x") == expected);
 }
 
 TEST_CASE("actors move to a node that has joined after the map had lost its identity") {

@@ -51,6 +51,7 @@ struct Leader final : wire::RpcClient {
     options.departed_go_nodes = departed_go_nodes;
     options.missing_grains = missing_grains;
     options.activate_grain = std::move(activate_grain);
+    options.store_identity = [this] { return get(std::string(kStoreIdentityKey)).value; };
     options.on_relocated = [this](const auto& name, const auto&) { relocated.push_back(name); };
     options.on_begun = [this](const auto&, std::size_t) { reports.push_back("begun"); };
     options.on_failed = [this](std::size_t) { reports.push_back("failed"); };
@@ -295,6 +296,7 @@ TEST_CASE("a member that stands by retries and reports its eager grain while tha
                            .kind = "kind",
                            .owner = {"a:1", 1, NodeSession::kNone}};
   member.put(key, record.encode());
+  member.put(std::string(kStoreIdentityKey), "first");
   member.missing_grains->add(id, MissingGrains::Cause::displaced, member.clock.now());
   member.run_for(1ms);
   CHECK(attempts == 1);
@@ -306,6 +308,25 @@ TEST_CASE("a member that stands by retries and reports its eager grain while tha
   member.run_for(kRetryReadInterval);
   CHECK(attempts == 4);
   CHECK(member.relocator->status(1).waiting == 0);
+}
+
+TEST_CASE("an eager grain stays missing if the store has lost its data") {
+  bool can_start = false;
+  Leader member([&](const GrainId&, const goakt::Callback<void>& done) {
+    done(can_start ? Status() : fail(ErrorCode::cluster_quorum));
+  });
+  member.put(std::string(kStoreIdentityKey), "first");
+  member.missing_grains->add(GrainId("kind", "a"), MissingGrains::Cause::displaced,
+                             member.clock.now());
+  member.run_for(1ms);
+  member.store.clear();
+  member.run_for(1min);
+  member.put(std::string(kStoreIdentityKey), "second");
+  member.run_for(1min);
+  CHECK(member.missing_grains->list().size() == 1);
+  can_start = true;
+  member.run_for(1min);
+  CHECK(member.missing_grains->list().empty());
 }
 
 TEST_CASE("a relocator that is closed ignores late responses") {

@@ -11,6 +11,7 @@
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/io/crash_check.h"
+#include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
@@ -69,6 +70,8 @@ RelocatorOptions RelocationService::relocator_options() {
   options.singletons = cluster_.singletons;
   options.missing_grains = cluster_.hand_over->missing();
   options.activate_grain = std::bind_front(ask_to_activate, RemoteAccess(system_));
+  if (cluster_.store->partitioning().count == 0)
+    options.store_identity = [this] { return cluster_.registry->run(&Session::store_identity); };
   options.log = cluster_.log;
   options.name_of = std::bind_front(&MemberList::name_of, cluster_.membership);
   options.on_begun = [this](const std::string& departed, std::size_t actors) {
