@@ -135,6 +135,13 @@ def etcd_down(_run, cluster, _member):
         yield
 
 
+@event(SERVERS, registries=("etcd",))
+def etcd_wiped(_run, cluster, _member):
+    """etcd restarts without its data, while the nodes keep running."""
+    cluster.etcd.lose_data()
+    yield
+
+
 @event(OPERATIONS, of_one_node=True)
 def drain(run, cluster, member):
     """A node is drained, and uncordoned later."""

@@ -19,6 +19,8 @@ class Excuse:
     features: tuple
     reason: str
     registries: tuple = REGISTRIES
+    # If there are any, one of these events must happen at the same time.
+    together_with: tuple = ()
 
 
 DURABLE = ("DURABLE_GRAIN", "IDEMPOTENCY_KEY", "DURABLE_MESSAGE", "REMINDER", "TIME_TO_LIVE", "ACTIVITY", "INDEX", "PROJECTION", "FOLLOWER", "FLOW")
@@ -46,11 +48,15 @@ EXCUSES = (
     Excuse(Effect.ENDS, FULL_STOPS, (*SPAWNED, "EAGER_GRAIN"),
            "The map is in the memory of the nodes, so it forgets the spawned actors and eager grains. "
            "[Start them with the node](../operations/running-a-node.md#actors-that-start-with-the-node).", ("map",)),
+    Excuse(Effect.ENDS, ("etcd-wiped",), (*SPAWNED, "EAGER_GRAIN"),
+           "If etcd is wiped, and a node fails or stops before it has registered its spawned actors and eager grains again, "
+           "the application must start them.", ("etcd",), together_with=FAILOVERS + FULL_STOPS + SHUTDOWNS),
 )
 
 
 def excuses(registry, *events):
-    return [excuse for excuse in EXCUSES if registry in excuse.registries and set(events) & set(excuse.events)]
+    return [excuse for excuse in EXCUSES if registry in excuse.registries and set(events) & set(excuse.events)
+            and (not excuse.together_with or set(events) & set(excuse.together_with))]
 
 
 def excused(effect, registry, *events):
