@@ -3,6 +3,7 @@
 #include "durable_fixture.h"
 #include "goakt/durable/projections/projection.h"
 #include "goakt/durable/storage/repair.h"
+#include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/storage/storage_client.h"
 
 #include <cstdint>
