@@ -107,13 +107,14 @@ class MemoryConnection final : public Connection {
       Actor& actor = db_->actors[std::string(id)];
       if (actor.created == 0) actor = {.created = ++db_->last_created, .first_loaded = now()};
       actor.token = Uuid::random();
-      rows.push_back({.token = actor.token,
-                      .version = actor.version,
-                      .state = actor.state,
-                      .created = actor.created,
-                      .reminders = db_->messages.reminders_of(std::string(id)),
-                      .now = now(),
-.has_due_messages = db_->messages.outlook_of(std::string(id), now()).has_due});
+      rows.push_back(
+          {.token = actor.token,
+           .version = actor.version,
+           .state = actor.state,
+           .created = actor.created,
+           .reminders = db_->messages.reminders_of(std::string(id)),
+           .now = now(),
+           .has_due_messages = db_->messages.outlook_of(std::string(id), now()).has_due});
       read_keys(std::string(id), rows.back());
       if (Expiry::is_due(rows.back()))
         rows.back().waiting = db_->messages.waiting_for(std::string(id));
@@ -139,7 +140,8 @@ class MemoryConnection final : public Connection {
         actor->state_version = request->version;
         actor->indexed = request->indexed;
       }
-      for (const NetEffect& effect : net_effects(request->effects)) apply(request->id, effect, time);
+      for (const NetEffect& effect : net_effects(request->effects))
+        apply(request->id, effect, time);
     }
     db_->messages.update_wake_ups(time);
     return saved;
@@ -335,17 +337,20 @@ class MemoryConnection final : public Connection {
     return deleted;
   }
 
-  Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after, std::size_t limit) override {
+  Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after,
+                                      std::size_t limit) override {
     MutexLock lock(db_->mutex);
     ErasedReplies erased;
-    for (auto it = db_->replies.upper_bound(ReplyKey(id, after)); it != db_->replies.end() && it->first.first == id && limit > 0; ++it) {
+    for (auto it = db_->replies.upper_bound(ReplyKey(id, after));
+         it != db_->replies.end() && it->first.first == id && limit > 0; ++it) {
       if (!std::exchange(it->second.body, {}).empty()) ++erased.count;
       if (--limit == 0) erased.last_key = it->first.second;
     }
     return erased;
   }
 
-  Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after, std::size_t limit) override {
+  Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after,
+                                                std::size_t limit) override {
     MutexLock lock(db_->mutex);
     std::vector<EmptyRow> rows;
     for (const auto& [id, actor] : db_->actors)
@@ -475,7 +480,7 @@ class MemoryConnection final : public Connection {
   }
 
   void apply(const std::string& id, const NetEffect& net, WallTime time) {
- const Effect& effect = *net.effect;
+    const Effect& effect = *net.effect;
     switch (effect.op) {
       case Effect::Op::send:
         return db_->messages.send(effect, time);

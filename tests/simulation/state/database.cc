@@ -1,5 +1,6 @@
 #include "tests/simulation/state/database.h"
 
+#include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/write_check.h"
 #include "tests/simulation/state/races.h"
 
@@ -9,7 +10,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include "goakt/durable/storage/repair.h"
 
 namespace sim::state {
 
@@ -154,7 +154,10 @@ class Database::Attempt final : public db::Connection {
 
   Result<std::int64_t> delete_events(std::string_view) override { return not_for_nodes(); }
 
-  Result<db::ErasedReplies> erase_replies(std::string_view, std::string_view, std::size_t) override { return not_for_nodes(); }
+  Result<db::ErasedReplies> erase_replies(std::string_view, std::string_view,
+                                          std::size_t) override {
+    return not_for_nodes();
+  }
 
   // Database::prune() stands in for the nodes, and does not spare the rows of active grains.
   Result<std::vector<db::EmptyRow>> list_empty_rows(std::string_view, std::size_t) override {
@@ -345,7 +348,8 @@ void Database::put(ActorIndex actor, bool is_readable) {
 }
 
 void Database::prune() {
-  static_cast<void>(*db::remove_empty_rows(*connection_, *connection_->list_empty_rows({}, SIZE_MAX)));
+  static_cast<void>(
+      *db::remove_empty_rows(*connection_, *connection_->list_empty_rows({}, SIZE_MAX)));
   scene_.ledger.on_prune();
 }
 

@@ -405,7 +405,8 @@ std::vector<db::EventRow> Ledger::read_events() {
     require(event.position == ++last_event_, "feed", "a position is missing");
     const std::int64_t last = std::exchange(last_numbers_[event.id], event.number);
     require(event.number > last, "feed", "the numbers of a history do not increase");
-    const bool begins_history = connection_->list_events({event.id, event.number - 1, 0})->before == db::EventCursor();
+    const bool begins_history =
+        connection_->list_events({event.id, event.number - 1, 0})->before == db::EventCursor();
     require(begins_history || event.number == last + 1, "feed", "a history has a gap");
   }
   return events;

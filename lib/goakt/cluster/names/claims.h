@@ -186,8 +186,8 @@ class GOAKT_INTERNAL_API Claims {
     std::string successor = {};
   };
 
-  // `former` is empty except in a move. With `obstacle`, a record in the way is stored there instead
-  // of being displaced.
+  // `former` is empty except in a move. With `obstacle`, a record in the way is stored there
+  // instead of being displaced.
   coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former,
                              StoreEntry* obstacle = nullptr);
   coro::Task<Status> write_claim(const std::string& name, Name& claim, Mode mode, Expected expected,

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/quarantine/construction.h"
 #include "goakt/base/assert.h"
@@ -17,7 +18,6 @@
 #include <chrono>
 #include <typeinfo>
 #include <utility>
-#include "goakt/actor/message/deterministic_bytes.h"
 
 namespace goakt::internal {
 

@@ -14,10 +14,10 @@
 #include "goakt/durable/durable.h"
 #include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/failed_attempt.h"
+#include "goakt/durable/storage/stable_id.h"
 
 #include <algorithm>
 #include <chrono>
-#include "goakt/durable/storage/stable_id.h"
 
 namespace goakt::internal {
 

@@ -8,6 +8,7 @@
 #include "goakt/durable/storage/activation.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/projection_position.h"
+#include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/storage/storage_client.h"
 
 #include <cstddef>
@@ -18,7 +19,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include "goakt/durable/storage/stable_id.h"
 
 namespace goakt::internal {
 

@@ -15,7 +15,7 @@ Activation::Activation(std::string id, const Loaded& row, bool verifies_reads)
       verifies_reads_(verifies_reads),
       version_(row.version),
       has_state_(!row.state.type.empty()),
- may_have_messages_(row.has_due_messages) {}
+      may_have_messages_(row.has_due_messages) {}
 
 Activation::Step Activation::add_step(Transaction changes) {
   const Step step = ++last_step_;

@@ -38,8 +38,9 @@ Results load(Connection& connection, const std::vector<CallPtr>& calls) {
   GOAKT_TRY(auto rows, connection.load(ids));
   Results::value_type results;
   for (Loaded& row : rows)
-    results.push_back(row.is_locked ? Verdict(tl::unexpect, Refusal::locked) : row.is_deferred ? Verdict(tl::unexpect, Refusal::deferred)
-                                    : Verdict(Response{.row = std::move(row)}));
+    results.push_back(row.is_locked     ? Verdict(tl::unexpect, Refusal::locked)
+                      : row.is_deferred ? Verdict(tl::unexpect, Refusal::deferred)
+                                        : Verdict(Response{.row = std::move(row)}));
   return results;
 }
 
@@ -243,7 +244,7 @@ void Batcher::on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& fin
     if (Verdict& verdict = (*batch.results)[i]) {
       finished.push_back({std::move(call), std::move(*verdict)});
     } else if (verdict.error() == Refusal::deferred) {
- deferred.push_back(std::move(call));
+      deferred.push_back(std::move(call));
     } else if (verdict.error() != Refusal::locked) {
       finished.push_back(give_up(std::move(call), ErrorCode::state_conflict,
                                  verdict.error() == Refusal::lost

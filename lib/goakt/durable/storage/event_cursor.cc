@@ -22,8 +22,8 @@ bool parse_whole(std::string_view digits, Number& number, int base) {
 bool parse_decimal_cursor(std::string_view text, EventCursor& cursor) {
   const std::size_t dash = std::min(text.find('-'), text.size());
   return parse_whole(text.substr(0, dash), cursor.position, 10) &&
-      (dash == text.size() || (text.size() == dash + 1 + kTagDigits &&
-                               parse_whole(text.substr(dash + 1), cursor.tag.emplace(), 16)));
+         (dash == text.size() || (text.size() == dash + 1 + kTagDigits &&
+                                  parse_whole(text.substr(dash + 1), cursor.tag.emplace(), 16)));
 }
 
 bool parse_opaque_cursor(std::string_view text, EventCursor& cursor) {
@@ -41,8 +41,9 @@ bool parse_opaque_cursor(std::string_view text, EventCursor& cursor) {
 Result<EventCursor> EventCursor::parse(std::string_view text) {
   if (EventCursor cursor; parse_opaque_cursor(text, cursor)) return cursor;
   if (EventCursor cursor; parse_decimal_cursor(text, cursor)) return cursor;
-  return fail(ErrorCode::invalid_argument,
-              "the cursor is malformed: it must be that of an event or a page, or 0 for the beginning");
+  return fail(
+      ErrorCode::invalid_argument,
+      "the cursor is malformed: it must be that of an event or a page, or 0 for the beginning");
 }
 
 // The tag scrambles the position, so that no application comes to depend on it.

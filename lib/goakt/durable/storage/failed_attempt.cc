@@ -3,12 +3,12 @@
 #include "goakt/base/text.h"
 #include "goakt/durable/storage/delivery_failed.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/stable_id.h"
 
 #include <algorithm>
 #include <cstddef>
 #include <string>
 #include <utility>
-#include "goakt/durable/storage/stable_id.h"
 
 namespace goakt::storage {
 
@@ -26,7 +26,8 @@ Effect notice_to_sender(std::string_view id, const DueMessage& message, MessageB
   notice.set_error_type(short_utf8(error.type_name()));
   MessageBody reply{
       {notice.GetTypeName(), notice.SerializeAsString()}, std::string(id), std::move(body.context)};
-  reply.nonce = derived_nonce(message_id(id, message), "failure " + std::to_string(message.attempts), reply.message);
+  reply.nonce = derived_nonce(message_id(id, message),
+                              "failure " + std::to_string(message.attempts), reply.message);
   return {Effect::Op::send, std::move(body.sender), 0, encode(reply)};
 }
 

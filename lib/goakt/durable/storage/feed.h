@@ -44,7 +44,8 @@ struct EventPage {
 
 // Blocks. Skips only the events of other kinds, and those that Connection::delete_events has
 // emptied. Errors: those of a Connection; cursor_expired if the next event is gone, or if the event
-// of the cursor is not the one that the reader has seen. Its hint names a cursor that skips no stored event which the reader may lack.
+// of the cursor is not the one that the reader has seen. Its hint names a cursor that skips no
+// stored event which the reader may lack.
 GOAKT_INTERNAL_API Result<EventPage> read_events(Connection& database, const EventQuery& query);
 
 // The queries that are worth passing to one call of read_event_pages().
@@ -53,8 +54,9 @@ inline constexpr std::size_t kMaxBatchedReads = 256;
 // Each is a page, or the error cursor_expired.
 using EventPages = std::vector<Result<EventPage>>;
 
-// Like read_events(), for as many of the first queries as one response of the database holds, and at
-// least for one. Errors: those of a Connection.
-GOAKT_INTERNAL_API Result<EventPages> read_event_pages(Connection& database, std::span<const EventQuery> queries);
+// Like read_events(), for as many of the first queries as one response of the database holds, and
+// at least for one. Errors: those of a Connection.
+GOAKT_INTERNAL_API Result<EventPages> read_event_pages(Connection& database,
+                                                       std::span<const EventQuery> queries);
 
 }  // namespace goakt::storage

@@ -36,8 +36,8 @@ std::int64_t place_before(const EventRows& found) {
 
 std::string ProjectionStatus::describe_failure() const {
   const std::string& type = failure()->event_type;
-  return "the projection " + std::string(kind()) + " has stopped at event " +
-         next_cursor() + (type.empty() ? "" : " (" + type + ")");
+  return "the projection " + std::string(kind()) + " has stopped at event " + next_cursor() +
+         (type.empty() ? "" : " (" + type + ")");
 }
 
 Result<ProjectionStatus> read_projection(Connection& database, const std::string& id,

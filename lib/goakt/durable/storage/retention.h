@@ -16,9 +16,9 @@
 //
 // A projection counts for as long as its position is stored, also if no running node has its kind.
 //
-// A history is abandoned if its actor has no row, and its last event has been gone for as long again
-// as events are kept. Polls that remove events also forget abandoned histories, so that the horizons
-// of actors that no longer exist do not accumulate.
+// A history is abandoned if its actor has no row, and its last event has been gone for as long
+// again as events are kept. Polls that remove events also forget abandoned histories, so that the
+// horizons of actors that no longer exist do not accumulate.
 namespace goakt::storage {
 
 // Returns the last position of the feed that all projections have passed, or the maximum if there

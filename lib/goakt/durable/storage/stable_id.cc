@@ -1,16 +1,16 @@
 #include "goakt/durable/storage/stable_id.h"
 
 #include "goakt/base/assert.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/random.h"
 #include "goakt/base/text.h"
+#include "goakt/durable/storage/message_body.h"
 
 #include <openssl/evp.h>
 
 #include <array>
-#include "goakt/base/grain_id.h"
-#include "goakt/base/random.h"
-#include "goakt/durable/storage/message_body.h"
-#include <cstring>
 #include <cstdint>
+#include <cstring>
 
 namespace goakt::storage {
 

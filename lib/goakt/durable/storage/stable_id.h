@@ -5,7 +5,6 @@
 
 #include <string>
 #include <string_view>
-#include "goakt/base/export.h"
 
 // Ids that every node derives in the same way. Applications store them, so the formulas are fixed.
 namespace goakt::storage {

@@ -5,12 +5,14 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/span.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/failed_attempt.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/transactions/durability.h"
 #include "goakt/durable/transactions/durable_grains.h"
 
@@ -25,8 +27,6 @@
 #include <utility>
 #include <variant>
 #include <vector>
-#include "goakt/durable/storage/stable_id.h"
-#include "goakt/actor/message/deterministic_bytes.h"
 
 // How a durable actor handles the durable messages and reminders that it fetches from the database.
 

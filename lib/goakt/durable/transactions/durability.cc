@@ -689,7 +689,8 @@ void Durability::add_effect(Effect effect) {
   handling_->effects.push_back(std::move(effect));
 }
 
-storage::MessageBody Durability::body_of(std::string_view name, const Message& message, int max_attempts) {
+storage::MessageBody Durability::body_of(std::string_view name, const Message& message,
+                                         int max_attempts) {
   storage::MessageBody body{value_of(message), id_, {}, max_attempts, next_nonce(name, message)};
   if (handling_->context) body.context = handling_->context->values;
   return body;

@@ -25,9 +25,8 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
-#include <map>
 #include <string_view>
+#include <vector>
 
 namespace goakt::internal {
 
@@ -127,7 +126,6 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
     std::string text;
     std::uint64_t digest;  // of the message
   };
-
 
   // What the handler of a durable message derives the ids of its own messages from.
   struct Cause {

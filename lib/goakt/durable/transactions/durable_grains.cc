@@ -12,11 +12,11 @@
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/durability.h"
 #include "goakt/durable/transactions/isolated_retries.h"
+#include "goakt/durable/transactions/pruning.h"
 
 #include <functional>
 #include <string>
 #include <utility>
-#include "goakt/durable/transactions/pruning.h"
 
 namespace goakt::internal {
 

@@ -49,7 +49,7 @@ class DurableGrains final : public DurabilityHooks {
  private:
   System& system_;
   std::shared_ptr<storage::Client> client_;  // constant after the start
-  std::atomic<bool> is_pruning_{false};  // since the first durable kind
+  std::atomic<bool> is_pruning_{false};      // since the first durable kind
 };
 
 }  // namespace goakt::internal

@@ -8,13 +8,13 @@
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 
+#include <array>
 #include <atomic>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <utility>
 #include <vector>
-#include <array>
-#include <functional>
 
 namespace goakt::internal {
 
@@ -24,10 +24,14 @@ namespace {
 class PagePruner : public std::enable_shared_from_this<PagePruner> {
  public:
   PagePruner(ActorSystem& system, Duration min_age, Callback<PrunedPage> done)
-      : system_(System::of(system)), client_(*state_client(system)), min_age_(min_age), done_(std::move(done)) {}
+      : system_(System::of(system)),
+        client_(*state_client(system)),
+        min_age_(min_age),
+        done_(std::move(done)) {}
 
   void list(std::string after) {
-    const auto request = [self = shared_from_this(), after = std::move(after)](storage::Connection& database) -> Status {
+    const auto request = [self = shared_from_this(),
+                          after = std::move(after)](storage::Connection& database) -> Status {
       GOAKT_TRY(self->rows_, database.list_empty_rows(after, kRows));
       return {};
     };
@@ -53,7 +57,8 @@ class PagePruner : public std::enable_shared_from_this<PagePruner> {
   void find_use(const storage::EmptyRow& row, Callback<bool> done) const {
     const GrainId grain(row.id);
     // These rows belong to no grain, and there are few of them.
-    const bool is_permanent = grain.kind() == kOutboxKind || row.id == storage::WriteCheck::kTrialId;
+    const bool is_permanent =
+        grain.kind() == kOutboxKind || row.id == storage::WriteCheck::kTrialId;
     // A paused node may be cut off from the members that have the grains.
     const bool can_tell = system_.running() && !system_.pause.has_begun();
     if (is_permanent || !can_tell || row.age < min_age_) return done(true);
@@ -68,7 +73,8 @@ class PagePruner : public std::enable_shared_from_this<PagePruner> {
     for (std::size_t i = 0; i < rows_.size(); ++i)
       if (is_unused_[i]) unused.push_back(rows_[i]);
     if (unused.empty()) return finish({});
-    const auto request = [self = shared_from_this(), unused = std::move(unused)](storage::Connection& database) -> Status {
+    const auto request = [self = shared_from_this(),
+                          unused = std::move(unused)](storage::Connection& database) -> Status {
       GOAKT_TRY(self->removed_, storage::remove_empty_rows(database, unused));
       return {};
     };
@@ -77,7 +83,8 @@ class PagePruner : public std::enable_shared_from_this<PagePruner> {
 
   void finish(Status outcome) {
     if (!outcome) return done_(unexpected(std::move(outcome).error()));
-    done_(PrunedPage{removed_, std::ssize(rows_) - removed_, rows_.size() == kRows ? rows_.back().id : ""});
+    done_(PrunedPage{removed_, std::ssize(rows_) - removed_,
+                     rows_.size() == kRows ? rows_.back().id : ""});
   }
 
   System& system_;
@@ -102,7 +109,8 @@ void prune_later(ActorSystem& system, const std::string& after) {
 
 }  // namespace
 
-void prune_page(ActorSystem& system, std::string after, Duration min_age, Callback<PrunedPage> done) {
+void prune_page(ActorSystem& system, std::string after, Duration min_age,
+                Callback<PrunedPage> done) {
   std::make_shared<PagePruner>(system, min_age, std::move(done))->list(std::move(after));
 }
 

@@ -32,7 +32,8 @@ struct PrunedPage {
 
 // Prunes the first rows whose ids are greater than `after`. Calls `done` on any thread, but not
 // after the system has stopped. Requires a system with a database. Errors: those of a Connection.
-GOAKT_INTERNAL_API void prune_page(ActorSystem& system, std::string after, Duration min_age, Callback<PrunedPage> done);
+GOAKT_INTERNAL_API void prune_page(ActorSystem& system, std::string after, Duration min_age,
+                                   Callback<PrunedPage> done);
 
 // Prunes all pages after each kPruneInterval, until the system stops.
 void prune_regularly(ActorSystem& system);

@@ -8,6 +8,7 @@
 #include "goakt/durable/durable.h"
 #include "goakt/durable/storage/failed_attempt.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/remote/reliable/endpoint.h"
@@ -23,10 +24,9 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
-#include "goakt/durable/storage/stable_id.h"
-#include <unordered_set>
 
 namespace goakt {
 
@@ -115,7 +115,7 @@ class Outbox::Relay {
   storage::Client& database_;
   const std::string id_;
   std::optional<storage::Loaded> row_;  // with the version of the last save; none after an error
-  std::unordered_set<std::int64_t> taken_;  // their numbers
+  std::unordered_set<std::int64_t> taken_;                  // their numbers
   std::unordered_map<std::string, std::int64_t> produced_;  // the numbers, by id
   std::deque<storage::DueMessage> queued_;
   std::vector<storage::Effect> settled_;
@@ -214,8 +214,7 @@ Task<Status> Outbox::Relay::fetch(ReceiveContext& ctx) {
   std::size_t bytes = 0;
   for (storage::DueMessage& message : response.messages) {
     bytes += message.body.size();
-    if (taken_.insert(message.number).second)
-      queued_.push_back(std::move(message));
+    if (taken_.insert(message.number).second) queued_.push_back(std::move(message));
   }
   was_fetch_full_ = response.messages.size() >= limit || bytes >= storage::kMaxFetchedBytes;
   // If the taken messages fill a fetch, only a save makes room.
@@ -231,7 +230,8 @@ Task<Status> Outbox::Relay::produce_next(ReceiveContext& ctx) {
   Status produced;
   if (body) {
     // Release 2.0 has stored no nonce, and may have produced the message under its number.
-    const std::string id = body->nonce.empty() ? std::to_string(due.number) : storage::message_id(id_, due);
+    const std::string id =
+        body->nonce.empty() ? std::to_string(due.number) : storage::message_id(id_, due);
     produced_[id] = due.number;
     Message message = Message::make<UnknownMessage>(std::move(body->message.type),
                                                     std::move(body->message.bytes));

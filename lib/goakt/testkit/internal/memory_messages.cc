@@ -71,7 +71,8 @@ void MemoryMessages::send(const Effect& effect, WallTime now) {
   wake_now(effect.key, wake_up_of_send(effect, now));
 }
 
-void MemoryMessages::remind(const std::string& id, const Effect& effect, bool replaces, WallTime now) {
+void MemoryMessages::remind(const std::string& id, const Effect& effect, bool replaces,
+                            WallTime now) {
   const WallTime due = time_after(effect.op == Effect::Op::remind ? now : WallTime(),
                                   std::chrono::milliseconds(effect.number));
   const auto kept = replaces ? postponable(id, effect.key, due, now) : std::nullopt;
@@ -80,7 +81,9 @@ void MemoryMessages::remind(const std::string& id, const Effect& effect, bool re
   if (due <= now) wake_now(id, {now, true});
 }
 
-std::optional<std::int64_t> MemoryMessages::postponable(const std::string& id, const std::string& name, WallTime due, WallTime now) const {
+std::optional<std::int64_t> MemoryMessages::postponable(const std::string& id,
+                                                        const std::string& name, WallTime due,
+                                                        WallTime now) const {
   const auto it = reminders_.lower_bound({id, name, 0});
   if (it == reminders_.end() || std::get<0>(*it) != id || std::get<1>(*it) != name) return {};
   const MessageRow& row = rows_.at({id, std::get<2>(*it)});

@@ -71,7 +71,8 @@ class MemoryMessages {
   std::optional<WallTime> first_from(const Place& place) const;
   void wake_now(const std::string& id, StoredWakeUp wake_up);
   // Returns the number of the reminder if it can be postponed to `due`; see NetEffect.
-  std::optional<std::int64_t> postponable(const std::string& id, const std::string& name, WallTime due, WallTime now) const;
+  std::optional<std::int64_t> postponable(const std::string& id, const std::string& name,
+                                          WallTime due, WallTime now) const;
   void store(const std::string& id, const std::optional<StoredWakeUp>& wake_up);
 
   Rows rows_;

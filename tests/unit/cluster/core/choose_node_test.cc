@@ -232,7 +232,8 @@ TEST_CASE_FIXTURE(Fleet, "an activation gives up one preference after another, b
   }
 }
 
-TEST_CASE_FIXTURE(Fleet, "a shutdown prefers a cordoned goaktd to a Go node, but a drain does not") {
+TEST_CASE_FIXTURE(Fleet,
+                  "a shutdown prefers a cordoned goaktd to a Go node, but a drain does not") {
   const ChoiceOptions shutdown{.use_excluded = UseExcluded::if_no_other, .is_live_move = true};
   hosts[0].is_goaktd = false;
   hosts[1].status.state = NodeState::cordoned;

@@ -257,8 +257,8 @@ void ActorDirectory::claim(const Pid& actor, std::function<void(Status)> done) {
     registry.serve(std::move(on_claimed), &Claims::adopt, std::move(record));
   else
     registry.serve(std::move(on_claimed), &Claims::take_over, std::move(record),
-        {ActorRecord::decode(arrival->record).value_or(ActorRecord()), arrival->store,
-         arrival->version, arrival->record});
+                   {ActorRecord::decode(arrival->record).value_or(ActorRecord()), arrival->store,
+                    arrival->version, arrival->record});
 }
 
 void ActorDirectory::claim_record(Record record, std::function<void(Status)> done) {

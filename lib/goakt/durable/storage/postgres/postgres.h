@@ -20,9 +20,11 @@ namespace goakt::storage {
 // used. Errors never contain the string or its password.
 //
 // Requests fail with state_unavailable if the server is read-only, if it has turned off `fsync` or
-// `synchronous_commit`, or if a later major release has migrated the store. `log` gets the progress of a migration.
+// `synchronous_commit`, or if a later major release has migrated the store. `log` gets the progress
+// of a migration.
 GOAKT_API std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
                                                 const EngineOptions& options = {},
-                                                std::string schema = "goakt", const Logger& log = {});
+                                                std::string schema = "goakt",
+                                                const Logger& log = {});
 
 }  // namespace goakt::storage

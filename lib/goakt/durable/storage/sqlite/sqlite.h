@@ -17,6 +17,7 @@ namespace goakt::storage {
 // `log` gets the progress of a migration.
 // Error: state_unavailable, also if a later major release has migrated the store.
 GOAKT_API Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path,
-                                                      const EngineOptions& options = {}, const Logger& log = {});
+                                                      const EngineOptions& options = {},
+                                                      const Logger& log = {});
 
 }  // namespace goakt::storage

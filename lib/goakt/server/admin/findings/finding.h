@@ -88,8 +88,8 @@ constexpr std::string_view severity_word(Severity severity) {
     "POSITION")                                                                                    \
   X(retention_blocked, "retention-blocked", warning,                                               \
     "let the projection catch up; if it was removed for good: goaktctl projection drop NAME")      \
-  X(old_snapshot, "old-snapshot", warning, \
- "let a backup finish; otherwise end that session or transaction, or drop that slot") \
+  X(old_snapshot, "old-snapshot", warning,                                                         \
+    "let a backup finish; otherwise end that session or transaction, or drop that slot")           \
   X(replication, "replication", warning,                                                           \
     "give the key one type on all nodes, or use fewer keys and smaller values; for a snapshot, "   \
     "check data.dir")                                                                              \

@@ -87,7 +87,10 @@ void inspect_database(Inspection& in) {
         .caused_by(FindingKind::state_store)
         .links_to("database");
   if (seen.has_old_snapshot)
-    in.add(FindingKind::old_snapshot, {}, "the database cannot remove dead rows, because " + seen.vitals.oldest_snapshot->holder + " holds an old snapshot").links_to("database");
+    in.add(FindingKind::old_snapshot, {},
+           "the database cannot remove dead rows, because " + seen.vitals.oldest_snapshot->holder +
+               " holds an old snapshot")
+        .links_to("database");
   inspect_durable_messages(in, *database, seen.backlog);
 }
 

@@ -45,12 +45,19 @@ void add_projection_metrics(Exposition& out,
 
 void add_vitals_metrics(Exposition& out, const storage::ClientMetrics& seen) {
   const auto& [tables, snapshot] = seen.vitals;
-  out.gauge("goakt_state_snapshot_age_transactions", "Transactions whose dead rows the database keeps for its oldest snapshot.", static_cast<double>(snapshot ? snapshot->age : 0));
-  out.gauge("goakt_state_old_snapshot", "1 if that snapshot is old enough to slow requests down.", seen.has_old_snapshot ? 1 : 0);
-  out.family("goakt_state_table_rows", MetricType::gauge, "Estimated rows of a table of the store.");
-  for (const storage::TableSize& table : tables) out.sample({{"table", table.name}}, static_cast<double>(table.rows));
-  out.family("goakt_state_table_bytes", MetricType::gauge, "Estimated size of a table of the store, with its indexes.");
-  for (const storage::TableSize& table : tables) out.sample({{"table", table.name}}, static_cast<double>(table.bytes));
+  out.gauge("goakt_state_snapshot_age_transactions",
+            "Transactions whose dead rows the database keeps for its oldest snapshot.",
+            static_cast<double>(snapshot ? snapshot->age : 0));
+  out.gauge("goakt_state_old_snapshot", "1 if that snapshot is old enough to slow requests down.",
+            seen.has_old_snapshot ? 1 : 0);
+  out.family("goakt_state_table_rows", MetricType::gauge,
+             "Estimated rows of a table of the store.");
+  for (const storage::TableSize& table : tables)
+    out.sample({{"table", table.name}}, static_cast<double>(table.rows));
+  out.family("goakt_state_table_bytes", MetricType::gauge,
+             "Estimated size of a table of the store, with its indexes.");
+  for (const storage::TableSize& table : tables)
+    out.sample({{"table", table.name}}, static_cast<double>(table.bytes));
 }
 
 }  // namespace

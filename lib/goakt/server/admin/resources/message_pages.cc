@@ -89,7 +89,9 @@ Result<MessagePage> read_message_page(storage::Connection& database, const Messa
     if (rows.size() == query.limit || (!rows.empty() && rows.back().ends_scan)) {
       const storage::MessageRow& last = rows.back();
       // A scan for sent messages can end at a reminder.
-      const MessagePlace end = query.only_reminders ? place_of_message(last) : MessagePlace{last.id, {}, last.message.number};
+      const MessagePlace end = query.only_reminders
+                                   ? place_of_message(last)
+                                   : MessagePlace{last.id, {}, last.message.number};
       if (!page.last || end < *page.last) page.last = end;
     }
     for (storage::MessageRow& row : rows) {

@@ -123,9 +123,9 @@ Prepared reset_projection(const Request& request, const StateStore& store) {
     if (!reset && reset.error().code() != is_empty.code()) return problem(reset.error());
     return show_projection(store, read_projection(store, id), Role::operate);
   };
-  return PlannedChange{"projection.reset", name,
-                       "would erase the state of " + name + ", and replay the feed from its oldest event",
-                       run};
+  return PlannedChange{
+      "projection.reset", name,
+      "would erase the state of " + name + ", and replay the feed from its oldest event", run};
 }
 
 Prepared drop_projection(const Request& request, const StateStore& store) {
@@ -170,8 +170,7 @@ Prepared skip_in_projection(const Request& request, const StateStore& store) {
   if (!status) return problem(status.error());
   const std::string name(status->kind());
   const auto elsewhere =
-      ProblemDetails(Problem::wrong_state,
-                     name + " has not stopped at event " + cursor->text())
+      ProblemDetails(Problem::wrong_state, name + " has not stopped at event " + cursor->text())
           .with_hint("goaktctl projection list");
   // Without a cursor, the position is unreadable, and only a reset helps.
   if (!status->failure() || !status->position->after || status->next() != cursor->position)

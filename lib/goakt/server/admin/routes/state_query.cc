@@ -29,7 +29,8 @@ OrProblem<void> check_query_parameter_names(const Request& request) {
 }
 
 // Counts a bounded number of grains, and says where to continue.
-HandlerResult count_some_states(const operations::LocalNode& node, std::string_view kind, Query query) {
+HandlerResult count_some_states(const operations::LocalNode& node, std::string_view kind,
+                                Query query) {
   constexpr std::int64_t kMaxCounted = 10'000;
   query.limit(Query::kMaxLimit);
   std::int64_t count = 0;
@@ -65,8 +66,7 @@ HandlerResult query_states(const Request& request, const operations::LocalNode& 
   if (!parameters) return problem(parameters.error());
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return problem(too_many_waits());
-  if (parameters->counts)
-    return count_some_states(node, kind, parameters->query);
+  if (parameters->counts) return count_some_states(node, kind, parameters->query);
 
   const std::string id_prefix = stored_id(node, std::string(kind) + "/");
   const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {

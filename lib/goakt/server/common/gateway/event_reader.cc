@@ -148,7 +148,8 @@ std::string PrintedPage::json() const {
          (has_more ? "true" : "false") + "}\n";
 }
 
-std::vector<OrProblem<storage::EventPage>> EventReader::read(std::span<const storage::EventQuery> queries) {
+std::vector<OrProblem<storage::EventPage>> EventReader::read(
+    std::span<const storage::EventQuery> queries) {
   using Page = OrProblem<storage::EventPage>;
   if (!store_) {
     auto opened = StateStore::of(node_, types_);

@@ -55,12 +55,13 @@ class EventReader {
               const net::Loop& loop)
       : node_(node), types_(types), loop_(loop) {}
 
-  // Returns the pages of the first queries, at least one, as storage::read_event_pages() does. If the
-  // database fails, only the first query gets the problem. Blocks.
+  // Returns the pages of the first queries, at least one, as storage::read_event_pages() does. If
+  // the database fails, only the first query gets the problem. Blocks.
   std::vector<OrProblem<storage::EventPage>> read(std::span<const storage::EventQuery> queries);
 
-  // Does not wait for a newer member that has to print an event: `done` is then called later, on the
-  // loop. The page ends with the event whose JSON exceeds 1 MiB together with that of the earlier ones.
+  // Does not wait for a newer member that has to print an event: `done` is then called later, on
+  // the loop. The page ends with the event whose JSON exceeds 1 MiB together with that of the
+  // earlier ones.
   void print(const storage::EventQuery& query, storage::EventPage rows, Done done);
 
  private:

@@ -85,7 +85,8 @@ class Feed::Reader {
       for (ReadQueue::Read& read : reads) read.done(problem(health.error()));
       return reads.size();
     }
-    const bool is_short_of_memory = of != ReadQueue::Class::page &&
+    const bool is_short_of_memory =
+        of != ReadQueue::Class::page &&
         at_limit(Limit::unsent_events, unsent_.used() >= unsent_.capacity());
     std::vector<storage::EventQuery> queries;
     for (const ReadQueue::Read& read : reads) {
@@ -161,8 +162,7 @@ class Feed::Reader {
   // A read has succeeded, so the node has a client of the database.
   Followers& followers() {
     if (!followers_)
-      followers_.emplace(thread_, queue_, *state_client(feed_.node_.system()),
-                         unsent_);
+      followers_.emplace(thread_, queue_, *state_client(feed_.node_.system()), unsent_);
     return *followers_;
   }
 

@@ -39,8 +39,7 @@ class Followers {
   // The next query of a follower. It has a cursor.
   using Place = storage::EventQuery;
 
-  Followers(const net::Loop& loop, ReadQueue& queue, storage::Client& client,
-            Quota& unsent);
+  Followers(const net::Loop& loop, ReadQueue& queue, storage::Client& client, Quota& unsent);
 
   void add(const Place& place, LiveBody body, EventFilter filter);
 

@@ -15,9 +15,9 @@
 
 namespace goakt::server {
 
-// Runs blocking reads of events in batches, on a loop that has a thread of its own. Their classes take turns,
-// and the other tasks of the loop run between the rounds. Call it on the loop, which must stop
-// before the queue is destroyed.
+// Runs blocking reads of events in batches, on a loop that has a thread of its own. Their classes
+// take turns, and the other tasks of the loop run between the rounds. Call it on the loop, which
+// must stop before the queue is destroyed.
 class ReadQueue {
  public:
   enum class Class : std::uint8_t {

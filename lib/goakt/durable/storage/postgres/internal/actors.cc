@@ -19,13 +19,16 @@ class EffectFields {
     using Op = Effect::Op;
     const Parameter key = text(effect.key), number = bigint(effect.number);
     Record record;
-    const auto with_body = [&]() -> Record& { return record.add(key).add_bytes(Type::bytea, effect.body); };
+    const auto with_body = [&]() -> Record& {
+      return record.add(key).add_bytes(Type::bytea, effect.body);
+    };
     switch (effect.op) {
       case Op::done:
         return handled_.add(record.add(number).add_null(Type::text).add(boolean(false)).finish());
       case Op::fail:
       case Op::give_up:
-        return handled_.add(record.add(number).add(key).add(boolean(effect.op == Op::give_up)).finish());
+        return handled_.add(
+            record.add(number).add(key).add(boolean(effect.op == Op::give_up)).finish());
       case Op::forget:
         return cancelled_.add(key);
       case Op::remind:
@@ -133,8 +136,10 @@ Result<std::vector<Loaded>> ServerConnection::load(std::span<const std::string_v
   GOAKT_CHECK(check_rows(tokens, ids.size()));
   std::vector<Loaded> loaded;
   for (int i = 0; i < tokens.rows(); ++i)
-    loaded.push_back({.token = tokens.uuid(i, 0), .now = tokens.time(i, 1),
-                      .is_locked = tokens.is_null(i, 0), .is_deferred = true});
+    loaded.push_back({.token = tokens.uuid(i, 0),
+                      .now = tokens.time(i, 1),
+                      .is_locked = tokens.is_null(i, 0),
+                      .is_deferred = true});
   std::size_t begun = 0;
   for (int i = 0; i < rows->rows(); ++i) {
     if (rows->bytes(i, 0) == "state") ++begun;
@@ -166,12 +171,14 @@ Result<std::vector<Saved>> ServerConnection::save(std::span<const Save* const> s
 Result<std::vector<Verified>> ServerConnection::verify(std::span<const Verify* const> verifies) {
   Array checks(Type::inferred);
   for (const Verify* request : verifies)
-    checks.add(fields_of_activation(*request).add(row_limit(request->limit))
-                   .add(row_limit(request->only_reminders ? 0 : request->limit)).finish());
+    checks.add(fields_of_activation(*request)
+                   .add(row_limit(request->limit))
+                   .add(row_limit(request->only_reminders ? 0 : request->limit))
+                   .finish());
   // It may be cancelled although it records losses, because its retry would record them again.
-  GOAKT_TRY(const Table rows,
-            execute_read("SELECT * FROM {schema}.verify($1, $2, $3, $4)", std::move(checks).finish(),
-                         row_limit(kMaxFetchedBytes), row_limit(kMaxResponseBytes)));
+  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.verify($1, $2, $3, $4)",
+                                           std::move(checks).finish(), row_limit(kMaxFetchedBytes),
+                                           row_limit(kMaxResponseBytes)));
   constexpr int kVerdict = 5, kTime = 6;
   std::vector<Verified> results;
   std::vector<DueMessage> due;

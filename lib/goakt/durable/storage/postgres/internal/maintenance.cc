@@ -14,22 +14,22 @@ Result<StoreStatus> ServerConnection::status() {
                      .messages = row.number(0, 3),
                      .reminders = row.number(0, 4),
                      .last_event = row.number(0, 5),
-                     .keys = row.number(0, 6), .is_estimate = row.number(0, 7) != 0};
+                     .keys = row.number(0, 6),
+                     .is_estimate = row.number(0, 7) != 0};
 }
 
 Result<std::vector<ActorRow>> ServerConnection::list_actors(std::string_view prefix,
                                                             std::string_view after,
                                                             std::size_t limit) {
   GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.list_actors($1, $2, $3, $4)",
-                                      text(prefix), text(after), row_limit(limit)));
+                                           text(prefix), text(after), row_limit(limit)));
   std::vector<ActorRow> actors;
   for (int i = 0; i < rows.rows(); ++i) actors.push_back(actor_of(rows, i));
   return actors;
 }
 
 Result<std::optional<ActorRow>> ServerConnection::get_actor(std::string_view id) {
-  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.get_actor($1, $2)",
-                                      text(id)));
+  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.get_actor($1, $2)", text(id)));
   if (rows.rows() == 0) return std::nullopt;
   return actor_of(rows, 0);
 }
@@ -38,24 +38,31 @@ Result<Vitals> ServerConnection::vitals() {
   Vitals vitals;
   GOAKT_TRY(const Table sizes, execute_read("SELECT * FROM {schema}.table_sizes($1)"));
   for (int i = 0; i < sizes.rows(); ++i)
-    vitals.tables.push_back({std::string(sizes.bytes(i, 0)), sizes.number(i, 1), sizes.number(i, 2)});
+    vitals.tables.push_back(
+        {std::string(sizes.bytes(i, 0)), sizes.number(i, 1), sizes.number(i, 2)});
   GOAKT_TRY(const Table oldest, execute_read("SELECT * FROM {schema}.oldest_snapshot($1)"));
   if (oldest.rows() != 0)
-    vitals.oldest_snapshot = Snapshot{std::string(oldest.bytes(0, 0)), oldest.number(0, 1), oldest.number(0, 2)};
+    vitals.oldest_snapshot =
+        Snapshot{std::string(oldest.bytes(0, 0)), oldest.number(0, 1), oldest.number(0, 2)};
   return vitals;
 }
 
-Result<ErasedReplies> ServerConnection::erase_replies(std::string_view id, std::string_view after, std::size_t limit) {
-  GOAKT_TRY(const Table row, execute("SELECT * FROM {schema}.erase_replies($1, $2, $3, $4)", text(id), text(after), row_limit(limit)));
+Result<ErasedReplies> ServerConnection::erase_replies(std::string_view id, std::string_view after,
+                                                      std::size_t limit) {
+  GOAKT_TRY(const Table row, execute("SELECT * FROM {schema}.erase_replies($1, $2, $3, $4)",
+                                     text(id), text(after), row_limit(limit)));
   GOAKT_CHECK(check_rows(row, 1));
   return ErasedReplies{row.number(0, 0), row.text(0, 1)};
 }
 
-Result<std::vector<EmptyRow>> ServerConnection::list_empty_rows(std::string_view after, std::size_t limit) {
-  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.list_empty_rows($1, $2, $3)", text(after), row_limit(limit)));
+Result<std::vector<EmptyRow>> ServerConnection::list_empty_rows(std::string_view after,
+                                                                std::size_t limit) {
+  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.list_empty_rows($1, $2, $3)",
+                                           text(after), row_limit(limit)));
   std::vector<EmptyRow> found;
   for (int i = 0; i < rows.rows(); ++i)
-    found.push_back({rows.text(i, 0), rows.uuid(i, 1), rows.number(i, 2), rows.number(i, 3), std::chrono::seconds(rows.number(i, 4))});
+    found.push_back({rows.text(i, 0), rows.uuid(i, 1), rows.number(i, 2), rows.number(i, 3),
+                     std::chrono::seconds(rows.number(i, 4))});
   return found;
 }
 

@@ -21,8 +21,9 @@ void Events::add(std::string_view id, const Effect& effect, std::int64_t now) {
 }
 
 EventCursor Events::cursor_before(const EventRange& range) {
-  const auto stored = first_cursor(range.id.empty() ? db_.query("events.feed_cursor", range.after)
-                       : db_.query("events.history_cursor", range.id, range.after));
+  const auto stored =
+      first_cursor(range.id.empty() ? db_.query("events.feed_cursor", range.after)
+                                    : db_.query("events.history_cursor", range.id, range.after));
   if (stored) return *stored;
   return first_cursor(db_.query("events.horizon_of", range.id)).value_or(EventCursor());
 }
@@ -30,7 +31,8 @@ EventCursor Events::cursor_before(const EventRange& range) {
 EventRows Events::list(const EventRange& range) {
   EventRows found{cursor_before(range)};
   const std::int64_t limit = row_limit(range.limit), omits = range.omits_bodies;
-  auto row = range.id.empty() ? db_.query("events.read_feed", omits, range.after, limit)
+  auto row = range.id.empty()
+                 ? db_.query("events.read_feed", omits, range.after, limit)
                  : db_.query("events.read_history", omits, range.id, range.after, limit);
   for (std::size_t bytes = 0; bytes < kMaxFetchedBytes && row.next();
        bytes += found.rows.back().event.bytes.size())

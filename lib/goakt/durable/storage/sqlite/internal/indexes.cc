@@ -16,9 +16,7 @@ namespace {
 std::vector<std::string> stamps_of(Database& db, const std::string& kind) {
   std::vector<std::string> stamps;
   for (std::string least;; least = stamps.back() + '\1') {
-    auto row = db.query(
-        "indexes.next_stamp",
-        kind, least);
+    auto row = db.query("indexes.next_stamp", kind, least);
     if (!row.next()) return stamps;
     stamps.push_back(row.bytes(0));
   }
@@ -59,9 +57,8 @@ class Search {
     Sparsest best;
     std::string furthest;
     for (const IndexEntry& entry : query_.equal) {
-      auto row = db_.query(
-          "queries.id_at_offset",
-          query_.kind, entry.field, Blob{entry.value}, after, count);
+      auto row = db_.query("queries.id_at_offset", query_.kind, entry.field, Blob{entry.value},
+                           after, count);
       if (!row.next()) return {&entry, true};
       if (std::string id = row.bytes(0); id > furthest) {
         furthest = std::move(id);
@@ -72,15 +69,13 @@ class Search {
   }
 
   void walk_kind() {
-    auto row = db_.query("queries.actors_between",
-                         lower_.id, upper_.id);
+    auto row = db_.query("queries.actors_between", lower_.id, upper_.id);
     while (goes_on() && row.next()) consider({{}, row.bytes(0)}, nullptr);
   }
 
   void walk_equality(const IndexEntry& equality) {
-    auto row = db_.query(
-        "queries.actors_with",
-        query_.kind, equality.field, Blob{equality.value}, lower_.id);
+    auto row = db_.query("queries.actors_with", query_.kind, equality.field, Blob{equality.value},
+                         lower_.id);
     while (goes_on() && row.next()) consider({{}, row.bytes(0)}, &equality);
   }
 
@@ -88,10 +83,8 @@ class Search {
   void walk_range() {
     const IndexPosition lower = lower_, upper = upper_;
     auto row = db_.query(
-        range_.is_descending
-            ? "queries.range_descending"
-            : "queries.range_ascending",
-        query_.kind, range_.field, Blob{lower.value}, lower.id, Blob{upper.value}, upper.id);
+        range_.is_descending ? "queries.range_descending" : "queries.range_ascending", query_.kind,
+        range_.field, Blob{lower.value}, lower.id, Blob{upper.value}, upper.id);
     for (std::int64_t steps = kFirstQuerySteps; goes_on(); steps *= 4) {
       if (const Sparsest equality = sparsest({}, steps); equality.is_short)
         return sort_equality(*equality.entry);
@@ -106,10 +99,9 @@ class Search {
 
   void sort_equality(const IndexEntry& equality) {
     std::vector<IndexPosition> positions;
-    auto row = db_.query(
-        "queries.positions_of_actors_with",
-        query_.kind, equality.field, Blob{equality.value}, range_.field, Blob{lower_.value},
-        Blob{upper_.value});
+    auto row =
+        db_.query("queries.positions_of_actors_with", query_.kind, equality.field,
+                  Blob{equality.value}, range_.field, Blob{lower_.value}, Blob{upper_.value});
     while (goes_on() && row.next())
       if (IndexPosition at{row.bytes(0), row.bytes(1)}; lower_ < at && at < upper_)
         positions.push_back(std::move(at));
@@ -135,16 +127,13 @@ class Search {
   }
 
   bool has_entry(const std::string& id, const IndexEntry& entry) {
-    return db_.number("queries.has_entry", id,
-                      entry.field, Blob{entry.value}) != 0;
+    return db_.number("queries.has_entry", id, entry.field, Blob{entry.value}) != 0;
   }
 
   bool has_earlier_value(const IndexPosition& at) {
     const std::string from = range_.is_descending ? at.value + '\0' : range_.from;
-    return db_.number(
-               "queries.has_value_between",
-               at.id, range_.field, Blob{from},
-               Blob{range_.is_descending ? range_.to : at.value}) != 0;
+    return db_.number("queries.has_value_between", at.id, range_.field, Blob{from},
+                      Blob{range_.is_descending ? range_.to : at.value}) != 0;
   }
 
   void read_state(IndexRow& found) {
@@ -176,23 +165,20 @@ class Search {
 
 void write_entries(Database& db, std::string_view id, const std::vector<IndexEntry>& entries) {
   std::vector<IndexEntry> stored;
-  for (auto row = db.query(
-           "indexes.entries_of", id);
-       row.next();)
+  for (auto row = db.query("indexes.entries_of", id); row.next();)
     stored.push_back({row.bytes(0), row.bytes(1)});
   for (const IndexEntry& entry : stored)
     if (!std::ranges::binary_search(entries, entry))
-      db.run("indexes.delete_entry", id, entry.field,
-             Blob{entry.value});
+      db.run("indexes.delete_entry", id, entry.field, Blob{entry.value});
   for (const IndexEntry& entry : entries)
     if (!std::ranges::binary_search(stored, entry))
-      db.run("indexes.insert_entry", id,
-             entry.field, Blob{entry.value}, id.substr(0, id.find('/')));
+      db.run("indexes.insert_entry", id, entry.field, Blob{entry.value},
+             id.substr(0, id.find('/')));
 }
 
 bool reindex_row(Database& db, const Reindex& row) {
-  if (db.run("indexes.restamp",
-             row.indexed.stamp, row.indexed.digest(), row.id, row.created, row.version) == 0)
+  if (db.run("indexes.restamp", row.indexed.stamp, row.indexed.digest(), row.id, row.created,
+             row.version) == 0)
     return false;
   write_entries(db, row.id, row.indexed.entries);
   return true;
@@ -202,9 +188,8 @@ std::vector<StaleRow> stale_rows(Database& db, const StaleQuery& query) {
   std::vector<std::string> ids;
   for (const std::string& stamp : stamps_of(db, query.kind)) {
     if (!query.selects(stamp)) continue;
-    auto row = db.query(
-        "indexes.ids_with_stamp",
-        query.kind, stamp, query.after, row_limit(query.limit));
+    auto row =
+        db.query("indexes.ids_with_stamp", query.kind, stamp, query.after, row_limit(query.limit));
     while (row.next()) ids.push_back(row.bytes(0));
   }
   std::ranges::sort(ids);

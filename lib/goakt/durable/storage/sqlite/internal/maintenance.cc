@@ -29,7 +29,8 @@ TreeSize measure_tree(Database& db, std::string_view name) {
     const std::string type = page.bytes(0);
     if (type != "overflow") {
       if (pages >= kMaxPages && covered > 0)
-        return {std::llround(static_cast<double>(seen.entries) / covered), std::llround(static_cast<double>(seen.bytes) / covered), true};
+        return {std::llround(static_cast<double>(seen.entries) / covered),
+                std::llround(static_cast<double>(seen.bytes) / covered), true};
       shares.resize(static_cast<std::size_t>(page.number(1)));
       if (type == "leaf")
         covered += shares.back();
@@ -47,7 +48,8 @@ TreeSize measure_tree(Database& db, std::string_view name) {
 // Each number is that of the entries of an index, which has fewer pages than its table.
 StoreStatus Maintenance::status(Uuid store) {
   StoreStatus status{.store = store, .version = "SQLite "};
-  if (auto row = db_.query("maintenance.library_version"); row.next()) status.version += row.bytes(0);
+  if (auto row = db_.query("maintenance.library_version"); row.next())
+    status.version += row.bytes(0);
   const auto count = [&](std::string_view index) {
     const TreeSize size = measure_tree(db_, index);
     status.is_estimate |= size.is_estimate;
@@ -75,11 +77,13 @@ Vitals Maintenance::vitals() {
   return vitals;
 }
 
-std::vector<ActorRow> Maintenance::list_actors(std::string_view prefix, std::string_view after, std::size_t limit) {
+std::vector<ActorRow> Maintenance::list_actors(std::string_view prefix, std::string_view after,
+                                               std::size_t limit) {
   std::vector<ActorRow> rows;
   auto row = db_.query("maintenance.list_actors", std::max(prefix, after), after, row_limit(limit));
   while (row.next() && row.bytes(0).starts_with(prefix))
-    rows.push_back({row.bytes(0), row.number(1), static_cast<std::size_t>(row.number(2)), {row.bytes(3), {}}});
+    rows.push_back(
+        {row.bytes(0), row.number(1), static_cast<std::size_t>(row.number(2)), {row.bytes(3), {}}});
   return rows;
 }
 
@@ -94,13 +98,16 @@ std::vector<EmptyRow> Maintenance::list_empty_rows(std::string_view after, std::
   const WallTime now = SystemClock::instance().wall();
   std::vector<EmptyRow> rows;
   for (auto row = db_.query("maintenance.list_empty_rows", after, row_limit(limit)); row.next();)
-    rows.push_back({row.bytes(0), Uuid::parse(row.bytes(1)).value_or(Uuid()), row.number(2), row.number(3), now - WallTime(Duration(row.number(3)))});
+    rows.push_back({row.bytes(0), Uuid::parse(row.bytes(1)).value_or(Uuid()), row.number(2),
+                    row.number(3), now - WallTime(Duration(row.number(3)))});
   return rows;
 }
 
-ErasedReplies Maintenance::erase_replies(std::string_view id, std::string_view after, std::size_t limit) {
+ErasedReplies Maintenance::erase_replies(std::string_view id, std::string_view after,
+                                         std::size_t limit) {
   ErasedReplies erased{db_.run("maintenance.erase_replies", id, after, row_limit(limit))};
-  if (auto row = db_.query("maintenance.last_key_of_page", id, after, row_limit(limit)); row.next()) erased.last_key = row.bytes(0);
+  if (auto row = db_.query("maintenance.last_key_of_page", id, after, row_limit(limit)); row.next())
+    erased.last_key = row.bytes(0);
   return erased;
 }
 

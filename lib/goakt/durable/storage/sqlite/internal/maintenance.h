@@ -18,7 +18,8 @@ class Maintenance {
 
   StoreStatus status(Uuid store);
   Vitals vitals();
-  std::vector<ActorRow> list_actors(std::string_view prefix, std::string_view after, std::size_t limit);
+  std::vector<ActorRow> list_actors(std::string_view prefix, std::string_view after,
+                                    std::size_t limit);
   std::optional<ActorRow> get_actor(std::string_view id);
   std::vector<EmptyRow> list_empty_rows(std::string_view after, std::size_t limit);
   ErasedReplies erase_replies(std::string_view id, std::string_view after, std::size_t limit);

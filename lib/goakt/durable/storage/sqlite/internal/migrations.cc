@@ -24,9 +24,11 @@ Meta read_meta(Database& db, const SqlSchema& schema, Uuid store, std::string_vi
     meta = {Uuid::parse(row.bytes(0)).value_or(Uuid()), row.number(1)};
   if (meta.store.is_none())
     db.refuse("the table meta has no store id");
-  else if (meta.schema_version < 1 || (meta.schema_version > schema.version && db.number("meta.oldest_version") > schema.version))
+  else if (meta.schema_version < 1 || (meta.schema_version > schema.version &&
+                                       db.number("meta.oldest_version") > schema.version))
     db.refuse("the store has schema version " + std::to_string(meta.schema_version) +
-              ", which nodes of schema version " + std::to_string(schema.version) + " cannot use; upgrade this node");
+              ", which nodes of schema version " + std::to_string(schema.version) +
+              " cannot use; upgrade this node");
   else if (!store.is_none() && meta.store != store)
     db.refuse("the store has the id " + meta.store.to_string() + " instead of " +
               store.to_string());
