@@ -14,6 +14,13 @@ namespace goaktctl {
 
 namespace {
 
+// The problem of an item is a sentence or, as for an operation, a problem document.
+std::string problem_note(const Json& item) {
+  const Json* const problem = item.find("problem");
+  if (problem == nullptr || !problem->is_object()) return item.text("problem");
+  return item.text("id") + ": " + problem->text("detail", problem->text("title"));
+}
+
 constexpr std::int64_t kMaxTableRows = 10'000;
 constexpr std::int64_t kMaxWatchedRows = 1'000;
 
@@ -55,8 +62,8 @@ class PageFetcher {
     // Objects in JSON have the problem themselves.
     if (session_.out().is_table())
       for (const Json& item : items)
-        if (const std::string problem = item.text("problem"); !problem.empty())
-          add_line(notes_, printable(problem));
+        if (const std::string note = problem_note(item); !note.empty())
+          add_line(notes_, printable(note));
     count_ += static_cast<std::int64_t>(items.size());
     return items;
   }

@@ -435,10 +435,9 @@ TEST_CASE("PostgreSQL: a role that may not create or migrate a store learns what
   PostgresStore store;
   const std::string role = store.name;
   store.sql("CREATE USER " + role + " PASSWORD 'x'");
-  const auto db =
-      open_postgres([url = store.url(PostgresStore::endpoint(), role + ":x")] { return url; },
-                    kPatient)
-          ->connect("shop");
+  const auto engine = open_postgres(
+      [url = store.url(PostgresStore::endpoint(), role + ":x")] { return url; }, kPatient);
+  const auto db = engine->connect("shop");
   check_error(db->store_id(), ErrorCode::state_unavailable, "grant it CREATE on the database");
 
   fill_as_1_2(store);
@@ -447,6 +446,7 @@ TEST_CASE("PostgreSQL: a role that may not create or migrate a store learns what
                             "; GRANT ALL ON ALL SEQUENCES IN SCHEMA goakt TO " + role;
   store.sql(grant);
   check_error(db->store_id(), ErrorCode::state_unavailable, "the role " + role + " cannot migrate");
+  check_error(engine->check("shop"), ErrorCode::state_unavailable, "cannot migrate");
   value_of(store.connect()->store_id());
   store.sql(grant);
   check_migrated(*db);

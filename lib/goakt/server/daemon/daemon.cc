@@ -234,6 +234,10 @@ std::optional<int> start_actors(const Running& running,
   std::atomic<bool> done = false;
   BlockingPool starter("goakt-lifecycle", 1);
   starter.submit([&] {
+    await_store_migration(running.node, actors, [&](const std::string& progress) {
+      running.log.logger.info("the start waits for the store", {{"reason", progress}});
+      running.manager.starting("waiting for the migration of the store", std::chrono::minutes(5));
+    });
     started = start_initial_actors(running.node, actors, running.log.logger);
     done.store(true, std::memory_order_release);
     running.signals.wake();

@@ -1,9 +1,13 @@
 #include "goakt/server/daemon/initial_actors.h"
 
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/actors.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/durable/storage/migration/migrator.h"
+#include "goakt/durable/storage/storage_client.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/application.h"
 #include "goakt/server/admin/resources/spawn_body.h"
@@ -149,6 +153,21 @@ InitialActors read_initial_actors(const config::Settings& settings, const Kinds&
     actors.requests.push_back(std::move(actor));
   }
   return actors;
+}
+
+void await_store_migration(node::Node& node, const std::vector<SpawnRequest>& actors,
+                           const std::function<void(const std::string&)>& on_progress) {
+  const storage::Client* const client = state_client(node.system());
+  if (client == nullptr || !client->options().engine) return;
+  if (actors.empty() &&
+      std::ranges::count(node.local().kinds().hooks, HookTime::start, &Hook::time) == 0)
+    return;
+  const auto database = client->connect(node.system().name());
+  for (PollLoop poll(std::chrono::milliseconds(200)); node.system().is_running(); poll.pause()) {
+    const auto store = database->store_id();
+    if (store || !storage::Migrator::is_progress(store.error())) return;
+    on_progress(store.error().message());
+  }
 }
 
 Status start_initial_actors(node::Node& node, const std::vector<SpawnRequest>& actors,

@@ -7,6 +7,8 @@
 #include "goakt/node/node.h"
 #include "goakt/plugin/kinds.h"
 
+#include <functional>
+#include <string>
 #include <vector>
 
 // The actors that start with the node: those of the plugins' start hooks, and those of the setting
@@ -20,6 +22,12 @@ struct InitialActors {
 
 // Reads the setting `actors`.
 InitialActors read_initial_actors(const config::Settings& settings, const Kinds& kinds);
+
+// Waits while the store is being migrated, if there are start hooks or `actors`. These may need a
+// durable grain, and their failure would end the node and its migration at each start. Returns
+// early if the node stops.
+void await_store_migration(node::Node& node, const std::vector<operations::SpawnRequest>& actors,
+                           const std::function<void(const std::string&)>& on_progress);
 
 // Runs the start hooks, then spawns `actors` in order, or activates those that are grains. In a
 // cluster, all nodes may have the same list: an actor that another node runs, or that requires a

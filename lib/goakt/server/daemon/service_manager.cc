@@ -28,6 +28,11 @@ ServiceManager::~ServiceManager() {
   if (socket_ >= 0) ::close(socket_);
 }
 
+void ServiceManager::starting(const std::string& status,
+                              std::chrono::milliseconds more_time) const {
+  send("STATUS=" + status + "\nEXTEND_TIMEOUT_USEC=" + std::to_string(more_time.count() * 1000));
+}
+
 void ServiceManager::ready(const std::string& status) const {
   send("READY=1\nSTATUS=" + status);
 }

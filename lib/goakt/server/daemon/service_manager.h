@@ -15,6 +15,8 @@ class ServiceManager {
   ServiceManager(const ServiceManager&) = delete;
   ServiceManager& operator=(const ServiceManager&) = delete;
 
+  // Extends the service manager's timeout for the start to `more_time` from now.
+  void starting(const std::string& status, std::chrono::milliseconds more_time) const;
   void ready(const std::string& status) const;
   void reloading() const;
   // Call it repeatedly during the shutdown. Extends the service manager's timeout to `more_time`

@@ -36,6 +36,11 @@ class Migrator {
   // with the reason of its failure or, at the deadline, with its progress.
   Status await(Migration migration, TimePoint deadline);
 
+  // Returns true if a request has failed because this node or another one is migrating the store.
+  static bool is_progress(const Error& error) {
+    return error.message().find("the store is being migrated") != std::string::npos;
+  }
+
   // -- For the running migration
 
   // Passes each script that a store of that version needs to `run`, until one fails.

@@ -1,5 +1,6 @@
 #include "goakt/durable/storage/sqlite/sqlite.h"
 
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
@@ -364,8 +365,11 @@ class FileConnection final : public Connection {
 
   Result<ErasedReplies> erase_replies(std::string_view id, std::string_view after,
                                       std::size_t limit) override {
-    return write<ErasedReplies>(
+    auto erased = write<ErasedReplies>(
         [&](Database& db) { return Maintenance(db).erase_replies(id, after, limit); });
+    // The last page ends the erasure of a grain.
+    if (erased && erased->last_key.empty()) GOAKT_CHECK(empty_log());
+    return erased;
   }
 
   Result<std::vector<EmptyRow>> list_empty_rows(std::string_view after,
@@ -416,6 +420,26 @@ class FileConnection final : public Connection {
     T result = body(*db_);
     GOAKT_CHECK(db_->finish());
     return result;
+  }
+
+  // Removes the earlier versions of all pages from the file and its write-ahead log. A checkpoint
+  // holds up the writers while it waits for a reader, so each attempt is short.
+  Status empty_log() {
+    constexpr std::chrono::milliseconds kAttempt(100);
+    const TimePoint deadline = deadline_of(store_->options);
+    PollLoop attempts(kAttempt, store_->options.timeout);
+    do {
+      WriterQueue::Place place(store_->writers);
+      if (!place.wait_for_turn(deadline)) break;
+      db_->set_deadline(SystemClock::instance().now() + kAttempt);
+      const bool is_busy = db_->number("PRAGMA wal_checkpoint(TRUNCATE)") != 0;
+      GOAKT_CHECK(db_->finish());
+      if (!is_busy) return {};
+    } while (attempts.pause());
+    return fail(ErrorCode::state_unavailable,
+                store_->path +
+                    ": the erased rows remain in the file while another connection, such as that "
+                    "of a backup, uses them");
   }
 
   // Begins a transaction on a store that is migrated and claimed.

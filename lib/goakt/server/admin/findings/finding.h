@@ -101,7 +101,7 @@ constexpr std::string_view severity_word(Severity severity) {
   X(rule_conflict, "rule-conflict", warning,                                                       \
     "set or remove the rule again with goaktctl placement")                                        \
   X(misplaced, "misplaced", warning,                                                               \
-    "restore the preferred node or change the rule, then run goaktctl placement rebalance")        \
+    "drain a cordoned node; else restore the preferred node or change the rule, and rebalance")    \
   X(waiting, "waiting", critical,                                                                  \
     "remove the reason, for example by adding a node with the kind and role; the leader retries")  \
   X(partitions, "partitions", critical,                                                            \

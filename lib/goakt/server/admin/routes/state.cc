@@ -3,6 +3,7 @@
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
 #include "goakt/durable/storage/repair.h"
+#include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/storage/write_check.h"
 #include "goakt/durable/transactions/pruning.h"
@@ -24,6 +25,7 @@
 #include "goakt/server/common/gateway/state_store.h"
 #include "goakt/server/common/query.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <functional>
 #include <memory>
@@ -187,6 +189,16 @@ OrProblem<void> check_not_reserved_row(const std::string& id) {
   return {};
 }
 
+// A projection that loses its position replays the feed. Only a reset checks that this is complete.
+OrProblem<void> check_removable_state(const StateStore& store, const std::string& id) {
+  const auto projections = storage::all_projections(*store.database, {});
+  if (!projections) return read_problem(projections.error());
+  if (std::ranges::count(*projections, id) != 0)
+    return problem(Problem::invalid_argument, id + " is a projection",
+                   "use goaktctl projection reset, or goaktctl projection drop");
+  return check_not_reserved_row(id);
+}
+
 HandlerResult list_states(const Request& request, const StateStore& store) {
   const auto page = IdPage::of(request);
   if (!page) return problem(page.error());
@@ -269,7 +281,8 @@ Prepared replace_state(const Request& request, const StateStore& store) {
 
 Prepared remove_state(const Request& request, const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
-  if (const auto allowed = check_not_reserved_row(id); !allowed) return problem(allowed.error());
+  if (const auto allowed = check_removable_state(store, id); !allowed)
+    return problem(allowed.error());
   // A client of release 2.0 must not believe that the events are gone.
   if (query_flag(request, "events"))
     return problem(Problem::invalid_argument, "this route does not delete events",
@@ -300,13 +313,19 @@ Status erase_in_steps(const StateStore& store, const std::string& id,
                             {"replies", erased.replies}});
   // An active grain has its state in memory until it notices the fence.
   wake_durable(store.node.system(), id);
+  // Whoever has mistyped the id must not believe that the data is gone.
+  if (erasure.is_done() && erased.total() == 0)
+    return fail(
+        ErrorCode::actor_not_found,
+        "nothing is stored for \"" + id + "\"; the id is wrong, or the grain was erased before");
   return outcome;
 }
 
 Prepared erase_grain(operations::Operations& operations, const Request& request,
                      const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
-  if (const auto allowed = check_not_reserved_row(id); !allowed) return problem(allowed.error());
+  if (const auto allowed = check_removable_state(store, id); !allowed)
+    return problem(allowed.error());
   if (const Status valid = GrainId(id).validate(); !valid)
     return problem(Problem::invalid_argument, valid.error().message());
   return plan_store_operation(

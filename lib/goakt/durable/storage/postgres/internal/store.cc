@@ -104,6 +104,8 @@ Status Store::prepare(Session& session, const Target& server, std::string_view s
   };
   GOAKT_CHECK(is_expected(id()));
   found_version_ = meta.schema_version;
+  if (purpose == Purpose::check && meta.schema_version < migrator_.schema().version)
+    GOAKT_CHECK(execute(session, named_read("setup.check_right_to_migrate").sql, {}, deadline));
   if (meta.schema_version == 1 && purpose == Purpose::check) {
     // Only this schema version has another signature.
     const Parameter expected[] = {text(meta.store.to_string())};
@@ -123,7 +125,9 @@ Status Store::prepare(Session& session, const Target& server, std::string_view s
     GOAKT_CHECK(execute(session, "SELECT {schema}.claim_store($1, $2)", claim, deadline));
   }
   const Parameter own[] = {caller_of(meta.store, system, schema_version)};
-  GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1)", own, deadline));
+  const char* const admission =
+      schema_version < 6 ? "SELECT {schema}.guard($1)" : "SELECT {schema}.guard_session($1)";
+  GOAKT_CHECK(execute(session, admission, own, deadline));
   MutexLock lock(mutex_);
   if (id_.is_none()) id_ = meta.store;
   return is_expected(id_);

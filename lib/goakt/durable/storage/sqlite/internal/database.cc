@@ -68,6 +68,8 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, TimePo
   if (Rows mode = db->query("PRAGMA journal_mode = WAL"); mode.next() && mode.bytes(0) != "wal")
     db->refuse("the file system does not support a write-ahead log");
   db->run_script("PRAGMA synchronous = FULL; PRAGMA journal_size_limit = 67108864");
+  // Otherwise free space would keep the earlier states of a grain that is erased.
+  db->run_script("PRAGMA secure_delete = ON");
   // A container with a read-only root has no directory for temporary files.
   db->run_script("PRAGMA temp_store = MEMORY");
   if (db->has_failed()) return fail(ErrorCode::state_unavailable, db->error_->message());

@@ -50,6 +50,7 @@ DECLARE
   mark bookmark := nullif(kept, '')::bookmark;
 BEGIN
   IF (mark.history = current_history() AND now() - mark.begun BETWEEN '-1 minute' AND '10 minutes') IS NOT TRUE THEN
+    PERFORM check_event_sequence();  -- Behind a pooler, a session outlasts its server.
     mark := first_bookmark();
   END IF;
   mark.wake_ups := ARRAY(

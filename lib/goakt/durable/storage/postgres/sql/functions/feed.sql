@@ -4,6 +4,14 @@ BEGIN
   SELECT * INTO STRICT progress FROM feed_progress ORDER BY step DESC LIMIT 1;
 END $$ LANGUAGE plpgsql;
 
+-- Fails if new events would get serial numbers that the feed has passed, and so would never be published.
+CREATE FUNCTION check_event_sequence() RETURNS void STABLE AS $$ BEGIN
+  IF (current_feed_progress()).next_serial > coalesce(pg_sequence_last_value('events_serial_seq'), 0) + 1 THEN
+    RAISE object_not_in_prerequisite_state USING MESSAGE =
+      'the sequences of the store are behind its tables, as on a logical replica; advance them with setval()';
+  END IF;
+END $$ LANGUAGE plpgsql;
+
 -- Takes the right to change `feed`, `horizons` and the progress. Returns false if another transaction
 -- has it, or has made progress since `progress` was read.
 CREATE FUNCTION claim_feed(progress feed_progress) RETURNS bool AS $$

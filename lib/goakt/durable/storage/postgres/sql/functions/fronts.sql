@@ -29,6 +29,15 @@ $$ LANGUAGE sql;
 CREATE FUNCTION last_number_of_older_transactions() RETURNS bigint
   RETURN CASE WHEN pg_current_xact_id_if_assigned() IS NULL THEN pg_sequence_last_value('messages_number_seq') END;
 
+-- Returns true if the sequence was set back nevertheless, as by a switch to a logical replica.
+CREATE FUNCTION is_ahead_of(fronts queue_fronts, last_number bigint) RETURNS bool IMMUTABLE
+  RETURN greatest((fronts).sent - 1, (fronts).drawn) > last_number;
+
+-- Makes the scans of an actor's queues start at their beginnings, unless its row is locked.
+CREATE FUNCTION forget_fronts(actor text) RETURNS void AS $$ BEGIN
+  UPDATE actors SET fronts = NULL WHERE ctid = (SELECT ctid FROM actors WHERE id = actor FOR UPDATE SKIP LOCKED);
+END $$ LANGUAGE plpgsql;
+
 -- Returns the fronts after a save that has changed the queues, and has given no message a place before
 -- `earliest`. Since they cost a second update of the row, they advance only with every eighth save.
 -- They retreat at once, for a reminder in the past or after a step of the clock.
@@ -37,6 +46,10 @@ CREATE FUNCTION move_fronts(request actor_save, former queue_fronts, earliest ti
 DECLARE
   moved queue_fronts := former;
 BEGIN
+  IF is_ahead_of(former, drawn) THEN
+    PERFORM forget_fronts(request.id);
+    RETURN or_beginning(NULL);
+  END IF;
   IF request.version < former.version + 8 AND earliest >= former.due THEN RETURN former; END IF;
   moved.version := request.version;
   moved.wake_up := coalesce(last_removed_wake_up + 1, former.wake_up);

@@ -52,6 +52,12 @@ BEGIN
   RETURN true;
 END $$ LANGUAGE plpgsql;
 
+-- Each new session calls this, which adds the checks that are too expensive for each request.
+CREATE FUNCTION guard_session(caller text[]) RETURNS void STABLE AS $$ BEGIN
+  PERFORM guard(caller);
+  PERFORM check_event_sequence();
+END $$ LANGUAGE plpgsql;
+
 -- Refuses the nodes of schema version 1, which call this for each new connection.
 CREATE FUNCTION guard(expected_store uuid) RETURNS bool STABLE AS $$
   SELECT {schema}.guard(ARRAY[expected_store::text, '', '1'])

@@ -73,6 +73,7 @@ CREATE FUNCTION take_wake_ups(addresses tid[], lease_end timestamptz) RETURNS SE
 DECLARE
   actor due_actor;
   others removed_wake_ups;
+  fronts queue_fronts;
 BEGIN
   FOR actor IN
     WITH taken AS (DELETE FROM wake_ups WHERE ctid = ANY (addresses) RETURNING id, was_taken)
@@ -81,7 +82,12 @@ BEGIN
     others := remove_wake_ups(actor.id, fronts_of(actor.id));
     actor.is_repeated := actor.is_repeated OR others.was_taken;
     -- The fronts are read again, because they may have retreated with one of those wake-ups.
-    IF add_next_wake_up(actor.id, fronts_of(actor.id), lease_end, is_for_reminder => false, is_taken => true) THEN
+    fronts := fronts_of(actor.id);
+    IF fronts.sent > 0 AND is_ahead_of(fronts, pg_sequence_last_value('messages_number_seq')) THEN
+      PERFORM forget_fronts(actor.id);
+      fronts := or_beginning(NULL);
+    END IF;
+    IF add_next_wake_up(actor.id, fronts, lease_end, is_for_reminder => false, is_taken => true) THEN
       RETURN NEXT actor;
     END IF;
   END LOOP;

@@ -18,3 +18,13 @@ END $$;
 
 -- name: read_meta()
 SELECT store, layout, to_jsonb(meta) ->> 'system' FROM {schema}.meta;
+
+-- name: check_right_to_migrate()
+DO $$ BEGIN
+  IF NOT (SELECT pg_has_role(relowner, 'USAGE') AND has_schema_privilege(relnamespace, 'CREATE')
+    FROM pg_class WHERE oid = '{schema}.meta'::regclass)
+  THEN
+    RAISE object_not_in_prerequisite_state USING MESSAGE = format('the role %I cannot migrate the store in the '
+      'schema {schema}; start one node with the role that owns the schema and its tables', current_user);
+  END IF;
+END $$;
