@@ -78,12 +78,6 @@ class ServerConnection final : public Connection {
   Result<std::int64_t> passed_position(const Poll& poll);
   static DueMessage message_of(const Table& rows, int i);
 
-  // indexes.cc
-  static IndexPage page_of(const IndexQuery& query, const Table& rows);
-
-  // maintenance.cc
-  static ActorRow actor_of(const Table& rows, int i);
-
   static Status check_rows(const Table& table, std::size_t expected) {
     if (std::cmp_equal(table.rows(), expected)) return {};
     return wrong_number_of_rows();

@@ -37,6 +37,24 @@ Statement statement_of(const IndexQuery& query, Duration request_timeout) {
            text(name_of_output(query.output)), limits.finish()}};
 }
 
+IndexPage page_of(const IndexQuery& query, const Table& rows) {
+  IndexPage page;
+  if (rows.rows() == 1 && rows.is_null(0, 1)) {
+    if (!rows.is_null(0, 6)) page.incomplete_field = first_missing(rows.text(0, 6), query.fields());
+    page.count = rows.number(0, 5);
+    return page;
+  }
+  for (int i = 0; i < rows.rows(); ++i) {
+    page.has_more = page.rows.size() == query.limit || rows.is_null(i, 2);
+    if (page.has_more) break;
+    page.rows.push_back({{std::string(rows.bytes(i, 0)), rows.text(i, 1)},
+                         rows.number(i, 2),
+                         rows.text(i, 3),
+                         std::string(rows.bytes(i, 4))});
+  }
+  return page;
+}
+
 }  // namespace
 
 Result<IndexPage> ServerConnection::query(const IndexQuery& query) {
@@ -89,24 +107,6 @@ Result<std::int64_t> ServerConnection::reindex(std::span<const Reindex> rows) {
                                          std::move(states).finish(), std::move(entries).finish()));
   GOAKT_CHECK(check_rows(written, 1));
   return written.number(0, 0);
-}
-
-IndexPage ServerConnection::page_of(const IndexQuery& query, const Table& rows) {
-  IndexPage page;
-  if (rows.rows() == 1 && rows.is_null(0, 1)) {
-    if (!rows.is_null(0, 6)) page.incomplete_field = first_missing(rows.text(0, 6), query.fields());
-    page.count = rows.number(0, 5);
-    return page;
-  }
-  for (int i = 0; i < rows.rows(); ++i) {
-    page.has_more = page.rows.size() == query.limit || rows.is_null(i, 2);
-    if (page.has_more) break;
-    page.rows.push_back({{std::string(rows.bytes(i, 0)), rows.text(i, 1)},
-                         rows.number(i, 2),
-                         rows.text(i, 3),
-                         std::string(rows.bytes(i, 4))});
-  }
-  return page;
 }
 
 }  // namespace goakt::storage::postgres

@@ -4,6 +4,17 @@
 
 namespace goakt::storage::postgres {
 
+namespace {
+
+ActorRow actor_of(const Table& rows, int i) {
+  return {rows.text(i, 0),
+          rows.number(i, 1),
+          static_cast<std::size_t>(rows.number(i, 2)),
+          {rows.text(i, 3), std::string(rows.bytes(i, 4))}};
+}
+
+}  // namespace
+
 Result<StoreStatus> ServerConnection::status() {
   GOAKT_TRY(const Table row, execute_read("SELECT * FROM {schema}.store_status($1)"));
   GOAKT_CHECK(check_rows(row, 1));
@@ -69,13 +80,6 @@ Result<std::vector<EmptyRow>> ServerConnection::list_empty_rows(std::string_view
 Status ServerConnection::backup(const std::string&) {
   return unexpected(Error(ErrorCode::invalid_argument, "the PostgreSQL engine makes no backups")
                         .with_hint("use pg_dump or pg_basebackup"));
-}
-
-ActorRow ServerConnection::actor_of(const Table& rows, int i) {
-  return {rows.text(i, 0),
-          rows.number(i, 1),
-          static_cast<std::size_t>(rows.number(i, 2)),
-          {rows.text(i, 3), std::string(rows.bytes(i, 4))}};
 }
 
 }  // namespace goakt::storage::postgres

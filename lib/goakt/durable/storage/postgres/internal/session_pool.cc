@@ -73,10 +73,13 @@ Result<SessionPool::SessionPtr> SessionPool::acquire(std::string_view system, bo
     lock.lock();
     if (inspects) is_inspecting_ = false;
     given_back_.notify_all();
+    was_turned_away_ = session == nullptr;
     const bool has_place = !inspects || size() <= capacity_;
     if (ready && has_place && !(writes && is_standby_away())) return session;
     give_back(has_place ? std::move(session) : nullptr);
-    if (!ready) {
+    const bool can_use_other =
+        was_turned_away_ && !idle_.empty() && SystemClock::instance().now() < deadline;
+    if (!ready && !can_use_other) {
       Error error(ErrorCode::state_unavailable, ready.error().message());
       return overdue_.empty() ? unexpected(std::move(error)) : with_suspect(error);
     }
@@ -84,9 +87,9 @@ Result<SessionPool::SessionPtr> SessionPool::acquire(std::string_view system, bo
 }
 
 // Returns null if the caller has to open the session. All of them are opened early, so that a busy
-// moment does not depend on the server having room.
+// moment does not depend on the server having room. If it has none, the open ones do the work.
 SessionPool::SessionPtr SessionPool::take_place() {
-  const bool grows = size() < std::min(capacity_, connections_);
+  const bool grows = !was_turned_away_ && size() < std::min(capacity_, connections_);
   ++busy_;
   if (grows || idle_.empty()) return nullptr;
   SessionPtr session = std::move(idle_.front());

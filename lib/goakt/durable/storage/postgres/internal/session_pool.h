@@ -66,6 +66,7 @@ class SessionPool {
   std::deque<SessionPtr> idle_ GOAKT_GUARDED_BY(mutex_);
   std::size_t busy_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::vector<Overdue> overdue_ GOAKT_GUARDED_BY(mutex_);
+  bool was_turned_away_ GOAKT_GUARDED_BY(mutex_) = false;  // The last opening has failed.
   bool is_inspecting_ GOAKT_GUARDED_BY(mutex_) = false;
   TimePoint next_inspection_ GOAKT_GUARDED_BY(mutex_){};
   std::string standby_names_ GOAKT_GUARDED_BY(mutex_);  // as of the last inspection
