@@ -122,3 +122,17 @@ def test_a_waiting_node_takes_over_the_migration_of_one_that_is_killed(folder):
                 assert second.said("the store has been migrated")[0]["from"] == 1
                 assert not sleeping_sessions()
                 assert json.loads(second.ctl("state", "get", TOO_LONG, "-o", "json"))["state"]["value"] == 3
+
+
+@pytest.mark.slow
+def test_an_initial_grain_waits_for_the_migration(folder):
+    with contextlib.closing(sqlite3.connect(":memory:")) as database, Postgres(folder) as server, contextlib.ExitStack() as stack:
+        fill(database)
+        copy_to_postgres(database, server)
+        # These are the locks of a node that migrates the store.
+        with server.holding("""LOCK goakt.meta; SELECT pg_advisory_xact_lock(hashtext('goakt'), hashtext('"goakt"'))"""):
+            node = stack.enter_context(Node(
+                folder / "node", f"--plugin={build.plugin('durable_plugin')}", "--state.engine=postgres", "--state.timeout=60s",
+                f"--state.postgres.url={server.url}", '--actors={"name": "ann", "kind": "durable.counter"}'))
+            node.said("the start waits for the store")
+        node.ready()

@@ -110,6 +110,8 @@ def test_expired_events_stop_a_projection_and_a_reset_must_be_forced(folder):
         record(node, -1)
         eventually("its event expires", lambda: "have expired" in status(node).get("failure", {}).get("error", ""))
         node.ctl("projection", "reset", NAME, "-y", code=4)
+        for verb in ("delete", "erase"):
+            assert "projection reset" in node.ctl("state", verb, f"{NAME}/main", "-y", code=2)
         assert "skip 1 lost event" in node.ctl("projection", "skip", NAME, "p00000001", "--dry-run")
         assert json.loads(node.try_ctl("projection", "skip", NAME, "p00000001", "-y", "-o", "json").stdout)["cursor"] == "p00000001"
         node.ctl("projection", "reset", NAME, "--force", "-y")

@@ -3,7 +3,7 @@ import contextlib
 import json
 import sqlite3
 
-from support import build
+from support import build, projections
 from support.admin import metric, request
 from support.cluster import rows
 from support.findings import check_says
@@ -36,6 +36,30 @@ def test_counts_lists_and_a_prune_continue_over_many_pages(folder):
         assert json.loads(node.ctl("state", "prune", "-y", "-o", "json"))["result"] == {"deletedRows": 600}
         assert request(node, "GET", "/v1/state")[1]["emptyRows"] == 1, "the row of the active grain remains"
         assert request(node, "DELETE", f"/v1/state/actors/{KIND}%2F00001?events=true")[0] == 400
+
+
+def test_an_erasure_leaves_nothing_in_the_files_of_sqlite(folder):
+    def is_in_files():
+        return any(b"a secret" in file.read_bytes() for file in folder.glob("state.db*"))
+
+    with Node(folder, projections.plugin_flag(), f"--state.sqlite.path={folder}/state.db", LONG_TIMEOUT) as node:
+        projections.record(node.ready(), "a secret" * 2000)
+        assert is_in_files()
+        node.ctl("state", "erase", "source/a", "-y")
+        assert not is_in_files()
+
+
+def test_sequences_that_are_behind_strand_nothing_silently(folder):
+    with Postgres(folder) as database:
+        flags = (f"--plugin={build.plugin('durable_plugin')}", "--state.engine=postgres", f"--state.postgres.url={database.url}", LONG_TIMEOUT)
+        with Node(folder / "first", *flags) as node:
+            node.ready().ctl("ask", f"{KIND}/b", "--type", "durable.Add", "--json", '{"amount": 1}')
+            database.sql("UPDATE goakt.actors SET fronts = '(1,500,-infinity,500,,)'")
+            node.ctl("ask", f"{KIND}/a", "--type", "durable.Transfer", "--json", '{"to": "b", "amount": 2}')
+            becomes(lambda: request(node, "GET", f"/v1/state/actors/{KIND}%2Fb")[1]["state"]["value"], 3)
+        database.sql("UPDATE goakt.feed_progress SET next_serial = 500")
+        with Node(folder / "second", *flags) as node:
+            check_says(node.ready(), {"state-store": "the sequences of the store are behind"})
 
 
 def test_an_unprivileged_role_finds_what_holds_an_old_snapshot(folder):
