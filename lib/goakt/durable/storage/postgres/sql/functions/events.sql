@@ -15,22 +15,46 @@ BEGIN
     VALUES (actor, event_type, event_body, recorded, last_number + 1, event_tag);
 END $$ LANGUAGE plpgsql;
 
--- Returns the first events of the feed behind a position.
+-- Returns the first events of the feed behind a position. A quiet store has a run for almost every event,
+-- so one scan reads all runs whose serial numbers follow each other closely.
 CREATE FUNCTION read_feed(after_position bigint, max_events bigint)
 RETURNS TABLE (place bigint, id text, type text, body bytea, at timestamptz, number bigint, tag bigint)
 STABLE AS $$
 DECLARE
+  max_distance CONSTANT int := 16;
   run feed;
+  previous feed;
+  firsts bigint[];  -- the first serial number of each run of the scan
+  lasts bigint[];
+  shifts bigint[];  -- from its serial numbers to its positions
   returned bigint;
 BEGIN
-  FOR run IN SELECT * FROM feed WHERE last_position > after_position ORDER BY last_position LIMIT max_events LOOP
+  WHILE max_events > 0 LOOP
+    previous := NULL;
+    firsts := '{}';
+    lasts := '{}';
+    shifts := '{}';
+    FOR run IN SELECT * FROM feed WHERE last_position > after_position ORDER BY last_position LIMIT max_events LOOP
+      EXIT WHEN run.first_serial - previous.last_serial NOT BETWEEN 1 AND max_distance;
+      firsts := array_append(firsts, serial_behind(run, after_position));
+      lasts := array_append(lasts, run.last_serial);
+      shifts := array_append(shifts, run.last_position - run.last_serial);
+      previous := run;
+      EXIT WHEN run.last_position - after_position >= max_events;
+    END LOOP;
+    EXIT WHEN NOT FOUND;
+
+    -- width_bucket finds the run of an event. Events between the runs have their positions elsewhere.
+    -- The slices are flat copies; it would otherwise flatten the variable for each row.
     RETURN QUERY
-      SELECT position_in_run(run, serial), event.id, event.type, event.body, event.at, event.number, event.tag
-      FROM events event WHERE serial BETWEEN serial_behind(run, after_position) AND run.last_serial
+      SELECT serial + shifts[width_bucket(serial, (SELECT firsts[:]))],
+        event.id, event.type, event.body, event.at, event.number, event.tag
+      FROM events event
+      WHERE serial BETWEEN firsts[1] AND previous.last_serial AND serial <= lasts[width_bucket(serial, (SELECT firsts[:]))]
       ORDER BY serial LIMIT max_events;
     GET DIAGNOSTICS returned = ROW_COUNT;
     max_events := max_events - returned;
-    EXIT WHEN max_events = 0;
+    after_position := previous.last_position;
   END LOOP;
 END $$ LANGUAGE plpgsql;
 

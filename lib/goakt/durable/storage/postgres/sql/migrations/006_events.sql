@@ -27,7 +27,7 @@ INSERT INTO feed (last_position, first_serial, last_serial)
   FROM (
     SELECT position, serial, row_number() OVER (PARTITION BY position - serial ORDER BY position) AS ordinal
     FROM events WHERE position IS NOT NULL) published
-  GROUP BY position - serial, position - ordinal;
+  GROUP BY position - serial, position - ordinal ORDER BY max(position);
 
 INSERT INTO feed_progress (last_position, next_serial, gaps, expired_position, expired_tag)
   SELECT last_event,
