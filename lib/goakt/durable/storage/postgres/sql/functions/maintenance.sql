@@ -32,10 +32,8 @@ SET enable_seqscan = on AS $$
 BEGIN
   PERFORM guard(caller);
   RETURN QUERY SELECT heap.relname::text,
-    -- A crash or a failover resets the counter of live rows, and the next analysis repairs it.
-    pg_stat_get_live_tuples(heap.oid) + CASE
-      WHEN pg_stat_get_analyze_count(heap.oid) + pg_stat_get_autoanalyze_count(heap.oid) > 0 THEN 0
-      ELSE greatest(heap.reltuples::bigint - pg_stat_get_live_tuples(heap.oid), 0) END,
+    -- The counter of live rows lags, and a crash or a failover resets it.
+    greatest(pg_stat_get_live_tuples(heap.oid), heap.reltuples::bigint),
     (SELECT sum(part.relpages) * current_setting('block_size')::bigint FROM pg_class part
       WHERE part.oid = ANY (ARRAY[heap.oid, heap.reltoastrelid]
         || ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = heap.oid)))::bigint
