@@ -67,10 +67,11 @@ std::string misreading_by(const StoredField& field, const StoredFields& current,
   if (before == nullptr) return {};
   if (!is_same_field && before->is_removed) return "reuses the number of " + before->name;
   if (!keeps_values(before->type, field.type)) return "is stored as " + before->type;
-  if (field.oneof.empty()) return {};
+  // A new field counts as removed after an old node has restarted, which must not stop the update.
+  if (field.oneof.empty() || before->is_removed) return {};
   for (const StoredField& sibling : current) {
     const StoredField* const other = field_numbered(stored, sibling.number);
-    if (sibling.oneof == field.oneof && other != nullptr && other != before &&
+    if (sibling.oneof == field.oneof && other != nullptr && other != before && !other->is_removed &&
         (before->oneof.empty() || before->oneof != other->oneof))
       return "may be stored together with " + sibling.name + ", which is now in the same oneof";
   }
