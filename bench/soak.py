@@ -24,6 +24,9 @@ from support.postgres import ChildPostgres
 
 SAMPLE_INTERVAL = 30
 GRAINS = 20
+# At this load, the node's recent log lines and its cache of names would take hours to reach their limits, and would hide a leak meanwhile.
+# So audited calls fill the former before the run, and the latter is small.
+KEPT_LOG_LINES = 10_000
 # A figure is level if its median in the last quarter exceeds that in the second quarter by at most this share, plus its unit's slack.
 TOLERANCE = 0.1
 SLACK = {"rows": 30, "bytes": 64 << 10, "heap": 0, "descriptors": 4, "connections": 2}
@@ -155,13 +158,16 @@ def main():
         database = stack.enter_context(ChildPostgres(folder))
         cluster = Cluster(folder, 3, projections.plugin_flag(), *(f"--plugin={build.plugin(one)}" for one in ("shop", "whole_plugin")),
                           *PATIENT_MAP, "--admin.rate=0", "--state.engine=postgres", f"--state.postgres.url={database.url}",
-                          "--state.key-retention=2m", "--state.event-retention=2m", "--system.memory.limit=2GiB")
+                          "--state.key-retention=2m", "--state.event-retention=2m", "--system.memory.limit=2GiB",
+                          "--cluster.name-cache-size=1000")
         for number in range(3):
             cluster.start(number)
             stack.callback(lambda number=number: cluster.started[number].kill())
             cluster.started[number].ready()
         cluster.settled()
         projections.total(cluster.started[0])  # The tables exist once a call has succeeded.
+        for _ in range(KEPT_LOG_LINES):
+            request(cluster.started[0], "POST", "/v1/grains/cart/0/ask", {"type": "shop.GetCart", "message": {}})
         soak = Soak(cluster, database)
         soak.run(options)
         soak.judge()

@@ -16,7 +16,7 @@ function(unit_tests program)
       goakt_doctest(NAME unit.${name}.privileged SLOW ${options} FILTER --test-suite=privileged)
       list(APPEND options FILTER --test-suite-exclude=privileged)
     endif()
-    goakt_doctest(NAME unit.${name} ${options})
+    goakt_doctest(NAME unit.${name} TIMEOUT 600 ${options})
   endforeach()
 endfunction()
 
