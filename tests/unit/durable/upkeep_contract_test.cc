@@ -66,7 +66,8 @@ ON_EACH_ENGINE("an empty row stays if it was loaded or saved after it was listed
 
 // `values` has the expressions of the name, the due time and the body of a reminder.
 template <class Store>
-void check_large_table(Store& store, const std::string& table, const std::string& values) {
+void check_large_table(Store& store, const std::string& table, const std::string& values,
+                       const std::string& megabyte) {
   constexpr std::int64_t kRows = 25'000;
   const auto db = store.connect();
   CHECK(!value_of(db->status()).is_estimate);
@@ -93,17 +94,23 @@ void check_large_table(Store& store, const std::string& table, const std::string
     CHECK(rows[0].ends_scan);
     CHECK(rows[0].id == "a/110000");
   }
+
+  store.sql("UPDATE " + table + " SET body = " + megabyte + " WHERE id <= 'a/100012'");
+  const std::vector<MessageRow> large = value_of(db->list_messages({}));
+  REQUIRE(large.size() == kMaxResponseBytes >> 20);
+  CHECK(large.back().ends_scan);
 }
 
 TEST_CASE("SQLite: no request of an operator reads all of a large table") {
   SqliteStore store;
-  check_large_table(store, "messages", "hex(zeroblob(20)), 0, x''");
+  check_large_table(store, "messages", "hex(zeroblob(20)), 0, x''", "zeroblob(1 << 20)");
 }
 
 TEST_CASE("PostgreSQL: no request of an operator reads all of a large table") {
   if (!PostgresStore::is_installed()) return;
   PostgresStore store;
-  check_large_table(store, "goakt.messages", "'r', now(), repeat('x', 300)::bytea");
+  check_large_table(store, "goakt.messages", "'r', now(), repeat('x', 300)::bytea",
+                    "repeat('x', 1 << 20)::bytea");
 }
 
 TEST_CASE("a snapshot is old sooner if it has lasted since the previous reading") {

@@ -294,7 +294,7 @@ struct MessageRow {
   WallTime due{};               // by the database's clock; for a dead letter, when it became one
   std::string error = {};       // of the last attempt
   bool is_dead_letter = false;  // It was given up, and has not been retried since.
-  // The query has examined MessageQuery::kMaxExamined rows. This is the last of them, which is
+  // The query has reached MessageQuery::kMaxExamined or kMaxResponseBytes with this row, which is
   // returned as the place to continue, whether or not it passes the filters.
   bool ends_scan = false;
 };

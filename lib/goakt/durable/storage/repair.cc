@@ -127,12 +127,14 @@ Status Erasure::step() {
 // Each step removes the state, because the remaining messages may have made a new one.
 Status Erasure::erase_state_and_messages() {
   std::vector<Effect> removals;
+  bool has_more = false;
   Repair repair{id_, [](Connection&) -> Result<bool> { return true; }, Value()};
   repair.find_effects = [&](Connection& database) -> Result<std::vector<Effect>> {
     GOAKT_TRY(const auto state, database.get_actor(id_));
     if (state) counts_.states = 1;
     const MessageQuery query{.id = id_, .after_id = id_, .limit = kRowsPerStep};
     GOAKT_TRY(const std::vector<MessageRow> rows, database.list_messages(query));
+    has_more = rows.size() == kRowsPerStep || (!rows.empty() && rows.back().ends_scan);
     removals.clear();
     for (const MessageRow& row : rows)
       removals.push_back({Effect::Op::done, {}, row.message.number});
@@ -140,7 +142,7 @@ Status Erasure::erase_state_and_messages() {
   };
   GOAKT_CHECK(apply_repair(database_, repair));
   counts_.messages += std::ssize(removals);
-  if (removals.size() < kRowsPerStep) phase_ = Phase::events;
+  if (!has_more) phase_ = Phase::events;
   return {};
 }
 

@@ -172,12 +172,16 @@ std::vector<MessageRow> Messages::list(const MessageQuery& query) {
                                               query.after_reminder, query.reminder)
                                   : db_.query("messages.list_by_number", query.id, query.after_id,
                                               query.after_number);
+  std::size_t bytes = 0;
   for (auto left = MessageQuery::kMaxExamined;
        left > 0 && rows.size() < query.limit && row.next();) {
-    const bool ends_scan = --left == 0, is_dead = row.number(8) != 0;
-    if (ends_scan || query.passes(row.bytes(1), static_cast<int>(row.number(4)), is_dead))
-      rows.push_back(
-          {row.bytes(5), message_in(row), time_in(row, 6), row.bytes(7), is_dead, ends_scan});
+    const bool is_dead = row.number(8) != 0;
+    if (--left > 0 && !query.passes(row.bytes(1), static_cast<int>(row.number(4)), is_dead))
+      continue;
+    rows.push_back({row.bytes(5), message_in(row), time_in(row, 6), row.bytes(7), is_dead});
+    bytes += rows.back().message.body.size();
+    if (bytes >= kMaxResponseBytes) left = 0;
+    rows.back().ends_scan = left == 0;
   }
   return rows;
 }

@@ -46,15 +46,19 @@ CREATE TYPE listed_message AS (
 );
 
 -- Each call is planned anew, because the best index depends on the filters.
--- The inner query has the conditions that an index serves, so its limit bounds the work.
-CREATE FUNCTION list_messages(caller text[], wanted message_query, max_examined bigint)
+-- The query has only the conditions that an index serves, so its limit bounds the work.
+CREATE FUNCTION list_messages(caller text[], wanted message_query, max_examined bigint, max_bytes bigint)
 RETURNS TABLE (number bigint, name text, body bytea, schedule text, attempts int, id text, due timestamptz,
   error text, dead bool, ends_scan bool)
 SET plan_cache_mode = force_custom_plan SET enable_sort = off AS $$
 #variable_conflict use_column
+DECLARE
+  examined bigint := 0;
+  returned bigint := 0;
+  bytes bigint := 0;
 BEGIN
   PERFORM guard(caller);
-  RETURN QUERY WITH examined AS (
+  FOR number, name, body, schedule, attempts, id, due, error, dead IN
     SELECT number, name, body, schedule, attempts, id, due, error, dead FROM queued_messages
     WHERE (wanted.id = '' OR id = wanted.id) AND (NOT wanted.only_dead_letters OR dead)
       AND CASE WHEN wanted.only_reminders
@@ -63,9 +67,16 @@ BEGIN
         ELSE (id, number) > (wanted.after_id, wanted.after_number)
           AND (wanted.id = '' OR wanted.id <> wanted.after_id OR number > wanted.after_number) END
     ORDER BY id, CASE WHEN wanted.only_reminders THEN name END, CASE WHEN NOT wanted.only_reminders THEN number END
-    LIMIT max_examined)
-  SELECT * FROM (SELECT *, row_number() OVER (ROWS UNBOUNDED PRECEDING) = max_examined AS is_last FROM examined) counted
-  WHERE is_last OR (NOT wanted.only_failed OR attempts > 0) AND (NOT wanted.only_sent OR name IS NULL)
-    AND starts_with(coalesce(name, ''), wanted.reminder_prefix)
-  LIMIT wanted.most;
+    LIMIT max_examined
+  LOOP
+    examined := examined + 1;
+    CONTINUE WHEN examined < max_examined AND (wanted.only_failed AND attempts = 0 OR wanted.only_sent AND name IS NOT NULL
+      OR NOT starts_with(coalesce(name, ''), wanted.reminder_prefix));
+    returned := returned + 1;
+    EXIT WHEN returned > wanted.most;
+    bytes := bytes + coalesce(length(body), 0);
+    ends_scan := examined = max_examined OR bytes >= max_bytes;
+    RETURN NEXT;
+    EXIT WHEN ends_scan OR returned = wanted.most;
+  END LOOP;
 END $$ LANGUAGE plpgsql;
