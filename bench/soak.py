@@ -24,9 +24,6 @@ from support.postgres import ChildPostgres
 
 SAMPLE_INTERVAL = 30
 GRAINS = 20
-# At this load, the node's recent log lines and its cache of names would take hours to reach their limits, and would hide a leak meanwhile.
-# So audited calls fill the former before the run, and the latter is small.
-KEPT_LOG_LINES = 10_000
 # A figure is level if its median in the last quarter exceeds that in the second quarter by at most this share, plus its unit's slack.
 TOLERANCE = 0.1
 SLACK = {"rows": 30, "bytes": 64 << 10, "heap": 0, "descriptors": 4, "connections": 2}
@@ -50,6 +47,14 @@ def calls_of(number):
         (f"cart/unknown-{number}", "shop.GetCart", {}, {}),
         # This keeps the carts from getting full.
         (f"cart/{number // 7 % GRAINS}", "shop.Expire", {}, {}))
+
+
+def fill_caches(node):
+    """A node keeps its last 10,000 log lines, and the cells of its last 16,384 stopped actors. The light load would take hours to reach
+    these limits, and their growth would hide a leak meanwhile. For the same reason, the nodes get a small cache of names."""
+    for number, action in itertools.product(range(17_000), ("activate", "deactivate")):
+        status, document = request(node, "POST", f"/v1/grains/whole.counter/{number}/{action}", {"dryRun": False})
+        assert 200 <= status < 300, document
 
 
 class Soak:
@@ -164,10 +169,10 @@ def main():
             cluster.start(number)
             stack.callback(lambda number=number: cluster.started[number].kill())
             cluster.started[number].ready()
+            if number == 0:
+                fill_caches(cluster.started[0])
         cluster.settled()
         projections.total(cluster.started[0])  # The tables exist once a call has succeeded.
-        for _ in range(KEPT_LOG_LINES):
-            request(cluster.started[0], "POST", "/v1/grains/cart/0/ask", {"type": "shop.GetCart", "message": {}})
         soak = Soak(cluster, database)
         soak.run(options)
         soak.judge()
