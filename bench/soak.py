@@ -52,8 +52,10 @@ def calls_of(number):
 def fill_caches(node):
     """A node keeps its last 10,000 log lines, and the cells of its last 16,384 stopped actors. The light load would take hours to reach
     these limits, and their growth would hide a leak meanwhile. For the same reason, the nodes get a small cache of names."""
-    for number, action in itertools.product(range(17_000), ("activate", "deactivate")):
-        status, document = request(node, "POST", f"/v1/grains/whole.counter/{number}/{action}", {"dryRun": False})
+    # The cell of a durable grain is the largest. With a state, the grain keeps its row.
+    request(node, "POST", "/v1/grains/cart/0/ask", {"type": "shop.Add", "message": {"article": "tea"}})
+    for action in ("deactivate", "activate") * 17_000:
+        status, document = request(node, "POST", f"/v1/grains/cart/0/{action}", {"dryRun": False})
         assert 200 <= status < 300, document
 
 
