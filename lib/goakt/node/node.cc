@@ -356,7 +356,8 @@ Node::~Node() {
 Status Node::start() {
   const config::Settings settings = reloader_.settings();
   // A node waits for a database that is away, but no waiting helps an application that does not
-  // fit.
+  // fit. TypeCheck::admit cannot serve here: it writes to the store, which must first be migrated
+  // and known to be that of the cluster.
   if (Status tried = try_state_engine(settings, *kinds_);
       !tried && tried.error().is(ErrorCode::state_unreadable))
     return tried;

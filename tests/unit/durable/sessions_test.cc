@@ -1,4 +1,5 @@
-// What becomes of requests to PostgreSQL that time out, and what its idempotency keys cost.
+// What becomes of requests to PostgreSQL that time out or get no new session, and what its
+// idempotency keys cost.
 
 #include "tests/unit/durable/contract.h"
 
@@ -52,6 +53,23 @@ TEST_CASE("PostgreSQL: an overdue read is cancelled, and an overdue write keeps 
     CHECK(becomes_true(is_served));
   }
   store.wait_until("SELECT count(*) FROM goakt.actors", "1");
+}
+
+TEST_CASE("PostgreSQL: a pool uses its open session if the server grants no further one") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto engine = store.open({.timeout = 60s});
+  const Connector connect = engine->share_sessions(2);
+  const auto first = connect("");
+  value_of(first->store_id());
+
+  // This has the effect of max_connections, but spares the databases of the other tests.
+  store.sql("UPDATE pg_database SET datallowconn = false WHERE datname = current_database()");
+  REQUIRE_FALSE(engine->connect("")->store_id().has_value());
+
+  const auto second = connect("");  // makes the pool want another session
+  Writer(*second, "a/1").write("state");
+  CHECK(first->store_id().has_value());
 }
 
 TEST_CASE("PostgreSQL: the cost of keys does not depend on expired or dead ones") {

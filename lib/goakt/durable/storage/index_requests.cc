@@ -2,6 +2,7 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
+#include "goakt/durable/storage/if_admitted.h"
 #include "goakt/durable/storage/pool.h"
 
 #include <algorithm>
@@ -27,10 +28,7 @@ tl::unexpected<Error> expired_behind_queries() {
 template <class T, class Send>
 auto index_task(const Options& options, std::shared_ptr<Result<T>> result, Send request) {
   return [admit = options.admit, result, request = std::move(request)](Connection& connection) {
-    if (Status admitted = admit ? admit(connection) : Status(); !admitted)
-      *result = unexpected(std::move(admitted).error());
-    else
-      *result = request(connection);
+    *result = if_admitted(admit, connection, request);
   };
 }
 

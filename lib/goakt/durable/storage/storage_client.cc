@@ -3,10 +3,10 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
+#include "goakt/durable/storage/if_admitted.h"
 #include "goakt/durable/storage/retention.h"
 
 #include <algorithm>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -21,14 +21,6 @@ constexpr std::size_t kMaxWaitingReads = 4'096;
 // While polls succeed, no probe is needed.
 constexpr auto kMaxSilence = 2 * Client::kPollInterval;
 constexpr auto kWarningInterval = std::chrono::seconds(10);
-
-// Returns the error with which the node refuses its database, or else the result of `request`.
-template <class Send>
-auto if_admitted(const std::function<Status(Connection&)>& admit, Connection& connection,
-                 const Send& request) -> std::invoke_result_t<Send, Connection&> {
-  if (admit) GOAKT_CHECK(admit(connection));
-  return std::invoke(request, connection);
-}
 
 Status unavailable(const std::string& reason) {
   return fail(ErrorCode::state_unavailable,

@@ -79,7 +79,7 @@ Result<Store::Meta> Store::find_or_create(Session& session, const Target& server
                                           TimePoint deadline) {
   if (id().is_none()) {
     GOAKT_TRY(const Table found,
-              execute(session, named_read("setup.describe_server").sql, {}, deadline));
+              session.execute(named_read("setup.describe_server").sql.c_str(), {}, deadline));
     if (found.number(0, 0) == 0)
       return session.failure(ErrorCode::state_unavailable, "version 15 or later is required");
     if (found.number(0, 1) == 0) GOAKT_CHECK(await_migration(server, deadline));
@@ -105,7 +105,7 @@ Status Store::prepare(Session& session, const Target& server, std::string_view s
   GOAKT_CHECK(is_expected(id()));
   found_version_ = meta.schema_version;
   if (purpose == Purpose::check && meta.schema_version < migrator_.schema().version)
-    GOAKT_CHECK(execute(session, named_read("setup.check_right_to_migrate").sql, {}, deadline));
+    GOAKT_CHECK(session.execute(named_read("setup.check_right_to_migrate").sql.c_str(), {}, deadline));
   if (meta.schema_version == 1 && purpose == Purpose::check) {
     // Only this schema version has another signature.
     const Parameter expected[] = {text(meta.store.to_string())};
