@@ -21,6 +21,9 @@ const std::string kActors[] = {"singleton-a", "singleton-b", "singleton-with-rol
                                "actor-a",     "actor-b",     "actor-with-role"};
 // Gossip alone can need a minute to report a failure or to merge.
 constexpr Duration kRecoveryTime = 180s;
+// With etcd, for a lease, the relocator's idle interval and grace period, a request that is lost,
+// and an announcement that only a full exchange of gossip delivers.
+constexpr Duration kTakeOverTime = 90s;
 // In this time, the map copies its entries and the nodes check their records.
 constexpr Duration kRestTime = 10s;
 
@@ -94,6 +97,8 @@ void Cluster::run() {
       end_one_node();
     else if (dice < 6 && !options_.uses_etcd)
       split();
+    else if (dice < 5)
+      lose_store();
     else if (dice < 6)
       break_links();
     else if (dice < 7)
@@ -174,6 +179,28 @@ void Cluster::split() {
     return check_working(won) + check_actors(won);
   });
   run_for(world.up_to(15s));
+}
+
+// A node that still gossips loses etcd, and another one may be killed before or after it pauses.
+void Cluster::lose_store() {
+  auto& random = world.random();
+  Ids healthy = running();
+  const MachineId id = random.chance(0.7) ? healthy.front() : any(healthy);
+  std::erase(healthy, id);
+  begin_moves();
+  separate({id}, {kEtcd});
+  run_for(world.up_to(2 * kEtcdLease));
+  if (healthy.size() > 1 && random.chance(0.7)) {
+    const MachineId killed = any(healthy);
+    std::erase(healthy, killed);
+    kill(killed);
+  }
+  wait_until("progress", kTakeOverTime, [&] {
+    for (const MachineId other : healthy)
+      if (!node(other).is_working())
+        throw Violation("progress", std::to_string(other) + " has paused");
+    return node(id).is_working() ? std::to_string(id) + " continues" : check_actors(healthy);
+  });
 }
 
 // The oldest node keeps its session and loses links to some of the others, which pass on its gossip

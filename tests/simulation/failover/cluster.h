@@ -31,7 +31,8 @@ namespace sim::failover {
 // - split: the side that the strategy names continues, and all others stop their actors.
 // - progress: while a fault lasts, the healthy members keep working, and every actor that they can
 //   run soon handles messages somewhere. With the map, they are the side that the strategy names
-//   in a single split. With etcd, they are a majority that reaches etcd and each other.
+//   in a single split. With etcd, they are a majority that reaches etcd and each other, or all that
+//   are left when one node loses only etcd and another one is killed.
 // - recovery: after the faults, all nodes work, have the same members and the same leader, and find
 //   each actor on the one node that runs it. Only a forwarder may have to correct a cached name.
 //
@@ -68,6 +69,7 @@ class Cluster {
   // -- rounds
   void end_one_node();
   void split();
+  void lose_store();
   void break_links();
   void lose_majority();
   void disturb();
