@@ -105,7 +105,8 @@ Status Store::prepare(Session& session, const Target& server, std::string_view s
   GOAKT_CHECK(is_expected(id()));
   found_version_ = meta.schema_version;
   if (purpose == Purpose::check && meta.schema_version < migrator_.schema().version)
-    GOAKT_CHECK(session.execute(named_read("setup.check_right_to_migrate").sql.c_str(), {}, deadline));
+    GOAKT_CHECK(
+        session.execute(named_read("setup.check_right_to_migrate").sql.c_str(), {}, deadline));
   if (meta.schema_version == 1 && purpose == Purpose::check) {
     // Only this schema version has another signature.
     const Parameter expected[] = {text(meta.store.to_string())};
