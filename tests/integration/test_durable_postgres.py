@@ -564,8 +564,10 @@ def test_an_old_snapshot_makes_no_request_expensive(folder, database, bank):
     traffic = (pathlib.Path(__file__).parents[1] / "support/store_traffic.sql").read_text()
     # An automatic ANALYZE would have the measured statements planned again, which reads the catalog.
     database.sql("ALTER SYSTEM SET autovacuum = off", "SELECT pg_reload_conf()")
-    with database.holding("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT 1"):
+    with database.holding("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; CREATE TABLE unrelated ()"):
         pages = json.loads(database.sql(traffic, "CALL measure_after(600)"))
+        pages |= json.loads(database.sql("SET search_path = public, goakt", "SELECT measure_visits(300)"))
     assert max(pages["poll"], pages["backlog"]) < 50 < pages["poll without bookmark"], pages
     assert pages["save"] <= 3 * pages["by hand"], pages
     assert pages["fetch and save"] < 130, pages
+    assert max(pages["fence"], pages["cancel"]) < 20, pages

@@ -1,4 +1,6 @@
 """Calls the functions of a PostgreSQL store directly, in situations that a node cannot bring about at will."""
+import re
+
 import pytest
 
 from support.ledger import activate, node_flags
@@ -34,6 +36,15 @@ def test_no_activation_can_move_its_fronts_past_a_retry_that_has_yet_to_commit(s
     assert store.sql(RETRY, "SELECT count(*) FROM goakt.actors WHERE id = 'k/1'", poll("actor")).split() == ["t", "0", "k/1"]
 
 
+def test_only_a_transaction_that_has_sent_holds_back_the_fronts(store):
+    others = "DO $$ BEGIN FOR i IN 1..300 LOOP PERFORM pg_current_xact_id(); COMMIT; END LOOP; END $$"
+    question = "SET search_path = goakt; SELECT has_sender_before(pg_current_xact_id())"
+    with store.holding("CREATE TABLE unrelated ()"):
+        assert store.sql(others, question) == "f"
+        with store.holding("SET search_path = goakt; SELECT send_messages(ARRAY[('k/1', '', 0)::new_message])"):
+            assert store.sql(others, question) == "t"
+
+
 def test_a_bookmark_is_readable_in_any_date_style_and_void_in_a_copy_of_the_database(store):
     store.sql(ADD_DEAD_LETTER, RETRY, "CREATE DATABASE backup TEMPLATE postgres")
     assert store.sql(poll("actor")) == "k/1"
@@ -42,3 +53,12 @@ def test_a_bookmark_is_readable_in_any_date_style_and_void_in_a_copy_of_the_data
     bookmark = store.sql(style, poll("next_bookmark"))
     assert store.sql(style, poll("actor", bookmark)) == ""
     assert store.sql(r"\connect backup", style, poll("actor", bookmark)) == "k/1"
+
+
+def test_a_bookmark_does_not_expire(store):
+    history, rest = store.sql(poll("next_bookmark")).split(",", 1)
+    ancient = history + "," + re.sub(r"\d{4}-\d\d-\d\d", "2001-01-01", rest)
+    # Only a poll that reads the queues from their beginnings finds this row.
+    store.sql("INSERT INTO goakt.replies (id, key, expires) VALUES ('k/1', 'key', '2000-01-01')")
+    count = "SELECT count(*) FROM goakt.replies WHERE id = 'k/1'"
+    assert store.sql(poll("actor", ancient), count, poll("actor"), count).split() == ["1", "0"]

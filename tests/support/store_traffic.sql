@@ -80,3 +80,23 @@ BEGIN
     'save', pages_of(format('SELECT add_to_cart(%s)', calls + 1)),
     'by hand', pages_of(format('SELECT add_by_hand(%s)', calls + 1)));
 END $$ LANGUAGE plpgsql;
+
+-- It has the settings of `save`.
+CREATE FUNCTION cancel_timeout() RETURNS bool
+SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET enable_bitmapscan = off SET enable_sort = off SET jit = off
+AS $$ BEGIN
+  RETURN cancel_reminders('visited/1', 'timeout', or_beginning(NULL));
+END $$ LANGUAGE plpgsql;
+
+-- Loads an actor and replaces its reminder that many times, and returns the pages of doing so again.
+CREATE FUNCTION measure_visits(visits int) RETURNS json AS $$ BEGIN
+  INSERT INTO actors (id, state) VALUES ('visited/1', repeat('x', 1000)::bytea);
+  FOR visit IN 1..visits LOOP
+    PERFORM cancel_timeout() FROM fence(caller(), '{visited/1}');
+    INSERT INTO messages (id, name, body, due) VALUES ('visited/1', 'timeout', repeat('x', 1000)::bytea, after(3600000 + visit));
+  END LOOP;
+  RETURN json_build_object(
+    -- An update that leaves its page checks all versions for uniqueness, but the next one does not.
+    'fence', (SELECT min(pages_of('SELECT fence(caller(), ''{visited/1}'')')) FROM generate_series(1, 2)),
+    'cancel', pages_of('SELECT cancel_timeout()'));
+END $$ LANGUAGE plpgsql;

@@ -10,9 +10,8 @@ CREATE TYPE kind_front AS (
 
 CREATE TYPE bookmark AS (
   history text,           -- see `current_history`
-  begun timestamptz,      -- when the queues were last read from their beginnings
   seen pg_snapshot,       -- `wake_ups` accounts for the transactions that had ended in this snapshot.
-  wake_ups kind_front[],  -- of all kinds that have any
+  wake_ups kind_front[],  -- of all kinds that have had any
   tombstones timestamptz,
   replies timestamptz
 );
@@ -36,20 +35,22 @@ BEGIN
     EXIT WHEN NOT FOUND;
     fronts := fronts || front;
   END LOOP;
-  RETURN (current_history(), now(), pg_current_snapshot(), fronts, '-infinity', '-infinity')::bookmark;
+  RETURN (current_history(), pg_current_snapshot(), fronts, '-infinity', '-infinity')::bookmark;
 END $$ LANGUAGE plpgsql;
 
 -- Returns a node's bookmark with the present fronts of the wake-ups. Since the function is STABLE, all
 -- its statements have one snapshot.
 --
 -- A wake-up appears before a front if its transaction commits late, or if the clock steps back. So the
--- fronts first retreat to what has been committed since the last call. Every ten minutes, a node begins
--- anew, and so also finds rows that were edited by hand.
+-- fronts first retreat to what has been committed since the last call. A bookmark therefore stays
+-- valid for as long as its transaction ids do.
 CREATE FUNCTION advance_bookmark(kept text) RETURNS bookmark STABLE AS $$
 DECLARE
   mark bookmark := nullif(kept, '')::bookmark;
 BEGIN
-  IF (mark.history = current_history() AND now() - mark.begun BETWEEN '-1 minute' AND '10 minutes') IS NOT TRUE THEN
+  IF (mark.history = current_history() AND pg_snapshot_xmax(mark.seen) <= pg_snapshot_xmax(pg_current_snapshot()))
+    IS NOT TRUE
+  THEN
     PERFORM check_event_sequence();  -- Behind a pooler, a session outlasts its server.
     mark := first_bookmark();
   END IF;

@@ -38,6 +38,21 @@ CREATE FUNCTION forget_fronts(actor text) RETURNS void AS $$ BEGIN
   UPDATE actors SET fronts = NULL WHERE ctid = (SELECT ctid FROM actors WHERE id = actor FOR UPDATE SKIP LOCKED);
 END $$ LANGUAGE plpgsql;
 
+-- Returns true if a transaction with a lower id is running and may have sent a message. A sender locks
+-- the table before it draws a number, and until its commit is visible.
+CREATE FUNCTION has_sender_before(bound xid8) RETURNS bool AS $$
+DECLARE
+  oldest xid8 := pg_snapshot_xmin(pg_current_snapshot());
+BEGIN
+  IF oldest >= bound THEN RETURN false; END IF;
+  -- Reading the locks is expensive, and a young transaction will probably end soon.
+  IF age(oldest::xid) < 200 THEN RETURN true; END IF;
+  RETURN EXISTS (
+    SELECT FROM pg_locks GROUP BY virtualtransaction
+    HAVING bool_or(relation = 'messages'::regclass AND mode = 'RowExclusiveLock')
+      AND bool_or(age(transactionid) > age(bound::xid)));
+END $$ LANGUAGE plpgsql;
+
 -- Returns the fronts after a save that has changed the queues, and has given no message a place before
 -- `earliest`. Since they cost a second update of the row, they advance only with every eighth save.
 -- They retreat at once, for a reminder in the past or after a step of the clock.
@@ -59,11 +74,9 @@ BEGIN
 
   -- Senders do not commit in the order of their numbers. The front passes a number only when all
   -- transactions that could have it have ended. So it takes two moves: one notes the last number drawn
-  -- and its own id, and a later one passes that number if no lower id is running. An id in the future
-  -- is from before a restore.
-  IF former.drawn IS NULL OR former.drawn_before <= pg_snapshot_xmin(pg_current_snapshot())
-    OR former.drawn_before > pg_current_xact_id()
-  THEN
+  -- and its own id, and a later one passes that number if no sender with a lower id is running. An id in
+  -- the future is from before a restore.
+  IF former.drawn IS NULL OR former.drawn_before > pg_current_xact_id() OR NOT has_sender_before(former.drawn_before) THEN
     moved.sent := least(coalesce(former.drawn + 1, former.sent),
       (SELECT number FROM head_of_queue(request.id, 'sent', former, now(), 1)));
     moved.drawn := drawn;

@@ -13,7 +13,7 @@ BEGIN
   at := now();
   FOREACH actor IN ARRAY ids LOOP
     new_token := gen_random_uuid();
-    UPDATE actors SET token = new_token WHERE id = actor AND is_free(xmin, xmax);
+    UPDATE actors SET token = new_token WHERE ctid = (SELECT address FROM row_of(actor)) AND is_free(xmin, xmax);
     IF NOT FOUND THEN
       IF lock_row(actor, waits => cardinality(ids) = 1) THEN
         INSERT INTO actors (id, token, created) VALUES (actor, new_token, microseconds)

@@ -22,7 +22,8 @@ CREATE FUNCTION release_row(actor text, tombstone_ms bigint) RETURNS void AS $$
 DECLARE
   removed record;
 BEGIN
-  DELETE FROM actors WHERE id = actor AND type = '' RETURNING created, version INTO removed;
+  DELETE FROM actors WHERE ctid = (SELECT address FROM row_of(actor)) AND type = ''
+  RETURNING created, version INTO removed;
   IF removed.version > 1 THEN
     INSERT INTO tombstones (id, created, expires) VALUES (actor, removed.created, after(tombstone_ms))
     ON CONFLICT DO NOTHING;

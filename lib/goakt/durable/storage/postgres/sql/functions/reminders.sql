@@ -23,13 +23,15 @@ CREATE FUNCTION requeue_postponed(actor text, fronts queue_fronts) RETURNS void 
 END $$ LANGUAGE plpgsql;
 
 -- Removes the reminder of that name, or all if the name is empty. Returns false if there was none.
+-- An actor has one of each name, which is usually behind those that it has cancelled before.
 CREATE FUNCTION cancel_reminders(actor text, reminder text, fronts queue_fronts) RETURNS bool AS $$
 DECLARE
   cancelled bigint;
 BEGIN
   FOR cancelled IN
     (SELECT number FROM queued_messages
-     WHERE reminder <> '' AND id = actor AND name = reminder AND place >= least(fronts.due, now()) ORDER BY place)
+     WHERE reminder <> '' AND id = actor AND name = reminder AND place >= least(fronts.due, now())
+     ORDER BY place DESC LIMIT 1)
     UNION ALL SELECT number FROM reminders_of(actor, fronts, NULL) WHERE reminder = ''
   LOOP
     PERFORM settle_message(actor, (cancelled, NULL, false));
