@@ -222,9 +222,8 @@ void ConnectionCore::read_turn() {
       input_.commit(result.bytes);
       input_.consume(deliver(input_.view()));
     }
-    // A read that did not fill the buffer has emptied the socket, which saves a read that would
-    // block.
-    if (is_plain_ && !decompressor_ && result.bytes < room.size())
+    // This saves a read that would find nothing. The handler may have closed the stream.
+    if (stream_ && stream_->is_drained() && raw_.empty() && !may_hold_output_)
       read_waits_for_ = WaitFor::readable;
   }
 }

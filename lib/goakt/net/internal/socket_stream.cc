@@ -38,6 +38,7 @@ class PlainStream final : public SocketStream {
   IoResult read(char* out, std::size_t size) override {
     for (;;) {
       const ssize_t got = ::recv(descriptor_, out, size, 0);
+      is_drained_ = got > 0 && static_cast<std::size_t>(got) < size;
       if (got > 0) return {.bytes = static_cast<std::size_t>(got)};
       if (got == 0) return {.state = IoState::end};
       if (errno != EINTR) return from_errno(errno, IoState::want_read);
@@ -55,7 +56,7 @@ class PlainStream final : public SocketStream {
     }
   }
 
-  bool has_pending() const override { return false; }
+  bool is_drained() const override { return is_drained_; }
 
   void end_writing() override { ::shutdown(descriptor_, SHUT_WR); }
 
@@ -63,6 +64,7 @@ class PlainStream final : public SocketStream {
 
  private:
   int descriptor_;
+  bool is_drained_ = false;
 };
 
 class TlsStream final : public SocketStream {
@@ -73,6 +75,9 @@ class TlsStream final : public SocketStream {
         peer_(std::move(peer)),
         descriptor_(descriptor) {
     if (!peer_.empty()) SSL_set_app_data(ssl_.get(), &peer_);
+    BIO* const reader = SSL_get_rbio(ssl_.get());
+    BIO_set_callback_arg(reader, reinterpret_cast<char*>(this));
+    BIO_set_callback_ex(reader, &observe_reader);
   }
 
   // Keeps the session valid also if the connection is reset.
@@ -91,6 +96,7 @@ class TlsStream final : public SocketStream {
 
   IoResult read(char* out, std::size_t size) override {
     ERR_clear_error();
+    is_socket_drained_ = false;
     const int got = SSL_read(ssl_.get(), out, limited(size));
     if (got > 0) return {.bytes = static_cast<std::size_t>(got)};
     return outcome(got, "TLS");
@@ -104,7 +110,9 @@ class TlsStream final : public SocketStream {
     return outcome(sent, "TLS");
   }
 
-  bool has_pending() const override { return SSL_has_pending(ssl_.get()) == 1; }
+  bool is_drained() const override {
+    return is_socket_drained_ && SSL_has_pending(ssl_.get()) == 0;
+  }
 
   void end_writing() override {
     ERR_clear_error();
@@ -139,6 +147,16 @@ class TlsStream final : public SocketStream {
   bool is_guest() const override { return state_->is_guest(ssl_.get()); }
 
  private:
+  // OpenSSL calls this before and after each operation on the BIO from which it reads.
+  static long observe_reader(BIO* reader, int operation, const char*, std::size_t wanted, int, long,
+                             int result, std::size_t* got) {
+    if (operation == (BIO_CB_READ | BIO_CB_RETURN)) {
+      auto* const self = reinterpret_cast<TlsStream*>(BIO_get_callback_arg(reader));
+      self->is_socket_drained_ = result > 0 && *got < wanted;
+    }
+    return result;
+  }
+
   static int limited(std::size_t size) {
     return static_cast<int>(std::min<std::size_t>(size, INT_MAX));
   }
@@ -194,6 +212,7 @@ class TlsStream final : public SocketStream {
   const std::string peer_;  // the key under which a client stores its sessions; "" for a server
   int descriptor_;
   bool is_established_ = false;
+  bool is_socket_drained_ = false;
 };
 
 int write_to_socket(BIO* bio, const char* data, int size) {

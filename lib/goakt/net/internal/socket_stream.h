@@ -38,8 +38,8 @@ class SocketStream {
   virtual IoResult handshake() = 0;
   virtual IoResult read(char* out, std::size_t size) = 0;
   virtual IoResult write(std::span<const iovec> pieces) = 0;
-  // Returns true if bytes have been read from the socket that read() has not returned yet.
-  virtual bool has_pending() const = 0;
+  // Returns true if the last read() is known to have returned all input that had arrived.
+  virtual bool is_drained() const = 0;
   // Notifies the peer of the end of the stream, if that is possible without blocking.
   virtual void end_writing() = 0;
   // Returns the subject of the peer's certificate as in RFC 2253, or "" without a certificate.

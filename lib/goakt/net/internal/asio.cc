@@ -1,2 +1,0 @@
-// Asio's own code, compiled once for the folder.
-#include <boost/asio/impl/src.hpp>
