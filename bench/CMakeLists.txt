@@ -35,6 +35,10 @@ target_link_libraries(goakt_bench PRIVATE goakt::adapters goakt::goakt nlohmann_
                                           Threads::Threads goakt_jemalloc)
 goakt_protobuf(goakt_bench anchors/records.proto)
 
+if(BUILD_SHARED_LIBS)
+  add_subdirectory(plugin)
+endif()
+
 # The peers are built where their packages are; bench/side_by_side.sh installs those.
 find_library(GOAKT_CAF_CORE caf_core)
 find_library(GOAKT_CAF_IO caf_io)

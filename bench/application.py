@@ -123,19 +123,12 @@ def measure(program, options):
 def parse_options():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
-
-    def path(text):
-        return pathlib.Path(text).resolve()
-    add("build", nargs="?", type=path, default="build/release", help="the build folder (default: build/release)")
-    add("--peers", metavar="DIR", type=path, help="the built peers (default: bench/peers in the build folder)")
     add("--program", choices=PROGRAMS, action="append", help="only this program; can be repeated (default: both)")
     add("--grains", metavar="N", type=int, default=100_000, help="the number of grains (default: 100000)")
     add("--rate", metavar="N", type=int, default=400, help="the calls per second (default: 400)")
     add("--seconds", metavar="N", type=int, default=4, help="the length of a repetition (default: 4)")
     add("--warm-up", metavar="N", type=int, default=40_000, help="the number of uncounted calls (default: 40000)")
-    series.add_options(parser)
-    options = parser.parse_args()
-    options.peers = options.peers or options.build / "bench/peers"
+    options = series.parse_options(parser, has_peers=True)
     if options.quick:
         options.grains, options.rate, options.seconds, options.warm_up = options.grains // 100, options.rate // 10, 1, 100
     return options

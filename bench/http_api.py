@@ -86,11 +86,9 @@ def activate(port, kind):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("build", nargs="?", default="build/release", help="the build folder (default: build/release)")
     parser.add_argument("--seconds", metavar="N", type=int, default=1, help="the length of each measurement (default: 1)")
-    series.add_options(parser)
-    options = parser.parse_args()
-    build.folder = pathlib.Path(options.build).resolve()
+    options = series.parse_options(parser)
+    build.folder = options.build
     # Not in /tmp, which may be in memory: commits must reach a disk.
     with tempfile.TemporaryDirectory(prefix="goakt-", dir="/var/tmp") as name, contextlib.ExitStack() as stack:
         folder = pathlib.Path(name)

@@ -30,15 +30,30 @@ class Series:
         return median if len(self.values) == 1 else f"{median} ({low}–{high})"
 
 
-def add_options(parser):
-    """Adds the options of goakt_bench that bench/side_by_side.sh passes on."""
+def parse_options(parser, has_peers=False):
+    """Adds the options that bench/side_by_side.sh passes to each script, and parses the command line."""
+    def path(text):
+        return pathlib.Path(text).resolve()
+
+    parser.add_argument("build", nargs="?", type=path, default="build/release", help="the build folder (default: build/release)")
+    if has_peers:
+        parser.add_argument("--peers", metavar="DIR", type=path, default=os.environ.get("GOAKT_PEERS", "build/release/bench/peers"),
+                            help="the built peers (default: $GOAKT_PEERS, or build/release/bench/peers)")
     parser.add_argument("--reps", metavar="N", type=int, help="the number of repetitions (default: 5)")
     parser.add_argument("--quick", action="store_true", help="one small repetition, which only shows that everything runs")
     parser.add_argument("--json", metavar="FILE", type=pathlib.Path, help="adds the figures to this file, or replaces them there")
+    return parser.parse_args()
 
 
 def repetitions(options):
     return range(options.reps or (1 if options.quick else 5))
+
+
+def turns(options, programs):
+    """Yields each program once for each repetition. Every repetition begins with another one."""
+    for number in repetitions(options):
+        first = number % len(programs)
+        yield from programs[first:] + programs[:first]
 
 
 def save(options, all_series):

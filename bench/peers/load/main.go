@@ -26,7 +26,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"goakt-cpp/bench/peers/workload"
@@ -115,7 +114,7 @@ func (c *clients) pace(rate, seconds int) result {
 	start := time.Now()
 	for i := range times {
 		due := start.Add(time.Duration(i) * time.Second / time.Duration(rate))
-		sleepUntil(due)
+		workload.SleepUntil(due)
 		grain, amount := c.popularGrain(), c.random.Int32N(2)
 		finished.Go(func() {
 			c.add(grain, amount)
@@ -125,14 +124,6 @@ func (c *clients) pace(rate, seconds int) result {
 	finished.Wait()
 	slices.Sort(times)
 	return result{len(times), time.Since(start).Seconds(), int64(times[len(times)/2]), int64(times[len(times)*99/100])}
-}
-
-// sleepUntil avoids Go's timers, which can be late by a millisecond.
-func sleepUntil(due time.Time) {
-	for left := time.Until(due); left > 0; left = time.Until(due) {
-		duration := syscall.NsecToTimespec(left.Nanoseconds())
-		_ = syscall.Nanosleep(&duration, nil)
-	}
 }
 
 func (c *clients) verify() result {

@@ -1,0 +1,1 @@
+goakt_add_plugin(NAME rivals_plugin SOURCES plugin.cc PROTOS rivals.proto)
