@@ -116,6 +116,12 @@ goakt_planted_fault(attempt-outlasts-other-writer ${activities}
   "saved_ != loaded" "false")
 goakt_planted_fault(new-id-for-each-attempt ${activities}
   "stored.set_waits(0)" "stored.set_id(Uuid::random().to_string())")
+goakt_planted_fault(unstored-outcome-shown-before-wait ${durability}
+  "activities_->add_outcome_to(changes)" "void()")
+goakt_planted_fault(refused-outcome-not-stored durable/transactions/due_messages.cc
+  "!is_refused" "true")
+goakt_planted_fault(handled-outcome-removes-next-activity durable/transactions/due_messages.cc
+  "effects.begin()" "effects.end()")
 goakt_planted_fault(slots-unlimited durable/activities/activity_kind.cc
   "metric_.running == options_.concurrency" "false")
 goakt_planted_fault(new-request-id-for-each-run durable/transactions/request_id.cc

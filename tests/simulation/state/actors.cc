@@ -119,6 +119,10 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   goakt::Task<> handle_slowly(const SlowNumber& number, ReceiveContext& ctx) {
     const Id letter = letter_of(number.value(), ctx.context().get());
     ledger_.on_handler(letter, ctx.request_id());
+    return wait_and_act(letter, ctx);
+  }
+
+  goakt::Task<> wait_and_act(Id letter, ReceiveContext& ctx) {
     const goakt::Task<> waiting = wait(letter, ctx);
     co_await waiting;
     const Run run = plan(letter, true);
@@ -142,12 +146,13 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     ledger_.require(false, "activities", "a result was not stored");
   }
 
-  void handle_failure(const goakt::ActivityFailed& failed, ReceiveContext& ctx) {
+  goakt::Task<> handle_failure(const goakt::ActivityFailed& failed, ReceiveContext& ctx) {
     Number letter;
     failed.request().UnpackTo(&letter);
     ledger_.require(failed.id() == ledger_.letter(letter.value()).activity_id, "activities",
                     "a failure precedes the first attempt of letter", letter.value());
-    handle(letter, ctx);
+    ledger_.on_handler(letter.value(), ctx.request_id(), failed.SerializeAsString());
+    return wait_and_act(letter.value(), ctx);
   }
 
  public:

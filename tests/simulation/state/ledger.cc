@@ -2,6 +2,7 @@
 
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/durable.h"
+#include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/delivery_failed.h"
 #include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/message_body.h"
@@ -157,6 +158,8 @@ void Ledger::on_output(Id id) {
 
 void Ledger::check_output(Id id) {
   const RunRecord& run = runs_[id - 1];
+  require(!without_outcome_.contains(run.before != 0 ? run.before : run.letter), "activities",
+          "an outcome that may still change is shown by run", id);
   if (run.before != 0) {
     letters_[run.before - 1].has_output = true;
     require(!letter(run.before).is_never_applied, "errors", "an error has denied the output of ask",
@@ -203,15 +206,16 @@ void Ledger::on_attempt(Id id, const std::string& activity_id) {
   if (!earlier.empty()) count(Race::repeated_attempt);
 }
 
-void Ledger::on_handler(Id id, const std::string& request_id) {
+void Ledger::on_handler(Id id, const std::string& request_id, const std::string& failure) {
   const Letter& handled = letter(id);
   const bool is_new_id = used_request_ids_.insert(request_id).second;
   if (!handled.recurs) {
     const auto [first, is_first] =
-        request_ids_.emplace(handled.key != 0 ? handled.key : id, request_id);
+        request_ids_.emplace(std::pair(handled.key != 0 ? handled.key : id, failure), request_id);
     require(is_first == is_new_id && first->second == request_id, "request ids",
             "the wrong id has letter", id);
   }
+  if (without_outcome_.contains(id)) count(Race::unstored_outcome);
   if (handled.is_durable()) return;
   require(handled.run == 0, "errors", "a second handler runs for letter", id);
   require(!handled.has_expired, "errors", "a handler runs after the expiry of ask", id);
@@ -415,6 +419,7 @@ std::vector<db::EventRow> Ledger::read_events() {
 // Also notes the next runs and the notices that the save has added.
 std::set<Id> Ledger::read_messages() {
   std::set<Id> stored;
+  without_outcome_.clear();
   std::array<std::optional<TimePoint>, kMaxActors> expiries;
   const auto rows = *connection_->list_messages({.limit = kAllRows});
   for (const db::MessageRow& row : rows) {
@@ -429,7 +434,11 @@ std::set<Id> Ledger::read_messages() {
     require(stored.insert(id).second, "messages", "two rows have letter", id);
     require(index_of(row.id) == letter(id).to, "messages", "wrong receiver of letter", id);
     if (letter(id).recurs) check_recurrence(id, row);
-    if (!letter(id).is_activity) check_attempts(id, row);
+    if (!letter(id).is_activity)
+      check_attempts(id, row);
+    else if (db::decode_message_body(row.message.body)->message.type ==
+             goakt::internal::kStoredActivityType)
+      without_outcome_.insert(id);
   }
   for (ActorIndex actor = 0; actor < kMaxActors; ++actor)
     require(actors_[actor].is_delayed

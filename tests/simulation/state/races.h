@@ -30,9 +30,10 @@ enum class Race : std::uint8_t {
   expiry,
   delayed_expiry,
   repeated_attempt,
+  unstored_outcome,
 };
 
-inline constexpr std::array<std::string_view, 20> kRaceNames{
+inline constexpr std::array<std::string_view, 21> kRaceNames{
     "a query meets an incomplete index",
     "a save overtakes the backfill of its row",
     "a request of an earlier activation is refused",
@@ -53,6 +54,7 @@ inline constexpr std::array<std::string_view, 20> kRaceNames{
     "a state expires",
     "owed work delays an expiry",
     "an activity is attempted again",
+    "an outcome is handled before it is stored",
 };
 
 inline std::array<std::uint64_t, kRaceNames.size()> race_counts{};

@@ -240,6 +240,41 @@ TEST_CASE_FIXTURE(Shop, "the handler of a result can start the next activity of 
   CHECK(calls.at(0).id != calls.at(1).id);
 }
 
+TEST_CASE_FIXTURE(Shop, "a step from one activity to the next is one request, and keeps the row") {
+  open({.delay = 1ms});
+  Buyer::on_result = [](Buyer& self, ReceiveContext&) {
+    self.charge("pay", "y");
+    return Status();
+  };
+  charge();
+  const auto version = [this] { return (*database->connection->get_actor("buyer/a"))->version; };
+  const std::int64_t number = messages().at(0).message.number;
+  database->hold();
+  for (std::size_t step = 2; step <= 4; ++step) {
+    kit.advance(1ms);
+    CHECK(calls.size() == step - 1);
+    database->serve();
+    kit.run();
+    CHECK(calls.size() == step);
+  }
+  CHECK(version() == 4);
+  CHECK(messages().at(0).message.number == number);
+  database->resume();
+}
+
+TEST_CASE_FIXTURE(Shop, "after an interruption, an outcome is stored before its handler runs") {
+  open({.delay = 1s});
+  std::string stored_type;
+  Buyer::on_result = [&](Buyer&, ReceiveContext&) {
+    stored_type = storage::decode_message_body(messages().at(0).message.body)->message.type;
+    return Status();
+  };
+  charge();
+  kit.crash(buyer);
+  kit.advance(20s);
+  CHECK(stored_type == "google.protobuf.StringValue");
+}
+
 // -- Failures
 
 TEST_CASE_FIXTURE(Shop, "failed attempts have one id, and end with one ActivityFailed") {

@@ -71,6 +71,11 @@ struct GrainActivities::Entry {
     return row_with({std::string(kStoredActivityType), stored.SerializeAsString()}, delay);
   }
 
+  Effect row_of_outcome(storage::Value message) const {
+    std::string nonce = storage::derived_nonce(stored.id(), reminder, message);
+    return row_with(std::move(message), Duration::zero(), std::move(nonce));
+  }
+
   // Returns the row for the time that this node needs to take the next step.
   Effect leased_row() {
     if (stored.running())
@@ -158,6 +163,7 @@ void GrainActivities::on_effects(std::vector<Effect>& effects) {
     if (effect.op != Effect::Op::remind || activity_of_reminder(effect.key).empty()) continue;
     Result<storage::MessageBody> body = storage::decode_message_body(effect.body);
     GOAKT_ASSERT(body.has_value());
+    if (body->message.type != kStoredActivityType) continue;  // It is an outcome.
     // If this node cannot run it, the row stays due, and on_due() reports that.
     if (auto entry = read(effect.key, *std::move(body))) effect = admit(*std::move(entry));
   }
@@ -169,6 +175,8 @@ void GrainActivities::cancel(const std::string& reminder) {
     entries_.clear();
   else
     entries_.erase(reminder);
+  if (unstored_outcome_ && (reminder.empty() || reminder == unstored_outcome_->reminder))
+    unstored_outcome_.reset();
 }
 
 Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageBody body) {
@@ -190,7 +198,8 @@ Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageB
   const Error error =
       Error::user("interrupted", std::to_string(kMaxInterruptions) +
                                      " attempts in a row were interrupted, for example by a crash");
-  replace_row(due.reminder, conclude(**entry, (*entry)->failure_notice(error)), &due);
+  host_.fetch_after_commit();
+  replace_row(due.reminder, (*entry)->row_of_outcome((*entry)->failure_notice(error)), &due);
   return {};
 }
 
@@ -265,28 +274,46 @@ Effect GrainActivities::begin_attempt(Entry& entry, SlotPtr slot) {
   return entry.leased_row();
 }
 
-// Returns nothing if the actor is to get no message.
-std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome) {
-  if (outcome && outcome->type.empty()) return std::nullopt;
+void GrainActivities::end_attempt(Entry& entry, Outcome outcome) {
+  if (outcome && outcome->type.empty()) return replace_row(entry.reminder, std::nullopt);
   if (outcome) return conclude(entry, *std::move(outcome));
   const Error& error = outcome.error();
   if (is_accepted_error(error)) return conclude(entry, entry.acceptance_notice(error));
   const ActivityOptions& options = entry.kind->options();
   StoredActivity& stored = entry.stored;
   if (!is_postponement(error)) stored.set_failures(stored.failures() + 1);
+  if (is_final_error(error) || (options.attempts != 0 && stored.failures() >= options.attempts))
+    return conclude(entry, entry.failure_notice(error));
   stored.set_error(storage::short_utf8(error.message()));
   stored.set_running(false);
   stored.set_interruptions(0);
-  if (is_final_error(error) || (options.attempts != 0 && stored.failures() >= options.attempts))
-    return conclude(entry, entry.failure_notice(error));
   const auto earlier = static_cast<unsigned>(stored.attempts() - 1);
-  return entry.row(options.backoff.jittered(earlier, Rng::local()));
+  replace_row(entry.reminder, entry.row(options.backoff.jittered(earlier, Rng::local())));
 }
 
-Effect GrainActivities::conclude(const Entry& entry, storage::Value message) {
+void GrainActivities::conclude(const Entry& entry, storage::Value message) {
+  store_outcome();  // An earlier one must not be overtaken.
+  Effect row = entry.row_of_outcome(std::move(message));
+  // The interruption may have been a crash in the handler of an outcome. So this one waits for a
+  // poll, which leaves the trace that IsolatedRetries needs if the process ends again.
+  if (entry.stored.interruptions() != 0) return replace_row(entry.reminder, std::move(row));
+  unstored_outcome_ = storage::DueMessage{.reminder = entry.reminder, .body = std::move(row.body)};
+  if (entry.stored.attempts() > 1 || is_suspended_ || !host_.is_ready_for_outcome())
+    store_outcome();
+}
+
+void GrainActivities::add_outcome_to(storage::Transaction& changes) {
+  storage::DueMessage outcome = *std::exchange(unstored_outcome_, std::nullopt);
+  changes.effects.push_back({Effect::Op::forget, outcome.reminder});
+  changes.effects.push_back({Effect::Op::remind, outcome.reminder, 0, std::move(outcome.body)});
   host_.fetch_after_commit();
-  std::string nonce = storage::derived_nonce(entry.stored.id(), entry.reminder, message);
-  return entry.row_with(std::move(message), Duration::zero(), std::move(nonce));
+}
+
+void GrainActivities::store_outcome() {
+  if (!unstored_outcome_) return;
+  storage::Transaction changes;
+  add_outcome_to(changes);
+  host_.add_step(std::move(changes));
 }
 
 void GrainActivities::proceed() {
@@ -302,9 +329,8 @@ void GrainActivities::store(News news) {
   if (entry == nullptr) return;
   if (SlotPtr* const slot = std::get_if<SlotPtr>(&news.what))
     return replace_row(news.reminder, begin_attempt(*entry, std::move(*slot)));
-  std::optional<Effect> row = end_attempt(*entry, std::get<Outcome>(std::move(news.what)));
-  entries_.erase(news.reminder);
-  replace_row(news.reminder, std::move(row));
+  const auto ended = entries_.extract(news.reminder);
+  end_attempt(*ended.mapped(), std::get<Outcome>(std::move(news.what)));
 }
 
 void GrainActivities::watch_for_stall() {
@@ -335,6 +361,7 @@ void GrainActivities::check_for_stall() {
 
 void GrainActivities::suspend(bool restarts) {
   is_suspended_ = true;
+  store_outcome();
   if (!restarts) hand_back();
 }
 
@@ -353,6 +380,7 @@ void GrainActivities::hand_back() {
 void GrainActivities::on_activation_end(std::optional<Version> saved) {
   is_suspended_ = true;
   saved_ = saved;
+  unstored_outcome_.reset();
   if (!saved) entries_.clear();
 }
 

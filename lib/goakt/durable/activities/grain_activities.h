@@ -32,7 +32,7 @@ storage::Value new_activity(std::string_view kind, std::string_view nonce, stora
 // The row of an activity always says when to look at it again, so whatever this object holds may be
 // lost at any time. Each arrow is a step of the grain that replaces the row:
 //
-//   started or due ---> waiting ---> running ---> outcome, an ordinary reminder that is due
+//   started or due ---> waiting ---> running ---> outcome
 //        ^    |                       ^   |
 //        |    `------ a free slot ----'   | failure
 //        `-------- after a back-off ------'
@@ -40,8 +40,12 @@ storage::Value new_activity(std::string_view kind, std::string_view nonce, stora
 // The due time of a waiting or running activity is a lease. If the row becomes due, this object
 // renews it; if the object has been lost, the next activation continues the activity.
 //
-// Invariant: each entry stands for the row of its name, as of the last step. So an entry ends with
-// a step that removes its row, and with each doubt about what the database has.
+// An outcome usually goes straight to its handler, whose step removes the row. If anything is in
+// the way, it replaces the row as an ordinary reminder.
+//
+// Invariant: each entry, and an unstored outcome, stands for the row of its name, as of the last
+// step. So it ends with a step that removes that row, and with each doubt about what the database
+// has.
 //
 // For the thread that runs the grain's turn.
 class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
@@ -53,6 +57,8 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
     virtual bool has_room() const = 0;
     // Returns false if the database has not served the grain for some time.
     virtual bool is_served() const = 0;
+    // Returns true if a handler can run now, and no stored message is known to be ahead of it.
+    virtual bool is_ready_for_outcome() const = 0;
     // Runs the action when the next step is committed.
     virtual void after_commit(Action action) = 0;
     // Fetches the due messages when the next step is committed.
@@ -79,6 +85,15 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   Status on_due(const storage::DueMessage& due, storage::MessageBody body);
   // Stores the slots and outcomes that have arrived, as far as there is room.
   void proceed();
+
+  // The outcome that awaits its handler, or is being handled, while the row still shows a running
+  // attempt. It has the form of the reminder that it would become, with the number 0.
+  const std::optional<storage::DueMessage>& unstored_outcome() const { return unstored_outcome_; }
+
+  // Makes it that reminder with the next step, which must have these changes.
+  void add_outcome_to(storage::Transaction& changes);
+  // Likewise, in a step of its own. Does nothing if there is none.
+  void store_outcome();
 
   // The grain stops, and no step may follow until resume(). Unless it `restarts`, its activities
   // are first made due for its next activation.
@@ -109,8 +124,10 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   // These return the new row.
   storage::Effect admit(std::unique_ptr<Entry> entry);
   storage::Effect begin_attempt(Entry& entry, SlotPtr slot);
-  std::optional<storage::Effect> end_attempt(Entry& entry, Outcome outcome);
-  storage::Effect conclude(const Entry& entry, storage::Value message);
+
+  // The entry has been removed from `entries_`.
+  void end_attempt(Entry& entry, Outcome outcome);
+  void conclude(const Entry& entry, storage::Value message);
 
   void replace_row(const std::string& reminder, std::optional<storage::Effect> row,
                    const storage::DueMessage* fetched = nullptr);
@@ -126,6 +143,7 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   Host& host_;
   Entries entries_;
   std::deque<News> news_;  // at most one for each entry
+  std::optional<storage::DueMessage> unstored_outcome_;
   std::uint64_t serials_ = 0;
   bool is_suspended_ = false;
   bool is_watched_ = false;       // check_for_stall() will be called

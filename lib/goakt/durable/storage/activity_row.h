@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-// An activity is stored as a reminder whose message is a StoredActivity. Its outcome replaces it as
-// an ordinary reminder of the same name.
+// An activity is stored as a reminder whose message is a StoredActivity. An outcome that is not
+// handled at once replaces it as an ordinary reminder of the same name.
 namespace goakt::internal {
 
 // Begins the names of these reminders. No actor can use it for its own.

@@ -21,8 +21,10 @@ constexpr std::size_t kNonceSize = 12;
 
 std::string identity_digest(std::string_view identity, std::size_t size) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+  // With EVP_sha256(), each call would search the providers for the algorithm, under a lock.
+  static const EVP_MD* const kSha256 = EVP_MD_fetch(nullptr, "SHA256", nullptr);
   const int has_digest =
-      EVP_Digest(identity.data(), identity.size(), digest.data(), nullptr, EVP_sha256(), nullptr);
+      EVP_Digest(identity.data(), identity.size(), digest.data(), nullptr, kSha256, nullptr);
   GOAKT_ASSERT(has_digest == 1);
   return std::string(digest.data(), digest.data() + size);
 }

@@ -43,6 +43,22 @@ bool is_event(const storage::DueMessage& due) {
   return due.number < 0;
 }
 
+// See GrainActivities::unstored_outcome().
+bool is_unstored_outcome(const storage::DueMessage& due) {
+  return due.number == 0 && !due.reminder.empty();
+}
+
+// The row is removed by its name, before the handler's effects can use that name again. After a
+// refusal, the outcome becomes a reminder, whose own failures are then counted as usual.
+void settle_unstored_outcome(const storage::DueMessage& outcome, bool is_refused,
+                             std::vector<storage::Effect>& effects) {
+  using Op = storage::Effect::Op;
+  effects.insert(effects.begin(), storage::Effect{Op::forget, outcome.reminder});
+  if (!is_refused) return;
+  const std::chrono::milliseconds delay = storage::retry_delay(0);
+  effects.push_back({Op::remind, outcome.reminder, delay.count(), outcome.body});
+}
+
 // A recurring reminder that release 2.0 has stored gets its nonce with its next run.
 void add_missing_nonce(std::string_view id, const storage::DueMessage& run, storage::Effect& next) {
   Result<storage::MessageBody> body = storage::decode_message_body(run.body);
@@ -132,6 +148,7 @@ bool Durability::has_used_due_slice() const {
 }
 
 Envelope* Durability::begin_due_message() {
+  if (has_unstored_outcome()) return begin_unstored_outcome();
   if (!activation_->has_message()) return begin_event();
   storage::DueMessage due = activation_->take_message();
   if (follower_ && due.reminder == storage::ProjectionPosition::kReminder) {
@@ -173,6 +190,8 @@ Envelope* Durability::begin_due_message() {
 void Durability::settle(const storage::DueMessage& due, const Error* refusal,
                         storage::Transaction& changes) {
   using Op = storage::Effect::Op;
+  if (is_unstored_outcome(due))
+    return settle_unstored_outcome(due, refusal != nullptr, changes.effects);
   if (is_event(due)) {
     if (follower_) follower_->settle(refusal, changes);
     return;
@@ -249,6 +268,25 @@ GrainActivities& Durability::use_activities() {
   return *activities_;
 }
 
+// Whatever needs more than the handler is left to the path of stored messages.
+Envelope* Durability::begin_unstored_outcome() {
+  const storage::DueMessage& outcome = *activities_->unstored_outcome();
+  if (!cell_.system->filters_messages && !expiry_.has_passed(cell_.system->clock)) {
+    Result<Message> message = read_stored(*storage::decode_message_body(outcome.body));
+    if (message && *message) {
+      handling_ = Handling{.due_message = outcome};
+      return message->release();
+    }
+  }
+  activities_->store_outcome();
+  return nullptr;
+}
+
+bool Durability::is_ready_for_outcome() const {
+  return cell_.masked == 0 && !extension_of(cell_).start && !is_held_off_ && !owes_messages_ &&
+         !activation_->has_messages_left() && activation_->confirmed() >= fetch_after_;
+}
+
 bool Durability::has_room() const {
   return !activation_->is_full();
 }
@@ -262,6 +300,7 @@ void Durability::after_commit(Action action) {
 }
 
 void Durability::fetch_after_commit() {
+  fetch_after_ = activation_->last_step() + 1;
   after_commit([this] {
     owes_messages_ = true;
     activation_->wake();

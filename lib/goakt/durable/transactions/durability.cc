@@ -193,6 +193,7 @@ void Durability::end_activation(const Error& cause) {
   activation_.reset();
   follower_.reset();
   time_slicer_ = {};
+  fetch_after_ = 0;
   looked_up_.clear();
   count_pending(0);
   cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
@@ -381,10 +382,12 @@ void Durability::before_wait() {
     handling_->has_replied = true;
     if (*reply || uses_up_key(reply->error())) store_key(*handling_, *reply, changes);
   }
-  if (!gate_.has_staged()) return;
-  note_effect_on_release(handling_->origin);
+  const bool has_output = gate_.has_staged();
+  if (has_output) note_effect_on_release(handling_->origin);
   charge(handling_->caller, changes);
-  end_step(std::move(changes));
+  // The wait may be long, and the output may reveal the outcome of an activity.
+  if (has_unstored_outcome()) activities_->add_outcome_to(changes);
+  if (has_output || !changes.empty()) end_step(std::move(changes));
 }
 
 Result<storage::Transaction> Durability::commit(Handling& handling) {
@@ -683,25 +686,6 @@ void Durability::write_state(bool is_erased) {
   // From here on a stray write would pass for one of this handler.
   if (audit_.is_behind() && has_stray_change()) log_stray_change();
   audit_.on_change();
-}
-
-void Durability::add_effect(Effect effect) {
-  handling_->effects.push_back(std::move(effect));
-}
-
-storage::MessageBody Durability::body_of(std::string_view name, const Message& message,
-                                         int max_attempts) {
-  storage::MessageBody body{value_of(message), id_, {}, max_attempts, next_nonce(name, message)};
-  if (handling_->context) body.context = handling_->context->values;
-  return body;
-}
-
-storage::Value value_of(const Message& message) {
-  auto bytes = message.serialize();
-  if (!bytes) throw std::move(bytes).error();
-  if (auto parsed = Message::parse(message.type_name(), *bytes); !parsed)
-    throw std::move(parsed).error();
-  return {std::string(message.type_name()), std::move(*bytes)};
 }
 
 }  // namespace goakt::internal

@@ -70,7 +70,8 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
 
   bool has_due_message() const override {
     return activation_ && !is_held_off_ &&
-           (activation_->has_message() || (follower_ && follower_->has_work()));
+           (activation_->has_message() || has_unstored_outcome() ||
+            (follower_ && follower_->has_work()));
   }
 
   bool is_due_message_next(bool may_have_mail) override;
@@ -154,6 +155,8 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   // Returns true while a message waits for the reply that may be stored under its key.
   bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
 
+  bool has_unstored_outcome() const { return activities_ && activities_->unstored_outcome(); }
+
   // Fails while the database is down, or does not serve the request of this actor.
   Status health() const { return client_->health(call_); }
 
@@ -166,6 +169,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void pass_on_wake_ups();
   Status follow_feed(const storage::Loaded& row);
   Envelope* begin_event();
+  Envelope* begin_unstored_outcome();
   std::string next_nonce(std::string_view name, const Message& message);
   void rest_after_slice();
   void settle(const storage::DueMessage& due, const Error* refusal, storage::Transaction& changes);
@@ -193,6 +197,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void add_step(storage::Transaction changes) override;
   bool has_room() const override;
   bool is_served() const override;
+  bool is_ready_for_outcome() const override;
   void after_commit(Action action) override;
   void fetch_after_commit() override;
   void advance();
@@ -237,6 +242,8 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch
   // The actor has been woken or has fetched messages, and may not have settled all of them.
   bool owes_messages_ = false;
+  storage::Activation::Step fetch_after_ =
+      0;  // the last step for which fetch_after_commit() was called
   // The first fetched message must not run now, because of crashes, and the others wait behind it.
   bool is_held_off_ = false;
   unsigned recent_aborts_ = 0;

@@ -38,6 +38,25 @@ std::string body_of_runs(storage::MessageBody body) {
 
 }  // namespace
 
+void Durability::add_effect(storage::Effect effect) {
+  handling_->effects.push_back(std::move(effect));
+}
+
+storage::MessageBody Durability::body_of(std::string_view name, const Message& message,
+                                         int max_attempts) {
+  storage::MessageBody body{value_of(message), id_, {}, max_attempts, next_nonce(name, message)};
+  if (handling_->context) body.context = handling_->context->values;
+  return body;
+}
+
+storage::Value value_of(const Message& message) {
+  auto bytes = message.serialize();
+  if (!bytes) throw std::move(bytes).error();
+  if (auto parsed = Message::parse(message.type_name(), *bytes); !parsed)
+    throw std::move(parsed).error();
+  return {std::string(message.type_name()), std::move(*bytes)};
+}
+
 void DurableActor::mark_changed() {
   Durability::of_handler(*this).write_state(false);
 }

@@ -89,8 +89,10 @@ void Transfer::finish(CURLcode code) {
   HttpResponse response{.status = response_.status, .body = std::move(response_.body)};
   for (auto& [name, value] : response_.headers)
     response.headers.emplace_back(std::move(name), std::move(value));
-  if (code == CURLE_OK) return done_(std::move(response));
-  fail(mark_if_accepted(error_of(code), method_, response));
+  if (code != CURLE_OK) return fail(mark_if_accepted(error_of(code), method_, response));
+  const Callback<HttpResponse> done = std::exchange(done_, nullptr);
+  is_finished_ = true;
+  done(std::move(response));
 }
 
 void Transfer::fail(Error error) {

@@ -5,6 +5,7 @@
 #include "goakt/plugin/http_client/http_message.h"
 #include "goakt/plugin/http_client/transfers.h"
 
+#include <atomic>
 #include <cstddef>
 #include <curl/curl.h>
 #include <memory>
@@ -21,7 +22,7 @@ std::string label_of(const HttpRequest& request);
 Error mark_if_accepted(Error error, std::string_view method, const HttpResponse& response);
 
 // The HTTP request of an activity, with its limits and errors. Any thread may prepare it;
-// afterwards it belongs to that of the TransferLoop.
+// afterwards it belongs to that of the TransferLoop, until it is finished.
 class Transfer final : public http::CurlRequest {
  public:
   // Error: invalid_argument.
@@ -35,6 +36,9 @@ class Transfer final : public http::CurlRequest {
   void finish(CURLcode code);
   void fail(Error error);
 
+  // Returns true once it has a complete response. Any thread may then destroy it.
+  bool is_finished() const { return is_finished_; }
+
  private:
   Transfer() = default;
 
@@ -44,6 +48,7 @@ class Transfer final : public http::CurlRequest {
   std::string method_;
   Callback<HttpResponse> done_;
   std::size_t max_body_ = 0;
+  std::atomic<bool> is_finished_{false};
 };
 
 }  // namespace goakt::http_client

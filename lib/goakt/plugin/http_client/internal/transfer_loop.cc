@@ -28,21 +28,22 @@ std::size_t transfer_limit() {
 
 }  // namespace
 
-// The tasks that other threads have for the loop. Its descriptor is readable while there are any.
+// The tasks that other threads have for the loop. The first one signals the descriptor,
+// which is watched for edges and so is never read.
 class TransferLoop::Inbox {
  public:
   ~Inbox() { ::close(descriptor); }
 
   void post(std::function<void()> task) {
     MutexLock lock(mutex_);
-    if (tasks_.empty()) ::eventfd_write(descriptor, 1);
     tasks_.push_back(std::move(task));
+    if (tasks_.size() > 1) return;
+    lock.unlock();  // The woken thread would wait for it.
+    ::eventfd_write(descriptor, 1);
   }
 
   std::vector<std::function<void()>> take() {
     MutexLock lock(mutex_);
-    eventfd_t ignored = 0;
-    if (!tasks_.empty()) ::eventfd_read(descriptor, &ignored);
     return std::exchange(tasks_, {});
   }
 
@@ -58,7 +59,8 @@ Result<std::unique_ptr<TransferLoop>> TransferLoop::open() {
   if (loop->multi_ == nullptr || loop->epoll_ < 0 || loop->inbox_->descriptor < 0)
     return fail(ErrorCode::overloaded,
                 "the HTTP client cannot start: the process has too many open files");
-  watch(nullptr, loop->inbox_->descriptor, CURL_POLL_IN, loop.get(), nullptr);
+  epoll_event signal{.events = EPOLLIN | EPOLLET, .data = {.fd = loop->inbox_->descriptor}};
+  ::epoll_ctl(loop->epoll_, EPOLL_CTL_ADD, loop->inbox_->descriptor, &signal);
   GOAKT_TRY(loop->thread_, start_thread("goakt-outbound", ThreadRole::shared,
                                         [self = loop.get()] { self->run(); }));
   return loop;
@@ -92,6 +94,7 @@ void TransferLoop::add(Transfer& transfer) {
 }
 
 void TransferLoop::dispose(std::unique_ptr<Transfer> transfer) {
+  if (transfer->is_finished()) return;
   inbox_->post([this, released = transfer.release()] {
     const std::unique_ptr<Transfer> owned(released);
     remove(*owned);
@@ -101,8 +104,11 @@ void TransferLoop::dispose(std::unique_ptr<Transfer> transfer) {
 void TransferLoop::run() {
   while (!is_stopped_) {
     wait_and_transfer();
-    report_finished();
     for (const auto& task : inbox_->take()) task();
+    // This also sends the requests that were just added.
+    int still_running = 0;
+    curl_multi_socket_action(multi_, CURL_SOCKET_TIMEOUT, 0, &still_running);
+    report_finished();
   }
 }
 
@@ -121,7 +127,6 @@ void TransferLoop::wait_and_transfer() {
         ((event.events & EPOLLOUT) != 0 ? CURL_CSELECT_OUT : 0);
     curl_multi_socket_action(multi_, event.data.fd, ready, &still_running);
   }
-  curl_multi_socket_action(multi_, CURL_SOCKET_TIMEOUT, 0, &still_running);
 }
 
 void TransferLoop::report_finished() {
@@ -143,8 +148,8 @@ int TransferLoop::watch(CURL*, curl_socket_t socket, int interest, void* self, v
   // If the kernel refuses a socket, its attempt times out. An error would end all transfers.
   if (interest == CURL_POLL_REMOVE)
     ::epoll_ctl(epoll, EPOLL_CTL_DEL, socket, nullptr);
-  else if (::epoll_ctl(epoll, EPOLL_CTL_MOD, socket, &event) != 0)
-    ::epoll_ctl(epoll, EPOLL_CTL_ADD, socket, &event);
+  else if (::epoll_ctl(epoll, EPOLL_CTL_ADD, socket, &event) != 0)
+    ::epoll_ctl(epoll, EPOLL_CTL_MOD, socket, &event);
   return 0;
 }
 
