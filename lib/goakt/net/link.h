@@ -27,7 +27,8 @@ struct LinkOptions {
   static constexpr std::size_t kOnePerCall = std::numeric_limits<std::size_t>::max();
 
   std::size_t max_connections = 1;
-  // Another connection is opened if each has at least this number of unanswered calls.
+  // A call takes the first connection with fewer unanswered calls, so that calls share their
+  // writes. If there is none, it takes a new connection, or else the one with the fewest.
   std::size_t preferred_calls = 1;
   // Further connections are closed as soon as they have no call.
   std::size_t max_idle_connections = std::numeric_limits<std::size_t>::max();
@@ -228,11 +229,12 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
     Slot* best = slots_.front().get();
     bool may_grow = slots_.size() < options_.max_connections;
     for (const SlotPtr& slot : slots_) {
+      if (slot->calls() < options_.preferred_calls) return *slot;
       if (slot->calls() < best->calls()) best = slot.get();
       // Further handshakes would only delay one that is in progress.
       if (!slot->connection) may_grow = false;
     }
-    return may_grow && best->calls() >= options_.preferred_calls ? add_slot() : *best;
+    return may_grow ? add_slot() : *best;
   }
 
   Slot& add_slot() GOAKT_REQUIRES(mutex_) {

@@ -330,6 +330,8 @@ void ClusterServices::create_registry() {
   if (const auto& resolver = environment_.resolver) {
     if (resolver->status().state != cluster::ResolverState::off)
       options.admit = std::bind_front(&cluster::SplitBrainResolver::admit, resolver.get());
+    options.admits_at_once =
+        std::bind_front(&cluster::SplitBrainResolver::admits_at_once, resolver.get());
     options.on_singleton =
         std::bind_front(&cluster::KnownSingletons::set_own, placement_->singletons());
     options.trusts_gossip = true;

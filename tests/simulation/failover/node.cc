@@ -71,6 +71,7 @@ cluster::RegistryOptions Node::registry_options() {
   if (options_.uses_etcd) return result;
   result.trusts_gossip = true;
   result.admit = std::bind_front(&cluster::SplitBrainResolver::admit, &resolver_);
+  result.admits_at_once = std::bind_front(&cluster::SplitBrainResolver::admits_at_once, &resolver_);
   return result;
 }
 

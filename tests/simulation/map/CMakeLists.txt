@@ -6,7 +6,7 @@ goakt_simulation(map 100)
 goakt_command_test(NAME sim.map.coordinator-again COMMAND test_sim_map --seed 107292632)
 
 goakt_planted_fault(backups-not-written cluster/dmap/internal/key_service.cc
-  "core_.holders(route, CopyKind::backup)" "std::vector<MemberRecord>()")
+  "core_.is_self(backup)" "true")
 goakt_planted_fault(former-owners-ignored cluster/dmap/internal/collector.cc
   "informed_.contains(owner.id)" "true")
 goakt_planted_fault(complete-too-early cluster/dmap/internal/core.cc

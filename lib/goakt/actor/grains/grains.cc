@@ -40,6 +40,19 @@ struct RecentGrain {
   Pid actor;
 };
 
+// They spare the senders of one grain a common lock. Null until the thread has found a grain.
+constinit thread_local RecentGrain* recent_grains = nullptr;
+constexpr std::size_t kRecentGrains = 1'024;
+
+void remember_grain(std::uint64_t pool, const GrainId& id, const Pid& actor) {
+  thread_local std::vector<RecentGrain> owned(kRecentGrains);
+  recent_grains = owned.data();
+  RecentGrain& last = owned[id.hash() % kRecentGrains];
+  last.pool = pool;
+  last.id = id;
+  last.actor = actor;
+}
+
 bool accepts_messages(const Pid& actor) {
   return actor && PidAccess::cell(actor)->accepts(PidAccess::generation(actor));
 }
@@ -150,18 +163,16 @@ Pid Grains::find(const GrainId& id) const {
 }
 
 Pid Grains::find_active(const GrainId& id) const {
-  // Spares the senders of one grain a common lock.
-  constexpr std::size_t kRecent = 1'024;
-  thread_local std::vector<RecentGrain> recent(kRecent);
-  RecentGrain& last = recent[id.hash() % kRecent];
   const std::uint64_t pool = system_.dispatcher.normal().id();
-  if (GOAKT_LIKELY(last.pool == pool && last.id == id && accepts_messages(last.actor)))
-    return last.actor;
+  if (GOAKT_LIKELY(recent_grains != nullptr)) {
+    const RecentGrain& last = recent_grains[id.hash() % kRecentGrains];
+    if (GOAKT_LIKELY(last.pool == pool && last.id == id && accepts_messages(last.actor)))
+      return last.actor;
+  }
   const Pid actor = find(id);
   if (!accepts_messages(actor)) return {};
-  last.pool = pool;
-  last.id = id;
-  return last.actor = actor;
+  remember_grain(pool, id, actor);
+  return actor;
 }
 
 Status Grains::send(const GrainId& id, Message message) {
@@ -320,7 +331,13 @@ void Grains::resume(const GrainId& id, bool locates_here) {
   lock.unlock();
   LookupBacklog& backlog = backlog_of(id);
   if (!backlog.begin(id)) return;
-  locates_here ? locate(id, backlog) : begin_to_locate(id, backlog);
+  // Many callers would contend for the registry, and each would send its own request. An activator
+  // begins their lookups in one turn, so that the requests travel together.
+  constexpr std::size_t kFewLookups = 4;
+  if (locates_here && backlog.in_flight() <= kFewLookups)
+    locate(id, backlog);
+  else
+    begin_to_locate(id, backlog);
 }
 
 Pid Grains::activator_of(const GrainId& id) const {

@@ -111,7 +111,7 @@ class Grains final : public GrainHooks {
                                        const ActivationCause& cause) GOAKT_REQUIRES(shard.mutex);
   // The end of an activation calls these before and after its cell leaves the table of names.
   void take_back(const GrainId& id, std::vector<Message> mailbox);
-  // If `locates_here`, a lookup that is due begins on the calling thread.
+  // If `locates_here`, a lookup that is due may begin on the calling thread.
   void resume(const GrainId& id, bool locates_here = false);
   LookupBacklog& backlog_of(const GrainId& id);
   bool has_room_to_wait(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);

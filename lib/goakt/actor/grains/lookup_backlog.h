@@ -38,6 +38,11 @@ class LookupBacklog {
     return next;
   }
 
+  std::size_t in_flight() const {
+    MutexLock lock(mutex_);
+    return in_flight_;
+  }
+
   bool empty() const {
     MutexLock lock(mutex_);
     return waiting_.empty();

@@ -32,6 +32,10 @@ constexpr std::uint32_t kLocalSlots = 64;    // free slots that a thread keeps
 // CPU between polls, because the threads that produce the reply may need it.
 constexpr auto kReplySpin = std::chrono::microseconds(2);
 constexpr auto kPoll = std::chrono::microseconds(50);
+// After a reply that took this long, the next one is unlikely to come within kPoll. The thread then
+// sleeps after kReplySpin.
+constexpr auto kSlowReply = 10 * kPoll;
+constinit thread_local bool had_slow_reply = false;
 
 // All slots of the process. Chunks are added and never freed.
 struct Table {
@@ -271,15 +275,17 @@ bool wait_for_reply(ReplySlot& slot, std::chrono::nanoseconds timeout) {
         return true;
       spin_pause();
     }
-    if (now - start > kReplySpin) sched_yield();
+    if (now - start <= kReplySpin) continue;
+    if (had_slow_reply) break;
+    sched_yield();
   }
   for (;;) {
     std::uint64_t word = slot.word.load(std::memory_order_acquire);
     switch (ReplySlot::state_of(word)) {
       case ReplySlot::done:
-        return true;
       case ReplySlot::writing:
         wait_until_done(slot);
+        had_slow_reply = Clock::now() - start > kSlowReply;
         return true;
       case ReplySlot::waiting:
         slot.word.compare_exchange_strong(word, with_state(word, ReplySlot::sleeping),

@@ -41,18 +41,17 @@ std::optional<Entry> Entry::decode_first(std::string_view bytes) {
 }
 
 void Entry::append_to(std::string& out) const {
-  out.push_back(static_cast<char>(key.size()));
-  out.append(key);
-  append_big_endian(out, static_cast<std::uint64_t>(expiry));
-  append_big_endian(out, static_cast<std::uint64_t>(timestamp));
-  append_big_endian(out, static_cast<std::uint64_t>(last_access));
-  append_big_endian(out, static_cast<std::uint32_t>(value.size()));
-  out.append(value);
+  const std::size_t begin = out.size();
+  out.resize(begin + size());
+  char* to = store_big_endian(out.data() + begin, static_cast<std::uint8_t>(key.size()));
+  to = store_bytes(to, key.data(), key.size());
+  for (const std::int64_t time : {expiry, timestamp, last_access}) to = store_big_endian(to, time);
+  to = store_big_endian(to, static_cast<std::uint32_t>(value.size()));
+  store_bytes(to, value.data(), value.size());
 }
 
 std::string Entry::encode() const {
   std::string out;
-  out.reserve(size());
   append_to(out);
   return out;
 }

@@ -33,6 +33,17 @@ constexpr Duration kExpiryInterval = std::chrono::seconds(10);
 
 // A request that cannot be answered at once.
 struct OpenRequest {
+  explicit OpenRequest(Arguments received) : arguments(std::move(received)) {
+    std::size_t size = 0;
+    for (const std::string_view argument : arguments) size += argument.size();
+    bytes.resize(size);
+    char* to = bytes.data();
+    for (std::string_view& argument : arguments) {
+      argument = {to, argument.copy(to, argument.size())};
+      to += argument.size();
+    }
+  }
+
   std::string bytes;
   // Refers to `bytes`.
   Arguments arguments;
@@ -234,10 +245,7 @@ bool Member::Impl::execute(const Arguments& arguments, std::string& reply, const
                            const std::shared_ptr<const void>& caller) {
   if (arguments.empty()) return true;
   if (try_execute(arguments, reply)) return true;
-  const auto request = std::make_shared<OpenRequest>();
-  append_request(request->bytes, arguments);
-  // Cannot fail, since the request has just been encoded.
-  (void)parse_request(request->bytes, request->arguments);
+  const auto request = std::make_shared<OpenRequest>(arguments);
   if (caller != nullptr) request->caller = caller;
   core_.scope->start(serve(request));
   core_.scope->run();
@@ -283,6 +291,7 @@ Task<std::string> Member::Impl::answer(const OpenRequest& request) {
   const TimePoint limit = core_.clock.now() + core_.config.bootstrap_timeout;
   const bool is_update = equal_ignoring_case(arguments[0], "internal.node.updaterouting");
   const std::uint64_t update = is_update ? ++updates_ : 0;
+  const bool was_tried = core_.is_ready();
   while (is_update ? !core_.is_started : !core_.is_ready()) {
     if (core_.clock.now() >= limit) {
       append_error(reply, "OPERATIONTIMEOUT operation timeout");
@@ -304,7 +313,7 @@ Task<std::string> Member::Impl::answer(const OpenRequest& request) {
     append_error(reply, updated.error().message());
     co_return reply;
   }
-  if (try_execute(arguments, reply)) co_return reply;
+  if (!was_tried && try_execute(arguments, reply)) co_return reply;
   const auto command = parse_key_command(arguments);
   if (!command) co_return co_await commands_.execute(arguments);
   if ((*command)->kind == KeyCommand::Kind::remove && arguments.size() > 3)

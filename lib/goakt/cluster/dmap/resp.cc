@@ -1,5 +1,7 @@
 #include "goakt/cluster/dmap/resp.h"
 
+#include "goakt/base/formats/big_endian.h"
+
 #include <algorithm>
 #include <charconv>
 #include <span>
@@ -142,13 +144,34 @@ tl::unexpected<Error> protocol_error(std::string_view text) {
   return fail(ErrorCode::invalid_argument, "ERR Protocol error: " + std::string(text));
 }
 
-// Appends a character for the type, a number, and a line break.
+char* store_line_break(char* to) {
+  return store_bytes(to, "\r\n", 2);
+}
+
+// Stores a character for the type, a number, and a line break. Returns their end.
+template <class Number>
+char* store_number_line(char* to, char type, Number value) {
+  *to = type;
+  return store_line_break(std::to_chars(to + 1, to + kMaxNumber - 2, value).ptr);
+}
+
+// Needs room for kMaxNumber bytes more than it is given.
+char* store_bulk(char* to, std::string_view bytes) {
+  to = store_number_line(to, '$', bytes.size());
+  return store_line_break(store_bytes(to, bytes.data(), bytes.size()));
+}
+
+// Appends up to `most` bytes. `store` gets their place and returns their end.
+template <class Store>
+void append_stored(std::string& out, std::size_t most, Store store) {
+  const std::size_t size = out.size();
+  out.resize(size + most);
+  out.resize(static_cast<std::size_t>(store(out.data() + size) - out.data()));
+}
+
 void append_number(std::string& out, char type, std::int64_t value) {
-  char line[kMaxNumber] = {type};
-  char* end = std::to_chars(line + 1, line + sizeof line, value).ptr;
-  *end++ = '\r';
-  *end++ = '\n';
-  out.append(line, end);
+  char line[kMaxNumber];
+  out.append(line, static_cast<std::size_t>(store_number_line(line, type, value) - line));
 }
 
 void append_line(std::string& out, char type, std::string_view text) {
@@ -161,11 +184,13 @@ void append_line(std::string& out, char type, std::string_view text) {
 }
 
 void append_bulks(std::string& out, std::span<const std::string_view> values) {
-  std::size_t size = out.size() + kMaxNumber;
+  std::size_t size = kMaxNumber;
   for (const std::string_view value : values) size += value.size() + kMaxNumber;
-  out.reserve(size);
-  append_array(out, values.size());
-  for (const std::string_view value : values) append_bulk(out, value);
+  append_stored(out, size, [values](char* to) {
+    to = store_number_line(to, '*', values.size());
+    for (const std::string_view value : values) to = store_bulk(to, value);
+    return to;
+  });
 }
 
 }  // namespace
@@ -224,14 +249,14 @@ bool Reply::is_error(std::string_view prefix) const noexcept {
 }
 
 Result<std::size_t> parse_reply(std::string_view bytes, Reply& reply) {
-  // An incomplete reply must not cost memory each time that more of it has been received.
-  RespReader checker(bytes);
-  if (!checker.reply(nullptr)) {
-    if (checker.is_incomplete()) return std::size_t{0};
+  // An incomplete array must not cost memory each time that more of it has been received.
+  RespReader reader(bytes);
+  const bool is_array = bytes.starts_with('*');
+  if (!reader.reply(is_array ? nullptr : &reply)) {
+    if (reader.is_incomplete()) return std::size_t{0};
     return fail(ErrorCode::invalid_response);
   }
-  RespReader reader(bytes);
-  reader.reply(&reply);
+  if (is_array) RespReader(bytes).reply(&reply);
   return reader.position();
 }
 
@@ -248,10 +273,8 @@ void append_integer(std::string& out, std::int64_t value) {
 }
 
 void append_bulk(std::string& out, std::string_view bytes) {
-  out.reserve(out.size() + bytes.size() + kMaxNumber);
-  append_number(out, '$', static_cast<std::int64_t>(bytes.size()));
-  out.append(bytes);
-  out.append("\r\n");
+  append_stored(out, bytes.size() + kMaxNumber,
+                [bytes](char* to) { return store_bulk(to, bytes); });
 }
 
 void append_null(std::string& out) {

@@ -136,7 +136,8 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
   // Two instances of a singleton are never acceptable, so all members are asked. They are also
   // asked after a failed move, because the fault may have given the target another copy of the map.
   const bool asks_all = mode == Mode::take_back || singletons_.contains(name);
-  if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, claim.last_version, asks_all));
+  if (is_store_lossy() && (asks_all || !options_.admits_at_once()))
+    GOAKT_CO_CHECK(co_await admit(name, claim.last_version, asks_all));
   Result<StoreWrite> written = StoreWrite();
   if (mode == Mode::adopt) {
     GOAKT_CO_TRY(const auto former, co_await store_.get(actor_key(name)));
@@ -300,7 +301,7 @@ coro::Task<> Claims::give_up(std::string name, Name& claim) {
   if (claim.release == Reason::start_failed) successor = claim.fallback;
   if (claim.release == Reason::offered || claim.release == Reason::node_stopping)
     successor = ownerless(claim.value);
-  const ActorRecord actor = *ActorRecord::decode(claim.value);
+  const std::string held = claim.value;
   for (;;) {
     const Expected own(claim.version, claim.value);
     auto request = successor.empty() ? store_.remove(actor_key(name), own)
@@ -316,7 +317,9 @@ coro::Task<> Claims::give_up(std::string name, Name& claim) {
     // Another node has taken over the name, unless the store has merely lost the record.
     const auto other = ActorRecord::decode(entry.value);
     const bool is_missing = entry.version == 0 && is_store_lossy();
-    if (!is_missing && !is_own(other) && !(other && other->is_same_actor(actor))) break;
+    if (!is_missing && !is_own(other) &&
+        !(other && other->is_same_actor(*ActorRecord::decode(held))))
+      break;
     claim.version = entry.version;
     if (!is_missing) claim.value = entry.value;
   }

@@ -34,7 +34,7 @@ coro::Task<Result<Address>> Lookup::resolve(std::string name) {
 
 coro::Task<Result<std::optional<Address>>> Lookup::claim_or_resolve(ActorRecord record) {
   const std::string name = record.name();
-  Result<Address> other = fail(ErrorCode::internal);
+  Result<Address> other = Address();
   // Each write that fails causes further reads, so a store in trouble gets none for a lookup.
   if (!session_.can_claim() || claims_.has_doubts() || claims_.contains(name) ||
       requests_.contains(name) || cache_.find(name).actor) {

@@ -64,6 +64,7 @@ Lease::Events Registry::lease_events() {
 
 Claims::Options Registry::claims_options() {
   return {.admit = options_.admit,
+          .admits_at_once = options_.admits_at_once,
           .on_change = [this](const std::string& name) { lookup_.forget_name(name); },
           .on_lost = options_.on_lost,
           .on_singleton = options_.on_singleton,

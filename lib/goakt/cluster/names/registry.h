@@ -53,6 +53,8 @@ struct RegistryOptions {
   // SplitBrainResolver::admit, if the store can lose records or return outdated ones. A name is
   // then claimed only when it is admitted, and lost only if another member uses it.
   std::function<void(const std::string& name, Version, bool asks_all, Callback<void>)> admit = {};
+  // Returns true if `admit` need not be asked, unless for all members. Must not take a lock.
+  std::function<bool()> admits_at_once = [] { return false; };
 
   RestartCheck check_restart = always_restart;
   // Is awaited before a claim continues an actor that restarts by itself after the failure of its

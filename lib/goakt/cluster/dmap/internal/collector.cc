@@ -92,7 +92,7 @@ Task<bool> Collector::wait_for_owners(const Route& route) {
 
 Task<bool> Collector::load(std::string map, std::string key, std::uint64_t hash) {
   const std::size_t index = hash % core_.config.partitions;
-  if (core_.partitions[index].is_complete && core_.config.read_quorum <= 1) co_return true;
+  if (is_current(index)) co_return true;
   const auto table = core_.table;
   const Route& route = table->routes[index];
   if (!co_await wait_for_owners(route)) co_return false;

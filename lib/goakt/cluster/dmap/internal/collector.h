@@ -38,6 +38,11 @@ class Collector {
  public:
   explicit Collector(Core& core) : core_(core) {}
 
+  // Returns true if the owner has the latest versions in the partition without a load().
+  bool is_current(std::size_t partition) const {
+    return core_.partitions[partition].is_complete && core_.config.read_quorum <= 1;
+  }
+
   // Makes the owner have the latest version of one entry. Returns false if too many members did not
   // respond, so that a later version may exist.
   Task<bool> load(std::string map, std::string key, std::uint64_t hash);

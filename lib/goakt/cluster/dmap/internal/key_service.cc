@@ -78,8 +78,7 @@ void KeyService::apply(const KeyCommand& command, std::uint64_t hash, const Chan
 bool KeyService::try_execute(const KeyCommand& command, std::string& reply) {
   const std::uint64_t hash = hash_key(command.map, command.key);
   const std::size_t partition = hash % core_.config.partitions;
-  if (!core_.owns(partition) || !core_.partitions[partition].is_complete ||
-      core_.config.read_quorum > 1 || command.kind == Kind::lock)
+  if (!core_.owns(partition) || !collector_.is_current(partition) || command.kind == Kind::lock)
     return false;
   if (!command.is_read()) {
     const Route& route = core_.route(partition);
@@ -132,6 +131,7 @@ Task<std::string> KeyService::execute_as_owner(const KeyCommand& command, std::u
   const auto lock = co_await core_.key_locks.acquire(hash, Locks::Mode::exclusive);
   for (bool is_current = false; !is_current;) {
     if (!core_.owns(partition)) co_return std::string();
+    if (collector_.is_current(partition)) break;
     const auto table = core_.table;
     is_current = co_await collector_.load(std::string(command.map), std::string(command.key), hash);
     // Another member may have owned the partition in the meantime.
@@ -172,12 +172,15 @@ Task<std::size_t> KeyService::store_backups(const KeyCommand& command, std::size
                                             const std::string& entry) {
   const auto table = core_.table;
   const Route& route = table->routes[partition];
-  // A backup that is considered dead may return without the entry.
-  if (!core_.are_alive(route.backups)) core_.partitions[partition].needs_backup = true;
   std::vector<Pending<Result<Reply>>> calls;
   calls.reserve(route.backups.size());
-  for (const MemberRecord& backup : core_.holders(route, CopyKind::backup))
-    calls.push_back(core_.ask(backup.name, "dm.putentry", command.map, command.key, entry));
+  for (const MemberRecord& backup : route.backups) {
+    // A backup that is considered dead may return without the entry.
+    if (!core_.is_alive(backup))
+      core_.partitions[partition].needs_backup = true;
+    else if (!core_.is_self(backup))
+      calls.push_back(core_.ask(backup.name, "dm.putentry", command.map, command.key, entry));
+  }
   std::size_t copies = 1;
   for (auto& call : calls) {
     const auto reply = co_await call;

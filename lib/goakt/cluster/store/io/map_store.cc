@@ -186,11 +186,11 @@ void MapStore::finish_write(const std::string& key, const Callback<StoreWrite>& 
 }
 
 void MapStore::create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) {
-  if (ttl == Duration::zero())
-    return call({"goaktd.write", kMapName, key, "0", value}, options_.write_timeout,
-                [key, done = std::move(done)](Result<dmap::Reply> reply) {
-                  finish_write(key, done, std::move(reply));
-                });
+  if (ttl == Duration::zero()) {
+    std::string request = dmap::encode_request({"goaktd.write", kMapName, key, "0", value});
+    return call_encoded(std::move(request), options_.write_timeout,
+                        std::bind_front(&finish_write, std::move(key), std::move(done)));
+  }
   const auto on_created = [this, key, ttl, done = std::move(done)](Result<StoreWrite> written) {
     if (written && written->applied) {
       MutexLock lock(mutex_);

@@ -4,6 +4,7 @@
 
 #include <future>
 #include <optional>
+#include <vector>
 
 namespace socket_peers_test {
 
@@ -64,6 +65,29 @@ TEST_CASE("requests are sent without waiting for earlier replies") {
   CHECK(b.result() == "$1\r\n2\r\n");
   connection.write("3\r\n");
   CHECK(c.result() == "-ERR 3\r\n");
+}
+
+TEST_CASE("after a burst, requests share one connection again") {
+  Peer peer;
+  TestPeers peers;
+  std::vector<PendingCall> burst;
+  burst.push_back(peers.call(peer.address(), kPing));
+  const auto first = peer.listener.accept();
+  first.read(kPing.size());
+  while (burst.size() < 33) burst.push_back(peers.call(peer.address(), kPing));
+  const auto second = peer.listener.accept();
+  second.read(kPing.size());
+  second.write("+PONG\r\n");
+  first.read(31 * kPing.size());
+  for (int i = 0; i < 32; ++i) first.write("+PONG\r\n");
+  for (PendingCall& call : burst) CHECK(call.result() == "+PONG\r\n");
+
+  auto a = peers.call(peer.address(), kPing);
+  auto b = peers.call(peer.address(), kPing);
+  CHECK(first.read(2 * kPing.size()) == kPing + kPing);
+  first.write("+a\r\n+b\r\n");
+  CHECK(a.result() == "+a\r\n");
+  CHECK(b.result() == "+b\r\n");
 }
 
 TEST_CASE("requests between members do not hold up others") {

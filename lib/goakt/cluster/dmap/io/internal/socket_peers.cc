@@ -128,10 +128,11 @@ const SocketPeers::RequestKind SocketPeers::kRequestKinds[] = {
     {"dm.lock", locks},
 };
 
-SocketPeers::Group SocketPeers::group_of(const Arguments& request) {
-  if (!request.empty())
-    for (const RequestKind& kind : kRequestKinds)
-      if (request.front().starts_with(kind.prefix)) return kind.group;
+SocketPeers::Group SocketPeers::group_of(std::string_view request) {
+  // The command follows two lines: the number of the arguments, and its own length.
+  request.remove_prefix(request.find('\n', request.find('\n') + 1) + 1);
+  for (const RequestKind& kind : kRequestKinds)
+    if (request.starts_with(kind.prefix)) return kind.group;
   return commands;
 }
 
@@ -144,10 +145,8 @@ SocketPeers::SocketPeers(const net::Loop& loop, std::shared_ptr<net::TlsContext>
 
 void SocketPeers::call(const std::string& address, std::string request, Duration timeout,
                        Done done) {
-  // Cannot fail, since the member has encoded the request.
-  (void)parse_request(request, arguments_);
   if (links_.empty()) schedule_sweep();
-  const Group group = group_of(arguments_);
+  const Group group = group_of(request);
   std::shared_ptr<MemberLink>& link = links_[address][group];
   if (!link) {
     // These can take long, and a member written in Go handles one after the other.

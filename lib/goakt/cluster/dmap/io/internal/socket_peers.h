@@ -43,14 +43,13 @@ class SocketPeers final : public Peers {
   struct RequestKind;
   static const RequestKind kRequestKinds[];
 
-  static Group group_of(const Arguments& request);
+  static Group group_of(std::string_view request);
   void schedule_sweep();
 
   const net::Loop& loop_;
   net::ConnectOptions options_;
   std::map<std::string, std::array<std::shared_ptr<MemberLink>, locks + 1>> links_;
   net::Timer sweep_;
-  Arguments arguments_;
 };
 
 }  // namespace goakt::dmap
