@@ -85,6 +85,8 @@ namespace internal {
 // ends before it has handled the messages, it wakes the next one.
 struct WakeUp {
   static constexpr bool kControl = true;
+
+  std::string handover = {};  // may spare the fetch; see durable/storage/handover.h
 };
 
 // Finds the activation of a grain for a death watch: that is the sender of the reply.

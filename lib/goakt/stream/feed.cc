@@ -2,6 +2,7 @@
 
 #include "goakt/actor/task.h"
 #include "goakt/base/backoff.h"
+#include "goakt/base/mutex.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/storage/storage_client.h"
@@ -11,6 +12,8 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <optional>
+#include <utility>
 
 namespace goakt::internal {
 
@@ -34,23 +37,60 @@ Task<EventPageResult> read_event_page(ReceiveContext& ctx, storage::Client& data
   co_return std::move(*page);
 }
 
+// Tells the reader of a history whether its grain has committed events since its last read began.
+// For the feed, it only lets the time pass.
+class EventNews {
+ public:
+  EventNews(storage::Client& database, const std::string& id) {
+    if (!id.empty()) watch_ = database.watchers().watch(id, [this] { on_commit(); });
+  }
+
+  // Must precede each read, so that no commit falls between the two.
+  void clear(TimePoint next_poll) {
+    next_poll_ = next_poll;
+    MutexLock lock(mutex_);
+    has_news_ = false;
+  }
+
+  // Ends when there is news, or at the time of the next poll.
+  Task<Status> wait(ReceiveContext& ctx) {
+    Wakeup wakeup(ctx, next_poll_);
+    set_reader(wakeup.waker());
+    co_return co_await wakeup;
+  }
+
+ private:
+  void on_commit() {
+    MutexLock lock(mutex_);
+    has_news_ = true;
+    std::exchange(reader_, Waker()).wake();
+  }
+
+  void set_reader(Waker reader) {
+    MutexLock lock(mutex_);
+    reader_ = reader;
+    if (has_news_) reader.wake();
+  }
+
+  TimePoint next_poll_{};
+  Mutex mutex_;
+  bool has_news_ GOAKT_GUARDED_BY(mutex_) = false;
+  Waker reader_ GOAKT_GUARDED_BY(mutex_);
+  storage::EventWatchers::Watch watch_;  // last, so that it ends first
+};
+
 // Waits until there are events behind the cursor of the query, which it advances meanwhile.
 Task<EventPageResult> await_event_page(ReceiveContext& ctx, storage::Client& database,
-                                       storage::EventQuery& query) {
+                                       storage::EventQuery& query, EventNews& news) {
   const Duration longest = query.id.empty() ? storage::Client::kPollInterval : kIdleHistoryInterval;
   const Backoff interval{storage::Client::kPollInterval, longest};
   for (unsigned reads = 1;; ++reads) {
-    // The watch precedes the read, so that no commit falls between them.
-    Wakeup may_have_more(ctx, ctx.clock().now() + interval.after(reads));
-    storage::EventWatchers::Watch watch;
-    if (!query.id.empty())
-      watch =
-          database.watchers().watch(query.id, [waker = may_have_more.waker()] { waker.wake(); });
+    news.clear(ctx.clock().now() + interval.after(reads));
     EventPageResult page = co_await read_event_page(ctx, database, query);
     if (page ? page->has_more || !page->events.empty() : storage::is_rejection(page.error()))
       co_return page;
     if (page) query.after = page->next;
-    GOAKT_CO_CHECK(co_await may_have_more);
+    GOAKT_CO_CHECK(co_await news.wait(ctx));
   }
 }
 
@@ -68,8 +108,10 @@ Stream<StoredEvent> stored_events(std::string id, std::vector<std::string> kinds
   if (!options.after.empty()) {
     GOAKT_CO_TRY(query.after, storage::EventCursor::parse(options.after));
   }
+  std::optional<EventNews> news;
+  if (options.follows) news.emplace(*database, query.id);
   for (;;) {
-    auto reading = options.follows ? await_event_page(ctx, *database, query)
+    auto reading = options.follows ? await_event_page(ctx, *database, query, *news)
                                    : read_event_page(ctx, *database, query);
     GOAKT_CO_TRY(const storage::EventPage page, co_await reading);
     for (const storage::EventRow& row : page.events) {
@@ -84,6 +126,7 @@ Stream<StoredEvent> stored_events(std::string id, std::vector<std::string> kinds
     }
     if (!options.follows && !page.has_more) co_return Status();
     query.after = page.next;
+    if (!page.has_more && !query.id.empty()) GOAKT_CO_CHECK(co_await news->wait(ctx));
   }
 }
 

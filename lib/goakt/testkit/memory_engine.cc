@@ -5,6 +5,7 @@
 #include "goakt/base/random.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/testkit/internal/memory_messages.h"
@@ -115,6 +116,7 @@ class MemoryConnection final : public Connection {
            .reminders = db_->messages.reminders_of(std::string(id)),
            .now = now(),
            .has_due_messages = db_->messages.outlook_of(std::string(id), now()).has_due});
+      if (rows.back().has_due_messages) rows.back().lone_message = lone_message_of(std::string(id));
       read_keys(std::string(id), rows.back());
       if (Expiry::is_due(rows.back()))
         rows.back().waiting = db_->messages.waiting_for(std::string(id));
@@ -144,6 +146,8 @@ class MemoryConnection final : public Connection {
         apply(request->id, effect, time);
     }
     db_->messages.update_wake_ups(time);
+    for (const auto& [receiver, sender] : receivers_of_handovers(saves))
+      if (saved[sender]) add_handover(std::string(receiver), *saved[sender]);
     return saved;
   }
 
@@ -409,6 +413,17 @@ class MemoryConnection final : public Connection {
             : seen > 0 && created > db_->forgotten && !db_->tombstones.contains(created);
     if (is_lost) db_->losses.insert(id);
     return tl::unexpected(is_lost ? Refusal::lost : Refusal::fenced);
+  }
+
+  std::optional<LoneMessage> lone_message_of(const std::string& id) const {
+    return lone_message_in(db_->messages.fetch({.id = id, .token = {}, .limit = 2}, now()));
+  }
+
+  void add_handover(const std::string& id, std::vector<Handover>& handovers) const {
+    const auto row = db_->actors.find(id);
+    if (auto message = lone_message_of(id))
+      handovers.push_back(
+          {id, row == db_->actors.end() ? Uuid() : row->second.token, *std::move(message)});
   }
 
   void read_keys(const std::string& id, Loaded& row) const {

@@ -3,6 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/durable/transactions/state_access.h"
+#include "tests/simulation/state/races.h"
 
 #include <algorithm>
 #include <chrono>
@@ -77,7 +78,9 @@ void Cluster::post(MachineId machine, Duration delay, std::function<void(Node&)>
                    [this, machine, task = std::move(task)] { task(node(machine)); });
 }
 
-void Cluster::pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t origin) {
+void Cluster::pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t origin,
+                              const std::string& handover) {
+  if (!handover.empty() && scene.trouble(0.5)) repeat_handover(actor, handover);
   const auto answer = [this, from, origin](std::optional<ErrorCode> error) {
     if (!scene.world.is_up(from)) return;
     scene.world.post(from, scene.world.up_to(2ms), [origin, error] {
@@ -92,7 +95,20 @@ void Cluster::pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t or
   const std::vector<MachineId> owners = owners_of(actor);
   if (owners.empty()) return answer(ErrorCode::dead);
   post(owners[scene.below(owners.size())], scene.world.up_to(5ms),
-       [actor, answer](Node& owner) { owner.receive_wake_up(actor, answer); });
+       [actor, handover, answer](Node& owner) { owner.receive_wake_up(actor, handover, answer); });
+}
+
+// Delivers a late copy of a wake-up to whoever has the actor then.
+void Cluster::repeat_handover(ActorIndex actor, const std::string& handover) {
+  const Duration delay = scene.world.up_to(scene.one_of<Duration>({50ms, 2s, 8s}));
+  scene.world.after(delay, [this, actor, handover] {
+    if (scene.is_calm) return;
+    for (const MachineId machine : owners_of(actor))
+      post(machine, 0s, [actor, handover](Node& owner) {
+        count(Race::late_handover);
+        owner.receive_wake_up(actor, handover, [](std::optional<ErrorCode>) {});
+      });
+  });
 }
 
 // -- While there are faults

@@ -45,7 +45,9 @@ class Cluster {
   std::vector<MachineId> owners_of(ActorIndex actor);
   // Runs the task in the process, unless it ends before.
   void post(MachineId machine, Duration delay, std::function<void(Node&)> task);
-  void pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t origin);
+  void pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t origin,
+                       const std::string& handover);
+  void repeat_handover(ActorIndex actor, const std::string& handover);
   // Repeats the action at random intervals until the faults end.
   void repeat(Duration longest_interval, void (Cluster::*action)());
   void send_letters();

@@ -48,8 +48,8 @@ class Node::Route final : public goakt::RemoteRoute {
 
   Status deliver(const goakt::Address&, goakt::Envelope* envelope) override {
     goakt::Message message(envelope);
-    if (message.is<goakt::internal::WakeUp>())
-      node_.pass_on_(actor_, envelope->origin);
+    if (const auto* wake_up = message.as<goakt::internal::WakeUp>())
+      node_.pass_on_(actor_, envelope->origin, wake_up->handover);
     else
       goakt::RemoteAccess(*node_.system_)
           .reject(id_of(actor_), std::move(message), goakt::Error(ErrorCode::dead));
@@ -318,10 +318,11 @@ void Node::wake(ActorIndex actor) {
   goakt::wake_durable(*system_, id_of(actor));
 }
 
-void Node::receive_wake_up(ActorIndex actor, std::function<void(std::optional<ErrorCode>)> done) {
+void Node::receive_wake_up(ActorIndex actor, std::string handover,
+                           std::function<void(std::optional<ErrorCode>)> done) {
   goakt::RemoteAccess(*system_).ask_async(
-      grain_id(actor), goakt::Message::make<goakt::internal::WakeUp>(), {}, db::kWakeInterval,
-      [done = std::move(done)](const Result<goakt::Message>& reply) {
+      grain_id(actor), goakt::Message::make<goakt::internal::WakeUp>(std::move(handover)), {},
+      db::kWakeInterval, [done = std::move(done)](const Result<goakt::Message>& reply) {
         done(reply ? std::nullopt : std::optional(reply.error().code()));
       });
 }

@@ -18,6 +18,7 @@ enum class Race : std::uint8_t {
   repeated_save,
   late_save,
   late_load,
+  late_handover,
   row_created_again,
   stop_with_messages,
   deactivation_with_messages,
@@ -33,7 +34,7 @@ enum class Race : std::uint8_t {
   unstored_outcome,
 };
 
-inline constexpr std::array<std::string_view, 21> kRaceNames{
+inline constexpr auto kRaceNames = std::to_array<std::string_view>({
     "a query meets an incomplete index",
     "a save overtakes the backfill of its row",
     "a request of an earlier activation is refused",
@@ -42,6 +43,7 @@ inline constexpr std::array<std::string_view, 21> kRaceNames{
     "a save arrives twice",
     "a save arrives after its timeout",
     "a load arrives after its timeout",
+    "a handed message arrives late or twice",
     "a row is created again",
     "an actor stops with fetched messages",
     "an actor is deactivated with fetched messages",
@@ -55,7 +57,7 @@ inline constexpr std::array<std::string_view, 21> kRaceNames{
     "owed work delays an expiry",
     "an activity is attempted again",
     "an outcome is handled before it is stored",
-};
+});
 
 inline std::array<std::uint64_t, kRaceNames.size()> race_counts{};
 

@@ -105,6 +105,7 @@ inline Script script(std::function<void(Journal&, ReceiveContext&)> run) {
 class Database final : public storage::Pool {
  public:
   void run(std::function<void(storage::Connection&)> request, std::function<void()> done) override {
+    ++requests;
     jobs_.push_back({std::move(request), std::move(done)});
     if (!is_held_) schedule();
   }
@@ -133,6 +134,7 @@ class Database final : public storage::Pool {
   void lose_requests() { jobs_.clear(); }
 
   std::unique_ptr<storage::Connection> connection;
+  int requests = 0;
   Pid server;  // calls serve() for each message
 
  private:

@@ -25,6 +25,40 @@ void use_queues(Writer& actor) {
   }
 }
 
+// Sends a message whose receiver the sender will wake.
+std::vector<Handover> send_and_wake(Writer& sender, const std::string& receiver, std::string body) {
+  const Save request{sender.id,
+                     sender.row.token,
+                     ++sender.row.version,
+                     {},
+                     {{Op::send, receiver, 5'000, std::move(body)}},
+                     sender.row.created};
+  const Save* const requests[] = {&request};
+  return value_of(sender.db.save(requests)).at(0).value();
+}
+
+ON_EACH_ENGINE("a save and a load return a message only if a fetch would return nothing else") {
+  Writer sender(db, "a/0"), receiver(db, "a/1");
+  const Handover first = send_and_wake(sender, "a/1", "x").at(0);
+  CHECK(first.receiver == "a/1");
+  CHECK((first.token == receiver.row.token));
+  CHECK(first.message.number == receiver.fetch().at(0).number);
+  CHECK(first.message.body == "x");
+  CHECK(send_and_wake(sender, "a/1", "y").empty());
+  CHECK(!Writer(db, "a/1").row.lone_message);
+
+  CHECK(send_and_wake(sender, "a/2", "z").at(0).token.is_none());
+  Writer activated(db, "a/2");
+  CHECK(activated.row.lone_message.value().body == "z");
+  set_reminder(activated, "r", 1h);
+  store.pass(2h);
+  CHECK(!Writer(db, "a/2").row.lone_message);
+
+  CHECK(send_and_wake(sender, "a/3", std::string(LoneMessage::kMaxSize + 1, 'x')).empty());
+  CHECK(!Writer(db, "a/3").row.lone_message);
+  CHECK(send_and_wake(sender, "a/4", std::string(LoneMessage::kMaxSize, 'x')).size() == 1);
+}
+
 ON_EACH_ENGINE("a postponed reminder keeps its row, and is due at its new time") {
   Writer actor(db, "a/1");
   set_reminder(actor, "r", 1h);

@@ -15,7 +15,9 @@ Activation::Activation(std::string id, const Loaded& row, bool verifies_reads)
       verifies_reads_(verifies_reads),
       version_(row.version),
       has_state_(!row.state.type.empty()),
-      may_have_messages_(row.has_due_messages) {}
+      may_have_messages_(row.has_due_messages && !row.lone_message) {
+  if (row.lone_message) add_lone(*row.lone_message);
+}
 
 Activation::Step Activation::add_step(Transaction changes) {
   const Step step = ++last_step_;
@@ -38,6 +40,23 @@ Activation::Step Activation::add_step(Transaction changes) {
 std::size_t Activation::pending_bytes() const {
   return effect_bytes_ + (unsent_.state ? unsent_.state->bytes.size() : 0) +
          (in_flight_ ? in_flight_->bytes : 0);
+}
+
+bool Activation::accept(Handover handover) {
+  if (handover.message.number == highest_sent_) return true;
+  // With another token, an earlier activation or an operator may have removed the message.
+  if (handover.token != token_ || handover.message.number < highest_sent_) return false;
+  // The messages of a fetch would overtake it, and a series of handovers must not put off a fetch.
+  const bool is_fetching = in_flight_ && has_just_fetched_;
+  if (is_fetching || has_message() || needs_fetch()) return false;
+  add_lone(std::move(handover.message));
+  return true;
+}
+
+void Activation::add_lone(LoneMessage message) {
+  highest_sent_ = message.number;
+  unsettled_.insert(highest_sent_);
+  fetched_.push_back({.number = message.number, .body = std::move(message.body)});
 }
 
 bool Activation::has_messages_left() const {
@@ -125,6 +144,7 @@ void Activation::on_success(std::vector<DueMessage> fetched) {
   for (const DueMessage& message : fetched) {
     bytes += message.body.size();
     if (message.attempts > 0) ++retries;
+    if (message.reminder.empty()) highest_sent_ = std::max(highest_sent_, message.number);
   }
   const bool is_cut_off = bytes >= kMaxFetchedBytes;
   may_have_messages_ |= fetched.size() - retries >= fetch_limit_ || (is_cut_off && retries == 0);

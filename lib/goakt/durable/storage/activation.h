@@ -73,6 +73,9 @@ class Activation {
   // were fetched before, and new messages overtake retries.
   void wake() { may_have_messages_ = may_have_reminders_ = true; }
 
+  // Takes the place of wake() and its fetch. Returns false if these are still needed.
+  bool accept(Handover handover);
+
   // Returns true if a message is known or suspected to be due, and no save has settled it.
   bool has_messages_left() const;
 
@@ -111,6 +114,7 @@ class Activation {
     std::vector<std::int64_t> settled = {};  // the messages that it removes or postpones
   };
 
+  void add_lone(LoneMessage message);
   void forget_reminders(const Effect& effect);
   bool is_forgotten(const DueMessage& message) const;
   bool needs_fetch() const;
@@ -144,6 +148,8 @@ class Activation {
   std::deque<DueMessage> fetched_;  // reminders, then new messages, then retries
   // A fetch returns a message again until the save that settles it has been committed.
   std::unordered_set<std::int64_t> unsettled_;
+  // A handover can arrive even later than that, so it must exceed all sent messages so far.
+  std::int64_t highest_sent_ = 0;
 };
 
 }  // namespace goakt::storage

@@ -45,10 +45,11 @@ Results load(Connection& connection, const std::vector<CallPtr>& calls) {
 }
 
 Results save(Connection& connection, const std::vector<CallPtr>& calls) {
-  GOAKT_TRY(const auto saves, connection.save(requests_of<Save>(calls)));
+  GOAKT_TRY(auto saves, connection.save(requests_of<Save>(calls)));
   Results::value_type results;
-  for (const Saved& saved : saves)
-    results.push_back(saved ? Verdict() : Verdict(tl::unexpect, saved.error()));
+  for (Saved& saved : saves)
+    results.push_back(saved ? Verdict(Response{.handovers = std::move(*saved)})
+                            : Verdict(tl::unexpect, saved.error()));
   return results;
 }
 

@@ -2,6 +2,7 @@
 
 #include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
+#include "goakt/durable/storage/handover.h"
 
 #include <algorithm>
 #include <array>
@@ -52,6 +53,11 @@ std::string kind_of_receiver(const std::string& id) {
   return std::string(GrainId(id).kind());
 }
 
+std::string handover_for(const std::string& id, const std::vector<Handover>& handovers) {
+  const auto found = std::ranges::find(handovers, id, &Handover::receiver);
+  return found == handovers.end() ? std::string() : encode(*found);
+}
+
 }  // namespace
 
 // -- Inputs
@@ -91,20 +97,26 @@ void DueMessagePoller::take_receivers(Save& save) const {
   }
 }
 
-void DueMessagePoller::on_commit(const Save& save) {
-  std::vector<std::string> receivers;
+void DueMessagePoller::on_commit(const Save& save, const std::vector<Handover>& handovers) {
+  std::vector<DueActor> receivers;
   bool has_others = false;
   for (const Effect& effect : save.effects) {
     if (effect.op != Effect::Op::send) continue;
     if (effect.number == 0)
       has_others = has_others || !is_missing(effect.key);
-    else if (std::ranges::count(receivers, effect.key) == 0)
-      receivers.push_back(effect.key);
+    else if (std::ranges::count(receivers, effect.key, &DueActor::id) == 0)
+      receivers.push_back({.id = effect.key, .handover = handover_for(effect.key, handovers)});
   }
   if (receivers.empty() && !has_others) return;
   post([this, has_others, receivers = std::move(receivers)] {
     if (has_others) has_more_ = has_progress_ = true;
-    for (const std::string& id : receivers) enqueue({id});
+    for (const DueActor& receiver : receivers) {
+      // A wake-up that waits also stands for later ones, so it loses its handover.
+      if (queue_.empty() && direct_.room(host_.clock.now()) > 0)
+        begin(receiver, direct_, 0);
+      else
+        enqueue({receiver.id});
+    }
     refill();
   });
 }

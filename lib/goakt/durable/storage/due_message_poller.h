@@ -82,7 +82,7 @@ class GOAKT_INTERNAL_API DueMessagePoller {
   // the node ends because of one of them, the next poll then knows that it makes a second attempt.
   void take_receivers(Save& save) const;
   // Wakes the receivers that the save has taken.
-  void on_commit(const Save& save);
+  void on_commit(const Save& save, const std::vector<Handover>& handovers);
   // Finds out which of the kinds that no poll serves no member has.
   void on_backlog(std::vector<Backlog::Kind> kinds);
 

@@ -113,6 +113,14 @@ struct WaitingMessage {
   bool has_failed = false;  // in an earlier attempt
 };
 
+// All that a fetch would return, if that is one small sent message which has not failed.
+struct LoneMessage {
+  static constexpr std::size_t kMaxSize = 8 << 10;  // of the body
+
+  std::int64_t number = 0;  // see DueMessage
+  std::string body = {};    // likewise
+};
+
 // The result of a load. A new row has version 0 and no state.
 struct Loaded {
   Uuid token;                // that this load has written
@@ -128,7 +136,8 @@ struct Loaded {
   WallTime now{};  // by the database's clock
   // The actor's messages with the lowest numbers. They are read only if Expiry::is_due().
   std::vector<WaitingMessage> waiting = {};
-  bool has_due_messages = true;  // A Verify would fetch something.
+  bool has_due_messages = true;                  // A Verify would fetch something.
+  std::optional<LoneMessage> lone_message = {};  // spares the activation that fetch
   // The row was not loaded, for the reason of Refusal::locked. The other members mean nothing.
   bool is_locked = false;
   bool is_deferred = false;  // likewise for Refusal::deferred, but the row may have a new token
@@ -167,8 +176,16 @@ struct Save {
   std::size_t size() const { return size_of(state, effects) + indexed.size(); }
 };
 
-// The result of a Save.
-using Saved = tl::expected<void, Refusal>;
+// A fetch that a sender has made for its receiver, behind its own save. It travels with the
+// wake-up.
+struct Handover {
+  std::string receiver;  // KIND/NAME
+  Uuid token;            // of the receiver's row at that moment; none if it had no row
+  LoneMessage message;   // of the receiver at that moment
+};
+
+// The result of a Save. Any handover may be missing; see receivers_of_handovers() in handover.h.
+using Saved = tl::expected<std::vector<Handover>, Refusal>;
 
 // A fetch ends after the message with which the bodies reach this size.
 inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
@@ -242,6 +259,7 @@ struct DueActor {
   std::string id;  // KIND/NAME
   // A poll or a sender has taken its wake-up before, and it has had due messages ever since.
   bool is_repeated = false;
+  std::string handover = {};  // encoded; a poll has none
 };
 
 // The messages and reminders that do not get through, and the losses that await an operator.

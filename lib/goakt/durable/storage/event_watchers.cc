@@ -3,12 +3,12 @@
 namespace goakt::storage {
 
 EventWatchers::Watch EventWatchers::watch(std::string id, std::function<void()> recorded) {
-  MutexLock lock(mutex_);
-  const auto entry = watchers_.emplace(std::move(id), std::move(recorded));
+  MutexLock lock(table_->mutex);
+  const auto entry = table_->watchers.emplace(std::move(id), std::move(recorded));
   lock.unlock();
-  return Watch(this, [this, entry](void*) {
-    MutexLock erasing(mutex_);
-    watchers_.erase(entry);
+  return Watch(this, [table = table_, entry](void*) {
+    MutexLock erasing(table->mutex);
+    table->watchers.erase(entry);
   });
 }
 
@@ -18,10 +18,11 @@ void EventWatchers::on_commit(const Ids& ids) {
 }
 
 bool EventWatchers::notify(const Ids& ids) {
-  MutexLock lock(mutex_);
+  MutexLock lock(table_->mutex);
   for (const std::string& id : ids)
-    for (auto [entry, end] = watchers_.equal_range(id); entry != end; ++entry) entry->second();
-  return !watchers_.empty();
+    for (auto [entry, end] = table_->watchers.equal_range(id); entry != end; ++entry)
+      entry->second();
+  return !table_->watchers.empty();
 }
 
 }  // namespace goakt::storage

@@ -19,7 +19,7 @@ class GOAKT_INTERNAL_API EventWatchers {
  public:
   // The stored ids of grains, KIND/NAME.
   using Ids = std::vector<std::string>;
-  // The watch ends when the last copy is destroyed, which must happen before this object is.
+  // The watch ends when the last copy is destroyed. It may outlast this object.
   using Watch = std::shared_ptr<void>;
 
   // `recorded` runs on any thread, but not after the end of the watch. It must neither block nor
@@ -35,9 +35,13 @@ class GOAKT_INTERNAL_API EventWatchers {
   bool notify(const Ids& ids);
 
  private:
+  struct Table {
+    Mutex mutex;
+    std::multimap<std::string, std::function<void()>> watchers GOAKT_GUARDED_BY(mutex);
+  };
+
   Guarded<std::function<void(const Ids&)>> relay_{nullptr};
-  Mutex mutex_;
-  std::multimap<std::string, std::function<void()>> watchers_ GOAKT_GUARDED_BY(mutex_);
+  const std::shared_ptr<Table> table_ = std::make_shared<Table>();
 };
 
 }  // namespace goakt::storage

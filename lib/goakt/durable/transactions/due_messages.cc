@@ -11,6 +11,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/failed_attempt.h"
+#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/transactions/durability.h"
@@ -82,19 +83,43 @@ void begin_new_trace(const ActorSystem& system, std::string_view kind,
 
 // -- Wake-ups
 
-void Durability::wake(std::uint64_t origin) {
+void Durability::wake(std::uint64_t origin, std::string_view handover) {
   std::erase_if(wake_ups_, [](std::uint64_t earlier) { return !is_waiting(earlier); });
   if (origin_kind(origin) == OriginKind::slot) wake_ups_.push_back(origin);
+  std::optional<storage::Handover> handed = storage::decode_handover(handover);
+  const bool has_owed = std::exchange(owes_messages_, true);
+  if (!activation_) {
+    announced_ = handed && !has_owed ? handed->message.number : 0;
+  } else if (handed && activation_->accept(*std::move(handed))) {
+    owes_messages_ = has_owed || activation_->has_messages_left();
+    acknowledge_wake_ups();
+  } else {
+    activation_->wake();
+    advance();
+  }
+}
+
+void Durability::begin_activation(storage::Loaded& row) {
+  const std::int64_t announced = std::exchange(announced_, 0);
+  const bool has_announced = row.lone_message && row.lone_message->number == announced;
+  // A wake-up may be for a message that was committed after the load had read the queues.
+  if ((owes_messages_ || !wake_ups_.empty()) && !has_announced) {
+    row.has_due_messages = true;
+    row.lone_message.reset();
+  }
+  activation_.emplace(id_, row, kind_.reads == Reads::verified);
+  if (!row.lone_message) return;
   owes_messages_ = true;
-  if (!activation_) return;  // The next one then begins with a fetch.
-  activation_->wake();
-  advance();
+  acknowledge_wake_ups();
 }
 
 void Durability::on_request_done(const storage::Request& request, bool has_fetched_any) {
   owes_messages_ = (owes_messages_ || has_fetched_any) && activation_->has_messages_left();
   const auto* verify = std::get_if<storage::Verify>(&request);
-  if (verify == nullptr || verify->limit == 0) return;
+  if (verify != nullptr && verify->limit != 0) acknowledge_wake_ups();
+}
+
+void Durability::acknowledge_wake_ups() {
   for (const std::uint64_t origin : std::exchange(wake_ups_, {}))
     complete(origin, Message::make<Ack>().release());
 }

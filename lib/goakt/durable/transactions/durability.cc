@@ -121,9 +121,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
           : size_of_state(encoded_,
                           grain_kind_of(cell_).indexes->entries_of(object().state_value()));
   return_stash(cell_);
-  // A wake-up may be for a message that was committed after the load had read the queues.
-  row.has_due_messages |= owes_messages_ || !wake_ups_.empty();
-  activation_.emplace(id_, row, kind_.reads == Reads::verified);
+  begin_activation(row);
   keys_ = storage::KnownKeys(row, key_retention(), cell_.system->clock.now());
   reminders_ = Reminders(row, cell_.system->clock.now());
   has_expired_inactive_ = expiry.state && extension_of(cell_).start->is_activation;

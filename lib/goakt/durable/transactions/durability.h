@@ -60,7 +60,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
 
   bool has_state() const override { return !encoded_.empty(); }
 
-  void wake(std::uint64_t origin) override;
+  void wake(std::uint64_t origin, std::string_view handover) override;
 
   // Returns true if it has been woken or has fetched messages, and not all of them are settled.
   // For a projection, the events that it has found at its start count as such messages.
@@ -166,6 +166,8 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   Result<Message> read_stored(storage::MessageBody body);
   Result<Message> upgrade_stored(const storage::Value& stored);
   void on_request_done(const storage::Request& request, bool has_fetched_any);
+  void begin_activation(storage::Loaded& row);
+  void acknowledge_wake_ups();
   void pass_on_wake_ups();
   Status follow_feed(const storage::Loaded& row);
   Envelope* begin_event();
@@ -242,6 +244,8 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch
   // The actor has been woken or has fetched messages, and may not have settled all of them.
   bool owes_messages_ = false;
+  // During a load, the number of a handed message if nothing else is owed. Otherwise 0.
+  std::int64_t announced_ = 0;
   storage::Activation::Step fetch_after_ =
       0;  // the last step for which fetch_after_commit() was called
   // The first fetched message must not run now, because of crashes, and the others wait behind it.

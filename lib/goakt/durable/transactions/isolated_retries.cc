@@ -60,7 +60,8 @@ bool is_projection(const System& system, const GrainId& id) {
 void IsolatedRetries::wake(const storage::DueActor& wake_up, Callback<void> done) {
   const GrainId id(wake_up.id);
   const bool is_repeated = wake_up.is_repeated || is_projection(system_, id);
-  if (!is_repeated || !quarantine_of(system_).is_kept()) return send(id, std::move(done));
+  if (!is_repeated || !quarantine_of(system_).is_kept())
+    return send(id, std::move(done), wake_up.handover);
   if (const TimePoint now = system_.clock.now();
       now - known_since_ > kCrashWindow || exempt_.size() >= kMaxIsolatedRetries) {
     exempt_.clear();
@@ -83,11 +84,11 @@ void IsolatedRetries::wake(const storage::DueActor& wake_up, Callback<void> done
     decide(false);
 }
 
-void IsolatedRetries::send(const GrainId& id, Callback<void> done) {
+void IsolatedRetries::send(const GrainId& id, Callback<void> done, std::string handover) {
   if (!system_.running()) return done(fail(ErrorCode::system_shutting_down));
   const Ref receiver = id.kind() == kOutboxKind ? Ref(id.name()) : Ref(id);
   RemoteAccess(*system_.facade)
-      .ask_async(receiver, Message::make<WakeUp>(), {}, storage::kWakeInterval,
+      .ask_async(receiver, Message::make<WakeUp>(std::move(handover)), {}, storage::kWakeInterval,
                  [done = std::move(done)](Result<Message> reply) {
                    done(std::move(reply).map([](const Message&) {}));
                  });

@@ -12,6 +12,7 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <string>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -50,7 +51,7 @@ class IsolatedRetries {
     std::unordered_map<GrainId, TimePoint> handling = {};  // since when
   };
 
-  void send(const GrainId& id, Callback<void> done);
+  void send(const GrainId& id, Callback<void> done, std::string handover = {});
   Status enqueue(const GrainId& id);
   void set_suspects_apart();
   void begin_next();

@@ -6,6 +6,7 @@
 #include "goakt/remote/wire/sentinel.h"
 
 #include <chrono>
+#include <string>
 #include <utility>
 #include <variant>
 
@@ -16,8 +17,8 @@ namespace {
 // GoAkt has no Ack. It is sent as a google.protobuf.Empty in which field 100 is set, so that Go
 // callers get a reply as well.
 constexpr std::string_view kAckPayload("\0\0\0\x20\0\0\0\x15google.protobuf.Empty\xa0\x06\x01", 32);
-// An empty message with a name by which dead_letters.cc recognizes it.
-constexpr std::string_view kWakeUpPayload("\0\0\0\x15\0\0\0\x0dgoakt::WakeUp", 21);
+// dead_letters.cc recognizes a wake-up by this name.
+constexpr std::string_view kWakeUpName = "goakt::WakeUp";
 constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::ActivateGrain", 28);
 constexpr std::string_view kWatchPayload("\0\0\0\x23\0\0\0\x1bgoakt::internal::WatchGrain", 35);
 constexpr std::string_view kWatchReplyPayload(
@@ -39,7 +40,8 @@ Result<Message> runtime_message(wire::Sentinel sentinel) {
 
 Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const Message& message) {
   if (message.is<Ack>()) return wire::OutgoingPayload::raw_view(kAckPayload);
-  if (message.is<goakt::internal::WakeUp>()) return wire::OutgoingPayload::raw_view(kWakeUpPayload);
+  if (const auto* wake_up = message.as<goakt::internal::WakeUp>())
+    return wire::OutgoingPayload::named_view(kWakeUpName, wake_up->handover);
   if (message.is<ActivateGrain>()) return wire::OutgoingPayload::raw_view(kActivatePayload);
   if (message.is<goakt::internal::WatchGrain>())
     return wire::OutgoingPayload::raw_view(kWatchPayload);
@@ -58,11 +60,12 @@ Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const
 Result<Message> decode(const wire::Serializers& serializers, std::string_view payload,
                        wire::UnknownTypes unknown) {
   if (payload == kAckPayload) return Message::make<Ack>();
-  if (payload == kWakeUpPayload) return Message::make<goakt::internal::WakeUp>();
   if (payload == kActivatePayload) return Message::make<ActivateGrain>();
   if (payload == kWatchPayload) return Message::make<goakt::internal::WatchGrain>();
   if (payload == kWatchReplyPayload) return Message::make<goakt::internal::WatchGrainReply>();
   if (auto message = wire::Serializers::decode_protobuf(payload)) return *std::move(message);
+  if (const auto named = wire::read_named(payload); named && named->type_name == kWakeUpName)
+    return Message::make<goakt::internal::WakeUp>(std::string(named->body));
   GOAKT_TRY(wire::Incoming incoming, serializers.decode_other(payload, unknown));
   if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);
   return runtime_message(std::get<wire::Sentinel>(std::move(incoming)));

@@ -4,6 +4,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/sqlite/internal/database.h"
@@ -127,6 +128,7 @@ Verified verify_one(Database& db, const Verify& verify, std::size_t& bytes) {
 
 std::size_t size_of_response(const Loaded& row) {
   std::size_t bytes = row.state.bytes.size() + row.waiting.size() * sizeof(WaitingMessage);
+  if (row.lone_message) bytes += row.lone_message->body.size();
   for (const std::string& key : row.keys) bytes += sizeof(key) + key.size();
   for (const StoredReminder& reminder : row.reminders)
     bytes += sizeof(reminder) + reminder.name.size() + reminder.schedule.size();
@@ -186,6 +188,8 @@ class FileConnection final : public Connection {
                         .reminders = Messages(db).reminders_of(id),
                         .now = SystemClock::instance().wall(),
                         .has_due_messages = Messages(db).outlook_of(std::string(id)).has_due});
+        if (rows.back().has_due_messages)
+          rows.back().lone_message = Messages(db).lone_message_of(std::string(id));
         read_keys(db, id, store_->options.max_loaded_keys, rows.back());
         if (Expiry::is_due(rows.back())) rows.back().waiting = Messages(db).waiting_for(id);
         bytes += size_of_response(rows.back());
@@ -200,6 +204,8 @@ class FileConnection final : public Connection {
       Messages messages(db);
       for (const Save* request : saves) saved.push_back(save_one(db, messages, *request));
       messages.update_wake_ups();
+      for (const auto& [receiver, sender] : receivers_of_handovers(saves))
+        if (saved[sender]) messages.add_handover(std::string(receiver), *saved[sender]);
       return saved;
     });
   }

@@ -1,3 +1,4 @@
+#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
 
@@ -105,6 +106,8 @@ void add_loaded_part(const Table& rows, int i, std::size_t max_keys, Loaded& act
     actor.created = rows.number(i, kCreated);
     actor.has_due_messages = flag;
     actor.is_deferred = false;
+  } else if (part == "lone") {
+    actor.lone_message = LoneMessage{rows.number(i, kNumber), std::string(rows.bytes(i, kData))};
   } else if (part == "reminder") {
     actor.reminders.push_back({std::move(name), rows.time(i, kDue), rows.text(i, kSchedule), flag});
   } else if (part == "waiting") {

@@ -2,6 +2,7 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
+#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/projection_position.h"
 
 #include <algorithm>
@@ -140,6 +141,19 @@ std::vector<DueMessage> Messages::fetch(const Verify& verify) {
   append(db_.query("messages.sent", verify.id, most));
   append(db_.query("messages.due_retries", verify.id, ticks_of(now_), most));
   return due;
+}
+
+std::optional<LoneMessage> Messages::lone_message_of(const std::string& id) {
+  if (db_.number("messages.has_one_sent", id) == 0) return {};
+  return lone_message_in(fetch({.id = id, .token = {}, .limit = 2}));
+}
+
+void Messages::add_handover(const std::string& id, std::vector<Handover>& handovers) {
+  std::optional<LoneMessage> message = lone_message_of(id);
+  if (!message) return;
+  auto row = db_.query("actors.token", id);
+  const Uuid token = row.next() ? Uuid::parse(row.bytes(0)).value_or(Uuid()) : Uuid();
+  handovers.push_back({id, token, *std::move(message)});
 }
 
 std::vector<StoredReminder> Messages::reminders_of(std::string_view id) {

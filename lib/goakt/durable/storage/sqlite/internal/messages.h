@@ -35,6 +35,9 @@ class Messages final : public DueWakeUps {
 
   Outlook outlook_of(const std::string& id);
   std::vector<DueMessage> fetch(const Verify& verify);
+  std::optional<LoneMessage> lone_message_of(const std::string& id);
+  // Adds nothing unless the actor has a lone message.
+  void add_handover(const std::string& id, std::vector<Handover>& handovers);
   std::vector<StoredReminder> reminders_of(std::string_view id);
   std::vector<WaitingMessage> waiting_for(std::string_view id);
   // See MessageQuery::only_positions.

@@ -30,6 +30,7 @@ END $$ LANGUAGE plpgsql;
 --
 --   part        name     data      number   other fields
 --   'state'     type     state     version  created; flag: a message is due
+--   'lone'               body      number
 --   'key'       key
 --   'reminder'  name                        schedule; due; flag: it is a dead letter
 --   'waiting'   name               number   due; flag: it has failed
@@ -48,6 +49,8 @@ DECLARE
   stored record;
   fronts queue_fronts;
   loaded loaded_part;
+  has_due bool;
+  lone record;
   is_expiring bool;
   waiting bigint;
 BEGIN
@@ -55,9 +58,16 @@ BEGIN
   FOREACH actor IN ARRAY ids LOOP
     SELECT * INTO stored FROM row_of(actor);
     fronts := or_beginning(stored.fronts);
-    RETURN NEXT ('state', stored.type, stored.state, stored.version, stored.created, NULL, NULL,
-      due_since(actor, fronts) IS NOT NULL)::loaded_part;
+    has_due := due_since(actor, fronts) IS NOT NULL;
+    RETURN NEXT ('state', stored.type, stored.state, stored.version, stored.created, NULL, NULL, has_due)::loaded_part;
     most_bytes := most_bytes - coalesce(length(stored.state), 0);
+    IF has_due THEN
+      lone := lone_message(actor, fronts);
+      IF lone.number IS NOT NULL THEN
+        RETURN NEXT ('lone', NULL, lone.body, lone.number, NULL, NULL, NULL, NULL)::loaded_part;
+        most_bytes := most_bytes - length(lone.body);
+      END IF;
+    END IF;
 
     is_expiring := false;
     FOR loaded IN

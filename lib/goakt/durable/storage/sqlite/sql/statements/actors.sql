@@ -4,6 +4,9 @@ INSERT INTO actors (id, token, created) VALUES (:id, :token, :now) ON CONFLICT D
 -- name: read(id)
 SELECT version, type, state, created FROM actors WHERE id = :id;
 
+-- name: token(id)
+SELECT token FROM actors WHERE id = :id;
+
 -- name: has_version(id, token, version)
 SELECT 1 FROM actors WHERE id = :id AND token = :token AND version = :version;
 

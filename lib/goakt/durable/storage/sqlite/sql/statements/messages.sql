@@ -37,6 +37,10 @@ WHERE id = :id AND name <> '' AND attempts = 0 AND due <= :now ORDER BY due, num
 SELECT number, name, body, schedule, attempts FROM messages INDEXED BY sent_queue
 WHERE id = :id AND name = '' AND attempts = 0 ORDER BY number LIMIT :most;
 
+-- name: has_one_sent(id)
+SELECT count(*) = 1 FROM (SELECT 1 FROM messages INDEXED BY sent_queue
+WHERE id = :id AND name = '' AND attempts = 0 LIMIT 2);
+
 -- name: due_retries(id, now, most)
 SELECT number, name, body, schedule, attempts FROM messages INDEXED BY retry_queue
 WHERE id = :id AND attempts > 0 AND dead = 0 AND due <= :now ORDER BY due, number LIMIT :most;

@@ -1,0 +1,95 @@
+// The requests that calls, durable messages and followers need, and the limits of a handover.
+
+#include "goakt/durable/storage/activation.h"
+#include "goakt/durable/storage/handover.h"
+#include "goakt/stream/feed.h"
+#include "tests/unit/durable/durable_fixture.h"
+
+#include <doctest/doctest.h>
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace round_trips_test {
+
+using namespace durable_test;
+
+class Follower final : public Actor {
+  Task<void> follow(const Read&, ReceiveContext& ctx) {
+    Stream<StoredEvent> events = stream::history<Journal>("a");
+    while (const StoredEvent* event = co_await events.next(ctx))
+      seen_ += event->message.as<StringValue>()->value();
+  }
+
+  std::string& seen_;
+
+ public:
+  explicit Follower(std::string* seen) : seen_(*seen) {}
+
+  static constexpr auto handles = handlers(&Follower::follow);
+};
+
+// Time stands still, so there are no polls.
+struct RoundTrips : Fixture {
+  // Returns the requests of an ask, and of all that follows from it.
+  int requests_of(const std::string& name, auto message) {
+    kit.run();
+    database->requests = 0;
+    kit.ask(GrainOf<Journal>(name), std::move(message));
+    kit.run();
+    return database->requests;
+  }
+
+  const PidOf<Journal> actor = start();
+};
+
+TEST_CASE_FIXTURE(RoundTrips, "a first call takes two round trips, and a later one takes one") {
+  CHECK(requests_of("plain", text_of("x")) == 2);
+  CHECK(requests_of("absent", Read{}) == 2);
+  CHECK(requests_of("keyed", with_key("first", text_of("x"))) == 2);
+  CHECK(requests_of("keyed", with_key("second", text_of("x"))) == 1);
+}
+
+TEST_CASE_FIXTURE(RoundTrips, "the receiver of a single durable message does not fetch it") {
+  const Script send =
+      script([](Journal& self, ReceiveContext&) { self.send<Journal>("b", text_of("x")); });
+  CHECK(requests_of("a", send) == 3);  // two saves and a load
+  CHECK(requests_of("a", send) == 2);
+  CHECK(stored("b") == "xx");
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(RoundTrips, "a follower reads a history once for each commit") {
+  std::string seen;
+  kit.tell(kit.spawn<Follower>("follower", {}, &seen), Read{});
+  const Script record = script([](Journal& self, ReceiveContext&) { self.record(text_of("x")); });
+  CHECK(requests_of("a", record) == 2);
+  CHECK(requests_of("a", record) == 2);
+  CHECK(seen == "xx");
+}
+
+TEST_CASE("an activation takes a handover only in place of a fetch of its own") {
+  const Uuid token(~std::uint64_t{0}, 2);
+  const auto handover = [](Uuid of, std::int64_t number) {
+    return storage::decode_handover(storage::encode(storage::Handover{"k/a", of, {number, "x"}}))
+        .value();
+  };
+  storage::Activation activation("k/a", {.token = token}, true);
+  CHECK_FALSE(activation.accept(handover(token, 5)));  // before a fetch
+  REQUIRE(activation.next_request());
+  CHECK_FALSE(activation.accept(handover(token, 5)));  // during it
+  activation.on_success({{.number = 5}});
+  CHECK(activation.take_message().number == 5);
+
+  CHECK(activation.accept(handover(token, 5)));             // a duplicate
+  CHECK_FALSE(activation.accept(handover(token, 4)));       // late
+  CHECK_FALSE(activation.accept(handover(Uuid(1, 2), 6)));  // forged, or for another activation
+  CHECK_FALSE(activation.has_message());
+  REQUIRE(activation.accept(handover(token, 6)));
+  CHECK(activation.take_message().body == "x");
+  CHECK_FALSE(activation.next_request());
+  CHECK_FALSE(storage::decode_handover("\x01\x02\x03"));
+}
+
+}  // namespace round_trips_test
