@@ -7,11 +7,18 @@
 #include <map>
 #include <optional>
 #include <thread>
+#include <vector>
 
 namespace goakt {
 
 struct BlockingPool::State : std::enable_shared_from_this<State> {
   using Tasks = std::deque<std::function<void()>>;
+
+  // Wakes one particular thread. The mutex guards `has_rung`.
+  struct Bell {
+    CondVar sound;
+    bool has_rung = false;
+  };
 
   State(std::string thread_name, std::size_t limit, ThreadRole given_role, Duration idle_limit)
       : name(std::move(thread_name)), max_threads(limit), role(given_role), max_idle(idle_limit) {}
@@ -47,11 +54,31 @@ struct BlockingPool::State : std::enable_shared_from_this<State> {
     if (!is_closed) grow();
   }
 
+  // Also returns when the pool is closed, or after `max_idle`.
+  void wait_for_task(MutexLock& lock, const std::shared_ptr<Bell>& bell) GOAKT_REQUIRES(mutex) {
+    while (!is_closed && tasks.empty()) {
+      bell->has_rung = false;
+      sleepers.push_back(bell);
+      if (bell->sound.wait_for(lock, max_idle, [&] { return bell->has_rung; })) continue;
+      std::erase(sleepers, bell);
+      return;
+    }
+  }
+
+  // Chooses the thread that has worked last, because its caches are warm. The caller notifies it.
+  std::shared_ptr<Bell> take_sleeper() GOAKT_REQUIRES(mutex) {
+    if (sleepers.empty()) return nullptr;
+    std::shared_ptr<Bell> bell = std::move(sleepers.back());
+    sleepers.pop_back();
+    bell->has_rung = true;
+    return bell;
+  }
+
   void work() {
+    const auto bell = std::make_shared<Bell>();
     MutexLock lock(mutex);
-    const auto has_news = [this]() GOAKT_REQUIRES(mutex) { return is_closed || !tasks.empty(); };
     for (;; ++idle) {
-      if (!has_news()) changed.wait_for(lock, max_idle, has_news);
+      wait_for_task(lock, bell);
       --idle;
       if (tasks.empty()) break;
       std::function<void()> task = std::move(tasks.front());
@@ -80,7 +107,7 @@ struct BlockingPool::State : std::enable_shared_from_this<State> {
   bool join(TimePoint deadline) {
     MutexLock lock(mutex);
     is_closed = true;
-    changed.notify_all();
+    while (const auto bell = take_sleeper()) bell->sound.notify_one();
     if (deadline == TimePoint::max()) {
       while (threads.size() > threads.count(std::this_thread::get_id())) thread_ended.wait(lock);
     } else if (!thread_ended.wait_until(
@@ -99,7 +126,7 @@ struct BlockingPool::State : std::enable_shared_from_this<State> {
   const Duration max_idle;
 
   Mutex mutex;
-  CondVar changed;
+  std::vector<std::shared_ptr<Bell>> sleepers GOAKT_GUARDED_BY(mutex);
   CondVar thread_ended;
   Tasks tasks GOAKT_GUARDED_BY(mutex);
   std::map<std::thread::id, std::thread> threads GOAKT_GUARDED_BY(mutex);
@@ -126,10 +153,10 @@ void BlockingPool::enqueue(std::function<void()> task) {
   MutexLock lock(state.mutex);
   if (state.is_closed) return;
   state.tasks.push_back(std::move(task));
-  if (state.idle >= state.tasks.size())
-    state.changed.notify_one();
-  else
-    state.grow();
+  const auto bell = state.take_sleeper();
+  if (!bell) return state.grow();
+  lock.unlock();  // Otherwise the thread would wake up only to wait for the mutex.
+  bell->sound.notify_one();
 }
 
 bool BlockingPool::stop(TimePoint deadline) {

@@ -17,6 +17,10 @@ bool is_load(const CallPtr& call) {
   return std::holds_alternative<Load>(call->request);
 }
 
+bool may_be_mixed(const Call& call) {
+  return call.first_failure == TimePoint::max() && !std::holds_alternative<Probe>(call.request);
+}
+
 TransactionSize size_of(const Request& request) {
   if (const auto* lookups = std::get_if<Lookups>(&request)) return {0, lookups->keys.size()};
   const auto* save = std::get_if<Save>(&request);
@@ -103,6 +107,10 @@ std::string_view Call::id() const {
       request);
 }
 
+bool Call::writes() const {
+  return std::holds_alternative<Load>(request) || std::holds_alternative<Save>(request);
+}
+
 Result<std::vector<Verdict>> Batch::execute(Connection& connection) const {
   const Request& first = calls.front()->request;
   return std::holds_alternative<Load>(first)      ? load(connection, calls)
@@ -122,10 +130,22 @@ void Batcher::add(CallPtr call, TimePoint now) {
 
 // -- Batches
 
-std::optional<Batch> Batcher::take(TimePoint now) {
+bool Batcher::has_work_of(std::size_t small_calls) const {
+  constexpr TransactionSize kSmall{.bytes = 8 << 10, .effects = 8};
+  std::size_t work = 0;
+  for (const Queue& queue : queues_) {
+    for (const CallPtr& call : queue) {
+      work += 1 + call->size.bytes / kSmall.bytes + call->size.effects / kSmall.effects;
+      if (work >= small_calls) return true;
+    }
+  }
+  return false;
+}
+
+std::optional<Batch> Batcher::take(TimePoint now, Mixing mixing) {
   for (std::size_t tried = 0; tried <= queues_.size(); ++tried) {
     const std::size_t turn = (turn_ + tried) % (queues_.size() + 1);
-    if (auto batch = turn == queues_.size() ? take_apart(now) : take_from(queues_[turn])) {
+    if (auto batch = turn == queues_.size() ? take_apart(now) : take_beginning_with(queues_[turn], mixing)) {
       turn_ = turn + 1;
       return batch;
     }
@@ -133,20 +153,35 @@ std::optional<Batch> Batcher::take(TimePoint now) {
   return {};
 }
 
-std::optional<Batch> Batcher::take_from(Queue& queue) {
-  const std::size_t limit = !queue.empty() && is_load(queue.front()) ? max_loads_ : kMaxCalls;
-  std::vector<CallPtr> taken;
-  for (TransactionSize size; !queue.empty() && taken.size() < limit; queue.pop_front()) {
+void Batcher::take_from(Queue& queue, std::vector<CallPtr>& taken, TransactionSize& size) {
+  const std::size_t limit =
+      is_load(queue.front()) ? std::min(taken.size() + max_loads_, kMaxCalls) : kMaxCalls;
+  for (; !queue.empty() && taken.size() < limit; queue.pop_front()) {
     if (drop_if_abandoned(queue.front())) continue;
+    if ((size + queue.front()->size).is_full()) break;
     size = size + queue.front()->size;
-    if (size.is_full()) break;
     taken.push_back(std::move(queue.front()));
   }
+}
+
+std::optional<Batch> Batcher::take_beginning_with(Queue& first, Mixing mixing) {
+  if (first.empty()) return {};
+  std::vector<CallPtr> taken;
+  TransactionSize size;
+  take_from(first, taken, size);
   if (taken.empty()) return {};
+  // Calls that have failed are at the fronts of their queues.
+  const Call& leader = *taken.front();
+  for (Queue& queue : queues_)
+    if (&queue != &first && !queue.empty() && may_be_mixed(leader) && may_be_mixed(*queue.front()) &&
+        (mixing == Mixing::all || queue.front()->writes() == leader.writes()))
+      take_from(queue, taken, size);
+  if (taken.size() == 1) return Batch{std::move(taken)};
 
   // Two activations of one actor may both have a request. The later one waits.
   std::ranges::stable_sort(taken, {}, id_of);
   Batch batch;
+  batch.calls.reserve(taken.size());
   std::vector<CallPtr> repeated;
   for (CallPtr& call : taken) {
     const bool is_repeated = !batch.calls.empty() && id_of(batch.calls.back()) == id_of(call);
@@ -204,9 +239,7 @@ void Batcher::retry_locked(CallPtr call, TimePoint not_before) {
 }
 
 void Batcher::requeue(std::vector<CallPtr> calls) {
-  if (calls.empty()) return;
-  Queue& queue = queues_[calls.front()->request.index()];
-  queue.insert(queue.begin(), calls.begin(), calls.end());
+  for (; !calls.empty(); calls.pop_back()) queues_[calls.back()->request.index()].push_front(calls.back());
 }
 
 // Most of these calls are not at fault, so they precede those that are known to be slow.
@@ -217,7 +250,7 @@ void Batcher::split(const std::vector<CallPtr>& calls) {
     apart_.front().calls.push_back(calls[i]);
     calls[i]->max_batch = calls.size() / 2;
   }
-  if (is_load(calls.front())) max_loads_ = std::min(max_loads_, calls.size() / 2);
+  if (std::ranges::any_of(calls, is_load)) max_loads_ = std::min(max_loads_, calls.size() / 2);
 }
 
 // -- Results
@@ -235,7 +268,7 @@ std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
 
 void Batcher::on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& finished) {
   constexpr const char* kLocked = "another transaction holds a lock that the request needs";
-  if (is_load(batch.calls.front()) && batch.calls.size() >= max_loads_)
+  if (max_loads_ < kMaxCalls && batch.count<Load>() >= max_loads_)
     max_loads_ = std::min(max_loads_ + max_loads_ / 8 + 1, kMaxCalls);
   bool has_locked = false;
   std::vector<CallPtr> deferred;

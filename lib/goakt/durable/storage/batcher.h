@@ -54,6 +54,8 @@ struct Call {
 
   // Returns the id of the actor. It is empty for a Probe.
   std::string_view id() const;
+  // Returns true for a Load and a Save.
+  bool writes() const;
 
   const Request request;
   const Done done;
@@ -72,10 +74,17 @@ struct Call {
 
 using CallPtr = std::shared_ptr<Call>;
 
-// Calls of one type that are sent as one transaction.
+// Calls that share a round trip, and a commit. Their ids are distinct and ascending.
 struct Batch {
   // Sends the requests, and returns the value for `results`. Blocks.
   Result<std::vector<Verdict>> execute(Connection& connection) const;
+
+  // Returns the number of calls with that type of request.
+  template <class R>
+  std::size_t count() const {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        calls, [](const CallPtr& call) { return std::holds_alternative<R>(call->request); }));
+  }
 
   std::vector<CallPtr> calls;
   Result<std::vector<Verdict>> results = {};  // one for each call
@@ -96,6 +105,9 @@ struct Blockage {
 // Group commit, without I/O: a connection that becomes free takes the requests that have arrived
 // meanwhile. Retries requests until they have a result; only loads expire. Not thread-safe.
 //
+// Requests of different types share a batch until they have failed, because a database that refuses
+// writes may still serve reads.
+//
 // Requests that could hold up others are sent apart, on at most half of the connections: large
 // saves, the calls that have met a lock, which share a batch, and the parts of a batch whose
 // failure one of its calls may have caused. The types of requests and those that are apart take
@@ -109,6 +121,9 @@ class Batcher {
   static constexpr std::size_t kMaxParts = 32;
   static constexpr auto kRetryDelay = std::chrono::milliseconds(100);
 
+  // Which types of requests may share a batch.
+  enum class Mixing : std::uint8_t { all, reads_or_writes };
+
   struct Finished {
     CallPtr call;
     Result<Response> result;
@@ -119,7 +134,11 @@ class Batcher {
       : timeout_(timeout), max_apart_(std::max<std::size_t>(1, connections / 2)) {}
 
   void add(CallPtr call, TimePoint now);
-  std::optional<Batch> take(TimePoint now);
+  std::optional<Batch> take(TimePoint now, Mixing mixing = Mixing::all);
+  // Like take(), but leaves the ordinary calls in their queues.
+  std::optional<Batch> take_apart(TimePoint now);
+  // Returns true if the ordinary calls that wait are at least as much work as that many small ones.
+  bool has_work_of(std::size_t small_calls) const;
   // Returns the calls of an executed batch that have a result, and queues the others again. take()
   // may hold those back for kRetryDelay.
   std::vector<Finished> finish(Batch batch, TimePoint now);
@@ -136,8 +155,8 @@ class Batcher {
  private:
   using Queue = std::deque<CallPtr>;
 
-  std::optional<Batch> take_from(Queue& queue);
-  std::optional<Batch> take_apart(TimePoint now);
+  std::optional<Batch> take_beginning_with(Queue& first, Mixing mixing);
+  void take_from(Queue& queue, std::vector<CallPtr>& taken, TransactionSize& size);
   bool drop_if_abandoned(const CallPtr& call);
   void send_apart(CallPtr call, TimePoint not_before);
   void retry_locked(CallPtr call, TimePoint not_before);

@@ -3,14 +3,17 @@
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/mutex.h"
 
-#include <deque>
+#include <optional>
+#include <thread>
 #include <utility>
+#include <vector>
 
 namespace goakt::storage {
 
 namespace {
 
-// There are at most as many threads as connections, so each request finds an idle connection.
+// There are at most as many threads as connections, so each request finds an idle connection. It
+// gets the one that was used last, whose caches are warm.
 class ConnectionPool final : public Pool {
  public:
   ConnectionPool(Engine& engine, std::string_view system, std::size_t connections)
@@ -22,31 +25,61 @@ class ConnectionPool final : public Pool {
   ~ConnectionPool() override { close(); }
 
   void run(std::function<void(Connection&)> request, std::function<void()> done) override {
-    threads_.submit([this, request = std::move(request), done = std::move(done)] {
-      serve(request);
-      done();
-    });
+    Job job{std::move(request), std::move(done)};
+    MutexLock lock(mutex_);
+    if (is_closed_) return;
+    // A request that follows from a response stays on its thread, instead of waking another.
+    for (Sequel* sequel : sequels_) {
+      if (sequel->thread != std::this_thread::get_id() || sequel->job || threads_.queued() != 0)
+        continue;
+      sequel->job = std::move(job);
+      return;
+    }
+    lock.unlock();
+    threads_.submit([this, job = std::move(job)]() mutable { serve(std::move(job)); });
   }
 
   void close() override {
-    threads_.finish();
     MutexLock lock(mutex_);
+    is_closed_ = true;
+    lock.unlock();
+    threads_.finish();
+    lock.lock();
     idle_.clear();
   }
 
  private:
-  void serve(const std::function<void(Connection&)>& request) {
+  struct Job {
+    std::function<void(Connection&)> request;
+    std::function<void()> done;
+  };
+
+  // What a thread does next. Only that thread uses `job`.
+  struct Sequel {
+    const std::thread::id thread;
+    std::optional<Job> job;
+  };
+
+  void serve(Job first) {
+    Sequel sequel{std::this_thread::get_id(), std::move(first)};
     MutexLock lock(mutex_);
-    std::unique_ptr<Connection> connection = std::move(idle_.front());
-    idle_.pop_front();
+    std::unique_ptr<Connection> connection = std::move(idle_.back());
+    idle_.pop_back();
+    sequels_.push_back(&sequel);
     lock.unlock();
-    request(*connection);
+    while (const std::optional<Job> job = std::exchange(sequel.job, std::nullopt)) {
+      job->request(*connection);
+      job->done();
+    }
     lock.lock();
+    std::erase(sequels_, &sequel);
     idle_.push_back(std::move(connection));
   }
 
   Mutex mutex_;
-  std::deque<std::unique_ptr<Connection>> idle_ GOAKT_GUARDED_BY(mutex_);
+  std::vector<std::unique_ptr<Connection>> idle_ GOAKT_GUARDED_BY(mutex_);
+  std::vector<Sequel*> sequels_ GOAKT_GUARDED_BY(mutex_);
+  bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
   BlockingPool threads_;
 };
 

@@ -63,8 +63,11 @@ void Client::dispatch(TimePoint now) {
        --free_connections_, due_background_.pop_front())
     due_background_.front()();
   for (; free_connections_ > 0; --free_connections_) {
-    auto taken = batcher_.take(now);
+    const std::optional<TimePoint> held_until = pacing_.hold_until(batcher_, now);
+    if (held_until) dispatch_at(*held_until, now);
+    auto taken = held_until ? batcher_.take_apart(now) : batcher_.take(now, pacing_.mixing());
     if (!taken) break;
+    pacing_.on_departure(*taken, now);
     const auto batch = std::make_shared<Batch>(std::move(*taken));
     options_.pool->run(
         // It does not refer to the client, so a simulation can let it arrive after a crash.
@@ -77,6 +80,16 @@ void Client::dispatch(TimePoint now) {
     silent_since_ = now;
 }
 
+// The times only increase, so a timer that is already set is not late.
+void Client::dispatch_at(TimePoint time, TimePoint now) {
+  if (std::exchange(has_dispatch_timer_, true)) return;
+  host_.timers(time - now, [this] {
+    MutexLock lock(mutex_);
+    has_dispatch_timer_ = false;
+    dispatch(host_.clock.now());
+  });
+}
+
 void Client::finish(Batch batch, TimePoint began) {
   const bool was_served = batch.results || is_rejection(batch.results.error()) ||
                           batch.results.error().is(ErrorCode::request_timeout);
@@ -86,6 +99,7 @@ void Client::finish(Batch batch, TimePoint began) {
     MutexLock lock(mutex_);
     const TimePoint now = host_.clock.now();
     record(batch, now - began);
+    pacing_.record(batch, began, now);
     finished = batcher_.finish(std::move(batch), now);
   }
   const bool has_retries = finished.size() != calls;
@@ -101,8 +115,11 @@ void Client::finish(Batch batch, TimePoint began) {
   if (!recorders.empty()) watchers_.on_commit(recorders);
   // Afterwards, so that the next batch has the requests that these results cause. During an outage,
   // the connection rests first.
+  MutexLock returning(mutex_);
+  pacing_.on_return(began);
   if (!was_served) return host_.timers(Batcher::kRetryDelay, [this] { free_connection(); });
-  free_connection();
+  ++free_connections_;
+  dispatch(host_.clock.now());
   if (has_retries)
     host_.timers(Batcher::kRetryDelay, [this] {
       MutexLock lock(mutex_);
@@ -124,8 +141,7 @@ void Client::record_success() {
 
 void Client::record(const Batch& batch, Duration duration) {
   metrics_.request_ns.record(static_cast<std::uint64_t>(duration.count()));
-  if (std::holds_alternative<Save>(batch.calls.front()->request))
-    metrics_.batch_size.record(batch.calls.size());
+  if (const std::size_t saves = batch.count<Save>()) metrics_.batch_size.record(saves);
   write_check_.record(batch, host_.clock.now());
   if (batch.results) {
     record_success();

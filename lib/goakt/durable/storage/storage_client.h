@@ -13,6 +13,7 @@
 #include "goakt/durable/storage/event_watchers.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/index_requests.h"
+#include "goakt/durable/storage/pacing.h"
 #include "goakt/durable/storage/pool.h"
 #include "goakt/durable/storage/projections.h"
 #include "goakt/durable/storage/write_check.h"
@@ -34,7 +35,7 @@ namespace goakt::storage {
 // What a Client has observed since its start.
 struct ClientMetrics {
   Histogram request_ns;           // the duration of each batch
-  Histogram batch_size;           // the requests in each batch of saves
+  Histogram batch_size;           // the saves in each batch that has any
   std::size_t pending_bytes = 0;  // of changes that are not committed
   std::uint64_t conflicts = 0;    // saves and verifies that were refused with Refusal::fenced
   std::uint64_t losses = 0;       // those with Refusal::lost
@@ -148,6 +149,7 @@ class GOAKT_INTERNAL_API Client {
   };
 
   void dispatch(TimePoint now) GOAKT_REQUIRES(mutex_);
+  void dispatch_at(TimePoint time, TimePoint now) GOAKT_REQUIRES(mutex_);
   void finish(Batch batch, TimePoint began);
   void record(const Batch& batch, Duration duration) GOAKT_REQUIRES(mutex_);
   void record_success() GOAKT_REQUIRES(mutex_);
@@ -185,6 +187,8 @@ class GOAKT_INTERNAL_API Client {
 
   mutable Mutex mutex_;
   Batcher batcher_ GOAKT_GUARDED_BY(mutex_);
+  Pacing pacing_ GOAKT_GUARDED_BY(mutex_);
+  bool has_dispatch_timer_ GOAKT_GUARDED_BY(mutex_) = false;
   WriteCheck write_check_ GOAKT_GUARDED_BY(mutex_){options_.timeout};
   std::size_t free_connections_ GOAKT_GUARDED_BY(mutex_);
   // Each takes the next free connection.

@@ -32,14 +32,14 @@ Status WriteCheck::try_write(Connection& connection) {
 }
 
 void WriteCheck::record(const Batch& batch, TimePoint now) {
-  const Request& request = batch.calls.front()->request;
-  const bool is_save = std::holds_alternative<Save>(request);
-  if (!is_save && !std::holds_alternative<Load>(request)) return;
-  TimePoint& since = refused_since_[is_save ? 1 : 0];
-  if (batch.results)
-    since = TimePoint::max();
-  else if (is_refused_write(batch.results.error()))
-    since = std::min(since, now);
+  for (const CallPtr& call : batch.calls) {
+    if (!call->writes()) continue;
+    TimePoint& since = refused_since_[std::holds_alternative<Save>(call->request) ? 1 : 0];
+    if (batch.results)
+      since = TimePoint::max();
+    else if (is_refused_write(batch.results.error()))
+      since = std::min(since, now);
+  }
 }
 
 void WriteCheck::reset() {

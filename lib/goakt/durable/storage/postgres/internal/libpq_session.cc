@@ -1,5 +1,6 @@
 #include "goakt/durable/storage/postgres/internal/libpq_session.h"
 
+#include "goakt/base/assert.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/thread.h"
 #include "goakt/base/random.h"
@@ -23,6 +24,7 @@ namespace goakt::storage::postgres {
 namespace {
 
 constexpr int kBinary = 1;
+constexpr std::size_t kMaxParameters = 16;
 constexpr auto kContinuationInterval = std::chrono::milliseconds(100);
 constexpr std::string_view kNoResponse = "no response within the timeout";
 
@@ -65,11 +67,19 @@ ErrorCode classify(const PGresult* error) {
   // timeout or by an administrator. One row of a batch may be the cause.
   for (const char* transient : {"55P03", "40P01", "40001", "57014"})
     if (state == transient) return ErrorCode::request_timeout;
+  // A prepared statement refers to types by their ids, which a restore of the schema changes.
+  if (state == "XX000" && field_of(error, PG_DIAG_MESSAGE_PRIMARY).starts_with("cache lookup failed"))
+    return ErrorCode::state_unavailable;
   // These concern a row or the data of the request: invalid data, a constraint, a limit, a trigger,
   // corruption. Any other error affects every request until the server is repaired.
   for (const char* prefix : {"22", "23", "54", "P0001", "XX"})
     if (state.starts_with(prefix)) return ErrorCode::internal;
   return ErrorCode::state_unavailable;
+}
+
+// Only the response to a preparation has no command tag. libpq lacks a `const` here.
+bool confirms_preparation(const PGresult* result) {
+  return PQresultStatus(result) == PGRES_COMMAND_OK && *PQcmdStatus(const_cast<PGresult*>(result)) == '\0';
 }
 
 // The details are left out, because they can quote the state of an actor.
@@ -81,8 +91,8 @@ std::string describe(const PGresult* error) {
 
 }  // namespace
 
-bool only_reads(std::span<const Statement> statements) {
-  return std::ranges::count(statements, Access::write, &Statement::access) == 0;
+bool is_unknown_statement(const Error& error) {
+  return error.message().find("(SQLSTATE 26000)") != std::string::npos;
 }
 
 bool is_lock_timeout(const Error& error) {
@@ -104,7 +114,8 @@ Session::Session(Handle handle, std::string name)
 Result<Session::Handle> Session::start(const Target& target, TimePoint deadline) {
   const auto started = std::make_shared<Completion<Handle>>();
   auto thread = start_thread("goakt-resolve", ThreadRole::application, [target, started] {
-    std::vector<const char*> keywords, values;
+    // A session may be unused for hours, and firewalls forget silent ones. Later keywords prevail.
+    std::vector<const char*> keywords{"keepalives_idle"}, values{"60"};
     for (const auto& [keyword, value] : target) {
       keywords.push_back(keyword.c_str());
       values.push_back(value.c_str());
@@ -152,25 +163,40 @@ std::vector<Result<Table>> Session::execute_all(std::span<const Statement> state
                        ? Status(failure(ErrorCode::state_unavailable, kNoResponse))
                        : send_all(statements);
   if (outcome) outcome = receive_all(statements, deadline, results);
+  for (; !unconfirmed_.empty(); unconfirmed_.pop_front()) prepared_.erase(unconfirmed_.front());
   cancel_reads();
   while (results.size() < statements.size())
     results.emplace_back(unexpected(outcome.error().clone()));
   return results;
 }
 
+void Session::prepare_if_served_by(std::int64_t process) {
+  prepares_ = process == PQbackendPID(handle_.get());
+}
+
 bool Session::send(std::string_view sql, std::span<const Parameter> parameters) {
-  std::vector<Oid> types;
-  std::vector<const char*> values;
-  std::vector<int> lengths;
+  GOAKT_ASSERT(parameters.size() <= kMaxParameters);
+  Oid types[kMaxParameters] = {};
+  const char* values[kMaxParameters] = {};
+  int lengths[kMaxParameters] = {}, formats[kMaxParameters] = {}, count = 0;
   for (const Parameter& parameter : parameters) {
-    types.push_back(static_cast<Oid>(parameter.type));
-    values.push_back(parameter.bytes.data());
-    lengths.push_back(static_cast<int>(parameter.bytes.size()));
+    types[count] = static_cast<Oid>(parameter.type);
+    values[count] = parameter.bytes.data();
+    lengths[count] = static_cast<int>(parameter.bytes.size());
+    formats[count++] = kBinary;
   }
-  const std::vector<int> formats(parameters.size(), kBinary);
-  return PQsendQueryParams(handle_.get(), std::string(label_).append(sql).c_str(),
-                           static_cast<int>(parameters.size()), types.data(), values.data(),
-                           lengths.data(), formats.data(), kBinary) != 0;
+  PGconn* const connection = handle_.get();
+  auto known = prepared_.find(sql);
+  if (known == prepared_.end()) {
+    const std::string labelled = std::string(label_).append(sql);
+    if (!prepares_)
+      return PQsendQueryParams(connection, labelled.c_str(), count, types, values, lengths, formats, kBinary) != 0;
+    // With the label, it cannot be mistaken for a statement of another session.
+    known = prepared_.emplace(sql, label_ + std::to_string(++last_name_)).first;
+    unconfirmed_.push_back(known);
+    if (PQsendPrepare(connection, known->second.c_str(), labelled.c_str(), count, types) == 0) return false;
+  }
+  return PQsendQueryPrepared(connection, known->second.c_str(), count, values, lengths, formats, kBinary) != 0;
 }
 
 // There is only one synchronization point, because a pooler may take the server away at each. BEGIN
@@ -225,6 +251,10 @@ Result<Table> Session::receive(TimePoint deadline) {
   }
   if (result.get() == nullptr)
     return close(ErrorCode::state_outcome_unknown, "the response has no result");
+  if (!unconfirmed_.empty() && confirms_preparation(result.get())) {
+    unconfirmed_.pop_front();
+    return receive(deadline);
+  }
   if (PQresultStatus(result.get()) != PGRES_FATAL_ERROR) return result;
   const ErrorCode code = classify(result.get());
   // The next connection may find a better server.

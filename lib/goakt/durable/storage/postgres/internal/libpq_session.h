@@ -6,7 +6,9 @@
 #include "goakt/durable/storage/postgres/internal/values.h"
 
 #include <cstdint>
+#include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -29,10 +31,8 @@ struct Statement {
   std::vector<Parameter> parameters;
 };
 
-bool only_reads(std::span<const Statement> statements);
-
-// One connection of libpq, on which nothing waits beyond a deadline. It keeps no state in the
-// server, so that a pooler may give each statement to another one.
+// One connection of libpq, on which nothing waits beyond a deadline. Unless it is known to have
+// a server process of its own, it keeps no state there, so a pooler may change that at any time.
 class Session {
  public:
   // Error: state_unavailable.
@@ -47,6 +47,10 @@ class Session {
   std::vector<Result<Table>> execute_all(std::span<const Statement> statements, TimePoint deadline);
   // The same for one statement that may write.
   Result<Table> execute(const char* sql, std::span<const Parameter> parameters, TimePoint deadline);
+
+  // Takes the result of pg_backend_pid(). If that process has also greeted this session, which a
+  // pooler does with an id of its own, later statements are parsed and planned only once.
+  void prepare_if_served_by(std::int64_t process);
 
   // Replaces all deadlines: statements wait for as long as the function returns true.
   void continue_while(std::function<bool()> goes_on) { goes_on_ = std::move(goes_on); }
@@ -76,6 +80,8 @@ class Session {
 
   using Handle = std::unique_ptr<pg_conn, Finish>;
 
+  using Names = std::map<std::string, std::string, std::less<>>;
+
   Session(Handle handle, std::string name);
 
   static Result<Handle> start(const Target& target, TimePoint deadline);
@@ -94,6 +100,10 @@ class Session {
 
   const std::string name_;  // of the server, for errors
   const std::string label_;
+  bool prepares_ = false;
+  Names prepared_;  // by their SQL, which is one of a few constants
+  std::deque<Names::iterator> unconfirmed_;  // those that the server has yet to prepare
+  std::size_t last_name_ = 0;
   bool is_overdue_ = false;
   int open_commits_ = 0;              // of the current round trip
   std::weak_ptr<void> cancellation_;  // while it is being sent
@@ -101,6 +111,9 @@ class Session {
   std::function<bool()> goes_on_;
   Handle handle_;
 };
+
+// Returns true if the server does not know a statement that a Session has prepared.
+bool is_unknown_statement(const Error& error);
 
 // Returns true if a statement of a Session has waited for a lock in vain.
 bool is_lock_timeout(const Error& error);

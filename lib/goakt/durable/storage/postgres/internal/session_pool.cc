@@ -24,7 +24,9 @@ void SessionPool::detach() {
 std::vector<Result<Table>> SessionPool::execute_all(std::string_view system,
                                                     std::vector<Statement> statements,
                                                     TimePoint deadline) {
-  const bool writes = !only_reads(statements);
+  const auto first_write = static_cast<std::size_t>(
+      std::ranges::find(statements, Access::write, &Statement::access) - statements.begin());
+  const bool writes = first_write < statements.size();
   std::vector<Result<Table>> results;
   Result<SessionPtr> session = acquire(system, writes, deadline);
   if (!session) {
@@ -34,8 +36,9 @@ std::vector<Result<Table>> SessionPool::execute_all(std::string_view system,
   }
   results = run(**session, system, std::move(statements), deadline);
   MutexLock lock(mutex_);
-  if (writes && !results.front() && (*session)->is_overdue())
-    results.front() = with_suspect(results.front().error());
+  if (!results.back() && is_unknown_statement(results.back().error())) may_prepare_ = false;
+  if (writes && !results[first_write] && (*session)->is_overdue())
+    results[first_write] = with_suspect(results[first_write].error());
   give_back(std::move(*session));
   return results;
 }
@@ -43,9 +46,10 @@ std::vector<Result<Table>> SessionPool::execute_all(std::string_view system,
 std::vector<Result<Table>> SessionPool::run(Session& session, std::string_view system,
                                             std::vector<Statement> statements,
                                             TimePoint deadline) const {
+  const Parameter caller = store_->caller(system);
   for (Statement& statement : statements) {
     statement.sql = in_schema(store_->schema(), statement.sql);
-    statement.parameters.insert(statement.parameters.begin(), store_->caller(system));
+    statement.parameters.insert(statement.parameters.begin(), caller);
   }
   return session.execute_all(statements, deadline);
 }
@@ -92,8 +96,8 @@ SessionPool::SessionPtr SessionPool::take_place() {
   const bool grows = !was_turned_away_ && size() < std::min(capacity_, connections_);
   ++busy_;
   if (grows || idle_.empty()) return nullptr;
-  SessionPtr session = std::move(idle_.front());
-  idle_.pop_front();
+  SessionPtr session = std::move(idle_.back());  // Its server process has warm caches.
+  idle_.pop_back();
   return session->is_open() ? std::move(session) : nullptr;
 }
 
@@ -120,12 +124,13 @@ Status SessionPool::open_and_inspect(SessionPtr& session, std::string_view syste
   for (const Overdue& late : overdue_) labels.add(text(late.session->label()));
   lock.unlock();
   const Statement inspection{Access::read,
-                             "SELECT * FROM {schema}.inspect_sessions($1, $2)",
+                             "SELECT *, pg_backend_pid() FROM {schema}.inspect_sessions($1, $2)",
                              {std::move(labels).finish()}};
   auto results = run(*session, system, {inspection}, deadline);
   GOAKT_TRY(const Table rows, std::move(results.front()));
 
   lock.lock();
+  if (may_prepare_) session->prepare_if_served_by(rows.number(0, 4));
   next_inspection_ = SystemClock::instance().now() + kInspectionInterval;
   for (int i = 0; i < rows.rows(); ++i) {
     standby_names_ = rows.text(i, 3);

@@ -1,0 +1,56 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/durable/storage/batcher.h"
+
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+namespace goakt::storage {
+
+// Decides whether calls take a free connection, or wait for a batch that is under way and then
+// share the next one. Not thread-safe.
+//
+// A batch that takes little longer than the fastest recent one mostly waits, for the network or for
+// the disk, and others can wait at the same time. If most batches take far longer, their time goes
+// into work or into queues. Further small batches would only add to both.
+class Pacing {
+ public:
+  // No batch holds back calls for longer, so one that is stuck delays only its own.
+  static constexpr auto kPatience = std::chrono::milliseconds(20);
+  // The work of this many small calls outweighs that of one more transaction.
+  static constexpr std::size_t kWorthwhileCalls = 16;
+
+  // Returns until when the queued calls are held back, unless a batch returns earlier.
+  std::optional<TimePoint> hold_until(const Batcher& batcher, TimePoint now) const;
+  // Reads do not wait for commits that are slow because of the disk or of the standby.
+  Batcher::Mixing mixing() const;
+
+  void on_departure(const Batch& batch, TimePoint now);
+  // Learns from a batch that has its results.
+  void record(const Batch& batch, TimePoint departure, TimePoint now);
+  void on_return(TimePoint departure);
+
+ private:
+  // The recent durations of one sort of batches.
+  class Gauge {
+   public:
+    void record(Duration duration, TimePoint now);
+    bool is_busy() const;
+
+    Duration fastest() const { return fastest_; }
+
+   private:
+    Duration fastest_{};
+    TimePoint valid_until_ = TimePoint::min();  // of `fastest_`
+    int score_ = 0;                             // rises with each slow batch, and falls with others
+  };
+
+  Gauge commits_;
+  Gauge reads_;
+  std::vector<TimePoint> departures_;  // of the batches that hold back calls, in ascending order
+};
+
+}  // namespace goakt::storage
