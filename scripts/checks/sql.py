@@ -8,7 +8,7 @@ import sys
 STORAGE = pathlib.Path(__file__).resolve().parents[2] / "lib/goakt/durable/storage"
 STATEMENT = re.compile(r"^-- name: (\w+)\((.*?)\)\n(.*?)(?=^-- name: |\Z)", re.S | re.M)
 # The only SQL in C++ is the call of a function of PostgreSQL.
-SQL_IN_CPP = re.compile(r'"\(?\s*(?:INSERT|UPDATE|DELETE|WITH|SELECT(?! (?:\*(?:, now\(\))? FROM )?\{schema\}\.\w+\())\s.*')
+SQL_IN_CPP = re.compile(r'"\(?\s*(?:INSERT|UPDATE|DELETE|WITH|SELECT(?! (?:\*(?:, now\(\))? FROM (?:ROWS FROM \()?)?\{schema\}\.\w+\())\s.*')
 INSERT_WITHOUT_COLUMNS = re.compile(r"INSERT (?:OR \w+ )?INTO \w+\s+(?:VALUES|SELECT)")
 
 

@@ -101,8 +101,13 @@ class MemoryConnection final : public Connection {
  public:
   explicit MemoryConnection(std::shared_ptr<Tables> tables) : db_(std::move(tables)) {}
 
-  Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
+  Result<Responses> serve(const Requests& requests) override {
     MutexLock lock(db_->mutex);
+    return Responses{save_all(requests.saves), load_all(requests.loads),
+                     verify_all(requests.verifies), look_up_all(requests.lookups)};
+  }
+
+  std::vector<Loaded> load_all(std::span<const std::string_view> ids) GOAKT_REQUIRES(db_->mutex) {
     std::vector<Loaded> rows;
     for (const std::string_view id : ids) {
       Actor& actor = db_->actors[std::string(id)];
@@ -124,8 +129,7 @@ class MemoryConnection final : public Connection {
     return rows;
   }
 
-  Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
-    MutexLock lock(db_->mutex);
+  std::vector<Saved> save_all(std::span<const Save* const> saves) GOAKT_REQUIRES(db_->mutex) {
     const WallTime time = now();
     std::vector<Saved> saved;
     for (const Save* request : saves) {
@@ -151,8 +155,8 @@ class MemoryConnection final : public Connection {
     return saved;
   }
 
-  Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override {
-    MutexLock lock(db_->mutex);
+  std::vector<Verified> verify_all(std::span<const Verify* const> verifies)
+      GOAKT_REQUIRES(db_->mutex) {
     std::vector<Verified> results;
     for (const Verify* request : verifies) {
       const Actor* const actor = find(request->id, request->token);
@@ -164,8 +168,8 @@ class MemoryConnection final : public Connection {
     return results;
   }
 
-  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override {
-    MutexLock lock(db_->mutex);
+  std::vector<Found> look_up_all(std::span<const Lookup* const> lookups)
+      GOAKT_REQUIRES(db_->mutex) {
     std::vector<Found> results;
     std::size_t bytes = 0;
     for (const Lookup* request : lookups) {

@@ -43,6 +43,8 @@ goakt_planted_fault(wake-up-stays-open ${poller}
 set(batcher durable/storage/batcher.cc)
 goakt_planted_fault(repeated-save-reported-as-conflict ${batcher}
   "error.is(ErrorCode::state_outcome_unknown)" "false")
+goakt_planted_fault(unread-row-loaded ${batcher}
+  "row.is_deferred" "false")
 goakt_planted_fault(batch-not-sorted ${batcher}
   "std::ranges::stable_sort(taken, {}, id_of)" "taken.end()")
 

@@ -44,46 +44,16 @@ class Database::Attempt final : public db::Connection {
 
   bool has_met_lock() const { return has_met_lock_; }
 
-  Result<std::vector<db::Loaded>> load(std::span<const std::string_view> ids) override {
+  Result<db::Responses> serve(const db::Requests& requests) override {
+    std::vector<std::string_view> written(requests.loads.begin(), requests.loads.end());
+    for (const db::Save* request : requests.saves) written.push_back(request->id);
     // The row of a trial belongs to no actor, so the ledger does not follow it.
-    if (ids.front() == db::WriteCheck::kTrialId)
-      return respond([&] { return *db_.connection_->load(ids); });
-    for (const std::string_view id : ids) GOAKT_CHECK(check_lock(id, ids.size()));
-    if (arrives_late())
-      db_.later(lateness(),
-                [&database = db_, copy = std::vector<std::string>(ids.begin(), ids.end())] {
-                  count(Race::late_load);
-                  database.load(std::vector<std::string_view>(copy.begin(), copy.end()));
-                });
-    has_loaded_ = arrives();
-    return respond([&] { return db_.load_unlocked(ids); });
-  }
-
-  Result<std::vector<db::Saved>> save(std::span<const db::Save* const> saves) override {
-    if (saves.front()->id == db::WriteCheck::kTrialId)
-      return respond([&] { return *db_.connection_->save(saves); });
-    for (const db::Save* request : saves) GOAKT_CHECK(check_lock(request->id, saves.size()));
-    if (arrives_late()) {
-      count(Race::late_save);
-      std::vector<db::Save> copy;
-      for (const db::Save* request : saves) copy.push_back(*request);
-      db_.save_later(lateness(), std::move(copy));
-    }
-    return respond([&] { return db_.save_unlocked(saves, sent_); });
-  }
-
-  Result<std::vector<db::Verified>> verify(std::span<const db::Verify* const> verifies) override {
-    return respond([&] {
-      auto results = *db_.connection_->verify(verifies);
-      db_.require_no_loss();
-      for (std::size_t i = 0; i < verifies.size(); ++i)
-        db_.scene_.ledger.on_verify(*verifies[i], results[i].has_value());
-      return results;
-    });
-  }
-
-  Result<std::vector<db::Found>> look_up(std::span<const db::Lookup* const> lookups) override {
-    return respond([&] { return *db_.connection_->look_up(lookups); });
+    if (std::ranges::count(written, db::WriteCheck::kTrialId) != 0)
+      return respond([&] { return *db_.connection_->serve(requests); });
+    for (const std::string_view id : written) GOAKT_CHECK(check_lock(id, requests.size()));
+    if (arrives_late()) apply_later(requests);
+    has_loaded_ = arrives() && !requests.loads.empty();
+    return respond([&] { return apply(requests); });
   }
 
   Result<std::vector<db::DueActor>> poll(const db::Poll& poll) override {
@@ -171,6 +141,41 @@ class Database::Attempt final : public db::Connection {
  private:
   static tl::unexpected<goakt::Error> not_for_nodes() {
     return goakt::fail(ErrorCode::invalid_argument, "only operators make this request");
+  }
+
+  db::Responses apply(const db::Requests& requests) {
+    db::Responses responses;
+    if (!requests.saves.empty()) responses.saved = db_.save_unlocked(requests.saves, sent_);
+    if (!requests.loads.empty()) responses.loaded = db_.load_unlocked(requests.loads);
+    const bool is_mixed = !requests.saves.empty() && requests.size() > requests.saves.size();
+    if (is_mixed && db_.scene_.trouble(db_.scene_.failed_requests)) {
+      count(Race::reads_fail_after_commit);
+      for (db::Loaded& row : responses.loaded) row = {.token = row.token, .is_deferred = true};
+      responses.verified.assign(requests.verifies.size(), tl::unexpected(db::Refusal::deferred));
+      return responses;
+    }
+    responses.verified = *db_.connection_->verify(requests.verifies);
+    db_.require_no_loss();
+    for (std::size_t i = 0; i < requests.verifies.size(); ++i)
+      db_.scene_.ledger.on_verify(*requests.verifies[i], responses.verified[i].has_value());
+    responses.found = *db_.connection_->look_up(requests.lookups);
+    return responses;
+  }
+
+  void apply_later(const db::Requests& requests) {
+    const Duration delay = lateness();
+    if (!requests.saves.empty()) {
+      count(Race::late_save);
+      std::vector<db::Save> copy;
+      for (const db::Save* request : requests.saves) copy.push_back(*request);
+      db_.save_later(delay, std::move(copy));
+    }
+    if (requests.loads.empty()) return;
+    const std::vector<std::string> ids(requests.loads.begin(), requests.loads.end());
+    db_.later(delay, [&database = db_, ids] {
+      count(Race::late_load);
+      database.load(std::vector<std::string_view>(ids.begin(), ids.end()));
+    });
   }
 
   // A request that is alone waits for its row.

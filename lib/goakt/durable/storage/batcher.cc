@@ -1,13 +1,12 @@
 #include "goakt/durable/storage/batcher.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 namespace goakt::storage {
 
 namespace {
-
-using Results = Result<std::vector<Verdict>>;
 
 std::string_view id_of(const CallPtr& call) {
   return call->id();
@@ -28,64 +27,49 @@ TransactionSize size_of(const Request& request) {
   return {save->size(), save->effects.size() + save->indexed.entries.size()};
 }
 
-template <class R>
-std::vector<const R*> requests_of(const std::vector<CallPtr>& calls) {
-  std::vector<const R*> requests;
-  requests.reserve(calls.size());
-  for (const CallPtr& call : calls) requests.push_back(&std::get<R>(call->request));
-  return requests;
+Verdict verdict_of(Loaded& row) {
+  if (row.is_locked) return tl::unexpected(Refusal::locked);
+  if (row.is_deferred) return tl::unexpected(Refusal::deferred);
+  return Response{.row = std::move(row)};
 }
 
-Results load(Connection& connection, const std::vector<CallPtr>& calls) {
-  std::vector<std::string_view> ids(calls.size());
-  std::ranges::transform(calls, ids.begin(), id_of);
-  GOAKT_TRY(auto rows, connection.load(ids));
-  Results::value_type results;
-  for (Loaded& row : rows)
-    results.push_back(row.is_locked     ? Verdict(tl::unexpect, Refusal::locked)
-                      : row.is_deferred ? Verdict(tl::unexpect, Refusal::deferred)
-                                        : Verdict(Response{.row = std::move(row)}));
-  return results;
+Verdict verdict_of(Saved& saved) {
+  if (!saved) return tl::unexpected(saved.error());
+  return Response{.handovers = std::move(*saved)};
 }
 
-Results save(Connection& connection, const std::vector<CallPtr>& calls) {
-  GOAKT_TRY(auto saves, connection.save(requests_of<Save>(calls)));
-  Results::value_type results;
-  for (Saved& saved : saves)
-    results.push_back(saved ? Verdict(Response{.handovers = std::move(*saved)})
-                            : Verdict(tl::unexpect, saved.error()));
-  return results;
+Verdict verdict_of(Verified& verified) {
+  if (!verified) return tl::unexpected(verified.error());
+  return Response{.messages = std::move(*verified)};
 }
 
-Results verify(Connection& connection, const std::vector<CallPtr>& calls) {
-  GOAKT_TRY(auto verifies, connection.verify(requests_of<Verify>(calls)));
-  Results::value_type results;
-  for (Verified& verified : verifies)
-    results.push_back(verified ? Verdict(Response{.messages = std::move(*verified)})
-                               : Verdict(tl::unexpect, verified.error()));
-  return results;
+// Takes the replies from the front of `found`.
+Verdict verdict_of(const Lookups& lookups, std::span<Found>& found) {
+  if (found.empty() && !lookups.keys.empty()) return tl::unexpected(Refusal::deferred);
+  Response response;
+  for (; !found.empty() && response.replies.size() < lookups.keys.size(); found = found.subspan(1))
+    response.replies.push_back(std::move(found.front()));
+  return response;
 }
 
-Results look_up(Connection& connection, const std::vector<CallPtr>& calls) {
-  std::vector<Lookup> lookups;
-  std::vector<std::size_t> askers;
-  for (std::size_t i = 0; i < calls.size(); ++i) {
-    const auto& [id, keys] = std::get<Lookups>(calls[i]->request);
-    for (const std::string& key : keys) lookups.push_back({id, key});
-    askers.resize(lookups.size(), i);
+Result<Responses> serve_calls(Connection& connection, const std::vector<CallPtr>& calls) {
+  std::vector<std::string_view> loads;
+  std::vector<const Save*> saves;
+  std::vector<const Verify*> verifies;
+  std::vector<Lookup> keys;
+  for (const CallPtr& call : calls) {
+    if (const auto* save = std::get_if<Save>(&call->request))
+      saves.push_back(save);
+    else if (const auto* verify = std::get_if<Verify>(&call->request))
+      verifies.push_back(verify);
+    else if (const auto* wanted = std::get_if<Lookups>(&call->request))
+      for (const std::string& key : wanted->keys) keys.push_back({wanted->id, key});
+    else
+      loads.push_back(call->id());
   }
-  std::vector<const Lookup*> requests;
-  for (const Lookup& lookup : lookups) requests.push_back(&lookup);
-  GOAKT_TRY(auto replies, connection.look_up(requests));
-  Results::value_type results(calls.size());
-  for (std::size_t i = 0; i < replies.size(); ++i)
-    results[askers[i]]->replies.push_back(std::move(replies[i]));
-  return results;
-}
-
-Results probe(Connection& connection) {
-  GOAKT_CHECK(connection.store_id());
-  return Results::value_type{Response()};
+  std::vector<const Lookup*> lookups;
+  for (const Lookup& key : keys) lookups.push_back(&key);
+  return connection.serve({loads, saves, verifies, lookups});
 }
 
 // Returns the error of a call that will not be sent again.
@@ -112,12 +96,26 @@ bool Call::writes() const {
 }
 
 Result<std::vector<Verdict>> Batch::execute(Connection& connection) const {
-  const Request& first = calls.front()->request;
-  return std::holds_alternative<Load>(first)      ? load(connection, calls)
-         : std::holds_alternative<Save>(first)    ? save(connection, calls)
-         : std::holds_alternative<Verify>(first)  ? verify(connection, calls)
-         : std::holds_alternative<Lookups>(first) ? look_up(connection, calls)
-                                                  : probe(connection);
+  if (std::holds_alternative<Probe>(calls.front()->request)) {
+    GOAKT_CHECK(connection.store_id());
+    return std::vector<Verdict>(1);
+  }
+  GOAKT_TRY(Responses responses, serve_calls(connection, calls));
+  auto loaded = responses.loaded.begin();
+  auto saved = responses.saved.begin();
+  auto verified = responses.verified.begin();
+  std::span<Found> found = responses.found;
+  std::vector<Verdict> verdicts;
+  verdicts.reserve(calls.size());
+  for (const CallPtr& call : calls) {
+    const Request& request = call->request;
+    verdicts.push_back(std::holds_alternative<Load>(request)   ? verdict_of(*loaded++)
+                       : std::holds_alternative<Save>(request) ? verdict_of(*saved++)
+                       : std::holds_alternative<Verify>(request)
+                           ? verdict_of(*verified++)
+                           : verdict_of(std::get<Lookups>(request), found));
+  }
+  return verdicts;
 }
 
 void Batcher::add(CallPtr call, TimePoint now) {
@@ -145,7 +143,8 @@ bool Batcher::has_work_of(std::size_t small_calls) const {
 std::optional<Batch> Batcher::take(TimePoint now, Mixing mixing) {
   for (std::size_t tried = 0; tried <= queues_.size(); ++tried) {
     const std::size_t turn = (turn_ + tried) % (queues_.size() + 1);
-    if (auto batch = turn == queues_.size() ? take_apart(now) : take_beginning_with(queues_[turn], mixing)) {
+    if (auto batch =
+            turn == queues_.size() ? take_apart(now) : take_beginning_with(queues_[turn], mixing)) {
       turn_ = turn + 1;
       return batch;
     }
@@ -173,7 +172,8 @@ std::optional<Batch> Batcher::take_beginning_with(Queue& first, Mixing mixing) {
   // Calls that have failed are at the fronts of their queues.
   const Call& leader = *taken.front();
   for (Queue& queue : queues_)
-    if (&queue != &first && !queue.empty() && may_be_mixed(leader) && may_be_mixed(*queue.front()) &&
+    if (&queue != &first && !queue.empty() && may_be_mixed(leader) &&
+        may_be_mixed(*queue.front()) &&
         (mixing == Mixing::all || queue.front()->writes() == leader.writes()))
       take_from(queue, taken, size);
   if (taken.size() == 1) return Batch{std::move(taken)};
@@ -239,7 +239,8 @@ void Batcher::retry_locked(CallPtr call, TimePoint not_before) {
 }
 
 void Batcher::requeue(std::vector<CallPtr> calls) {
-  for (; !calls.empty(); calls.pop_back()) queues_[calls.back()->request.index()].push_front(calls.back());
+  for (; !calls.empty(); calls.pop_back())
+    queues_[calls.back()->request.index()].push_front(calls.back());
 }
 
 // Most of these calls are not at fault, so they precede those that are known to be slow.

@@ -37,8 +37,7 @@ struct Response {
   Loaded row = {};
   std::vector<DueMessage> messages = {};
   std::vector<Handover> handovers = {};
-  std::vector<Found> replies =
-      {};  // for the first keys, or none if others have filled the response
+  std::vector<Found> replies = {};  // for the first keys
 };
 
 // What the database says to one request of a batch that it has executed.

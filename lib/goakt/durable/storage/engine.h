@@ -16,6 +16,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 // The contract between the runtime and the databases that keep the state of durable grains.
@@ -154,8 +155,8 @@ enum class Refusal : std::uint8_t {
   // Verify is never refused for this, nor is a request that is alone in its batch: that one waits
   // for the lock.
   locked,
-  // The response to the requests before it in the batch has reached kMaxResponseBytes, so it must
-  // be sent again. This concerns only loads and fetches.
+  // It must be sent again, because the response to its type of requests has reached
+  // kMaxResponseBytes, or because reading has failed after the commit. A Save is never deferred.
   deferred,
 };
 
@@ -241,6 +242,31 @@ struct Lookups {
 
 // The result of a Lookup: the body, or no value if the key is unknown or has expired.
 using Found = std::optional<std::string>;
+
+// The requests of a batch. Only lookups may share an id. The ids of each type ascend, so that
+// concurrent batches lock rows in the same order.
+struct Requests {
+  // Each gives its row a new random token, creating it if necessary, and then reads it.
+  std::span<const std::string_view> loads = {};
+  std::span<const Save* const> saves = {};
+  std::span<const Verify* const> verifies = {};  // They only read, except to record a loss.
+  std::span<const Lookup* const> lookups = {};
+
+  std::size_t size() const {
+    return loads.size() + saves.size() + verifies.size() + lookups.size();
+  }
+
+  bool writes() const { return !loads.empty() || !saves.empty(); }
+};
+
+// The results of Requests, in their order.
+struct Responses {
+  std::vector<Saved> saved = {};
+  std::vector<Loaded> loaded = {};
+  std::vector<Verified> verified = {};
+  // These end after the one with which the bodies reach kMaxFetchedBytes. The others are deferred.
+  std::vector<Found> found = {};
+};
 
 // Takes wake-ups that are due.
 //
@@ -377,9 +403,6 @@ struct EventRows {
 // One connection to a database. Each call blocks, at most for the engine's timeout, and connects
 // first if necessary. Use it from one thread at a time.
 //
-// The ids of a batch are distinct and ascending, so that concurrent batches cannot deadlock. The
-// results have the order of the requests.
-//
 // Errors:
 //   state_unavailable       The database cannot serve requests now. Nothing was applied.
 //   state_outcome_unknown   There was no response. The request may be applied, even later.
@@ -395,15 +418,30 @@ class Connection {
 
   // -- Requests of actors
 
-  // Gives each row a new random token, creating it if necessary, and then reads it.
-  virtual Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) = 0;
-  // Applies the saves in one transaction.
-  virtual Result<std::vector<Saved>> save(std::span<const Save* const> saves) = 0;
-  // Reads only, except to record a loss.
-  virtual Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) = 0;
-  // Reads only. Ids may repeat. The results end after the one with which the bodies reach
-  // kMaxFetchedBytes.
-  virtual Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) = 0;
+  // Applies the saves and then the loads in one transaction, and answers the other requests.
+  virtual Result<Responses> serve(const Requests& requests) = 0;
+
+  // These serve requests of one type.
+  Result<std::vector<Loaded>> load(std::span<const std::string_view> loads) {
+    GOAKT_TRY(Responses responses, serve({.loads = loads}));
+    return std::move(responses.loaded);
+  }
+
+  Result<std::vector<Saved>> save(std::span<const Save* const> saves) {
+    GOAKT_TRY(Responses responses, serve({.saves = saves}));
+    return std::move(responses.saved);
+  }
+
+  Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) {
+    GOAKT_TRY(Responses responses, serve({.verifies = verifies}));
+    return std::move(responses.verified);
+  }
+
+  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) {
+    GOAKT_TRY(Responses responses, serve({.lookups = lookups}));
+    return std::move(responses.found);
+  }
+
   // Returns distinct actors. If they are fewer than the limit, no others are due, except for those
   // that concurrent requests hold. Also gives new events their positions, and removes some expired
   // events (see retention.h), keys and tombstones.

@@ -148,6 +148,67 @@ Found look_up_one(Database& db, const Lookup& lookup) {
   return row.next() ? Found(row.bytes(0)) : std::nullopt;
 }
 
+std::vector<Loaded> load_all(Database& db, std::span<const std::string_view> ids,
+                             std::size_t max_keys) {
+  std::vector<Loaded> rows;
+  std::size_t bytes = 0;
+  for (const std::string_view id : ids) {
+    if (bytes >= kMaxResponseBytes) {
+      rows.emplace_back().is_deferred = true;
+      continue;
+    }
+    const Uuid token = Uuid::random();
+    db.run("actors.fence", id, token.to_string(), stored_time());
+    auto row = db.query("actors.read", id);
+    if (!row.next()) continue;
+    rows.push_back({.token = token,
+                    .version = row.number(0),
+                    .state = {row.bytes(1), row.bytes(2)},
+                    .created = row.number(3),
+                    .reminders = Messages(db).reminders_of(id),
+                    .now = SystemClock::instance().wall(),
+                    .has_due_messages = Messages(db).outlook_of(std::string(id)).has_due});
+    if (rows.back().has_due_messages)
+      rows.back().lone_message = Messages(db).lone_message_of(std::string(id));
+    read_keys(db, id, max_keys, rows.back());
+    if (Expiry::is_due(rows.back())) rows.back().waiting = Messages(db).waiting_for(id);
+    bytes += size_of_response(rows.back());
+  }
+  return rows;
+}
+
+std::vector<Saved> save_all(Database& db, std::span<const Save* const> saves) {
+  if (saves.empty()) return {};
+  std::vector<Saved> saved;
+  Messages messages(db);
+  for (const Save* request : saves) saved.push_back(save_one(db, messages, *request));
+  messages.update_wake_ups();
+  for (const auto& [receiver, sender] : receivers_of_handovers(saves))
+    if (saved[sender]) messages.add_handover(std::string(receiver), *saved[sender]);
+  return saved;
+}
+
+std::vector<Verified> verify_all(Database& db, std::span<const Verify* const> verifies,
+                                 std::vector<const Verify*>& lost) {
+  std::vector<Verified> all;
+  std::size_t bytes = 0;
+  for (const Verify* request : verifies) {
+    all.push_back(verify_one(db, *request, bytes));
+    if (!all.back() && all.back().error() == Refusal::lost) lost.push_back(request);
+  }
+  return all;
+}
+
+std::vector<Found> look_up_all(Database& db, std::span<const Lookup* const> lookups) {
+  std::vector<Found> results;
+  std::size_t bytes = 0;
+  for (const Lookup* request : lookups) {
+    const Found& body = results.emplace_back(look_up_one(db, *request));
+    if (body && (bytes += body->size()) >= kMaxFetchedBytes) break;
+  }
+  return results;
+}
+
 void remove_expired_tombstones(Database& db) {
   std::int64_t newest = 0;
   for (auto row = db.query("losses.expire_tombstones", stored_time(), kMaxExpired); row.next();)
@@ -168,75 +229,22 @@ class FileConnection final : public Connection {
   FileConnection(std::shared_ptr<Store> store, std::string_view system)
       : store_(std::move(store)), system_(system) {}
 
-  Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
-    return write<std::vector<Loaded>>([&](Database& db) {
-      std::vector<Loaded> rows;
-      std::size_t bytes = 0;
-      for (const std::string_view id : ids) {
-        if (bytes >= kMaxResponseBytes) {
-          rows.emplace_back().is_deferred = true;
-          continue;
-        }
-        const Uuid token = Uuid::random();
-        db.run("actors.fence", id, token.to_string(), stored_time());
-        auto row = db.query("actors.read", id);
-        if (!row.next()) continue;
-        rows.push_back({.token = token,
-                        .version = row.number(0),
-                        .state = {row.bytes(1), row.bytes(2)},
-                        .created = row.number(3),
-                        .reminders = Messages(db).reminders_of(id),
-                        .now = SystemClock::instance().wall(),
-                        .has_due_messages = Messages(db).outlook_of(std::string(id)).has_due});
-        if (rows.back().has_due_messages)
-          rows.back().lone_message = Messages(db).lone_message_of(std::string(id));
-        read_keys(db, id, store_->options.max_loaded_keys, rows.back());
-        if (Expiry::is_due(rows.back())) rows.back().waiting = Messages(db).waiting_for(id);
-        bytes += size_of_response(rows.back());
-      }
-      return rows;
-    });
-  }
-
-  Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
-    return write<std::vector<Saved>>([&](Database& db) {
-      std::vector<Saved> saved;
-      Messages messages(db);
-      for (const Save* request : saves) saved.push_back(save_one(db, messages, *request));
-      messages.update_wake_ups();
-      for (const auto& [receiver, sender] : receivers_of_handovers(saves))
-        if (saved[sender]) messages.add_handover(std::string(receiver), *saved[sender]);
-      return saved;
-    });
-  }
-
-  Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override {
+  Result<Responses> serve(const Requests& requests) override {
     std::vector<const Verify*> lost;
-    auto results = read<std::vector<Verified>>([&](Database& db) {
-      std::vector<Verified> all;
-      std::size_t bytes = 0;
-      for (const Verify* request : verifies) {
-        all.push_back(verify_one(db, *request, bytes));
-        if (!all.back() && all.back().error() == Refusal::lost) lost.push_back(request);
-      }
-      return all;
-    });
-    if (!results || lost.empty()) return results;
-    return write<std::vector<Verified>>([&](Database& db) {
+    const auto respond = [&](Database& db) {
+      return Responses{save_all(db, requests.saves), load_all(db, requests.loads, store_->options.max_loaded_keys),
+                       verify_all(db, requests.verifies, lost),
+                       look_up_all(db, requests.lookups)};
+    };
+    if (!requests.writes()) {
+      Result<Responses> responses = read<Responses>(respond);
+      if (!responses || lost.empty()) return responses;
+      lost.clear();  // Only a writer can record them.
+    }
+    return write<Responses>([&](Database& db) {
+      Responses responses = respond(db);
       for (const Verify* request : lost) record_loss(db, request->id, request->version);
-      return *std::move(results);
-    });
-  }
-
-  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override {
-    return read<std::vector<Found>>([&](Database& db) {
-      std::vector<Found> results;
-      std::size_t bytes = 0;
-      for (const Lookup* request : lookups) {
-        const Found& body = results.emplace_back(look_up_one(db, *request));
-        if (body && (bytes += body->size()) >= kMaxFetchedBytes) break;
-      }
-      return results;
+      return responses;
     });
   }
 

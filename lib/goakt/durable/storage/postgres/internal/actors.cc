@@ -2,6 +2,8 @@
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
 
+#include <algorithm>
+
 namespace goakt::storage::postgres {
 
 namespace {
@@ -121,80 +123,169 @@ void add_loaded_part(const Table& rows, int i, std::size_t max_keys, Loaded& act
 
 }  // namespace
 
-Result<std::vector<Loaded>> ServerConnection::load(std::span<const std::string_view> ids) {
-  Array array(Type::text);
-  for (const std::string_view id : ids) array.add(text(id));
-  const Parameter names = std::move(array).finish();
-  std::vector<Result<Table>> results = execute_all(
-      deadline(), statement(Access::write, "SELECT * FROM {schema}.fence($1, $2)", names),
-      statement(Access::read, "SELECT * FROM {schema}.read_actors($1, $2, $3, $4, $5, $6)", names,
-                row_limit(options_.max_loaded_keys + 1), row_limit(kMaxLoadedReminders + 1),
-                row_limit(WaitingMessage::kMaxLoaded), row_limit(kMaxResponseBytes)));
-  GOAKT_TRY(const Table tokens, std::move(results[0]));
-  const Result<Table>& rows = results[1];
-  // The new tokens are committed, so this is not a request of which nothing was applied.
-  if (!rows)
-    return fail(is_rejection(rows.error()) ? rows.error().code() : ErrorCode::state_outcome_unknown,
-                rows.error().message());
-  GOAKT_CHECK(check_rows(tokens, ids.size()));
-  std::vector<Loaded> loaded;
-  for (int i = 0; i < tokens.rows(); ++i)
-    loaded.push_back({.token = tokens.uuid(i, 0),
-                      .now = tokens.time(i, 1),
-                      .is_locked = tokens.is_null(i, 0),
-                      .is_deferred = true});
-  std::size_t begun = 0;
-  for (int i = 0; i < rows->rows(); ++i) {
-    if (rows->bytes(i, 0) == "state") ++begun;
-    add_loaded_part(*rows, i, options_.max_loaded_keys, loaded.at(begun - 1));
+// The statements of one batch, which share a round trip.
+//
+// The server must not hold row locks while it waits for a node, because that may hang. So all
+// writes are one statement, and whatever can have a large response follows their commit.
+class ServerConnection::Exchange {
+ public:
+  // For `saves_each`, see save_each() in save.sql.
+  Exchange(ServerConnection& connection, const Requests& requests, bool saves_each)
+      : connection_(connection), requests_(requests) {
+    const bool fetches = std::ranges::any_of(requests.verifies, &Verify::limit);
+    if (!requests.verifies.empty() && !fetches) add(verification(), &Exchange::take_verified);
+    if (requests.writes()) add(writing(saves_each), &Exchange::take_written);
+    if (!requests.loads.empty()) add(reading(), &Exchange::take_loaded);
+    if (!requests.lookups.empty()) add(lookup(), &Exchange::take_found);
+    // Last, so that no failure rolls back the record of a loss that it has reported.
+    if (fetches) add(verification(), &Exchange::take_verified);
   }
-  return loaded;
-}
 
-Result<std::vector<Saved>> ServerConnection::save(std::span<const Save* const> saves) {
-  const auto send = [&, end = deadline()](const char* sql) {
-    Array requests(Type::inferred), entries(Type::inferred);
-    for (const Save* request : saves) {
-      requests.add(actor_save(*request));
+  Result<Responses> run(TimePoint deadline) && {
+    if (statements_.empty()) return {};
+    auto results =
+        connection_.sessions_->execute_all(connection_.system_, std::move(statements_), deadline);
+    for (std::size_t i = 0; i < results.size(); ++i) {
+      if (!results[i]) return after_failure(std::move(results[i]).error());
+      GOAKT_CHECK((this->*readers_[i])(*results[i]));
+    }
+    return std::move(responses_);
+  }
+
+ private:
+  using Reader = Status (Exchange::*)(const Table&);
+
+  void add(Statement next, Reader reader) {
+    statements_.push_back(std::move(next));
+    readers_.push_back(reader);
+  }
+
+  Result<Responses> after_failure(Error error) {
+    // The saves are committed. The unanswered requests will meet the error again without them.
+    if (!responses_.saved.empty()) {
+      responses_.verified.resize(requests_.verifies.size(), tl::unexpected(Refusal::deferred));
+      return std::move(responses_);
+    }
+    // With new tokens, this is not a request of which nothing was applied.
+    if (!responses_.loaded.empty() && !is_rejection(error))
+      return fail(ErrorCode::state_outcome_unknown, error.message());
+    return unexpected(std::move(error));
+  }
+
+  Parameter loaded_ids() const {
+    Array ids(Type::text);
+    for (const std::string_view id : requests_.loads) ids.add(text(id));
+    return std::move(ids).finish();
+  }
+
+  // ROWS FROM puts the results of its functions side by side. The saves come first, because of
+  // last_number_of_older_transactions().
+  Statement writing(bool saves_each) const {
+    const Parameter may_wait = boolean(requests_.size() == 1);
+    if (requests_.saves.empty())
+      return statement(Access::write, "SELECT * FROM {schema}.fence($1, $2, $3)", loaded_ids(),
+                       may_wait);
+    Array saves(Type::inferred), entries(Type::inferred);
+    for (const Save* request : requests_.saves) {
+      saves.add(actor_save(*request));
       if (request->state) add_entries(entries, request->id, request->indexed);
     }
-    return execute_until(end, sql, std::move(requests).finish(), std::move(entries).finish());
-  };
-  Result<Table> result = send("SELECT * FROM {schema}.save($1, $2, $3)");
-  if (!result && is_lock_timeout(result.error()) && saves.size() > 1)
-    result = send("SELECT * FROM {schema}.save_each($1, $2, $3)");
-  GOAKT_TRY(const Table rows, std::move(result));
-  GOAKT_CHECK(check_rows(rows, saves.size()));
-  std::vector<Saved> saved;
-  for (int i = 0; i < rows.rows(); ++i)
-    saved.push_back(rows.is_null(i, 0) ? Saved() : refusal_named(rows.bytes(i, 0)));
-  return saved;
-}
-
-Result<std::vector<Verified>> ServerConnection::verify(std::span<const Verify* const> verifies) {
-  Array checks(Type::inferred);
-  for (const Verify* request : verifies)
-    checks.add(fields_of_activation(*request)
-                   .add(row_limit(request->limit))
-                   .add(row_limit(request->only_reminders ? 0 : request->limit))
-                   .finish());
-  // It may be cancelled although it records losses, because its retry would record them again.
-  GOAKT_TRY(const Table rows, execute_read("SELECT * FROM {schema}.verify($1, $2, $3, $4)",
-                                           std::move(checks).finish(), row_limit(kMaxFetchedBytes),
-                                           row_limit(kMaxResponseBytes)));
-  constexpr int kVerdict = 5, kTime = 6;
-  std::vector<Verified> results;
-  std::vector<DueMessage> due;
-  for (int i = 0; i < rows.rows(); ++i) {
-    if (!rows.is_null(i, 0))
-      due.emplace_back(message_of(rows, i)).fetched_at = rows.time(i, kTime);
-    else if (rows.is_null(i, kVerdict))
-      results.emplace_back(std::exchange(due, {}));
-    else
-      results.emplace_back(refusal_named(rows.bytes(i, kVerdict)));
+    Statement all = statement(Access::write, saves_each ? "SELECT * FROM ROWS FROM ({schema}.save_each($1, $2, $3, $4)" : "SELECT * FROM ROWS FROM ({schema}.save($1, $2, $3, $4)", std::move(saves).finish(), std::move(entries).finish(), may_wait);
+    all.sql += requests_.loads.empty() ? ")" : ", {schema}.fence($1, $5, $4))";
+    if (!requests_.loads.empty()) all.parameters.push_back(loaded_ids());
+    return all;
   }
-  if (results.size() != verifies.size()) return wrong_number_of_rows();
-  return results;
+
+  Status take_written(const Table& rows) {
+    GOAKT_CHECK(check_rows(rows, std::max(requests_.saves.size(), requests_.loads.size())));
+    for (int i = 0; i < std::ssize(requests_.saves); ++i)
+      responses_.saved.push_back(rows.is_null(i, 0) ? Saved() : refusal_named(rows.bytes(i, 0)));
+    const int token = rows.columns() - 2, time = token + 1;
+    for (int i = 0; i < std::ssize(requests_.loads); ++i)
+      responses_.loaded.push_back({.token = rows.uuid(i, token),
+                                   .now = rows.time(i, time),
+                                   .is_locked = rows.is_null(i, token),
+                                   .is_deferred = true});
+    return {};
+  }
+
+  Statement reading() const {
+    return statement(Access::read, "SELECT * FROM {schema}.read_actors($1, $2, $3, $4, $5, $6)",
+                     loaded_ids(), row_limit(connection_.options_.max_loaded_keys + 1),
+                     row_limit(kMaxLoadedReminders + 1), row_limit(WaitingMessage::kMaxLoaded),
+                     row_limit(kMaxResponseBytes));
+  }
+
+  Status take_loaded(const Table& rows) {
+    std::size_t begun = 0;
+    for (int i = 0; i < rows.rows(); ++i) {
+      if (rows.bytes(i, 0) == "state") ++begun;
+      add_loaded_part(rows, i, connection_.options_.max_loaded_keys,
+                      responses_.loaded.at(begun - 1));
+    }
+    return {};
+  }
+
+  // It may be cancelled although it records losses, because its retry would record them again.
+  Statement verification() const {
+    Array checks(Type::inferred);
+    for (const Verify* request : requests_.verifies)
+      checks.add(fields_of_activation(*request)
+                     .add(row_limit(request->limit))
+                     .add(row_limit(request->only_reminders ? 0 : request->limit))
+                     .finish());
+    return statement(Access::read, "SELECT * FROM {schema}.verify($1, $2, $3, $4)",
+                     std::move(checks).finish(), row_limit(kMaxFetchedBytes),
+                     row_limit(kMaxResponseBytes));
+  }
+
+  Status take_verified(const Table& rows) {
+    constexpr int kVerdict = 5, kTime = 6;
+    std::vector<DueMessage> due;
+    for (int i = 0; i < rows.rows(); ++i) {
+      if (!rows.is_null(i, 0))
+        due.emplace_back(message_of(rows, i)).fetched_at = rows.time(i, kTime);
+      else if (rows.is_null(i, kVerdict))
+        responses_.verified.emplace_back(std::exchange(due, {}));
+      else
+        responses_.verified.emplace_back(refusal_named(rows.bytes(i, kVerdict)));
+    }
+    if (responses_.verified.size() != requests_.verifies.size()) return wrong_number_of_rows();
+    return {};
+  }
+
+  Statement lookup() const {
+    Array ids(Type::text), keys(Type::text);
+    for (const Lookup* request : requests_.lookups) {
+      ids.add(text(request->id));
+      keys.add(text(request->key));
+    }
+    return statement(Access::read, "SELECT * FROM {schema}.look_up($1, $2, $3, $4)",
+                     std::move(ids).finish(), std::move(keys).finish(),
+                     row_limit(kMaxFetchedBytes));
+  }
+
+  Status take_found(const Table& rows) {
+    if (rows.rows() > std::ssize(requests_.lookups)) return wrong_number_of_rows();
+    for (int i = 0; i < rows.rows(); ++i)
+      responses_.found.push_back(rows.is_null(i, 0) ? std::nullopt : Found(rows.bytes(i, 0)));
+    return {};
+  }
+
+  ServerConnection& connection_;
+  const Requests& requests_;
+  std::vector<Statement> statements_;
+  std::vector<Reader> readers_;  // one for each statement
+  Responses responses_;
+};
+
+Result<Responses> ServerConnection::serve(const Requests& requests) {
+  const TimePoint end = deadline();
+  Result<Responses> responses = Exchange(*this, requests, /*saves_each=*/false).run(end);
+  if (!responses && is_lock_timeout(responses.error()) && !requests.saves.empty() &&
+      requests.size() > 1)
+    return Exchange(*this, requests, /*saves_each=*/true).run(end);
+  return responses;
 }
 
 Result<std::int64_t> ServerConnection::acknowledge_losses() {

@@ -27,9 +27,7 @@ class ServerConnection final : public Connection {
   ~ServerConnection() override { sessions_->detach(); }
 
   // actors.cc
-  Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override;
-  Result<std::vector<Saved>> save(std::span<const Save* const> saves) override;
-  Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override;
+  Result<Responses> serve(const Requests& requests) override;
   Result<std::int64_t> acknowledge_losses() override;
 
   // messages.cc
@@ -37,9 +35,6 @@ class ServerConnection final : public Connection {
   Result<Backlog> backlog() override;
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override;
   Result<bool> retry_message(std::string_view id, std::int64_t number) override;
-
-  // replies.cc
-  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override;
 
   // events.cc
   Result<EventRows> list_events(const EventRange& range) override;
@@ -71,6 +66,9 @@ class ServerConnection final : public Connection {
   Result<bool> replace_catalog(std::string_view expected, std::string_view replacement) override;
 
  private:
+  // actors.cc
+  class Exchange;
+
   // indexes.cc
   static void add_entries(Array& entries, std::string_view id, const Indexed& indexed);
 

@@ -124,7 +124,7 @@ Status SessionPool::open_and_inspect(SessionPtr& session, std::string_view syste
   for (const Overdue& late : overdue_) labels.add(text(late.session->label()));
   lock.unlock();
   const Statement inspection{Access::read,
-                             "SELECT *, pg_backend_pid() FROM {schema}.inspect_sessions($1, $2)",
+                             "SELECT * FROM {schema}.inspect_sessions($1, $2)",
                              {std::move(labels).finish()}};
   auto results = run(*session, system, {inspection}, deadline);
   GOAKT_TRY(const Table rows, std::move(results.front()));

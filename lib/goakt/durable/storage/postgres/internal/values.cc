@@ -126,6 +126,10 @@ int Table::rows() const {
   return PQntuples(get());
 }
 
+int Table::columns() const {
+  return PQnfields(get());
+}
+
 bool Table::is_null(int row, int column) const {
   return PQgetisnull(get(), row, column) != 0;
 }

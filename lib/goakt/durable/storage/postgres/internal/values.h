@@ -87,6 +87,7 @@ class Table {
   const pg_result* get() const { return result_.get(); }
 
   int rows() const;
+  int columns() const;
   bool is_null(int row, int column) const;
   // Of an int, a bigint or a bool.
   std::int64_t number(int row, int column) const;

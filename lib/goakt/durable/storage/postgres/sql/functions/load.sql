@@ -3,8 +3,9 @@
 -- that hangs.
 
 -- Gives each row a new token, which ends earlier activations, and creates it if necessary. Returns the
--- tokens in order. That of a locked row is NULL; only a load that is alone waits for its row.
-CREATE FUNCTION fence(caller text[], ids text[]) RETURNS TABLE (new_token uuid, at timestamptz) AS $$
+-- tokens in order. That of a locked row is NULL; only a load that is alone in its batch may wait.
+CREATE FUNCTION fence(caller text[], ids text[], may_wait bool DEFAULT false)
+RETURNS TABLE (new_token uuid, at timestamptz) AS $$
 DECLARE
   actor text;
   microseconds bigint := extract(epoch FROM now()) * 1000000;
@@ -15,7 +16,7 @@ BEGIN
     new_token := gen_random_uuid();
     UPDATE actors SET token = new_token WHERE ctid = (SELECT address FROM row_of(actor)) AND is_free(xmin, xmax);
     IF NOT FOUND THEN
-      IF lock_row(actor, waits => cardinality(ids) = 1) THEN
+      IF lock_row(actor, waits => may_wait) THEN
         INSERT INTO actors (id, token, created) VALUES (actor, new_token, microseconds)
         ON CONFLICT (id) DO UPDATE SET token = new_token;
       ELSE

@@ -56,16 +56,16 @@ CREATE TYPE actor_save AS (
 -- in the way, and otherwise 'fenced' or 'lost'; see losses.sql. `entries` has the index entries of all
 -- new states.
 --
--- Only a save that is alone waits for its row, so one locked row does not hold up other actors.
-CREATE FUNCTION save(caller text[], saves actor_save[], entries index_entry[]) RETURNS SETOF text
+-- Only a save that is alone in its batch may wait for its row, so one locked row does not hold up other actors.
+CREATE FUNCTION save(caller text[], saves actor_save[], entries index_entry[], may_wait bool DEFAULT false) RETURNS SETOF text
 SET enable_sort = off AS $$ BEGIN
   PERFORM guard(caller);
-  RETURN QUERY SELECT unnest(apply_saves(saves, entries));
+  RETURN QUERY SELECT unnest(apply_saves(saves, entries, may_wait));
 END $$ LANGUAGE plpgsql;
 
 -- Nodes call this when `save` has timed out on some other lock, such as that of a table. It finds the
 -- saves that need the lock by giving each a subtransaction, which would be too slow for every batch.
-CREATE FUNCTION save_each(caller text[], saves actor_save[], entries index_entry[]) RETURNS SETOF text
+CREATE FUNCTION save_each(caller text[], saves actor_save[], entries index_entry[], may_wait bool DEFAULT false) RETURNS SETOF text
 SET enable_sort = off AS $$
 DECLARE
   request actor_save;
@@ -74,7 +74,7 @@ BEGIN
   SET LOCAL lock_timeout = '1ms';
   FOREACH request IN ARRAY saves LOOP
     BEGIN
-      RETURN NEXT (apply_saves(ARRAY[request], entries))[1];
+      RETURN NEXT (apply_saves(ARRAY[request], entries, may_wait))[1];
     EXCEPTION WHEN lock_not_available THEN
       RETURN NEXT 'locked';
     END;
@@ -82,7 +82,7 @@ BEGIN
 END $$ LANGUAGE plpgsql;
 
 -- Does the work of both, and returns the verdicts.
-CREATE FUNCTION apply_saves(saves actor_save[], entries index_entry[]) RETURNS text[] AS $$
+CREATE FUNCTION apply_saves(saves actor_save[], entries index_entry[], may_wait bool) RETURNS text[] AS $$
 DECLARE
   drawn bigint := last_number_of_older_transactions();  -- for `move_fronts`; must precede all writes
   request actor_save;
@@ -97,7 +97,7 @@ BEGIN
     -- Usually nobody has locked the row, and this one statement suffices.
     written := write_row(request, has_lock => false);
     IF NOT written.is_applied THEN
-      IF lock_row(request.id, waits => cardinality(saves) = 1) THEN
+      IF lock_row(request.id, waits => may_wait) THEN
         written := write_row(request, has_lock => true);
         IF NOT written.is_applied THEN verdict := confirm_or_refuse(request); END IF;
       ELSE

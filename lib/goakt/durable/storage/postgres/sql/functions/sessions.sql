@@ -2,12 +2,12 @@
 -- begins with the label of its session. One that waits for its client does not count as running,
 -- because it ends only if the node closes the connection.
 CREATE FUNCTION inspect_sessions(caller text[], labels text[])
-RETURNS TABLE (label text, is_running bool, awaits_standby bool, standby_names text) AS $$
+RETURNS TABLE (label text, is_running bool, awaits_standby bool, standby_names text, own_process int) AS $$
 BEGIN
   PERFORM guard(caller);
   RETURN QUERY
     SELECT wanted, backend.pid IS NOT NULL, (backend.wait_event = 'SyncRep') IS TRUE,
-      current_setting('synchronous_standby_names')
+      current_setting('synchronous_standby_names'), pg_backend_pid()
     FROM unnest(labels) wanted
     LEFT JOIN pg_stat_activity backend ON starts_with(backend.query, wanted)
       AND backend.state = 'active' AND backend.wait_event_type IS DISTINCT FROM 'Client';
