@@ -232,9 +232,9 @@ class FileConnection final : public Connection {
   Result<Responses> serve(const Requests& requests) override {
     std::vector<const Verify*> lost;
     const auto respond = [&](Database& db) {
-      return Responses{save_all(db, requests.saves), load_all(db, requests.loads, store_->options.max_loaded_keys),
-                       verify_all(db, requests.verifies, lost),
-                       look_up_all(db, requests.lookups)};
+      return Responses{save_all(db, requests.saves),
+                       load_all(db, requests.loads, store_->options.max_loaded_keys),
+                       verify_all(db, requests.verifies, lost), look_up_all(db, requests.lookups)};
     };
     if (!requests.writes()) {
       Result<Responses> responses = read<Responses>(respond);

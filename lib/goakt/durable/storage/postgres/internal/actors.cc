@@ -190,7 +190,11 @@ class ServerConnection::Exchange {
       saves.add(actor_save(*request));
       if (request->state) add_entries(entries, request->id, request->indexed);
     }
-    Statement all = statement(Access::write, saves_each ? "SELECT * FROM ROWS FROM ({schema}.save_each($1, $2, $3, $4)" : "SELECT * FROM ROWS FROM ({schema}.save($1, $2, $3, $4)", std::move(saves).finish(), std::move(entries).finish(), may_wait);
+    Statement all =
+        statement(Access::write,
+                  saves_each ? "SELECT * FROM ROWS FROM ({schema}.save_each($1, $2, $3, $4)"
+                             : "SELECT * FROM ROWS FROM ({schema}.save($1, $2, $3, $4)",
+                  std::move(saves).finish(), std::move(entries).finish(), may_wait);
     all.sql += requests_.loads.empty() ? ")" : ", {schema}.fence($1, $5, $4))";
     if (!requests_.loads.empty()) all.parameters.push_back(loaded_ids());
     return all;
