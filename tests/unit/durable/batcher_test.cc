@@ -1,5 +1,7 @@
 #include "goakt/durable/storage/batcher.h"
 
+#include "goakt/durable/storage/pacing.h"
+
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -66,13 +68,21 @@ struct Fixture {
   Batcher batcher{5s, 4};
 };
 
-TEST_CASE_FIXTURE(Fixture, "a batch has one type, and distinct ids in ascending order") {
-  const CallPtr c = save("c"), load = add(Load{"b"}), a = save("a"), again = save("a");
+TEST_CASE_FIXTURE(Fixture, "a batch has all types, and distinct ids in ascending order") {
+  const CallPtr c = save("c"), load = add(Load{"b"}), a = save("a"), again = add(Verify{"a", {}});
   save("b")->is_abandoned = true;
-  CHECK(take()->calls == std::vector{load});
-  CHECK(take()->calls == std::vector{a, c});
+  CHECK(take()->calls == std::vector{a, load, c});
   CHECK(take()->calls == std::vector{again});
   CHECK_FALSE(take());
+}
+
+TEST_CASE_FIXTURE(Fixture, "a write that the database refuses fails a read only once") {
+  const CallPtr saved = save("a"), read = add(Verify{"b", {}});
+  fail_next(ErrorCode::state_unavailable);
+  CHECK(batcher.last_error(read) != nullptr);
+  CHECK(take()->calls == std::vector{read});
+  add(Verify{"c", {}});
+  CHECK(take()->calls == std::vector{saved});
 }
 
 TEST_CASE_FIXTURE(Fixture, "a batch is limited in calls, in bytes and in effects") {
@@ -314,6 +324,64 @@ TEST_CASE_FIXTURE(Fixture, "a call for which the response had no room is sent ag
   CHECK(batcher.finish(std::move(batch), now).size() == 1);
   CHECK(batcher.last_error(deferred) == nullptr);
   CHECK((batcher.take(now).value().calls == std::vector{deferred}));
+}
+
+struct Paced : Fixture {
+  void observe(const Request& request, Duration duration, int batches = 50) {
+    const Batch batch{{std::make_shared<Call>(request, Call::Done())}, std::vector<Verdict>(1)};
+    for (int i = 0; i < batches; ++i) pacing.record(batch, now - duration, now);
+  }
+
+  // Sends one save, and queues another. Returns when the first has left.
+  TimePoint overlap() {
+    save("first");
+    const Batch batch = *take();
+    const TimePoint departure = now;
+    pacing.on_departure(batch, departure);
+    save("second");
+    return departure;
+  }
+
+  bool is_held() const { return pacing.hold_until(batcher, now).has_value(); }
+
+  Pacing pacing;
+};
+
+TEST_CASE_FIXTURE(Paced,
+                  "calls wait for a batch of a busy database, unless it is slow or they are many") {
+  observe(Save(), 1ms, 1);
+  observe(Save(), 5ms);
+  const TimePoint departure = overlap();
+  CHECK(is_held());
+  SUBCASE("it returns") {
+    pacing.on_return(departure);
+  }
+  SUBCASE("it is slow") {
+    now = departure + Pacing::kPatience;
+  }
+  SUBCASE("they are many") {
+    for (std::size_t i = 1; i < Pacing::kWorthwhileCalls; ++i) save(std::to_string(i));
+  }
+  SUBCASE("one is large") {
+    save("large", 500);
+  }
+  CHECK_FALSE(is_held());
+}
+
+TEST_CASE_FIXTURE(Paced, "batches overlap while they wait for the network or the disk") {
+  observe(Save(), 5ms, 1);
+  observe(Save(), 10ms);
+  overlap();
+  CHECK_FALSE(is_held());
+  add(Verify{"reader", {}});
+  SUBCASE("a read shares a slow round trip") {
+    observe(Verify(), 4ms);
+    CHECK(batcher.take(now, pacing.mixing())->calls.size() == 2);
+  }
+  SUBCASE("a read does not wait for a slow commit") {
+    observe(Verify(), 1ms);
+    CHECK(batcher.take(now, pacing.mixing())->calls.size() == 1);
+  }
 }
 
 }  // namespace batcher_test
