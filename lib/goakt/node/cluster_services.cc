@@ -393,10 +393,11 @@ Status ClusterServices::await_resolver() {
 }
 
 Status ClusterServices::await_lease() {
-  post_repeatedly(environment_.bulk, cluster::SessionTimes{environment_.session_ttl}.retry_delay(),
-                  [this] {
-                    if (!has_announced_store_) announce_store();
-                  });
+  if (!environment_.resolver)
+    post_repeatedly(environment_.bulk,
+                    cluster::SessionTimes{environment_.session_ttl}.retry_delay(), [this] {
+                      if (!has_announced_store_) announce_store();
+                    });
   // The registry has a timeout of its own.
   auto started = Completion<>::of([this](auto done) { registry_->start(std::move(done)); });
   GOAKT_CHECK(await("the actor registry", [&](std::string& reason) -> Result<bool> {
@@ -527,11 +528,11 @@ void ClusterServices::update_status() {
 void ClusterServices::report_status() {
   if (is_closed_ || !system_.is_running()) return;
   update_status();
-  const std::vector<cluster::MemberInfo> members = environment_.members->members();
-  states_->begin_announcing(members, *environment_.client);
+  const auto members = environment_.members->present();
+  states_->begin_announcing(*members, *environment_.client);
   watch_->publish(system_);
   if (!balancer_) return;
-  std::vector<cluster::KnownMember> known = cluster::known_members(members, states_.get());
+  std::vector<cluster::KnownMember> known = cluster::known_members(*members, states_.get());
   evacuator_->observe(known);
   balancer_->observe(std::move(known));
 }

@@ -29,7 +29,9 @@ Node::Node(World& world, MachineId id, Options options)
           dmap::MemberRecord::make(address_of(id), clock_.wall().time_since_epoch().count(), "{}")),
       connections_(world, id),
       gossip_(world, id, gossip_config(record_), options_.random_seed),
-      member_(options_.map, record_, connections_, clock_) {}
+      member_(options_.map, record_, connections_, clock_) {
+  member_.on_tick_needed([this](TimePoint time) { needed_tick_ = time; });
+}
 
 void Node::request(const dmap::Arguments& arguments, std::function<void(const dmap::Reply&)> done) {
   const auto finish = [done = std::move(done)](const std::string& bytes) {
@@ -92,7 +94,7 @@ void Node::run_timers(TimePoint now) {
     member_.hand_over(kHandOverTimeout, [this] { phase_ = Phase::left; });
   }
   connections_.tick();
-  member_.tick();
+  if (clock_.now() >= needed_tick_) member_.tick();
 }
 
 void Node::start(TimePoint now) {

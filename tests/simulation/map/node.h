@@ -92,6 +92,7 @@ class Node final : public Machine {
   // When it gives up to reach another member.
   TimePoint join_limit_;
   TimePoint next_tick_;
+  TimePoint needed_tick_ = TimePoint::min();  // of the member, which gets no others
 };
 
 }  // namespace sim::map

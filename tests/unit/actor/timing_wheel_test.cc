@@ -112,7 +112,9 @@ TEST_CASE("the bound is never later than the next entry") {
     add(wheel, tick);
     waiting.push_back(tick);
     std::sort(waiting.begin(), waiting.end());
-    REQUIRE(wheel.bound() <= waiting.front());
+    REQUIRE(wheel.bound() <= wheel.close_bound());
+    REQUIRE(wheel.close_bound() <= waiting.front());
+    if (waiting.size() <= 16) REQUIRE(wheel.close_bound() == waiting.front());
     if (i % 3 != 0) continue;
     now = std::max(now, waiting[waiting.size() / 8]);
     const auto end = std::upper_bound(waiting.begin(), waiting.end(), now);

@@ -232,7 +232,7 @@ Status System::start() {
         Error(ErrorCode::actor_system_not_started)
             .with_hint("a stopped actor system cannot be started again; create a new one"));
   }
-  dispatcher.normal().on_watch([this] { watchdog.wake(); });
+  dispatcher.normal().on_watch([this](bool is_watched) { watchdog.on_watch(is_watched); });
   if (Status started = start_threads_of(*this); !started) {
     watchdog.stop();
     dispatcher.stop(TimePoint::max());

@@ -81,6 +81,11 @@ class GOAKT_INTERNAL_API Scope {
   // nothing if it is called by a coroutine.
   void run();
 
+  // Returns the time from which run() has something to do, or the end of time.
+  TimePoint next_run() const {
+    return ready_.empty() ? timers_.next().value_or(TimePoint::max()) : TimePoint::min();
+  }
+
   // co_await sleep(duration) continues at the first run() after that time. This is for a core whose
   // owner calls run() regularly; a Strand has timers.
   auto sleep(Duration duration) {

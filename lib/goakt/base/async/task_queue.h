@@ -16,8 +16,9 @@ class TaskQueue {
   TimerId add(Duration delay, std::function<void()> task) {
     MutexLock lock(mutex_);
     if (is_stopped_) return {};
-    changed_.notify_all();
-    return tasks_.at(time_after(SystemClock::instance().now(), delay), std::move(task));
+    const TimePoint due = time_after(SystemClock::instance().now(), delay);
+    if (due < tasks_.next().value_or(TimePoint::max())) changed_.notify_all();
+    return tasks_.at(due, std::move(task));
   }
 
   // Has no effect if take() has returned the task.

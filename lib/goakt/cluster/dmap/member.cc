@@ -28,8 +28,11 @@ constexpr Duration kGossipDelay = std::chrono::seconds(1);
 constexpr Duration kFetchInterval = std::chrono::seconds(1);
 // The signature of no routing table.
 constexpr std::uint64_t kNoEpoch = 0;
-// Expired entries are removed within this time.
+// Expired entries are removed at this interval.
 constexpr Duration kExpiryInterval = std::chrono::seconds(10);
+// That happens in steps of at most this time, and of about this many entries.
+constexpr Duration kMaxExpiryStep = std::chrono::seconds(1);
+constexpr std::size_t kEntriesPerExpiryStep = 1'000;
 
 // A request that cannot be answered at once.
 struct OpenRequest {
@@ -67,12 +70,22 @@ void remove_expired(Partition::Maps& maps, WallTime now) {
   std::erase_if(maps, [](const auto& map) { return map.second.empty(); });
 }
 
+// Returns the number of entries that remove_expired() visits.
+std::size_t count_expiring(const Partition::Maps& maps) {
+  std::size_t count = 0;
+  for (const auto& [name, fragment] : maps)
+    if (fragment.has_expiring()) count += fragment.size();
+  return count;
+}
+
 }  // namespace
 
 class Member::Impl {
  public:
   Impl(const Config& config, MemberRecord self, Peers& peers, Clock& clock)
-      : core_(config, std::move(self), peers, clock) {}
+      : core_(config, std::move(self), peers, clock) {
+    core_.after_reply = [this] { request_tick(); };
+  }
 
   ~Impl() { core_.scope->close(); }
 
@@ -92,9 +105,20 @@ class Member::Impl {
 
   Subscriptions& subscriptions() noexcept { return subscriptions_; }
 
+  void on_tick_needed(std::function<void(TimePoint)> request) {
+    request_tick_ = std::move(request);
+  }
+
  private:
+  // Continues the coroutines, which may need a tick afterwards.
+  void end_input();
+  void request_tick();
+  void expire_entries(TimePoint now);
+  bool has_current_table() const;
+
   // Executes a request if it needs no other member and need not wait.
   bool try_execute(const Arguments& arguments, std::string& reply);
+  bool try_member_command(const Arguments& arguments, std::string& reply);
   Task<> serve(std::shared_ptr<OpenRequest> request);
   Task<std::string> answer(const OpenRequest& request);
   // Returns true if a routing table comes from the coordinator that this member knows.
@@ -152,6 +176,9 @@ class Member::Impl {
   // The next partition whose expired entries are removed.
   std::size_t next_expiry_ = 0;
   TimePoint last_expiry_{};
+  TimePoint expiry_due_{};
+  std::function<void(TimePoint)> request_tick_ = [](TimePoint) {};
+  TimePoint requested_tick_ = TimePoint::max();
 };
 
 void Member::Impl::set_members(std::vector<MemberRecord> others) {
@@ -191,7 +218,7 @@ void Member::Impl::set_members(std::vector<MemberRecord> others) {
         has_name(previous, member.name) ? TableReason::node_update : TableReason::node_join,
         member);
   }
-  core_.scope->run();
+  end_input();
 }
 
 void Member::Impl::on_member_changed(TableReason reason, const MemberRecord& member) {
@@ -217,7 +244,7 @@ void Member::Impl::start() {
   set_members(std::vector<MemberRecord>(core_.members));
   if (core_.is_coordinator()) coordinator_.request(TableReason::bootstrap, core_.self.name);
   next_fetch_ = core_.clock.now() + kFetchInterval;
-  core_.scope->run();
+  end_input();
 }
 
 void Member::Impl::tick() {
@@ -228,7 +255,30 @@ void Member::Impl::tick() {
     balancer_.tick();
     if (now >= next_fetch_) ask_for_table();
   }
-  // Visits each partition once per interval.
+  expire_entries(now);
+  requested_tick_ = TimePoint::max();
+  end_input();
+}
+
+void Member::Impl::end_input() {
+  core_.scope->run();
+  request_tick();
+}
+
+void Member::Impl::request_tick() {
+  TimePoint due =
+      waiting_.empty() ? std::min(expiry_due_, core_.scope->next_run()) : TimePoint::min();
+  if (core_.has_quorum()) {
+    due = std::min({due, coordinator_.next_tick(), balancer_.next_tick()});
+    if (!has_current_table()) due = std::min(due, next_fetch_);
+  }
+  if (due >= requested_tick_) return;
+  requested_tick_ = due;
+  request_tick_(due);
+}
+
+// Visits each partition once per interval.
+void Member::Impl::expire_entries(TimePoint now) {
   const Duration step = kExpiryInterval / core_.partitions.size();
   const WallTime wall = core_.map_clock.wall();
   if (now - last_expiry_ > kExpiryInterval) last_expiry_ = now - step;
@@ -238,7 +288,13 @@ void Member::Impl::tick() {
     remove_expired(partition.backup, wall);
     next_expiry_ = (next_expiry_ + 1) % core_.partitions.size();
   }
-  core_.scope->run();
+  expiry_due_ = last_expiry_;
+  for (std::size_t i = next_expiry_, entries = 0;
+       entries < kEntriesPerExpiryStep && expiry_due_ < now + kMaxExpiryStep; ++i) {
+    const Partition& partition = core_.partitions[i % core_.partitions.size()];
+    entries += count_expiring(partition.primary) + count_expiring(partition.backup);
+    expiry_due_ += step;
+  }
 }
 
 bool Member::Impl::execute(const Arguments& arguments, std::string& reply, const Later& later,
@@ -248,7 +304,7 @@ bool Member::Impl::execute(const Arguments& arguments, std::string& reply, const
   const auto request = std::make_shared<OpenRequest>(arguments);
   if (caller != nullptr) request->caller = caller;
   core_.scope->start(serve(request));
-  core_.scope->run();
+  end_input();
   if (request->is_answered) {
     reply += request->reply;
     return true;
@@ -262,14 +318,14 @@ bool Member::Impl::try_execute(const Arguments& arguments, std::string& reply) {
   if (is_update) return false;
   // The coordinator needs it for the first routing table.
   if (equal_ignoring_case(arguments[0], "goaktd.report"))
-    return commands_.try_execute(arguments, reply);
+    return try_member_command(arguments, reply);
   if (!core_.has_quorum()) {
     append_error(reply, "ERR failed to find enough peers to create quorum");
     return true;
   }
   if (!core_.is_ready()) return false;
   const auto command = parse_key_command(arguments);
-  if (!command) return commands_.try_execute(arguments, reply);
+  if (!command) return try_member_command(arguments, reply);
   if (!*command) {
     append_error(reply, command->error().message());
     return true;
@@ -277,6 +333,13 @@ bool Member::Impl::try_execute(const Arguments& arguments, std::string& reply) {
   const bool has_several_keys =
       (*command)->kind == KeyCommand::Kind::remove && arguments.size() > 3;
   return !has_several_keys && keys_.try_execute(**command, reply);
+}
+
+// Unlike a command for a key, it may leave work behind although it is answered at once.
+bool Member::Impl::try_member_command(const Arguments& arguments, std::string& reply) {
+  if (!commands_.try_execute(arguments, reply)) return false;
+  request_tick();
+  return true;
 }
 
 Task<> Member::Impl::serve(std::shared_ptr<OpenRequest> request) {
@@ -380,8 +443,12 @@ Result<RoutingTable> Member::Impl::decode_table(std::string_view bytes) {
   return RoutingTable::decode(bytes, core_.config.partitions);
 }
 
+bool Member::Impl::has_current_table() const {
+  return core_.is_ready() && table_source_ == core_.coordinator().id;
+}
+
 void Member::Impl::ask_for_table() {
-  if (core_.is_ready() && table_source_ == core_.coordinator().id) return;
+  if (has_current_table()) return;
   next_fetch_ = core_.clock.now() + kFetchInterval;
   // A coordinator that was frozen does not know that another one has replaced its table. With
   // different tables, no member gets to acknowledge one. An outdated epoch makes it send its own.
@@ -459,7 +526,7 @@ void Member::Impl::publish(const std::string& event) {
 void Member::Impl::leave(Duration timeout, std::function<void()> done) {
   core_.is_leaving = true;
   core_.scope->start(finish_leave(core_.clock.now() + timeout, std::move(done)));
-  core_.scope->run();
+  end_input();
 }
 
 bool Member::Impl::is_released() const {
@@ -493,7 +560,7 @@ Task<> Member::Impl::finish_leave(TimePoint limit, std::function<void()> done) {
 
 void Member::Impl::hand_over(Duration timeout, std::function<void()> done) {
   core_.scope->start(finish_hand_over(core_.clock.now() + timeout, std::move(done)));
-  core_.scope->run();
+  end_input();
 }
 
 Task<> Member::Impl::finish_hand_over(TimePoint limit, std::function<void()> done) {
@@ -536,6 +603,10 @@ void Member::set_members(std::vector<MemberRecord> others) {
 
 void Member::start() {
   impl_->start();
+}
+
+void Member::on_tick_needed(std::function<void(TimePoint)> request) {
+  impl_->on_tick_needed(std::move(request));
 }
 
 void Member::tick() {

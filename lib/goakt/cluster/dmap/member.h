@@ -107,8 +107,11 @@ class GOAKT_INTERNAL_API Member {
   // Call it once, when the attempts to join other members have ended. The oldest member then
   // distributes the partitions.
   void start();
-  // Call it every 50 ms.
+  // Call it every 50 ms, except before the time that on_tick_needed() has reported.
   void tick();
+  // Sets a function that gets the time from which tick() has something to do: at the end of each
+  // tick, and whenever that time becomes earlier.
+  void on_tick_needed(std::function<void(TimePoint)> request);
   // Gives all partitions to other members, without interrupting their use. Call it before the leave
   // message is broadcast, and continue to pass on requests until `done` is called, at the latest
   // after `timeout`. Does nothing if the coordinator is written in Go, or if all members leave.

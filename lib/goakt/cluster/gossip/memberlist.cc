@@ -5,6 +5,16 @@
 
 namespace goakt::gossip {
 
+namespace {
+
+// Returns the first time after `now` that is a whole number of periods after `due`. So the rounds
+// that a suspended process has missed are skipped.
+TimePoint next_round_after(TimePoint now, TimePoint due, Duration period) {
+  return due + period * ((now - due) / period + 1);
+}
+
+}  // namespace
+
 Memberlist::Memberlist(Config config, Delegate& delegate, std::uint64_t seed)
     : context_(std::move(config), delegate, seed),
       membership_(context_),
@@ -24,11 +34,8 @@ void Memberlist::start(TimePoint now) {
                             context_.random.below(static_cast<std::uint64_t>(interval.count()))));
   };
   const auto& config = context_.config;
-  every(&Config::probe_interval, now + phase(config.probe_interval), [this] { prober_.tick(); });
-  every(&Config::gossip_interval, now + phase(config.gossip_interval), [this] {
-    packets_.gossip();
-    finish_calls_without_peers();
-  });
+  schedule_probe(now + phase(config.probe_interval));
+  next_gossip_ = now + phase(config.gossip_interval);
   schedule_push_pull(phase(config.push_pull_interval));
 }
 
@@ -44,14 +51,27 @@ void Memberlist::stop(TimePoint now) {
     context_.emit(CallDone{call, 0, "stopped"});
 }
 
-// Runs `tick` periodically. Ticks that were missed while the process was suspended are skipped.
-template <class Tick>
-void Memberlist::every(Duration Config::*interval, TimePoint due, Tick tick) {
-  context_.timers.at(due, [this, interval, due, tick] {
-    const auto late = context_.now - due;
-    const Duration period = context_.config.*interval;
-    every(interval, due + period * (late / period + 1), tick);
-    tick();
+// Each input begins with it, so a new message waits for its round as if all rounds had taken place.
+void Memberlist::set_time(TimePoint now) {
+  context_.now = std::max(now, context_.now);
+  if (next_gossip_ <= context_.now && !has_gossip())
+    next_gossip_ = next_round_after(context_.now, next_gossip_, context_.config.gossip_interval);
+}
+
+bool Memberlist::has_gossip() const {
+  return running_ && (!membership_.queue().empty() || !broadcast_calls_.empty() ||
+                      context_.delegate.has_broadcasts());
+}
+
+std::optional<TimePoint> Memberlist::wakeup() const {
+  const std::optional<TimePoint> timer = context_.timers.next();
+  return has_gossip() ? std::min(next_gossip_, timer.value_or(next_gossip_)) : timer;
+}
+
+void Memberlist::schedule_probe(TimePoint due) {
+  context_.timers.at(due, [this, due] {
+    schedule_probe(next_round_after(context_.now, due, context_.config.probe_interval));
+    prober_.tick();
   });
 }
 
@@ -73,6 +93,10 @@ void Memberlist::push_pull() {
 void Memberlist::advance(TimePoint now) {
   set_time(now);
   while (auto due = context_.timers.take_due(context_.now)) due();
+  if (next_gossip_ > context_.now) return;
+  next_gossip_ = next_round_after(context_.now, next_gossip_, context_.config.gossip_interval);
+  packets_.gossip();
+  finish_calls_without_peers();
 }
 
 void Memberlist::packet_received(TimePoint now, const Endpoint& from, std::string_view bytes) {

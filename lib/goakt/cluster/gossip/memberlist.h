@@ -65,7 +65,7 @@ class GOAKT_INTERNAL_API Memberlist {
   void advance(TimePoint now);
 
   // Returns when to call advance() next.
-  std::optional<TimePoint> wakeup() const { return context_.timers.next(); }
+  std::optional<TimePoint> wakeup() const;
 
   // Asynchronous calls. Each ends with one CallDone, immediately or later.
   //
@@ -126,13 +126,12 @@ class GOAKT_INTERNAL_API Memberlist {
   };
 
   // The clock of the protocol never goes back.
-  void set_time(TimePoint now) { context_.now = std::max(now, context_.now); }
-
+  void set_time(TimePoint now);
+  bool has_gossip() const;
   void handle_message(std::string_view bytes, const Endpoint& from);
   template <class M, class Handler>
   void decode_and(std::string_view body, Handler handler);
-  template <class Tick>
-  void every(Duration Config::*interval, TimePoint due, Tick tick);
+  void schedule_probe(TimePoint due);
   void schedule_push_pull(Duration delay);
   void push_pull();
   void join_next(CallId call);
@@ -152,6 +151,8 @@ class GOAKT_INTERNAL_API Memberlist {
   std::map<CallId, Join> joins_;
   // The timeouts of leave and update calls that have not ended.
   std::map<CallId, TimerId> broadcast_calls_;
+  // The next round of gossip. It is no timer, so that rounds without a message wake no thread.
+  TimePoint next_gossip_ = TimePoint::max();
   bool running_ = false;
 };
 

@@ -99,11 +99,18 @@ void SplitBrainResolver::close() {
 void SplitBrainResolver::tick() {
   const auto inside = strand_->enter();
   if (!begin_input()) return;
+  if (now_ >= next_tick_) next_tick_ = TimePoint::max();
   std::erase_if(asked_names_, [limit = now_ - kMergeTimeouts * options_.timeout](const auto& item) {
     return item.second < limit;
   });
   has_asked_names_ = !asked_names_.empty();
   decide();
+}
+
+void SplitBrainResolver::on_tick_needed(std::function<void(Duration)> request) {
+  const auto inside = strand_->enter();
+  request_tick_ = std::move(request);
+  if (begin_input()) request_tick();
 }
 
 void SplitBrainResolver::on_member(const MemberProcess& process, Presence presence,
@@ -283,6 +290,24 @@ void SplitBrainResolver::decide() {
   report_deadline();
   send_heartbeats();
   continue_admissions();
+  request_tick();
+}
+
+// Returns true if time alone causes nothing but heartbeats within half an interval. No decision
+// about a member that is present is due until it has been silent for two intervals.
+bool SplitBrainResolver::is_calm() const {
+  return is_settled_ && admissions_.empty() && voters_.all_members(&Voter::is_present) &&
+         voters_.all_members(responded_within(interval_ * 5 / 4));
+}
+
+void SplitBrainResolver::request_tick() {
+  if (!request_tick_) return;
+  const TimePoint heartbeats = last_round_ + (has_repeated_ ? interval_ : interval_ / 2);
+  const TimePoint due =
+      std::clamp(heartbeats, now_, now_ + (is_calm() ? interval_ / 2 : tick_interval()));
+  if (due >= next_tick_) return;
+  next_tick_ = due;
+  strand_->output(std::bind_front(request_tick_, due - now_));
 }
 
 VoterTable::Filter SplitBrainResolver::responded_within(Duration time) const {
@@ -556,6 +581,7 @@ void SplitBrainResolver::admit(const std::string& name, Version version, bool as
   begin_input();
   admissions_.push_back({name, version, asks_all, std::move(done), now_, Voter::kNever});
   continue_admissions();
+  request_tick();
 }
 
 void SplitBrainResolver::continue_admissions() {

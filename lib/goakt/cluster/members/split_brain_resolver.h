@@ -119,8 +119,11 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   // Lets open calls fail, and ignores further inputs.
   void close();
 
-  // Call it every tick_interval().
+  // Call it every tick_interval(), or when the function of on_tick_needed() asks for it.
   void tick();
+  // Sets a function that must cause a tick() after the given delay, and not before. Call it once,
+  // after open().
+  void on_tick_needed(std::function<void(Duration)> request);
 
   Duration tick_interval() const noexcept { return options_.timeout / 20; }
 
@@ -195,6 +198,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   void send(const MemberProcess& to, const Heartbeat& message);
   void request(const Voter& voter, bool is_reliable, const Admission* question = nullptr);
   void probe(const Voter& voter, bool is_repeated);
+  bool is_calm() const;
+  void request_tick();
   void send_heartbeats();
   void repair_gossip();
   void take_state(Voter& voter, const Heartbeat& message);
@@ -242,6 +247,9 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   bool has_lease_ = false;
   // Until then, the distributed map may return what a member had before it was cut off.
   TimePoint merging_until_ = Voter::kNever;
+  std::function<void(Duration)> request_tick_;
+  // The earliest tick that has been requested and has not come.
+  TimePoint next_tick_ = TimePoint::max();
   TimePoint last_round_ = Voter::kNever;
   // Something has changed that the other members should learn at once.
   bool is_round_due_ = false;

@@ -163,6 +163,12 @@ void DueMessagePoller::refill() {
   poll_if_due(now);
 }
 
+// For the tasks of Host::briefly.
+void DueMessagePoller::refill_briefly() {
+  if (queue_.empty()) return refill();
+  post([this] { refill(); });
+}
+
 // A regular poll is sent even without room, because it also maintains the feed and the tables.
 void DueMessagePoller::poll_if_due(TimePoint now) {
   const bool is_regular = now >= next_poll_;
@@ -176,7 +182,9 @@ void DueMessagePoller::poll_if_due(TimePoint now) {
   if (!kinds_.empty()) std::ranges::rotate(kinds_, kinds_.begin() + 1);
   send_poll_({kinds_, limit}, [this, limit, now](Result<std::vector<DueActor>> polled) {
     const auto result = std::make_shared<Result<std::vector<DueActor>>>(std::move(polled));
-    post([this, result, limit, now] { on_polled(*result, limit, now); });
+    const auto finish = [this, result, limit, now] { on_polled(*result, limit, now); };
+    if (*result && (*result)->empty()) return host_.briefly(Duration::zero(), finish);
+    post(finish);
   });
 }
 
@@ -185,7 +193,7 @@ void DueMessagePoller::on_polled(const Result<std::vector<DueActor>>& polled, st
   const TimePoint now = host_.clock.now();
   const Duration delay = polled ? Duration(kPollInterval) : kDelayAfterFailedPoll;
   next_poll_ = now + delay;
-  host_.workers(delay, [this] { refill(); });
+  host_.briefly(delay, [this] { refill_briefly(); });
   if (!polled) {
     has_more_ = false;
     return;
@@ -199,7 +207,7 @@ void DueMessagePoller::on_polled(const Result<std::vector<DueActor>>& polled, st
   }
   has_more_ |= limit > 0 && polled->size() >= limit;
   for (const DueActor& wake_up : *polled) begin(wake_up, polled_, 0);
-  refill();
+  refill_briefly();
 }
 
 void DueMessagePoller::begin(const DueActor& wake_up, WakeWindow& window, unsigned failures) {

@@ -61,6 +61,9 @@ class GOAKT_INTERNAL_API DueMessagePoller {
     std::function<void(const DueActor&, Callback<void> done)> wake;
     // Returns false while no actor of this node can run.
     std::function<bool()> can_run;
+    // The same line of tasks, for those that wake no actor. While the workers are idle, it runs
+    // them on the thread that brings them, so that a poll without a result wakes no worker.
+    std::function<void(Duration, std::function<void()>)> briefly = workers;
   };
 
   // Sends the request to the database, and calls back on any thread.
@@ -108,6 +111,7 @@ class GOAKT_INTERNAL_API DueMessagePoller {
 
   void enqueue(Queued wake_up);
   void refill();
+  void refill_briefly();
   void poll_if_due(TimePoint now);
   void on_polled(const Result<std::vector<DueActor>>& polled, std::size_t limit, TimePoint began);
   void begin(const DueActor& wake_up, WakeWindow& window, unsigned failures);

@@ -1,6 +1,7 @@
 #include "goakt/durable/transactions/durable_grains.h"
 
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
@@ -44,6 +45,21 @@ class SeededPool final : public storage::Pool {
   const std::unique_ptr<storage::Connection> connection_;
 };
 
+void post_to_guardian(const Pid& guardian, const std::function<void()>& task) {
+  post(guardian, [task](Cell&) { task(); });
+}
+
+// Takes the turn of the guardian for the task, if that has nothing to do and its workers sleep.
+void run_as_guardian(Dispatcher& dispatcher, const Pid& guardian,
+                     const std::function<void()>& task) {
+  Cell& cell = *PidAccess::cell(guardian);
+  if (dispatcher.seeded() || !dispatcher.system().is_idle() ||
+      !cell.inbox.try_activate(PidAccess::generation(guardian)))
+    return post_to_guardian(guardian, task);
+  task();
+  release_turn(cell);
+}
+
 std::shared_ptr<storage::Client> make_state_client(System& system) {
   storage::Options options = system.options.state;
   if (!options.pool) {
@@ -60,23 +76,21 @@ std::shared_ptr<storage::Client> make_state_client(System& system) {
   const auto timers = [&system](Duration delay, std::function<void()> task) {
     system.timers.after(delay, std::move(task));
   };
-  const auto workers = [&system, guardian = pid_of(*system.system_guardian)](
-                           Duration delay, std::function<void()> task) {
-    const auto in_turn = [guardian, task = std::move(task)] {
-      post(guardian, [task](Cell&) { task(); });
+  const auto in_turns = [timers, guardian = pid_of(*system.system_guardian)](auto run) {
+    return [timers, guardian, run](Duration delay, std::function<void()> task) {
+      if (delay == Duration::zero()) return run(guardian, task);
+      timers(delay, std::bind_front(run, guardian, std::move(task)));
     };
-    if (delay == Duration::zero())
-      in_turn();
-    else
-      system.timers.after(delay, in_turn);
   };
+  const auto workers = in_turns(&post_to_guardian);
+  const auto briefly = in_turns(std::bind_front(&run_as_guardian, std::ref(system.dispatcher)));
+  const auto can_run = [&system] { return system.running() && !system.pause.has_begun(); };
   const auto attempts = std::make_shared<IsolatedRetries>(system, workers);
   return std::make_shared<storage::Client>(
       std::move(options), storage::Client::Host{system.clock, system.options.logger, timers},
       storage::DueMessagePoller::Host{system.clock, system.options.logger, workers,
-                                      std::bind_front(&IsolatedRetries::wake, attempts), [&system] {
-                                        return system.running() && !system.pause.has_begun();
-                                      }});
+                                      std::bind_front(&IsolatedRetries::wake, attempts), can_run,
+                                      briefly});
 }
 
 }  // namespace

@@ -78,6 +78,8 @@ class Members {
                                            : NameUse::none;
                               },
                           .on_deadline = [this, id](TimePoint time) { deadlines_[id] = time; }});
+    resolvers_[id].on_tick_needed(
+        [this, id](Duration delay) { needed_ticks_[id] = now() + delay; });
   }
 
   // The same for a GoAkt (Go) node, which ignores heartbeats.
@@ -130,7 +132,12 @@ class Members {
   // Returns the first letter of the state of each member afterwards.
   std::string run_for(Duration time) {
     for (; time > 0s; time -= 200ms) {
-      for (auto& resolver : resolvers_) resolver.tick();
+      for (auto& [id, needed] : needed_ticks_) {
+        if (needed > now()) continue;
+        needed = TimePoint::max();
+        resolvers_[id].tick();
+        ++ticks;
+      }
       for (; !in_flight_.empty(); in_flight_.pop_front()) in_flight_.front()();
       clock_.advance(200ms);
     }
@@ -160,6 +167,7 @@ class Members {
   // The members that have asked gossip for an exchange, each with its partner.
   std::set<std::pair<std::size_t, std::size_t>> exchanges;
   std::set<std::size_t> killed;
+  int ticks = 0;  // A member gets only those that it has asked for.
   bool drops_packets = false;
   // The cuts are firewalls that reject.
   bool cuts_refuse = false;
@@ -171,11 +179,19 @@ class Members {
 
   std::set<std::size_t> go_;
   std::map<std::size_t, TimePoint> deadlines_;
+  std::map<std::size_t, TimePoint> needed_ticks_;
   FakeClock clock_;
   std::shared_ptr<Store> etcd_ = std::make_shared<MemoryStore>(clock_);
   std::deque<SplitBrainResolver> resolvers_;
   std::deque<std::function<void()>> in_flight_;
 };
+
+TEST_CASE("a member of a calm cluster needs two ticks a second") {
+  Members members(3);
+  members.ticks = 0;
+  CHECK(members.run_for(10s) == "aaa");
+  CHECK(members.ticks <= 3 * 21);
+}
 
 TEST_CASE("no strategy lets both sides win") {
   for (const Kind kind : kStrategies) {

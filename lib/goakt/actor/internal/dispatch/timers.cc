@@ -8,7 +8,7 @@ namespace goakt::internal {
 
 namespace {
 
-constexpr Duration kTick = std::chrono::milliseconds(1);
+constexpr std::chrono::milliseconds kTick{1};
 
 std::atomic<std::uint32_t> next_thread{0};
 
@@ -21,13 +21,20 @@ Timers::~Timers() {
 }
 
 Status Timers::start() {
+  MutexLock lock(sleep_mutex_);
+  GOAKT_CHECK(wake_up_.open());
+  lock.unlock();
   GOAKT_TRY(thread_, start_thread("goakt-timers", ThreadRole::shared, [this] { run(); }));
   return {};
 }
 
 void Timers::stop() {
   stopping_.store(true, std::memory_order_relaxed);
-  wake();
+  {
+    MutexLock lock(sleep_mutex_);
+    wake_at_.store(0, std::memory_order_relaxed);
+    wake_up_.set(Duration::zero());
+  }
   if (thread_.joinable()) thread_.join();
   for (Shard& shard : shards_) {
     for (;;) {
@@ -99,7 +106,7 @@ std::size_t Timers::fire_due(Shard& shard, std::int64_t now) {
     lock.lock();
     shard.wheel.release(*entry);
   }
-  shard.bound.store(shard.wheel.bound(), std::memory_order_relaxed);
+  shard.bound.store(shard.wheel.close_bound(), std::memory_order_relaxed);
   return fired;
 }
 
@@ -131,31 +138,32 @@ TimePoint Timers::next() const {
   return tick == TimingWheel::kNever ? TimePoint::max() : time_after(start_, tick * kTick);
 }
 
-void Timers::wake() {
+void Timers::wake_by(std::int64_t tick) {
   MutexLock lock(sleep_mutex_);
-  woken_ = true;
+  if (tick < wake_at_.load(std::memory_order_relaxed)) set_wake_up(tick);
+}
+
+void Timers::set_wake_up(std::int64_t tick) {
+  wake_at_.store(tick, std::memory_order_relaxed);
+  wake_up_.set(time_after(start_, tick * kTick) - clock_.now());
+}
+
+// Waits until a timer may be due. Returns false after stop().
+bool Timers::sleep() {
+  MutexLock lock(sleep_mutex_);
+  if (stopping_.load(std::memory_order_relaxed)) return false;
+  // From here on every new timer calls wake_by(), because next_tick() may miss it.
+  wake_at_.store(TimingWheel::kNever, std::memory_order_seq_cst);
+  if (const std::int64_t next = next_tick(); next != TimingWheel::kNever) set_wake_up(next);
+  lock.unlock();
+  wake_up_.wait();
+  lock.lock();
   wake_at_.store(0, std::memory_order_relaxed);
-  changed_.notify_one();
+  return !stopping_.load(std::memory_order_relaxed);
 }
 
 void Timers::run() {
-  while (!stopping_.load(std::memory_order_relaxed)) {
-    fire_due();
-    // From here on every new timer wakes this thread, because the loop below may miss it.
-    wake_at_.store(TimingWheel::kNever, std::memory_order_seq_cst);
-    const std::int64_t next = next_tick();
-    MutexLock lock(sleep_mutex_);
-    if (!woken_) {
-      wake_at_.store(next, std::memory_order_relaxed);
-      const auto woken = [this]() GOAKT_REQUIRES(sleep_mutex_) { return woken_; };
-      if (next == TimingWheel::kNever)
-        changed_.wait(lock, woken);
-      else if (const Duration left = start_ + next * kTick - clock_.now(); left.count() > 0)
-        changed_.wait_for(lock, left, woken);
-    }
-    woken_ = false;
-    wake_at_.store(0, std::memory_order_relaxed);
-  }
+  while (sleep()) fire_due();
 }
 
 }  // namespace goakt::internal

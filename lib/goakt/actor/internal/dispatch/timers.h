@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/internal/dispatch/kernel_timer.h"
 #include "goakt/actor/internal/dispatch/timing_wheel.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/clock.h"
@@ -68,7 +69,7 @@ class Timers {
       }
       id = link(shard, *entry, tick);
     }
-    if (tick < wake_at_.load(std::memory_order_seq_cst)) wake();
+    if (tick < wake_at_.load(std::memory_order_seq_cst)) wake_by(tick);
     return id;
   }
 
@@ -101,19 +102,20 @@ class Timers {
   Id link(Shard& shard, TimerEntry& entry, std::int64_t tick) GOAKT_REQUIRES(shard.mutex);
   std::size_t fire_due(Shard& shard, std::int64_t now);
   std::int64_t next_tick() const;
-  void wake();
+  void wake_by(std::int64_t tick);
+  void set_wake_up(std::int64_t tick) GOAKT_REQUIRES(sleep_mutex_);
+  bool sleep();
   void run();
 
   Clock& clock_;
   const TimePoint start_;
   std::array<Shard, kShards> shards_;
   std::atomic<bool> stopping_{false};
-  // A new timer that is due before this tick must wake the thread. kNever while the thread
+  // A new timer that is due before this tick must call wake_by(). kNever while the thread
   // determines the next timer, 0 while it is going to do so anyway.
   std::atomic<std::int64_t> wake_at_{0};
   Mutex sleep_mutex_;
-  CondVar changed_;
-  bool woken_ GOAKT_GUARDED_BY(sleep_mutex_) = false;
+  KernelTimer wake_up_;  // changed with that mutex held
   std::thread thread_;
 };
 

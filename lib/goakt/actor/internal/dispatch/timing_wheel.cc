@@ -1,5 +1,6 @@
 #include "goakt/actor/internal/dispatch/timing_wheel.h"
 
+#include <algorithm>
 #include <bit>
 #include <utility>
 
@@ -37,16 +38,17 @@ void TimingWheel::insert(TimerEntry& entry, std::int64_t tick) {
   ++size_;
 }
 
-void TimingWheel::place(TimerEntry& entry) {
-  const auto difference = static_cast<std::uint64_t>(entry.tick ^ current_);
+inline int TimingWheel::place_of(std::int64_t tick) const {
+  const auto difference = static_cast<std::uint64_t>(tick ^ current_);
   const int level = difference == 0 ? 0 : (63 - std::countl_zero(difference)) / 8;
-  int place = kFar;
-  if (level < kLevels) {
-    const int slot = static_cast<int>(entry.tick >> (8 * level)) & (kSlots - 1);
-    used_[static_cast<std::size_t>(level)][static_cast<std::size_t>(slot / 64)] |= 1ull
-                                                                                   << (slot % 64);
-    place = level * kSlots + slot;
-  }
+  if (level >= kLevels) return kFar;
+  return level * kSlots + (static_cast<int>(tick >> (8 * level)) & (kSlots - 1));
+}
+
+void TimingWheel::place(TimerEntry& entry) {
+  const int place = place_of(entry.tick);
+  if (const auto index = static_cast<std::size_t>(place); place != kFar)
+    used_[index / kSlots][index % kSlots / 64] |= 1ull << (index % 64);
   List& list = lists_[static_cast<std::size_t>(place)];
   entry.place = static_cast<std::int16_t>(place);
   entry.next = nullptr;
@@ -103,6 +105,16 @@ std::int64_t TimingWheel::bound() const {
       return (current_ >> (shift + 8) << (shift + 8)) | (static_cast<std::int64_t>(slot) << shift);
   }
   return ((current_ >> 32) + 1) << 32;
+}
+
+std::int64_t TimingWheel::close_bound() const {
+  constexpr int kMaxVisits = 16;
+  const std::int64_t slot_begin = bound();
+  std::int64_t earliest = kNever;
+  const TimerEntry* entry = lists_[static_cast<std::size_t>(place_of(slot_begin))].first;
+  for (int visits = 0; entry != nullptr && visits < kMaxVisits; ++visits, entry = entry->next)
+    earliest = std::min(earliest, entry->tick);
+  return entry == nullptr ? earliest : slot_begin;
 }
 
 TimerEntry* TimingWheel::take_due(std::int64_t now) {

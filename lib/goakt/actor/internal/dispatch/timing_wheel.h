@@ -50,6 +50,9 @@ class TimingWheel {
 
   // A lower bound for the tick of the next entry; kNever if the wheel is empty.
   std::int64_t bound() const;
+  // The same, but exact unless many entries share the next slot. A thread that sleeps until then
+  // does not wake merely to move a few entries to a lower level.
+  std::int64_t close_bound() const;
 
   std::size_t size() const { return size_; }
 
@@ -67,6 +70,8 @@ class TimingWheel {
     TimerEntry* last = nullptr;
   };
 
+  // Returns the list for entries of that tick.
+  int place_of(std::int64_t tick) const;
   void place(TimerEntry& entry);
   void unlink(TimerEntry& entry);
   // Distributes the entries of a slot over the lower levels.

@@ -14,8 +14,6 @@ namespace {
 constexpr std::chrono::milliseconds kPollingPeriod{1};
 // The period for other pools, and for the measurement of a handler, which asks the kernel.
 constexpr std::chrono::milliseconds kStallPeriod{50};
-// The thread sleeps after this time without a handler. Waking it costs a system call.
-constexpr std::chrono::milliseconds kQuietTime{20};
 
 }  // namespace
 
@@ -29,6 +27,9 @@ Watchdog::Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
       observed_(pool.size()) {}
 
 Status Watchdog::start() {
+  MutexLock lock(mutex_);
+  GOAKT_CHECK(first_check_.open());
+  lock.unlock();
   GOAKT_TRY(thread_, start_thread("goakt-watchdog", ThreadRole::application, [this] { run(); }));
   return {};
 }
@@ -37,6 +38,7 @@ void Watchdog::stop() {
   {
     MutexLock lock(mutex_);
     stopping_ = true;
+    first_check_.set(Duration::zero());
   }
   changed_.notify_all();
   if (thread_.joinable()) thread_.join();
@@ -49,33 +51,47 @@ void Watchdog::turn_ended(const Stall& turn, std::chrono::nanoseconds timeout) {
   report_(turn);
 }
 
-void Watchdog::wake() {
-  // With the mutex, the thread either has not tested its condition yet, or waits.
+Duration Watchdog::period() const {
+  return pool_.has_poller() ? kPollingPeriod : kStallPeriod;
+}
+
+void Watchdog::on_watch(bool is_watched) {
   MutexLock lock(mutex_);
+  if (stopping_) return;
+  if (is_watched)
+    first_check_.set(period());
+  else
+    first_check_.clear();
+}
+
+// Returns false after stop().
+bool Watchdog::wait_for_check() {
+  MutexLock lock(mutex_);
+  // Only a check notices that a stall has ended.
+  if (stopping_ || pool_.is_watched() || !stalled_.empty())
+    return !changed_.wait_for(lock, period(),
+                              [this]() GOAKT_REQUIRES(mutex_) { return stopping_; });
+  // The pool changes its flag before it calls on_watch(), so the next watch is yet to set the
+  // timer.
   lock.unlock();
-  changed_.notify_all();
+  first_check_.wait();
+  lock.lock();
+  return !stopping_;
 }
 
 void Watchdog::run() {
-  const auto period = pool_.has_poller() ? kPollingPeriod : kStallPeriod;
   std::vector<std::uint32_t> job_marks;
-  Clock::time_point last_active = Clock::now();
-  MutexLock lock(mutex_);
-  while (!changed_.wait_for(lock, period, [this]() GOAKT_REQUIRES(mutex_) { return stopping_; })) {
-    lock.unlock();
+  while (wait_for_check()) {
     const Clock::time_point now = Clock::now();
     beat_.fetch_add(1, std::memory_order_relaxed);
     std::vector<Stall> stalled;
-    for (std::size_t i = 0; i < observed_.size(); ++i)
-      if (check_worker(i, now, stalled)) last_active = now;
-    const bool is_late = pool_.has_overdue_job(job_marks) || pool_.is_unpolled_since(now - period);
-    if (is_late) pool_.stand_in(now + period);
-    const bool may_sleep = !is_late && now - last_active >= kQuietTime && pool_.try_unwatch();
-    lock.lock();
+    bool is_active = pool_.has_polled_since(now - period());
+    for (std::size_t i = 0; i < observed_.size(); ++i) is_active |= check_worker(i, now, stalled);
+    if (pool_.has_overdue_job(job_marks) || pool_.is_unpolled_since(now - period()))
+      pool_.stand_in(now + period());
+    else if (!is_active)
+      pool_.try_unwatch();
     set_stalled(std::move(stalled));
-    if (!may_sleep) continue;
-    changed_.wait(lock,
-                  [this]() GOAKT_REQUIRES(mutex_) { return stopping_ || pool_.is_watched(); });
   }
 }
 
@@ -85,6 +101,7 @@ std::vector<Watchdog::Stall> Watchdog::stalled_handlers() const {
 }
 
 void Watchdog::set_stalled(std::vector<Stall> stalled) {
+  MutexLock lock(mutex_);
   stalled_ = std::move(stalled);
   stalled_count_ = stalled_.size();
 }

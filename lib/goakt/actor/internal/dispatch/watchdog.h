@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/internal/dispatch/kernel_timer.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
@@ -20,6 +21,9 @@ namespace goakt::internal {
 //
 // If a job has waited for a whole period, or no thread has polled, it wakes a worker. If none is
 // idle, it polls and runs jobs itself. It never runs an actor.
+//
+// While the pool is not watched, the thread waits for a timer that the workers set and clear. So
+// work that takes less than a period does not wake it.
 //
 // A worker is stalled when a single handler has occupied it for the stall timeout. The time in
 // which the worker has waited for a processor, or the process was stopped, does not count.
@@ -54,7 +58,7 @@ class Watchdog {
   void turn_ended(const Stall& turn, std::chrono::nanoseconds timeout);
 
   // For WorkerPool::on_watch.
-  void wake();
+  void on_watch(bool is_watched);
 
   // Changes with each check, and thus while workers run actors: a clock that costs one load.
   std::uint32_t beat() const { return beat_.load(std::memory_order_relaxed); }
@@ -85,10 +89,12 @@ class Watchdog {
     ObservedHandler handler = {};
   };
 
+  Duration period() const;
+  bool wait_for_check();
   void run();
   bool check_worker(std::size_t index, Clock::time_point now, std::vector<Stall>& stalled);
   static void measure(ObservedHandler& handler, const Worker& worker, Clock::time_point now);
-  void set_stalled(std::vector<Stall> stalled) GOAKT_REQUIRES(mutex_);
+  void set_stalled(std::vector<Stall> stalled);
 
   WorkerPool& pool_;
   std::atomic<std::chrono::milliseconds::rep> limit_ms_;
@@ -102,6 +108,7 @@ class Watchdog {
   std::vector<Stall> stalled_ GOAKT_GUARDED_BY(mutex_);
   CondVar changed_;
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  KernelTimer first_check_;  // changed with the mutex held
   std::thread thread_;
 };
 

@@ -37,8 +37,9 @@ constexpr auto kSearch = std::chrono::microseconds(40);
 constexpr auto kMonitorPeriod = std::chrono::microseconds(250);
 constexpr int kQuietPeriods = 8;
 
-// While polls follow each other at shorter intervals, a sleeping watchdog would be woken at once.
-constexpr auto kQuietPoller = std::chrono::milliseconds(1);
+// Under light load, a worker has this time for the work that has woken it, before it wakes another
+// one merely to poll.
+constexpr auto kTimeAlone = std::chrono::microseconds(500);
 
 std::atomic<std::uint64_t> next_pool_id{1};
 
@@ -107,7 +108,7 @@ void WorkerPool::run(Worker& worker) {
   worker.thread_id.store(::gettid(), std::memory_order_relaxed);
   ensure_signal_stack();
   if (poller_) enlist_thread();
-  become_busy(worker);
+  worker.busy.store(true, std::memory_order_relaxed);
   run_turns(worker);
   this_thread.worker = nullptr;
   worker.ended.finish({});
@@ -299,34 +300,25 @@ Cell* WorkerPool::find_work_or_sleep(Worker& worker) {
     }
     if (work.actor != nullptr) {
       worker.lifo_runs = 0;
-      become_busy(worker);
+      worker.busy.store(true, std::memory_order_relaxed);
       return work.actor;
     }
   }
   return nullptr;
 }
 
-void WorkerPool::become_busy(Worker& worker) {
-  worker.busy.store(true, std::memory_order_relaxed);
-  ensure_watched();
+void WorkerPool::set_watched(bool is_watched) {
+  if (is_watched_.load(std::memory_order_relaxed) == is_watched) return;
+  is_watched_ = is_watched;
+  on_watch_(is_watched);
 }
 
-// Either try_unwatch() sees what the caller has just stored, or the caller wakes the watchdog.
-void WorkerPool::ensure_watched() {
-  light_fence();
-  if (GOAKT_UNLIKELY(!is_watched_.load(std::memory_order_relaxed)) && !is_watched_.exchange(true))
-    on_watch_();
-}
-
-bool WorkerPool::try_unwatch() {
-  const TimePoint last_poll = last_poll_.load(std::memory_order_relaxed);
-  if (std::chrono::steady_clock::now() - last_poll < kQuietPoller) return false;
-  is_watched_ = false;
-  heavy_fence();
-  if (!is_poller_taken_.load(std::memory_order_relaxed)) is_watched_ = true;
-  for (const auto& worker : workers_)
-    if (worker->busy.load(std::memory_order_relaxed)) is_watched_ = true;
-  return !is_watched_;
+// A worker that counts as sleeping passes end_sleep() before it runs anything, and the mutex orders
+// the two.
+void WorkerPool::try_unwatch() {
+  if (!is_idle()) return;
+  MutexLock lock(sleep_mutex_);
+  if (is_idle() && (polling_ != nullptr || !is_serving())) set_watched(false);
 }
 
 // Returns nothing if the worker has got jobs from the poller, or the pool stops.
@@ -338,7 +330,7 @@ WorkerPool::Work WorkerPool::wait_for_work(Worker& worker) {
     return {};
   do {
     worker.has_searched = true;
-    if (const Work found = search(worker); found.actor != nullptr || found.job != nullptr) {
+    if (const Work found = search(worker); found.is_found()) {
       end_search(worker, found);
       return found;
     }
@@ -346,17 +338,33 @@ WorkerPool::Work WorkerPool::wait_for_work(Worker& worker) {
   return {};
 }
 
+WorkerPool::Work WorkerPool::take_work(Worker& worker) {
+  if (Cell* cell = take_queued(worker)) return {cell, nullptr};
+  if (!is_serving()) return {};
+  polling::Job* const job = take_job(worker);
+  return {nullptr, job != nullptr ? job : steal_job()};
+}
+
 WorkerPool::Work WorkerPool::search(Worker& worker) {
+  if (stopping_.load(std::memory_order_relaxed)) return {};
+  if (const Work found = take_work(worker); found.is_found()) return found;
+  // It takes several attempts to steal an actor from a slot.
+  const auto has_full_slot = [](const auto& other) {
+    return other->lifo.load(std::memory_order_relaxed) != nullptr;
+  };
+  if (!worker.pace.should_spin() && std::ranges::none_of(workers_, has_full_slot)) return {};
+  const Work found = spin(worker);
+  worker.pace.on_spin(found.is_found());
+  return found;
+}
+
+WorkerPool::Work WorkerPool::spin(Worker& worker) {
   const auto start = std::chrono::steady_clock::now();
   for (;;) {
     for (int i = 0; i < 8; ++i) {
-      if (stopping_.load(std::memory_order_relaxed)) return {};
-      if (Cell* cell = take_queued(worker)) return {cell, nullptr};
-      if (is_serving()) {
-        if (polling::Job* job = take_job(worker)) return {nullptr, job};
-        if (polling::Job* job = steal_job()) return {nullptr, job};
-      }
       for (int p = 0; p < 8; ++p) spin_pause();
+      if (stopping_.load(std::memory_order_relaxed)) return {};
+      if (const Work found = take_work(worker); found.is_found()) return found;
     }
     const auto searched = std::chrono::steady_clock::now() - start;
     if (searched > kSearch) return {};
@@ -379,6 +387,7 @@ void WorkerPool::end_search(Worker& worker, const Work& found) {
 // Sleeps until there may be work. Returns true if the worker is counted as searching then, and
 // false if it has only got jobs from the poller.
 bool WorkerPool::sleep(Worker& worker, bool is_searching) {
+  worker.pace.on_sleep(std::chrono::steady_clock::now());
   worker.is_polling = is_serving() && try_take_poller();
   MutexLock lock(sleep_mutex_);
   worker.wake.store(0, std::memory_order_relaxed);
@@ -401,6 +410,9 @@ bool WorkerPool::sleep(Worker& worker, bool is_searching) {
     if (monitor_lanes(worker)) return end_sleep(worker, true);
     heavy_fence();
   }
+  // That costs two system calls for each sleep, which pays only against the frequent checks of a
+  // pool with a poller.
+  if (worker.pace.is_light() && is_serving()) try_unwatch();
   while (!is_roused(worker)) park(worker, {});
   return end_sleep(worker, worker.jobs.empty());
 }
@@ -454,7 +466,9 @@ bool WorkerPool::end_sleep(Worker& worker, bool searches) {
   const bool is_woken = worker.is_polling ? std::exchange(polling_, nullptr) == nullptr
                                           : std::erase(sleeping_, &worker) == 0;
   if (!is_woken) idle_.fetch_add((searches ? kSearcher : 0) - kSleeper, std::memory_order_seq_cst);
+  set_watched(true);
   lock.unlock();
+  if (worker.pace.is_light()) worker.alone_until = std::chrono::steady_clock::now() + kTimeAlone;
   if (std::exchange(worker.is_polling, false)) give_up_poller();
   return is_woken || searches;
 }

@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/dispatch/fences.h"
 #include "goakt/actor/internal/dispatch/lane.h"
+#include "goakt/actor/internal/dispatch/pace.h"
 #include "goakt/actor/internal/dispatch/run_ring.h"
 #include "goakt/actor/internal/dispatch/turn.h"
 #include "goakt/base/async/completion.h"
@@ -33,8 +34,8 @@ class ReceiveContext;
 // - An actor or a job that is scheduled, or a message in a lane, always has a worker that is awake
 //   or about to be woken.
 // - Unless a worker is awake or about to be woken, one waits in the poller.
-// - While a worker is busy, the watchdog is awake. It acts if a handler keeps that worker from its
-//   jobs or from the poller.
+// - The pool is watched unless all workers sleep, one of them in the poller. The watchdog acts if a
+//   handler keeps a worker from its jobs or from the poller.
 namespace goakt::internal {
 
 class WorkerPool;
@@ -68,6 +69,8 @@ struct alignas(64) Worker {
   bool has_run_job = false;   // since it last had no work
   bool has_searched = false;  // since it last went to sleep
   bool is_polling = false;    // it sleeps in the poller instead of on `wake`
+  Pace pace;
+  TimePoint alone_until{};  // before this time, it lets the poller wait for its return
 };
 
 class Gate;
@@ -91,8 +94,8 @@ extern constinit thread_local ThreadState this_thread __attribute__((tls_model("
 
 // A fixed set of threads that run actors, with work stealing, and the lanes of other threads.
 //
-// A worker without work searches for some microseconds and then sleeps in the kernel; an idle pool
-// uses no CPU. Whoever publishes work wakes one sleeper, unless another worker is already
+// A worker without work searches, for some microseconds if its Pace suggests that, and then sleeps
+// in the kernel. Whoever publishes work wakes one sleeper, unless another worker is already
 // searching.
 //
 // A lane is left to the worker that drained it last, so that one producer does not keep two workers
@@ -166,21 +169,24 @@ class WorkerPool final : private polling::Scheduler {
 
   // -- For the watchdog
 
-  // Sets the function that is called when is_watched() becomes true. Call before start().
-  void on_watch(std::function<void()> function) { on_watch_ = std::move(function); }
+  // Sets the function that gets each new value of is_watched(), with a mutex of the pool held. Call
+  // before start().
+  void on_watch(std::function<void(bool)> function) { on_watch_ = std::move(function); }
 
-  // True, except from a successful try_unwatch() until a worker runs an actor or gives up the
-  // poller.
+  // True, except from a successful try_unwatch() until a worker ends its sleep.
   bool is_watched() const { return is_watched_.load(); }
 
-  // Fails if a worker is busy. With a poller, it also fails unless a worker has been waiting in it
-  // for a while, because the turn of a job may take long.
-  bool try_unwatch();
+  // Does nothing unless all workers sleep, and one of them waits in the poller if there is one.
+  void try_unwatch();
+
+  // Returns true if a thread has ended a poll since that time.
+  bool has_polled_since(TimePoint time) const {
+    return last_poll_.load(std::memory_order_relaxed) > time;
+  }
 
   // Returns true if no thread has polled since that time.
   bool is_unpolled_since(TimePoint time) const {
-    return !is_poller_taken_.load(std::memory_order_relaxed) &&
-           last_poll_.load(std::memory_order_relaxed) <= time;
+    return !is_poller_taken_.load(std::memory_order_relaxed) && !has_polled_since(time);
   }
 
   // Returns true if a job is still queued that was queued at the previous call with these marks,
@@ -242,6 +248,8 @@ class WorkerPool final : private polling::Scheduler {
   struct Work {
     Cell* actor = nullptr;
     polling::Job* job = nullptr;
+
+    bool is_found() const { return actor != nullptr || job != nullptr; }
   };
 
   // The busy worker that is going to drain the lane, or null.
@@ -256,10 +264,11 @@ class WorkerPool final : private polling::Scheduler {
   Cell* take_next(Worker& worker);
   Cell* take_queued(Worker& worker);
   Cell* find_work_or_sleep(Worker& worker);
-  void become_busy(Worker& worker);
-  void ensure_watched();
+  void set_watched(bool is_watched) GOAKT_REQUIRES(sleep_mutex_);
   Work wait_for_work(Worker& worker);
+  Work take_work(Worker& worker);
   Work search(Worker& worker);
+  Work spin(Worker& worker);
   void end_search(Worker& worker, const Work& found);
   bool sleep(Worker& worker, bool is_searching);
   bool is_roused(const Worker& worker) const;
@@ -288,12 +297,12 @@ class WorkerPool final : private polling::Scheduler {
   void give_up_poller();
   bool wake_sleeper();
   void poll_if_free();
-  void keep_polled(TimePoint now);
+  void keep_polled(const Worker& worker, TimePoint now);
 
   bool is_serving() const { return is_serving_.load(std::memory_order_relaxed); }
 
   const std::uint64_t id_;
-  std::function<void()> on_watch_;
+  std::function<void(bool)> on_watch_;
   std::vector<std::unique_ptr<Worker>> workers_;
   std::atomic<bool> stopping_{false};
   std::atomic<bool> is_watched_{true};

@@ -94,13 +94,13 @@ void WorkerPool::run_job(Worker& worker, polling::Job& job) {
   const std::uint32_t jobs = worker.jobs.size() + poller_->queued();
   const bool has_lifo = worker.lifo.load(std::memory_order_relaxed) != nullptr;
   if (jobs + worker.ring.size() + (has_lifo ? 1 : 0) > 1) published();
-  if (jobs != 0) keep_polled(std::chrono::steady_clock::now());
+  if (jobs != 0) keep_polled(worker, std::chrono::steady_clock::now());
 }
 
 [[gnu::noinline]] void WorkerPool::run_jobs_between_turns(Worker& worker) {
   const TimePoint begin = std::chrono::steady_clock::now();
   if (begin < worker.next_jobs) return;
-  keep_polled(begin);
+  keep_polled(worker, begin);
   TimePoint now = begin;
   for (std::uint32_t left = worker.jobs.size() + poller_->queued();
        left > 0 && now - begin < kJobSlice; --left) {
@@ -119,11 +119,10 @@ bool WorkerPool::try_take_poller() {
          !is_poller_taken_.exchange(true, std::memory_order_acquire);
 }
 
+// The watchdog sees to it that another thread polls if this one does not return in time.
 void WorkerPool::give_up_poller() {
   last_poll_.store(std::chrono::steady_clock::now(), std::memory_order_relaxed);
   is_poller_taken_.store(false, std::memory_order_release);
-  // The watchdog sees to it that another thread polls if this one does not return in time.
-  ensure_watched();
 }
 
 void WorkerPool::poll_if_free() {
@@ -141,7 +140,8 @@ bool WorkerPool::wake_sleeper() {
   return true;
 }
 
-void WorkerPool::keep_polled(TimePoint now) {
+void WorkerPool::keep_polled(const Worker& worker, TimePoint now) {
+  if (now < worker.alone_until) return;
   if (is_unpolled_since(now - kPollInterval) && !wake_sleeper()) poll_if_free();
 }
 

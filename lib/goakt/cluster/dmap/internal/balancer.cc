@@ -31,7 +31,7 @@ void Balancer::request() {
 }
 
 void Balancer::tick() {
-  if (!is_running_ && core_.clock.now() >= next_) request();
+  if (core_.clock.now() >= next_tick()) request();
 }
 
 Task<> Balancer::run() {

@@ -29,6 +29,9 @@ class Balancer {
   void request();
   void tick();
 
+  // Returns the time from which tick() has something to do.
+  TimePoint next_tick() const { return is_running_ ? TimePoint::max() : next_; }
+
   // Sends all entries to the members that will own them when this one has left.
   Task<> hand_over(TimePoint limit);
 

@@ -68,9 +68,13 @@ void Coordinator::request(Cause cause) {
 }
 
 void Coordinator::tick() {
-  if (!core_.is_coordinator() || core_.clock.now() < next_push_) return;
-  if (has_go_members_ && epoch_.is_open && core_.clock.now() < epoch_.since + kEpochLimit) return;
-  if (!is_running_) request({});
+  if (core_.clock.now() >= next_tick()) request({});
+}
+
+TimePoint Coordinator::next_tick() const {
+  if (is_running_ || !core_.is_coordinator()) return TimePoint::max();
+  if (!has_go_members_ || !epoch_.is_open) return next_push_;
+  return std::max<TimePoint>(next_push_, epoch_.since + kEpochLimit);
 }
 
 void Coordinator::resign() {

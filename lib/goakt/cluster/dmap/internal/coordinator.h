@@ -37,6 +37,8 @@ class Coordinator {
   // are, so that none can have its entries.
   bool release(std::uint64_t member);
   void tick();
+  // Returns the time from which tick() has something to do.
+  TimePoint next_tick() const;
   // An older member has appeared. If this one becomes the coordinator again, it begins like a new
   // one, because its epoch says nothing about the entries after the tables of that member.
   void resign();

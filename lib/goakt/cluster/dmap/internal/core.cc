@@ -179,11 +179,12 @@ Pending<Result<Reply>> Core::call(const std::string& address, std::string reques
   using Call = Pending<Result<Reply>>;
   const auto state = std::make_shared<Call::State>();
   peers.call(address, std::move(request), timeout,
-             [state, running = std::weak_ptr(scope)](Result<Reply> reply) {
+             [this, state, running = std::weak_ptr(scope)](Result<Reply> reply) {
                const auto alive = running.lock();
                if (alive == nullptr) return;
                alive->complete<Result<Reply>>(*state, std::move(reply));
                alive->run();
+               after_reply();
              });
   return Call(state);
 }

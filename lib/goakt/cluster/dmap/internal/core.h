@@ -13,6 +13,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -140,6 +141,8 @@ class Core {
   Clock& clock;
   MapClock map_clock{clock};
   const std::shared_ptr<Scope> scope;
+  // Called when the coroutines have continued after the reply of another member.
+  std::function<void()> after_reply = [] {};
   // Of the keys that are being changed, by hash. Keys with the same hash only wait for each other.
   Locks key_locks{*scope};
   // Of partitions: exclusive while entries are on their way to another member, shared while one is

@@ -7,6 +7,7 @@
 #include "goakt/cluster/dmap/resp.h"
 #include "goakt/net/loop.h"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -18,6 +19,7 @@ namespace goakt::dmap {
 
 namespace {
 
+// The shortest time between two ticks.
 constexpr Duration kTickInterval = std::chrono::milliseconds(50);
 
 TimePoint deadline_after(Duration timeout) {
@@ -71,6 +73,7 @@ class MapService::Impl {
   void finish(std::uint64_t id, Result<Reply> result);
   void expire_calls();
   void tick();
+  void tick_by(TimePoint time);
 
   const Config config_;
   net::LoopThread loop_;
@@ -78,6 +81,8 @@ class MapService::Impl {
   SocketPeers peers_;
   std::optional<Member> member_;
   std::optional<net::Timer> timer_;
+  TimePoint last_tick_{};
+  TimePoint next_tick_ = TimePoint::max();
   std::unordered_map<std::uint64_t, Call> calls_;
   std::uint64_t last_call_ = 0;
   Arguments arguments_;
@@ -90,14 +95,24 @@ void MapService::Impl::run(MemberRecord self) {
     member_.emplace(config_, std::move(self), peers_, SystemClock::instance());
     server_.serve(*member_);
     timer_.emplace(loop());
+    member_->on_tick_needed([this](TimePoint time) { tick_by(time); });
     tick();
   });
 }
 
 void MapService::Impl::tick() {
+  last_tick_ = SystemClock::instance().now();
+  next_tick_ = TimePoint::max();
   expire_calls();
   member_->tick();
-  timer_->start(kTickInterval, [this] { tick(); });
+  for (const auto& [id, call] : calls_) tick_by(call.deadline);
+}
+
+void MapService::Impl::tick_by(TimePoint time) {
+  time = std::max(time, last_tick_ + kTickInterval);
+  if (time >= next_tick_ || !timer_) return;
+  next_tick_ = time;
+  timer_->start(time - SystemClock::instance().now(), [this] { tick(); });
 }
 
 void MapService::Impl::call(std::string request, Duration timeout, Peers::Done done) {
@@ -114,6 +129,7 @@ void MapService::Impl::execute(const std::string& request, Call call) {
   if (!size || *size != request.size() || arguments_.empty())
     return call.done(fail(ErrorCode::invalid_argument, "invalid request"));
   const auto id = ++last_call_;
+  tick_by(call.deadline);
   calls_.emplace(id, std::move(call));
   const auto reply_with = [this, id](const std::string& bytes) {
     Reply reply;

@@ -25,8 +25,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// If a timer fires later than this, the process was probably suspended.
-constexpr auto kSuspended = 200ms;
 constexpr auto kKeepAliveInterval = 1s;
 
 }  // namespace
@@ -241,18 +239,14 @@ void MemberlistService::Impl::arm_timer() {
 }
 
 void MemberlistService::Impl::on_timer() {
-  const auto advance = [this] {
+  // The loop first reads what waits in the sockets. If the process was suspended, that may contain
+  // refutations of suspicions that have timed out.
+  loop().post([this] {
     if (!timer_) return;
+    armed_.reset();
     memberlist_->advance(NetTransport::now());
     execute_outputs();
-  };
-  const auto due = std::exchange(armed_, std::nullopt);
-  // After a suspension, the loop first reads what waits in the sockets: it may contain refutations
-  // of suspicions that have timed out.
-  if (due && NetTransport::now() - *due > kSuspended)
-    loop().post(advance);
-  else
-    advance();
+  });
 }
 
 void MemberlistService::Impl::execute(const MemberEvent& event) {

@@ -65,8 +65,12 @@ void ResolverLink::with_service(const std::string& address, const Send& send) {
 void ResolverLink::start(gossip::MemberlistService& service, Executor control) {
   MutexLock lock(mutex_);
   service_ = &service;
-  post_repeatedly(std::move(control), resolver_->tick_interval(),
-                  std::bind_front(&SplitBrainResolver::tick, resolver_));
+  lock.unlock();
+  resolver_->on_tick_needed([control, weak = std::weak_ptr(resolver_)](Duration delay) {
+    control(delay, [weak] {
+      if (const auto resolver = weak.lock()) resolver->tick();
+    });
+  });
 }
 
 void ResolverLink::stop() {

@@ -1,0 +1,41 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace goakt::internal {
+
+// Predicts from the recent past of a worker whether its next work will come soon. Only costs depend
+// on that, never whether work is done. Not thread-safe.
+class Pace {
+ public:
+  // The load is light if the worker goes to sleep less often than this, on average.
+  static constexpr std::chrono::microseconds kLightInterval{250};
+  // A single call may wake the worker several times, so the average allows for bursts.
+  static constexpr int kBurst = 8;
+
+  void on_sleep(TimePoint now) {
+    // A leaky bucket, to which each sleep adds one interval.
+    empty_at_ =
+        std::clamp<TimePoint>(empty_at_, now, now + 2 * kBurst * kLightInterval) + kLightInterval;
+    is_light_ = empty_at_ <= now + kBurst * kLightInterval;
+  }
+
+  void on_spin(bool has_found_work) {
+    credit_ = std::clamp(credit_ + (has_found_work ? 1 : -1), 0, kBurst);
+  }
+
+  bool is_light() const { return is_light_; }
+
+  // A worker whose spins find work rarely sleeps, although its load is not light.
+  bool should_spin() const { return !is_light_ || credit_ > 0; }
+
+ private:
+  TimePoint empty_at_{};
+  bool is_light_ = true;
+  int credit_ = 0;  // the number of spins that may still fail
+};
+
+}  // namespace goakt::internal
