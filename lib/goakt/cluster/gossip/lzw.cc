@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <vector>
 
@@ -62,26 +63,29 @@ class BitReader {
 // full.
 class Dictionary {
  public:
-  void clear() { slots_.fill(0); }
+  // Each byte of the input adds at most one code, so a short packet has little to clear.
+  explicit Dictionary(std::size_t input_size)
+      : slots_(2 * std::bit_ceil(std::min<std::size_t>(input_size, kCodes))) {}
+
+  void clear() { std::ranges::fill(slots_, Slot()); }
 
   // Returns the place of the pair's code. It is zero for a new pair, and the caller sets it.
   std::uint32_t* slot(std::uint32_t prefix, std::uint8_t byte) {
     const auto key = (prefix << 8 | byte) + 1;
-    for (auto at = (key * 2654435761u) >> (32 - kBits);; at = (at + 1) % kSlots) {
-      auto& slot = slots_[at];
-      if (slot == 0) {
-        keys_[at] = key;
-        return &slot;
-      }
-      if (keys_[at] == key) return &slot;
+    for (auto at = (key * 2654435761u) >> (31 - kLastWidth);; ++at) {
+      Slot& slot = slots_[at & (slots_.size() - 1)];
+      if (slot.code == 0) slot.key = key;
+      if (slot.key == key) return &slot.code;
     }
   }
 
  private:
-  static constexpr unsigned kBits = kLastWidth + 1;
-  static constexpr std::size_t kSlots = std::size_t{1} << kBits;
-  std::array<std::uint32_t, kSlots> keys_{};
-  std::array<std::uint32_t, kSlots> slots_{};
+  struct Slot {
+    std::uint32_t key = 0;
+    std::uint32_t code = 0;
+  };
+
+  std::vector<Slot> slots_;
 };
 
 }  // namespace
@@ -94,7 +98,7 @@ std::string compress(std::string_view input) {
   bits.put(kClear, width);
 
   if (!input.empty()) {
-    Dictionary dictionary;
+    Dictionary dictionary(input.size());
     // Counts a written code. Returns true if the table is full and was cleared.
     const auto bump = [&] {
       if (++high == 1u << width) ++width;

@@ -45,6 +45,14 @@ class SeededPool final : public storage::Pool {
   const std::unique_ptr<storage::Connection> connection_;
 };
 
+// Rounds long delays up to a grid, so that the periodic tasks of a client share their wake-ups.
+TimePoint due_after(const System& system, Duration delay) {
+  constexpr std::chrono::milliseconds kGrid(16);
+  const TimePoint due = time_after(system.clock.now(), delay);
+  if (!system.has_real_clock || delay < 10 * kGrid) return due;
+  return time_after(due, kGrid - due.time_since_epoch() % kGrid);
+}
+
 void post_to_guardian(const Pid& guardian, const std::function<void()>& task) {
   post(guardian, [task](Cell&) { task(); });
 }
@@ -74,7 +82,7 @@ std::shared_ptr<storage::Client> make_state_client(System& system) {
     }
   }
   const auto timers = [&system](Duration delay, std::function<void()> task) {
-    system.timers.after(delay, std::move(task));
+    system.timers.at(due_after(system, delay), std::move(task));
   };
   const auto in_turns = [timers, guardian = pid_of(*system.system_guardian)](auto run) {
     return [timers, guardian, run](Duration delay, std::function<void()> task) {
