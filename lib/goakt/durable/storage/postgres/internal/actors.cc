@@ -3,6 +3,7 @@
 #include "goakt/durable/storage/postgres/internal/connection.h"
 
 #include <algorithm>
+#include <map>
 
 namespace goakt::storage::postgres {
 
@@ -137,6 +138,7 @@ class ServerConnection::Exchange {
     if (requests.writes()) add(writing(saves_each), &Exchange::take_written);
     if (!requests.loads.empty()) add(reading(), &Exchange::take_loaded);
     if (!requests.lookups.empty()) add(lookup(), &Exchange::take_found);
+    if (!senders_.empty()) add(handovers(), &Exchange::take_handovers);
     // Last, so that no failure rolls back the record of a loss that it has reported.
     if (fetches) add(verification(), &Exchange::take_verified);
   }
@@ -276,8 +278,29 @@ class ServerConnection::Exchange {
     return {};
   }
 
+  Statement handovers() const {
+    Array receivers(Type::text);
+    for (const auto& [receiver, sender] : senders_) receivers.add(text(receiver));
+    return statement(Access::read, "SELECT * FROM {schema}.handovers($1, $2)",
+                     std::move(receivers).finish());
+  }
+
+  Status take_handovers(const Table& rows) {
+    constexpr int kReceiver = 0, kToken = 1, kNumber = 2, kBody = 3;
+    for (int i = 0; i < rows.rows(); ++i) {
+      std::string receiver = rows.text(i, kReceiver);
+      const auto sender = senders_.find(receiver);
+      if (sender == senders_.end()) continue;
+      LoneMessage message{rows.number(i, kNumber), std::string(rows.bytes(i, kBody))};
+      if (Saved& saved = responses_.saved[sender->second])
+        saved->push_back({std::move(receiver), rows.uuid(i, kToken), std::move(message)});
+    }
+    return {};
+  }
+
   ServerConnection& connection_;
   const Requests& requests_;
+  const std::map<std::string_view, std::size_t> senders_ = receivers_of_handovers(requests_.saves);
   std::vector<Statement> statements_;
   std::vector<Reader> readers_;  // one for each statement
   Responses responses_;
