@@ -86,7 +86,7 @@ namespace internal {
 struct WakeUp {
   static constexpr bool kControl = true;
 
-  std::string handover = {};  // may spare the fetch; see durable/storage/handover.h
+  std::string prefetch = {};  // may spare the fetch; see durable/storage/wake_ups/prefetch.h
 };
 
 // Finds the activation of a grain for a death watch: that is the sender of the reply.

@@ -5,9 +5,9 @@
 #include "goakt/base/random.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
-#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/retention.h"
+#include "goakt/durable/storage/wake_ups/prefetch.h"
 #include "goakt/testkit/internal/memory_messages.h"
 
 #include <algorithm>
@@ -150,8 +150,8 @@ class MemoryConnection final : public Connection {
         apply(request->id, effect, time);
     }
     db_->messages.update_wake_ups(time);
-    for (const auto& [receiver, sender] : receivers_of_handovers(saves))
-      if (saved[sender]) add_handover(std::string(receiver), *saved[sender]);
+    for (const auto& [receiver, sender] : receivers_of_prefetches(saves))
+      if (saved[sender]) add_prefetch(std::string(receiver), *saved[sender]);
     return saved;
   }
 
@@ -423,10 +423,10 @@ class MemoryConnection final : public Connection {
     return lone_message_in(db_->messages.fetch({.id = id, .token = {}, .limit = 2}, now()));
   }
 
-  void add_handover(const std::string& id, std::vector<Handover>& handovers) const {
+  void add_prefetch(const std::string& id, std::vector<Prefetch>& prefetches) const {
     const auto row = db_->actors.find(id);
     if (auto message = lone_message_of(id))
-      handovers.push_back(
+      prefetches.push_back(
           {id, row == db_->actors.end() ? Uuid() : row->second.token, *std::move(message)});
   }
 

@@ -27,16 +27,16 @@ goakt_planted_fault(deactivation-loses-wake-up ${activation}
   "may_have_messages_ || may_have_retries_ || !unsettled_.empty()" "false")
 goakt_planted_fault(reminder-behind-backlog ${activation}
   "may_have_reminders_ && fetched_[0].reminder.empty()" "false")
-goakt_planted_fault(handover-for-earlier-activation ${activation}
-  "handover.token != token_" "false")
-goakt_planted_fault(late-handover-handled-again ${activation}
-  "handover.message.number < highest_sent_" "false")
-goakt_planted_fault(handed-message-fetched-again ${activation}
+goakt_planted_fault(prefetch-for-earlier-activation ${activation}
+  "prefetch.token != token_" "false")
+goakt_planted_fault(late-prefetch-handled-again ${activation}
+  "prefetch.message.number < highest_sent_" "false")
+goakt_planted_fault(prefetched-message-fetched-again ${activation}
   "unsettled_.insert(highest_sent_)" "unsettled_.insert(0)")
-goakt_planted_fault(handover-overtakes-earlier-message durable/storage/handover.cc
+goakt_planted_fault(prefetch-overtakes-earlier-message durable/storage/wake_ups/prefetch.cc
   "fetched.size() != 1" "fetched.empty()")
 
-set(poller durable/storage/due_message_poller.cc)
+set(poller durable/storage/wake_ups/due_message_poller.cc)
 goakt_planted_fault(wake-up-stays-open ${poller}
   "open_.extract(id).mapped()" "Open(open_.at(id))")
 

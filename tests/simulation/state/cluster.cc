@@ -79,8 +79,8 @@ void Cluster::post(MachineId machine, Duration delay, std::function<void(Node&)>
 }
 
 void Cluster::pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t origin,
-                              const std::string& handover) {
-  if (!handover.empty() && scene.trouble(0.5)) repeat_handover(actor, handover);
+                              const std::string& prefetch) {
+  if (!prefetch.empty() && scene.trouble(0.5)) repeat_prefetch(actor, prefetch);
   const auto answer = [this, from, origin](std::optional<ErrorCode> error) {
     if (!scene.world.is_up(from)) return;
     scene.world.post(from, scene.world.up_to(2ms), [origin, error] {
@@ -95,18 +95,18 @@ void Cluster::pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t or
   const std::vector<MachineId> owners = owners_of(actor);
   if (owners.empty()) return answer(ErrorCode::dead);
   post(owners[scene.below(owners.size())], scene.world.up_to(5ms),
-       [actor, handover, answer](Node& owner) { owner.receive_wake_up(actor, handover, answer); });
+       [actor, prefetch, answer](Node& owner) { owner.receive_wake_up(actor, prefetch, answer); });
 }
 
 // Delivers a late copy of a wake-up to whoever has the actor then.
-void Cluster::repeat_handover(ActorIndex actor, const std::string& handover) {
+void Cluster::repeat_prefetch(ActorIndex actor, const std::string& prefetch) {
   const Duration delay = scene.world.up_to(scene.one_of<Duration>({50ms, 2s, 8s}));
-  scene.world.after(delay, [this, actor, handover] {
+  scene.world.after(delay, [this, actor, prefetch] {
     if (scene.is_calm) return;
     for (const MachineId machine : owners_of(actor))
-      post(machine, 0s, [actor, handover](Node& owner) {
-        count(Race::late_handover);
-        owner.receive_wake_up(actor, handover, [](std::optional<ErrorCode>) {});
+      post(machine, 0s, [actor, prefetch](Node& owner) {
+        count(Race::late_prefetch);
+        owner.receive_wake_up(actor, prefetch, [](std::optional<ErrorCode>) {});
       });
   });
 }

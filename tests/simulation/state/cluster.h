@@ -46,8 +46,8 @@ class Cluster {
   // Runs the task in the process, unless it ends before.
   void post(MachineId machine, Duration delay, std::function<void(Node&)> task);
   void pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t origin,
-                       const std::string& handover);
-  void repeat_handover(ActorIndex actor, const std::string& handover);
+                       const std::string& prefetch);
+  void repeat_prefetch(ActorIndex actor, const std::string& prefetch);
   // Repeats the action at random intervals until the faults end.
   void repeat(Duration longest_interval, void (Cluster::*action)());
   void send_letters();

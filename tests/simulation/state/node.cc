@@ -49,7 +49,7 @@ class Node::Route final : public goakt::RemoteRoute {
   Status deliver(const goakt::Address&, goakt::Envelope* envelope) override {
     goakt::Message message(envelope);
     if (const auto* wake_up = message.as<goakt::internal::WakeUp>())
-      node_.pass_on_(actor_, envelope->origin, wake_up->handover);
+      node_.pass_on_(actor_, envelope->origin, wake_up->prefetch);
     else
       goakt::RemoteAccess(*node_.system_)
           .reject(id_of(actor_), std::move(message), goakt::Error(ErrorCode::dead));
@@ -318,10 +318,10 @@ void Node::wake(ActorIndex actor) {
   goakt::wake_durable(*system_, id_of(actor));
 }
 
-void Node::receive_wake_up(ActorIndex actor, std::string handover,
+void Node::receive_wake_up(ActorIndex actor, std::string prefetch,
                            std::function<void(std::optional<ErrorCode>)> done) {
   goakt::RemoteAccess(*system_).ask_async(
-      grain_id(actor), goakt::Message::make<goakt::internal::WakeUp>(std::move(handover)), {},
+      grain_id(actor), goakt::Message::make<goakt::internal::WakeUp>(std::move(prefetch)), {},
       db::kWakeInterval, [done = std::move(done)](const Result<goakt::Message>& reply) {
         done(reply ? std::nullopt : std::optional(reply.error().code()));
       });

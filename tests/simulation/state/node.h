@@ -26,7 +26,7 @@ namespace sim::state {
 class Node final : public Machine {
  public:
   // Passes a wake-up on to an owner of the actor, which answers the ask of that origin.
-  using PassOn = std::function<void(ActorIndex, std::uint64_t origin, const std::string& handover)>;
+  using PassOn = std::function<void(ActorIndex, std::uint64_t origin, const std::string& prefetch)>;
   using MayActivate = std::function<bool(ActorIndex)>;
 
   // `process` differs from that of all other nodes of the run.
@@ -62,7 +62,7 @@ class Node final : public Machine {
   bool has_index(ActorIndex actor) const { return Queries::has_index(*system_, actor); }
 
   // Takes a wake-up that another node has passed on. `done` gets its error, if it has one.
-  void receive_wake_up(ActorIndex actor, std::string handover,
+  void receive_wake_up(ActorIndex actor, std::string prefetch,
                        std::function<void(std::optional<ErrorCode>)> done);
 
   bool has_open_ask(ActorIndex actor) const;

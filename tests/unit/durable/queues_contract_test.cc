@@ -26,7 +26,7 @@ void use_queues(Writer& actor) {
 }
 
 // Sends a message whose receiver the sender will wake.
-std::vector<Handover> send_and_wake(Writer& sender, const std::string& receiver, std::string body) {
+std::vector<Prefetch> send_and_wake(Writer& sender, const std::string& receiver, std::string body) {
   const Save request{sender.id,
                      sender.row.token,
                      ++sender.row.version,
@@ -39,7 +39,7 @@ std::vector<Handover> send_and_wake(Writer& sender, const std::string& receiver,
 
 ON_EACH_ENGINE("a save and a load return a message only if a fetch would return nothing else") {
   Writer sender(db, "a/0"), receiver(db, "a/1");
-  const Handover first = send_and_wake(sender, "a/1", "x").at(0);
+  const Prefetch first = send_and_wake(sender, "a/1", "x").at(0);
   CHECK(first.receiver == "a/1");
   CHECK((first.token == receiver.row.token));
   CHECK(first.message.number == receiver.fetch().at(0).number);

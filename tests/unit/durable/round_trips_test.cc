@@ -1,7 +1,7 @@
-// The requests that calls, durable messages and followers need, and the limits of a handover.
+// The requests that calls, durable messages and followers need, and the limits of a prefetch.
 
 #include "goakt/durable/storage/activation.h"
-#include "goakt/durable/storage/handover.h"
+#include "goakt/durable/storage/wake_ups/prefetch.h"
 #include "goakt/stream/feed.h"
 #include "tests/unit/durable/durable_fixture.h"
 
@@ -69,27 +69,27 @@ TEST_CASE_FIXTURE(RoundTrips, "a follower reads a history once for each commit")
   CHECK(seen == "xx");
 }
 
-TEST_CASE("an activation takes a handover only in place of a fetch of its own") {
+TEST_CASE("an activation takes a prefetch only in place of a fetch of its own") {
   const Uuid token(~std::uint64_t{0}, 2);
-  const auto handover = [](Uuid of, std::int64_t number) {
-    return storage::decode_handover(storage::encode(storage::Handover{"k/a", of, {number, "x"}}))
+  const auto prefetch = [](Uuid of, std::int64_t number) {
+    return storage::decode_prefetch(storage::encode(storage::Prefetch{"k/a", of, {number, "x"}}))
         .value();
   };
   storage::Activation activation("k/a", {.token = token}, true);
-  CHECK_FALSE(activation.accept(handover(token, 5)));  // before a fetch
+  CHECK_FALSE(activation.accept(prefetch(token, 5)));  // before a fetch
   REQUIRE(activation.next_request());
-  CHECK_FALSE(activation.accept(handover(token, 5)));  // during it
+  CHECK_FALSE(activation.accept(prefetch(token, 5)));  // during it
   activation.on_success({{.number = 5}});
   CHECK(activation.take_message().number == 5);
 
-  CHECK(activation.accept(handover(token, 5)));             // a duplicate
-  CHECK_FALSE(activation.accept(handover(token, 4)));       // late
-  CHECK_FALSE(activation.accept(handover(Uuid(1, 2), 6)));  // forged, or for another activation
+  CHECK(activation.accept(prefetch(token, 5)));             // a duplicate
+  CHECK_FALSE(activation.accept(prefetch(token, 4)));       // late
+  CHECK_FALSE(activation.accept(prefetch(Uuid(1, 2), 6)));  // forged, or for another activation
   CHECK_FALSE(activation.has_message());
-  REQUIRE(activation.accept(handover(token, 6)));
+  REQUIRE(activation.accept(prefetch(token, 6)));
   CHECK(activation.take_message().body == "x");
   CHECK_FALSE(activation.next_request());
-  CHECK_FALSE(storage::decode_handover("\x01\x02\x03"));
+  CHECK_FALSE(storage::decode_prefetch("\x01\x02\x03"));
 }
 
 }  // namespace round_trips_test

@@ -1,8 +1,8 @@
 #include "goakt/durable/storage/activation.h"
-#include "goakt/durable/storage/due_message_poller.h"
 #include "goakt/durable/storage/storage_client.h"
-#include "goakt/durable/storage/wake_up_rules.h"
-#include "goakt/durable/storage/wake_window.h"
+#include "goakt/durable/storage/wake_ups/due_message_poller.h"
+#include "goakt/durable/storage/wake_ups/wake_up_rules.h"
+#include "goakt/durable/storage/wake_ups/wake_window.h"
 #include "goakt/durable/transactions/time_slicer.h"
 #include "tests/unit/durable/durable_fixture.h"
 

@@ -177,7 +177,7 @@ class Transactions {
 
   // Durable messages and reminders come from the database, and bypass the mailbox. The first
   // function is called for a WakeUp (messages.h) with that origin, and answers it later.
-  virtual void wake(std::uint64_t origin, std::string_view handover) = 0;
+  virtual void wake(std::uint64_t origin, std::string_view prefetch) = 0;
   virtual bool has_due_message() const = 0;
   // Returns true if the actor has a due message, and it is not the turn of the mailbox.
   // That turn ends early with a call without `may_have_mail`.

@@ -378,7 +378,7 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
       begin_stop(cell, StopMode::stop, nullptr);
   } else if (message->type == &message_type<WakeUp>() && !cell.behaviour->find(message->type)) {
     if (Transactions* const transactions = transactions_of(cell))
-      transactions->wake(message->origin, message->as<WakeUp>()->handover);
+      transactions->wake(message->origin, message->as<WakeUp>()->prefetch);
     else
       fail_ask(*message, Error(cell.has(kGrain) ? ErrorCode::grain_not_registered
                                                 : ErrorCode::actor_not_found));

@@ -42,14 +42,14 @@ std::size_t Activation::pending_bytes() const {
          (in_flight_ ? in_flight_->bytes : 0);
 }
 
-bool Activation::accept(Handover handover) {
-  if (handover.message.number == highest_sent_) return true;
+bool Activation::accept(Prefetch prefetch) {
+  if (prefetch.message.number == highest_sent_) return true;
   // With another token, an earlier activation or an operator may have removed the message.
-  if (handover.token != token_ || handover.message.number < highest_sent_) return false;
-  // The messages of a fetch would overtake it, and a series of handovers must not put off a fetch.
+  if (prefetch.token != token_ || prefetch.message.number < highest_sent_) return false;
+  // The messages of a fetch would overtake it, and a series of prefetches must not put off a fetch.
   const bool is_fetching = in_flight_ && has_just_fetched_;
   if (is_fetching || has_message() || needs_fetch()) return false;
-  add_lone(std::move(handover.message));
+  add_lone(std::move(prefetch.message));
   return true;
 }
 

@@ -74,7 +74,7 @@ class Activation {
   void wake() { may_have_messages_ = may_have_reminders_ = true; }
 
   // Takes the place of wake() and its fetch. Returns false if these are still needed.
-  bool accept(Handover handover);
+  bool accept(Prefetch prefetch);
 
   // Returns true if a message is known or suspected to be due, and no save has settled it.
   bool has_messages_left() const;
@@ -148,7 +148,7 @@ class Activation {
   std::deque<DueMessage> fetched_;  // reminders, then new messages, then retries
   // A fetch returns a message again until the save that settles it has been committed.
   std::unordered_set<std::int64_t> unsettled_;
-  // A handover can arrive even later than that, so it must exceed all sent messages so far.
+  // A prefetch can arrive even later than that, so it must exceed all sent messages so far.
   std::int64_t highest_sent_ = 0;
 };
 

@@ -35,7 +35,7 @@ Verdict verdict_of(Loaded& row) {
 
 Verdict verdict_of(Saved& saved) {
   if (!saved) return tl::unexpected(saved.error());
-  return Response{.handovers = std::move(*saved)};
+  return Response{.prefetches = std::move(*saved)};
 }
 
 Verdict verdict_of(Verified& verified) {

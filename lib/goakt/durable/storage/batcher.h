@@ -36,7 +36,7 @@ using Request = std::variant<Load, Save, Verify, Lookups, Probe>;
 struct Response {
   Loaded row = {};
   std::vector<DueMessage> messages = {};
-  std::vector<Handover> handovers = {};
+  std::vector<Prefetch> prefetches = {};
   std::vector<Found> replies = {};  // for the first keys
 };
 

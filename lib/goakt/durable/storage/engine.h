@@ -179,14 +179,14 @@ struct Save {
 
 // A fetch that a sender has made for its receiver, behind its own save. It travels with the
 // wake-up.
-struct Handover {
+struct Prefetch {
   std::string receiver;  // KIND/NAME
   Uuid token;            // of the receiver's row at that moment; none if it had no row
   LoneMessage message;   // of the receiver at that moment
 };
 
-// The result of a Save. Any handover may be missing; see receivers_of_handovers() in handover.h.
-using Saved = tl::expected<std::vector<Handover>, Refusal>;
+// The result of a Save. Any prefetch may be missing; see receivers_of_prefetches() in prefetch.h.
+using Saved = tl::expected<std::vector<Prefetch>, Refusal>;
 
 // A fetch ends after the message with which the bodies reach this size.
 inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
@@ -285,7 +285,7 @@ struct DueActor {
   std::string id;  // KIND/NAME
   // A poll or a sender has taken its wake-up before, and it has had due messages ever since.
   bool is_repeated = false;
-  std::string handover = {};  // encoded; a poll has none
+  std::string prefetch = {};  // encoded; a poll has none
 };
 
 // The messages and reminders that do not get through, and the losses that await an operator.

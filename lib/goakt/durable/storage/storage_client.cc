@@ -106,7 +106,7 @@ void Client::finish(Batch batch, TimePoint began) {
   EventWatchers::Ids recorders;
   for (auto& [call, result] : finished) {
     if (const auto* save = std::get_if<Save>(&call->request); save != nullptr && result) {
-      poller_.on_commit(*save, result->handovers);
+      poller_.on_commit(*save, result->prefetches);
       if (std::ranges::count(save->effects, Effect::Op::event, &Effect::op) != 0)
         recorders.push_back(save->id);
     }

@@ -9,13 +9,13 @@
 #include "goakt/base/metrics/histogram.h"
 #include "goakt/base/mutex.h"
 #include "goakt/durable/storage/batcher.h"
-#include "goakt/durable/storage/due_message_poller.h"
 #include "goakt/durable/storage/event_watchers.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/index_requests.h"
 #include "goakt/durable/storage/pacing.h"
 #include "goakt/durable/storage/pool.h"
 #include "goakt/durable/storage/projections.h"
+#include "goakt/durable/storage/wake_ups/due_message_poller.h"
 #include "goakt/durable/storage/write_check.h"
 
 #include <atomic>

@@ -11,9 +11,9 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/failed_attempt.h"
-#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/stable_id.h"
+#include "goakt/durable/storage/wake_ups/prefetch.h"
 #include "goakt/durable/transactions/durability.h"
 #include "goakt/durable/transactions/durable_grains.h"
 
@@ -83,14 +83,14 @@ void begin_new_trace(const ActorSystem& system, std::string_view kind,
 
 // -- Wake-ups
 
-void Durability::wake(std::uint64_t origin, std::string_view handover) {
+void Durability::wake(std::uint64_t origin, std::string_view prefetch) {
   std::erase_if(wake_ups_, [](std::uint64_t earlier) { return !is_waiting(earlier); });
   if (origin_kind(origin) == OriginKind::slot) wake_ups_.push_back(origin);
-  std::optional<storage::Handover> handed = storage::decode_handover(handover);
+  std::optional<storage::Prefetch> prefetched = storage::decode_prefetch(prefetch);
   const bool has_owed = std::exchange(owes_messages_, true);
   if (!activation_) {
-    announced_ = handed && !has_owed ? handed->message.number : 0;
-  } else if (handed && activation_->accept(*std::move(handed))) {
+    announced_ = prefetched && !has_owed ? prefetched->message.number : 0;
+  } else if (prefetched && activation_->accept(*std::move(prefetched))) {
     owes_messages_ = has_owed || activation_->has_messages_left();
     acknowledge_wake_ups();
   } else {

@@ -60,7 +60,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
 
   bool has_state() const override { return !encoded_.empty(); }
 
-  void wake(std::uint64_t origin, std::string_view handover) override;
+  void wake(std::uint64_t origin, std::string_view prefetch) override;
 
   // Returns true if it has been woken or has fetched messages, and not all of them are settled.
   // For a projection, the events that it has found at its start count as such messages.
@@ -244,7 +244,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch
   // The actor has been woken or has fetched messages, and may not have settled all of them.
   bool owes_messages_ = false;
-  // During a load, the number of a handed message if nothing else is owed. Otherwise 0.
+  // During a load, the number of a prefetched message if nothing else is owed. Otherwise 0.
   std::int64_t announced_ = 0;
   storage::Activation::Step fetch_after_ =
       0;  // the last step for which fetch_after_commit() was called

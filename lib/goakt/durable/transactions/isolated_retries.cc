@@ -61,7 +61,7 @@ void IsolatedRetries::wake(const storage::DueActor& wake_up, Callback<void> done
   const GrainId id(wake_up.id);
   const bool is_repeated = wake_up.is_repeated || is_projection(system_, id);
   if (!is_repeated || !quarantine_of(system_).is_kept())
-    return send(id, std::move(done), wake_up.handover);
+    return send(id, std::move(done), wake_up.prefetch);
   if (const TimePoint now = system_.clock.now();
       now - known_since_ > kCrashWindow || exempt_.size() >= kMaxIsolatedRetries) {
     exempt_.clear();
@@ -84,11 +84,11 @@ void IsolatedRetries::wake(const storage::DueActor& wake_up, Callback<void> done
     decide(false);
 }
 
-void IsolatedRetries::send(const GrainId& id, Callback<void> done, std::string handover) {
+void IsolatedRetries::send(const GrainId& id, Callback<void> done, std::string prefetch) {
   if (!system_.running()) return done(fail(ErrorCode::system_shutting_down));
   const Ref receiver = id.kind() == kOutboxKind ? Ref(id.name()) : Ref(id);
   RemoteAccess(*system_.facade)
-      .ask_async(receiver, Message::make<WakeUp>(std::move(handover)), {}, storage::kWakeInterval,
+      .ask_async(receiver, Message::make<WakeUp>(std::move(prefetch)), {}, storage::kWakeInterval,
                  [done = std::move(done)](Result<Message> reply) {
                    done(std::move(reply).map([](const Message&) {}));
                  });

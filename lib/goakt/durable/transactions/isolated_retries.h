@@ -51,7 +51,7 @@ class IsolatedRetries {
     std::unordered_map<GrainId, TimePoint> handling = {};  // since when
   };
 
-  void send(const GrainId& id, Callback<void> done, std::string handover = {});
+  void send(const GrainId& id, Callback<void> done, std::string prefetch = {});
   Status enqueue(const GrainId& id);
   void set_suspects_apart();
   void begin_next();

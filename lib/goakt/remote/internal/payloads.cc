@@ -41,7 +41,7 @@ Result<Message> runtime_message(wire::Sentinel sentinel) {
 Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const Message& message) {
   if (message.is<Ack>()) return wire::OutgoingPayload::raw_view(kAckPayload);
   if (const auto* wake_up = message.as<goakt::internal::WakeUp>())
-    return wire::OutgoingPayload::named_view(kWakeUpName, wake_up->handover);
+    return wire::OutgoingPayload::named_view(kWakeUpName, wake_up->prefetch);
   if (message.is<ActivateGrain>()) return wire::OutgoingPayload::raw_view(kActivatePayload);
   if (message.is<goakt::internal::WatchGrain>())
     return wire::OutgoingPayload::raw_view(kWatchPayload);

@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/durable/storage/engine.h"
-#include "goakt/durable/storage/wake_up_rules.h"
+#include "goakt/durable/storage/wake_ups/wake_up_rules.h"
 
 #include <cstdint>
 #include <map>

@@ -4,7 +4,6 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
-#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/sqlite/internal/database.h"
@@ -15,6 +14,7 @@
 #include "goakt/durable/storage/sqlite/internal/messages.h"
 #include "goakt/durable/storage/sqlite/internal/migrations.h"
 #include "goakt/durable/storage/sqlite/internal/writer_queue.h"
+#include "goakt/durable/storage/wake_ups/prefetch.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -183,8 +183,8 @@ std::vector<Saved> save_all(Database& db, std::span<const Save* const> saves) {
   Messages messages(db);
   for (const Save* request : saves) saved.push_back(save_one(db, messages, *request));
   messages.update_wake_ups();
-  for (const auto& [receiver, sender] : receivers_of_handovers(saves))
-    if (saved[sender]) messages.add_handover(std::string(receiver), *saved[sender]);
+  for (const auto& [receiver, sender] : receivers_of_prefetches(saves))
+    if (saved[sender]) messages.add_prefetch(std::string(receiver), *saved[sender]);
   return saved;
 }
 

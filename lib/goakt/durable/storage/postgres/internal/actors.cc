@@ -1,6 +1,6 @@
-#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
+#include "goakt/durable/storage/wake_ups/prefetch.h"
 
 #include <algorithm>
 #include <map>
@@ -138,7 +138,7 @@ class ServerConnection::Exchange {
     if (requests.writes()) add(writing(saves_each), &Exchange::take_written);
     if (!requests.loads.empty()) add(reading(), &Exchange::take_loaded);
     if (!requests.lookups.empty()) add(lookup(), &Exchange::take_found);
-    if (!senders_.empty()) add(handovers(), &Exchange::take_handovers);
+    if (!senders_.empty()) add(prefetches(), &Exchange::take_prefetches);
     // Last, so that no failure rolls back the record of a loss that it has reported.
     if (fetches) add(verification(), &Exchange::take_verified);
   }
@@ -278,14 +278,14 @@ class ServerConnection::Exchange {
     return {};
   }
 
-  Statement handovers() const {
+  Statement prefetches() const {
     Array receivers(Type::text);
     for (const auto& [receiver, sender] : senders_) receivers.add(text(receiver));
-    return statement(Access::read, "SELECT * FROM {schema}.handovers($1, $2)",
+    return statement(Access::read, "SELECT * FROM {schema}.prefetches($1, $2)",
                      std::move(receivers).finish());
   }
 
-  Status take_handovers(const Table& rows) {
+  Status take_prefetches(const Table& rows) {
     constexpr int kReceiver = 0, kToken = 1, kNumber = 2, kBody = 3;
     for (int i = 0; i < rows.rows(); ++i) {
       std::string receiver = rows.text(i, kReceiver);
@@ -300,7 +300,7 @@ class ServerConnection::Exchange {
 
   ServerConnection& connection_;
   const Requests& requests_;
-  const std::map<std::string_view, std::size_t> senders_ = receivers_of_handovers(requests_.saves);
+  const std::map<std::string_view, std::size_t> senders_ = receivers_of_prefetches(requests_.saves);
   std::vector<Statement> statements_;
   std::vector<Reader> readers_;  // one for each statement
   Responses responses_;

@@ -2,8 +2,8 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
-#include "goakt/durable/storage/handover.h"
 #include "goakt/durable/storage/projection_position.h"
+#include "goakt/durable/storage/wake_ups/prefetch.h"
 
 #include <algorithm>
 #include <chrono>
@@ -148,12 +148,12 @@ std::optional<LoneMessage> Messages::lone_message_of(const std::string& id) {
   return lone_message_in(fetch({.id = id, .token = {}, .limit = 2}));
 }
 
-void Messages::add_handover(const std::string& id, std::vector<Handover>& handovers) {
+void Messages::add_prefetch(const std::string& id, std::vector<Prefetch>& prefetches) {
   std::optional<LoneMessage> message = lone_message_of(id);
   if (!message) return;
   auto row = db_.query("actors.token", id);
   const Uuid token = row.next() ? Uuid::parse(row.bytes(0)).value_or(Uuid()) : Uuid();
-  handovers.push_back({id, token, *std::move(message)});
+  prefetches.push_back({id, token, *std::move(message)});
 }
 
 std::vector<StoredReminder> Messages::reminders_of(std::string_view id) {

@@ -3,7 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/sqlite/internal/database.h"
-#include "goakt/durable/storage/wake_up_rules.h"
+#include "goakt/durable/storage/wake_ups/wake_up_rules.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -37,7 +37,7 @@ class Messages final : public DueWakeUps {
   std::vector<DueMessage> fetch(const Verify& verify);
   std::optional<LoneMessage> lone_message_of(const std::string& id);
   // Adds nothing unless the actor has a lone message.
-  void add_handover(const std::string& id, std::vector<Handover>& handovers);
+  void add_prefetch(const std::string& id, std::vector<Prefetch>& prefetches);
   std::vector<StoredReminder> reminders_of(std::string_view id);
   std::vector<WaitingMessage> waiting_for(std::string_view id);
   // See MessageQuery::only_positions.

@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/wake_up_rules.h"
+#include "goakt/durable/storage/wake_ups/wake_up_rules.h"
 
 #include "goakt/base/text.h"
 

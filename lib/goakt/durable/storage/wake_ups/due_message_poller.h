@@ -7,7 +7,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/durable/storage/engine.h"
-#include "goakt/durable/storage/wake_window.h"
+#include "goakt/durable/storage/wake_ups/wake_window.h"
 
 #include <atomic>
 #include <chrono>
@@ -85,7 +85,7 @@ class GOAKT_INTERNAL_API DueMessagePoller {
   // the node ends because of one of them, the next poll then knows that it makes a second attempt.
   void take_receivers(Save& save) const;
   // Wakes the receivers that the save has taken.
-  void on_commit(const Save& save, const std::vector<Handover>& handovers);
+  void on_commit(const Save& save, const std::vector<Prefetch>& prefetches);
   // Finds out which of the kinds that no poll serves no member has.
   void on_backlog(std::vector<Backlog::Kind> kinds);
 

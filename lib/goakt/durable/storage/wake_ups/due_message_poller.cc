@@ -1,8 +1,8 @@
-#include "goakt/durable/storage/due_message_poller.h"
+#include "goakt/durable/storage/wake_ups/due_message_poller.h"
 
 #include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
-#include "goakt/durable/storage/handover.h"
+#include "goakt/durable/storage/wake_ups/prefetch.h"
 
 #include <algorithm>
 #include <array>
@@ -53,9 +53,9 @@ std::string kind_of_receiver(const std::string& id) {
   return std::string(GrainId(id).kind());
 }
 
-std::string handover_for(const std::string& id, const std::vector<Handover>& handovers) {
-  const auto found = std::ranges::find(handovers, id, &Handover::receiver);
-  return found == handovers.end() ? std::string() : encode(*found);
+std::string prefetch_for(const std::string& id, const std::vector<Prefetch>& prefetches) {
+  const auto found = std::ranges::find(prefetches, id, &Prefetch::receiver);
+  return found == prefetches.end() ? std::string() : encode(*found);
 }
 
 }  // namespace
@@ -97,7 +97,7 @@ void DueMessagePoller::take_receivers(Save& save) const {
   }
 }
 
-void DueMessagePoller::on_commit(const Save& save, const std::vector<Handover>& handovers) {
+void DueMessagePoller::on_commit(const Save& save, const std::vector<Prefetch>& prefetches) {
   std::vector<DueActor> receivers;
   bool has_others = false;
   for (const Effect& effect : save.effects) {
@@ -105,13 +105,13 @@ void DueMessagePoller::on_commit(const Save& save, const std::vector<Handover>& 
     if (effect.number == 0)
       has_others = has_others || !is_missing(effect.key);
     else if (std::ranges::count(receivers, effect.key, &DueActor::id) == 0)
-      receivers.push_back({.id = effect.key, .handover = handover_for(effect.key, handovers)});
+      receivers.push_back({.id = effect.key, .prefetch = prefetch_for(effect.key, prefetches)});
   }
   if (receivers.empty() && !has_others) return;
   post([this, has_others, receivers = std::move(receivers)] {
     if (has_others) has_more_ = has_progress_ = true;
     for (const DueActor& receiver : receivers) {
-      // A wake-up that waits also stands for later ones, so it loses its handover.
+      // A wake-up that waits also stands for later ones, so it loses its prefetch.
       if (queue_.empty() && direct_.room(host_.clock.now()) > 0)
         begin(receiver, direct_, 0);
       else

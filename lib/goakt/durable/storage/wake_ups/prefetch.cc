@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/handover.h"
+#include "goakt/durable/storage/wake_ups/prefetch.h"
 
 #include "goakt/base/formats/msgpack.h"
 
@@ -8,7 +8,8 @@
 
 namespace goakt::storage {
 
-std::map<std::string_view, std::size_t> receivers_of_handovers(std::span<const Save* const> saves) {
+std::map<std::string_view, std::size_t> receivers_of_prefetches(
+    std::span<const Save* const> saves) {
   constexpr std::size_t kMaxReceivers = kMaxResponseBytes / LoneMessage::kMaxSize;
   const std::size_t several = saves.size();
   std::map<std::string_view, std::size_t> senders;
@@ -33,17 +34,17 @@ std::optional<LoneMessage> lone_message_in(std::vector<DueMessage> fetched) {
   return LoneMessage{due.number, std::move(due.body)};
 }
 
-std::string encode(const Handover& handover) {
+std::string encode(const Prefetch& prefetch) {
   std::string bytes;
   msgpack::Writer writer(bytes);
-  writer.number(handover.token.high());
-  writer.number(handover.token.low());
-  writer.number(static_cast<std::uint64_t>(handover.message.number));
-  writer.raw(handover.message.body);
+  writer.number(prefetch.token.high());
+  writer.number(prefetch.token.low());
+  writer.number(static_cast<std::uint64_t>(prefetch.message.number));
+  writer.raw(prefetch.message.body);
   return bytes;
 }
 
-std::optional<Handover> decode_handover(std::string_view bytes) {
+std::optional<Prefetch> decode_prefetch(std::string_view bytes) {
   msgpack::Reader reader(bytes);
   std::array<std::uint64_t, 3> numbers{};
   for (std::uint64_t& number : numbers) {
@@ -54,7 +55,7 @@ std::optional<Handover> decode_handover(std::string_view bytes) {
   const auto [high, low, number] = numbers;
   const auto body = reader.next();
   if (!body || body->type != msgpack::Type::bytes || number == 0 || number > INT64_MAX) return {};
-  return Handover{
+  return Prefetch{
       {}, Uuid(high, low), {static_cast<std::int64_t>(number), std::string(body->bytes)}};
 }
 

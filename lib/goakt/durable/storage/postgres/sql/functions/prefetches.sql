@@ -1,4 +1,4 @@
--- Spares the receiver of a single message its fetch; see LoneMessage and Handover in engine.h.
+-- Spares the receiver of a single message its fetch; see LoneMessage and Prefetch in engine.h.
 
 -- Returns NULLs unless the actor has a lone message.
 CREATE FUNCTION lone_message(actor text, fronts queue_fronts, OUT number bigint, OUT body bytea) STABLE AS $$
@@ -23,7 +23,7 @@ END $$ LANGUAGE plpgsql;
 -- A node sends this behind the commit of a save, in the same round trip. Within that transaction, the
 -- senders' rows would stay locked until the node has read the bodies. Because the function is STABLE, a
 -- token and its message are from the same snapshot.
-CREATE FUNCTION handovers(caller text[], receivers text[])
+CREATE FUNCTION prefetches(caller text[], receivers text[])
 RETURNS TABLE (receiver text, token uuid, number bigint, body bytea)
 STABLE SET enable_sort = off AS $$
 DECLARE
