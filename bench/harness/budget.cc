@@ -16,10 +16,13 @@ constexpr Budget kBudgetTable[] = {
     {"counts-local.ask.allocations", 0.1},
     {"counts-local.grain-ask.allocations", 0.1},
     {"counts-local.ping-pong.allocations", 0.1},
-    {"counts-remote.ask.allocations", 9},
+    {"counts-remote.ask.allocations", 8.5},
     {"counts-remote.ask.round-trips", 1.1},
-    {"counts-remote.ask-actor.allocations", 9},
+    {"counts-remote.ask-actor.allocations", 8.5},
     {"counts-remote.ask-actor.round-trips", 1.1},
+    // Unlike the number of polls, this part of the socket calls does not depend on other load.
+    {"counts-remote.ask.registrations", 0.1},
+    {"counts-remote.ask-actor.registrations", 0.1},
     {"counts-remote.ask-256.allocations", 8},
     // A claim needs a round trip less in a run in which the node owns the key of its own session.
     // These limits are for the other runs.

@@ -283,6 +283,43 @@ TEST_CASE("an end of the stream between messages is clean, within a message it i
   CHECK(closed.message.find("after 2 bytes") != closed.message.npos);
 }
 
+TEST_CASE("an end that arrives together with the last bytes is noticed, also after a pause") {
+  for (const bool pauses : {false, true}) {
+    CAPTURE(pauses);
+    Server server;
+    RawSocket peer(server.endpoint());
+    peer.write("first ");
+    CHECK(peer.read(6) == "first ");
+    const auto end = server.wait_for_connection();
+    // The reactor's only thread runs this, so it gets one event for the bytes and the end.
+    end->run([&](Connection& connection) {
+      if (pauses) connection.pause();
+      peer.write("last");
+      peer.end_writing();
+    });
+    end->resume();
+    CHECK(end->wait_for_close().is_clean);
+    CHECK(end->received() == "first last");
+  }
+}
+
+TEST_CASE("bytes that arrive while a connection does not wait for any are read after resume") {
+  Server server([](TestConnection& end, std::string_view bytes) {
+    end.connection().pause();
+    return bytes.size();
+  });
+  RawSocket peer(server.endpoint());
+  peer.write("a");
+  const auto end = server.wait_for_connection();
+  CHECK(end->wait_for_bytes(1) == "a");
+  peer.write("b");
+  // When the reactor has reported a later connection, it has also reported those bytes.
+  const RawSocket later(server.endpoint());
+  server.wait_for_connection(1);
+  end->resume();
+  CHECK(end->wait_for_bytes(2) == "ab");
+}
+
 TEST_CASE("a peer that has ended its side of the stream still receives responses") {
   Server server(echo_lines);
   RawSocket peer(server.endpoint());

@@ -40,6 +40,21 @@ TEST_CASE("datagrams arrive with the address of their sender") {
   });
 }
 
+TEST_CASE("a burst of more datagrams than one turn reads is received completely") {
+  constexpr int kBurst = 100;
+  LoopThread loop;
+  int count = 0;
+  std::promise<void> arrived;
+  auto socket = must(DatagramSocket::open(loop, {}, [&](const Endpoint&, std::string_view) {
+    if (++count == kBurst) arrived.set_value();
+  }));
+  on_loop(loop, [&] {
+    for (int i = 0; i < kBurst; ++i) CHECK(socket.send(socket.local(), "x"));
+  });
+  CHECK(arrived.get_future().wait_for(kTimeout) == std::future_status::ready);
+  loop.stop();
+}
+
 TEST_CASE("an error of one datagram does not affect others") {
   LoopThread loop;
   std::atomic<int> count = 0;

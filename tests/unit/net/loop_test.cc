@@ -107,6 +107,20 @@ TEST_CASE("timers call once, in the order of their deadlines, and not after canc
   });
 }
 
+TEST_CASE("a timer calls if it replaces an earlier deadline, or if its deadline has passed") {
+  for (const auto delay : {5ms, 0ms, -5ms}) {
+    LoopThread loop;
+    Timer timer(loop);
+    std::promise<void> called;
+    on_loop(loop, [&] {
+      timer.start(1ms, [] {});
+      timer.start(delay, [&] { called.set_value(); });
+    });
+    CHECK(called.get_future().wait_for(kTimeout) == std::future_status::ready);
+    loop.stop();
+  }
+}
+
 TEST_CASE("stop does not wait for timers") {
   LoopThread loop;
   Timer timer(loop);

@@ -94,6 +94,20 @@ TEST_CASE("bytes are sent and received over TLS with every compression") {
   }
 }
 
+TEST_CASE("all TLS records that one read has taken from the socket are delivered") {
+  Server server(echo, as_server(server_tls()));
+  LoopThread loop;
+  const auto end = must(dial(loop, server.endpoint(), as_client({})));
+  const auto accepted = server.wait_for_connection();
+  accepted->run([](Connection& connection) { connection.pause(); });
+  for (const char* record : {"a", "b", "c"}) {
+    REQUIRE(end->send(record));
+    on_loop(loop, [] {});  // The turn that writes the record has ended.
+  }
+  accepted->resume();
+  CHECK(end->wait_for_bytes(3) == "abc");
+}
+
 TEST_CASE("a client verifies the name or IP address of the server if one is set") {
   Server server(echo, as_server(server_tls()));
   LoopThread loop;

@@ -50,7 +50,10 @@ class PlainStream final : public SocketStream {
     message.msg_iov = const_cast<iovec*>(pieces.data());
     message.msg_iovlen = pieces.size();
     for (;;) {
-      const ssize_t sent = ::sendmsg(descriptor_, &message, MSG_NOSIGNAL);
+      // With send(), the kernel has no list of pieces to copy and check.
+      const ssize_t sent = pieces.size() == 1 ? ::send(descriptor_, pieces[0].iov_base,
+                                                       pieces[0].iov_len, MSG_NOSIGNAL)
+                                              : ::sendmsg(descriptor_, &message, MSG_NOSIGNAL);
       if (sent >= 0) return {.bytes = static_cast<std::size_t>(sent)};
       if (errno != EINTR) return from_errno(errno, IoState::want_write);
     }
