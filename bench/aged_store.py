@@ -38,8 +38,10 @@ LONG_DEADLINE = 1800
 SETTINGS = ("shared_preload_libraries=pg_stat_statements", "autovacuum=off", "full_page_writes=off", "shared_buffers=512MB",
             "work_mem=64MB")
 
+# The functions that a node calls by itself.
+BACKGROUND = r"\.(poll|backlog|inspect_sessions|table_sizes|oldest_snapshot|list_stale)\("
 # Conditions on the text of a statement. Only nodes quote the name of the schema.
-FOREGROUND = r"""query ~ '"goakt"\.' AND query !~ '\.(poll|backlog|inspect_sessions|table_sizes|oldest_snapshot|list_stale)\('"""
+FOREGROUND = rf"""query ~ '"goakt"\.' AND query !~ '{BACKGROUND}'"""
 CALLS = r"query ~ '\.(fence|read|read_actors|look_up|verify|save|query_index|list_events)\('"
 POLLS = r"query ~ '\.poll\('"
 BY_HAND = "query ~ '^SELECT add_by_hand'"

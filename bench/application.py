@@ -10,28 +10,32 @@ with 1 if a call fails or a grain ends with a wrong value.
 import argparse
 import contextlib
 import json
-import os
 import pathlib
 import re
 import subprocess
 import sys
-import tempfile
+import time
 import zipfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests"))
 
 import series
+import usage
 from support import build
 from support.api import Api
 from support.cluster import Cluster, three_nodes
 from support.ports import free_ports, listens
 from support.postgres import PASSWORD, USER, Postgres
 from support.server import Server
+from support.waiting import becomes
 
 NODES = 3
 # The name of each figure, its unit, its label, and the divisor and the digits with which it is printed.
 FIGURES = (("p50", "ns", "median, ms", 1e6, 2), ("p99", "ns", "99th percentile, ms", 1e6, 2), ("cpu", "ns", "CPU time of a call, µs", 1e3, 0),
-           ("memory", "B", "memory of all nodes, MB", 1e6, 0), ("max", "op/s", "64 callers, calls/s", 1, 0))
+           ("memory", "B", "memory of all nodes, MB", 1e6, 0), ("max", "op/s", "64 callers, calls/s", 1, 0),
+           ("transactions", "per call", "their transactions per call", 1, 2))
+# A connection that has become idle reports its statistics to PostgreSQL within this time.
+STATISTICS_SECONDS = 11
 
 
 class PekkoNodes(Server):
@@ -57,8 +61,9 @@ def start_pekko(stack, folder, database, ports, peers):
     return [stack.enter_context(PekkoNodes(folder, peers, url, ports))]
 
 
-# How each program starts, the table of its grains, and the column with their ids.
-PROGRAMS = {series.OURS: (start_ours, "goakt.actors", "id"), "pekko": (start_pekko, "durable_state", "persistence_id")}
+# How each program starts, the table of its grains, and the column with their ids. Pekko is first, because our grains would be deactivated
+# during its long warm-up.
+PROGRAMS = {"pekko": (start_pekko, "durable_state", "persistence_id"), series.OURS: (start_ours, "goakt.actors", "id")}
 
 
 def store_grains(database, table, key, port, count):
@@ -70,54 +75,63 @@ def store_grains(database, table, key, port, count):
                  "VACUUM ANALYZE", "CHECKPOINT")
 
 
-def cpu_nanoseconds(pid):
-    """Returns the CPU time of a process and of its descendants."""
-    ticks = sum(map(int, pathlib.Path(f"/proc/{pid}/stat").read_bytes().rsplit(b") ", 1)[1].split()[11:15]))
-    total = ticks * 1e9 / os.sysconf("SC_CLK_TCK")
-    for child in pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text("utf-8").split():
-        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-            total += cpu_nanoseconds(child)
-    return total
+class Service:
+    """The warm cluster of one program, with its own database and clients."""
+
+    def __init__(self, program, stack, options):
+        start, table, key = PROGRAMS[program]
+        folder, ports = series.folder_on_disk(stack), free_ports(NODES)
+        self.program, self.options = program, options
+        self.values = {name: [] for name, *_ in FIGURES}
+        self.database = stack.enter_context(Postgres(folder, "shared_buffers=128MB"))
+        self.nodes = start(stack, folder, self.database, ports, options.peers)
+        self.servers = self.database, *self.nodes
+        store_grains(self.database, table, key, ports[0], options.grains)
+        self.clients = stack.enter_context(subprocess.Popen([options.peers / "go/load", *map(str, (options.grains, *ports))],
+                                                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        self.order(f"flood {options.warm_up}")
+
+    def order(self, command):
+        print(command, file=self.clients.stdin, flush=True)
+        return json.loads(self.clients.stdout.readline() or sys.exit(f"the clients of {self.program} have failed during '{command}'"))
+
+    def flood(self):
+        return self.order(f"flood {self.options.warm_up // 10}")
+
+    def measure_flood(self):
+        result = self.flood()
+        self.values["max"].append(result["calls"] / result["seconds"])
+
+    def measure_pace(self):
+        before = usage.cpu_nanoseconds(*self.servers)
+        result = self.order(f"pace {self.options.rate} {self.options.seconds}")
+        self.values["cpu"].append((usage.cpu_nanoseconds(*self.servers) - before) / result["calls"])
+        self.values["p50"].append(result["p50"])
+        self.values["p99"].append(result["p99"])
+        self.values["memory"].append(usage.resident_bytes(*self.nodes))
+
+    def transactions(self):
+        return int(self.database.sql("SELECT xact_commit + xact_rollback FROM pg_stat_database WHERE datname = current_database()"))
+
+    def measure_transactions(self):
+        """Ends the nodes, because only then do all of their connections report their statistics at once."""
+        before, calls = self.transactions(), self.flood()["calls"]
+        for node in self.nodes:
+            node.process.kill()
+        becomes(lambda: self.database.sql("SELECT count(client_addr) FROM pg_stat_activity"), "0")
+        self.values["transactions"].append((self.transactions() - before) / calls)
 
 
-def resident_bytes(pid):
-    return int(pathlib.Path(f"/proc/{pid}/statm").read_text("utf-8").split()[1]) * os.sysconf("SC_PAGESIZE")
-
-
-def order(clients, command):
-    print(command, file=clients.stdin, flush=True)
-    return json.loads(clients.stdout.readline() or sys.exit(f"the clients have failed during '{command}'"))
-
-
-def measure(program, options):
-    """Returns the values of each figure."""
-    start, table, key = PROGRAMS[program]
-    values = {name: [] for name, *_ in FIGURES}
-    # Not in /tmp, which may be in memory: commits must reach a disk.
-    with tempfile.TemporaryDirectory(prefix="goakt-", dir="/var/tmp") as name, contextlib.ExitStack() as stack:
-        folder, ports = pathlib.Path(name), free_ports(NODES)
-        database = stack.enter_context(Postgres(folder, "shared_buffers=128MB"))
-        nodes = start(stack, folder, database, ports, options.peers)
-        store_grains(database, table, key, ports[0], options.grains)
-        clients = stack.enter_context(subprocess.Popen([options.peers / "go/load", *map(str, (options.grains, *ports))],
-                                                       stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
-
-        def used():
-            return sum(cpu_nanoseconds(server.process.pid) for server in (database, *nodes))
-
-        order(clients, f"flood {options.warm_up}")
-        for _ in series.repetitions(options):
-            flood = order(clients, f"flood {options.warm_up // 20}")
-            values["max"].append(flood["calls"] / flood["seconds"])
-        for _ in series.repetitions(options):
-            before = used()
-            result = order(clients, f"pace {options.rate} {options.seconds}")
-            values["cpu"].append((used() - before) / result["calls"])
-            values["p50"].append(result["p50"])
-            values["p99"].append(result["p99"])
-            values["memory"].append(sum(resident_bytes(node.process.pid) for node in nodes))
-        order(clients, "verify")
-    return values
+def measure(services, options):
+    for step in Service.measure_flood, Service.measure_pace:
+        for service in series.turns(options, services):
+            usage.wait_until_calm(*(server for each in services for server in each.servers))
+            step(service)
+    for service in services:
+        service.order("verify")
+    time.sleep(STATISTICS_SECONDS)
+    for service in reversed(services):
+        service.measure_transactions()
 
 
 def parse_options():
@@ -143,12 +157,14 @@ def version(program, peers):
 def main():
     options = parse_options()
     build.folder = options.build
-    for program in options.program or PROGRAMS:
-        print(f"{program}: {options.grains:,} durable grains, {options.rate:,} calls per second", flush=True)
-        values = measure(program, options)
+    with contextlib.ExitStack() as stack:
+        services = [Service(program, stack, options) for program in PROGRAMS if program in (options.program or PROGRAMS)]
+        measure(services, options)
+    for service in services:
+        print(f"{service.program}: {options.grains:,} durable grains, {options.rate:,} calls per second")
         for name, unit, label, divisor, digits in FIGURES:
-            figure = series.Series(program, f"application.{name}", unit, values[name], version(program, options.peers))
-            print(f"  {label:<26}{figure.text(divisor, digits)}", flush=True)
+            figure = series.Series(service.program, f"application.{name}", unit, service.values[name], version(service.program, options.peers))
+            print(f"  {label:<30}{figure.text(divisor, digits)}")
             series.save(options, [figure])
 
 

@@ -13,7 +13,6 @@ import re
 import shutil
 import subprocess
 import sys
-import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests"))
 
@@ -89,31 +88,27 @@ def main():
     parser.add_argument("--seconds", metavar="N", type=int, default=1, help="the length of each measurement (default: 1)")
     options = series.parse_options(parser)
     build.folder = options.build
-    # Not in /tmp, which may be in memory: commits must reach a disk.
-    with tempfile.TemporaryDirectory(prefix="goakt-", dir="/var/tmp") as name, contextlib.ExitStack() as stack:
-        folder = pathlib.Path(name)
+    with contextlib.ExitStack() as stack:
+        folder = series.folder_on_disk(stack)
         nginx, owner, other = start_servers(folder, stack)
-        # The figure, the arguments of rate(), the figure with which it is compared, and the share of that which it should reach.
-        rows = [("http-nginx", (nginx, "tally", "JSON"), None, None),
-                ("http-grain", (owner, "tally", "protobuf"), "http-nginx", 1 / 3),
-                ("http-grain.json", (owner, "tally", "JSON"), "http-nginx", 1 / 5),
-                ("http-other-node", (other, "tally", "protobuf"), "http-grain", 0.65),
-                ("http-other-node.json", (other, "tally", "JSON"), "http-grain.json", 0.65),
-                ("http-durable", (owner, "ledger", "JSON"), "http-nginx", None),
-                ("http-durable.keys", (owner, "ledger", "JSON", True), "http-durable", None)]
-        figures = {name: series.Series("anchor" if base is None else series.OURS, name, "op/s") for name, _, base, _ in rows}
+        # The figure, the arguments of rate(), and the figure with which it is compared.
+        rows = [("http-nginx", (nginx, "tally", "JSON"), None),
+                ("http-grain", (owner, "tally", "protobuf"), "http-nginx"),
+                ("http-grain.json", (owner, "tally", "JSON"), "http-nginx"),
+                ("http-other-node", (other, "tally", "protobuf"), "http-grain"),
+                ("http-other-node.json", (other, "tally", "JSON"), "http-grain.json"),
+                ("http-durable", (owner, "ledger", "JSON"), "http-nginx"),
+                ("http-durable.keys", (owner, "ledger", "JSON", True), "http-durable")]
+        figures = {name: series.Series("anchor" if base is None else series.OURS, name, "op/s") for name, _, base in rows}
         for _ in series.repetitions(options):
-            for name, arguments, _, _ in rows:
+            for name, arguments, _ in rows:
                 activate(owner, arguments[1])
                 figures[name].values.append(rate(folder, options.seconds, *arguments))
-    for name, _, base, goal in rows:
+    for name, _, base in rows:
         line = f"{name:<22}{figures[name].text():>28} /s"
         if base:
             share = figures[name].median / figures[base].median
             line += f"  {share:>4.0%} of {base}"
-            if goal:
-                line += f"; goal {goal:.0%}: {'met' if share >= goal else 'missed'}"
-                figures[name].goals.append({"type": "anchor", "of": base, "goal": goal, "reached": share, "met": share >= goal})
         print(line)
     series.save(options, figures.values())
 

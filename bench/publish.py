@@ -2,6 +2,7 @@
 """Generates docs/images/benchmarks.svg and the tables of docs/benchmarks.md and bench/goals.md from bench/published.json.
 
     bench/publish.py           writes the three files
+    bench/publish.py RUN       first copies the figures of that JSON file into bench/published.json, where all others remain
     bench/publish.py --check   exits with 1 if one of them is stale
 """
 
@@ -12,12 +13,14 @@ import textwrap
 from html import escape
 from pathlib import Path
 
+from goals import is_rate, judge, ratio
+from series import OURS, write
+
 ROOT = Path(__file__).resolve().parent.parent
 DATA, PAGE, GOALS, CHART = "bench/published.json", "docs/benchmarks.md", "bench/goals.md", "docs/images/benchmarks.svg"
 
-OURS = "goakt-cpp"
 PROGRAMS = {OURS: OURS, "goakt": "GoAkt", "olric": "Olric", "proto.actor": "Proto.Actor", "caf": "CAF", "erlang": "Erlang",
-            "pekko": "Pekko"}
+            "pekko": "Pekko", "restate": "Restate", "workerd": "workerd", "sql": "hand-written SQL"}
 COLUMNS = {"GoAkt or Olric": ("goakt", "olric"), "Proto.Actor": ("proto.actor",), "CAF": ("caf",), "Erlang": ("erlang",),
            "Pekko": ("pekko",)}
 ROW_ORDER = ("tell", "ask", "ping", "spawn", "remote", "cluster", "grain", "map", "relocate", "stream")  # Other workloads follow.
@@ -32,14 +35,18 @@ OPERATIONS = {
     "counts-cluster.spawn-one": "cluster-spawn.one", "counts-cluster.activate-64": "grain-activate",
     "counts-cluster.activate-one": "grain-activate.one",
 }
+# The figures with these prefixes have tables of their own.
+APPLICATIONS = ("counter", "saga", "application", "add.", "calls.")
+STORES = {"": "PostgreSQL", "-4ms": "PostgreSQL, 4 ms away", "-sqlite": "SQLite"}
+CALL_COUNTS = {"round-trips": "Round trips in sequence", "requests": "Requests", "commits": "Commits", "wal": "WAL"}
 NO_FIGURES = "The published run has no such figures."
 PANELS = {
+    "counter": ("Durable counter, 64 callers", "calls/s"),
+    "saga": ("Saga of three steps, 64 callers", "sagas/s"),
+    "application.max": ("100,000 grains, 64 callers", "calls/s"),
     "tell-1-1": ("Local tell", "messages/s"),
-    "ask": ("Local ask", "mean latency"),
-    "spawn-1m.rss": ("Memory", "per idle actor"),
-    "remote-tell": ("Remote tell", "messages/s"),
     "remote-ask-actor": ("Remote ask", "mean latency"),
-    "cluster-lookup.first": ("First lookup in a cluster", "names/s"),
+    "spawn-1m.rss": ("Memory", "per idle actor"),
 }
 # The chart has its own background, so it stays legible if the page and the browser use different colour schemes.
 STYLE = """
@@ -52,9 +59,20 @@ svg{font:12px -apple-system,'Segoe UI',Lato,Helvetica,Arial,sans-serif;fill:#1f2
 """
 
 
-def load():
+def read(path):
+    return json.loads(path.read_text("utf-8"))
+
+
+def adopt(run):
+    """Replaces each figure for all programs at once, so that no ratio compares two runs."""
+    if any(s["quick"] for s in run):
+        sys.exit("a run with --quick cannot be published")
+    names = {s["name"] for s in run}
+    write(ROOT / DATA, run + [s for s in read(ROOT / DATA) if s["name"] not in names])
+
+
+def arrange(data):
     """Returns {figure: {program: series}} for the figures of goakt-cpp, and the series of ANCHORS."""
-    data = json.loads((ROOT / DATA).read_text("utf-8"))
     series = {(s["name"], s["program"]): s for s in data if s["program"] in PROGRAMS}
     if not all("version" in s and "cpu" in s for s in series.values()):
         sys.exit(f'{DATA}: every figure needs the fields "version" and "cpu"')
@@ -62,16 +80,6 @@ def load():
                    key=lambda name: ([not name.startswith(prefix) for prefix in ROW_ORDER], name.split(".")))
     figures = {name: {p: series[name, p] for p in PROGRAMS if (name, p) in series} for name in names}
     return figures, [s for s in data if s["program"] == "anchor" and s["name"] in ANCHORS]
-
-
-def is_rate(series):
-    """Returns true if higher is better. All other figures are times or sizes."""
-    return series["unit"].endswith("/s")
-
-
-def ratio(ours, peer):
-    """Returns how many times better goakt-cpp is."""
-    return ours["median"] / peer["median"] if is_rate(ours) else peer["median"] / ours["median"]
 
 
 def digits(value):
@@ -132,13 +140,57 @@ def table(figures, cell):
 def results(figures):
     medians = table(figures, lambda ours, s: quantity(s) + ("" if s is ours else f" ({comparison(ours, s)})"))
     ranges = table(figures, lambda _, s: spread(s))
-    versions, machine = setup(figures.values())
     return "\n\n".join([
         medians,
         "Each cell is a median. The ratio says how many times better goakt-cpp is, and is bold above 1. A dagger (†) means that the\n"
         "ranges of the two programs overlap. The `map` rows compare with Olric, the distributed map that GoAkt uses.",
-        "<details>\n<summary>Ranges: the lowest and the highest repetition</summary>", ranges, "</details>",
-        f"{machine} The versions are:", "\n".join(f"- {version}" for version in versions)])
+        "<details>\n<summary>Ranges: the lowest and the highest repetition</summary>", ranges, "</details>"])
+
+
+def runs(figures):
+    """Says which revision was measured where, and names the workloads of each if there are several."""
+    revisions = {}
+    for name, row in figures.items():
+        revisions.setdefault(row[OURS]["git"], {})[name] = row
+    versions, machine = setup(figures.values())
+    lines = [f"All figures above belong to one revision. {machine}"]
+    if len(revisions) > 1:
+        lines = [f"**The figures above come from {len(revisions)} runs, of different revisions.** Each ratio compares figures of one run.\n"]
+        for revision, rows in revisions.items():
+            workloads = ", ".join(dict.fromkeys(f"`{name.split('.')[0]}`" for name in rows))
+            lines.append(textwrap.fill(f"- Revision {revision}: {workloads}. {setup(rows.values())[1]}", 140, subsequent_indent="  ",
+                                       break_on_hyphens=False))
+    return "\n".join([*lines, "\nThe versions are:\n", *(f"- {version}" for version in versions)])
+
+
+def with_range(series):
+    return f"{quantity(series)} ({spread(series)})"
+
+
+def rivals(figures, workload):
+    lines = []
+    for suffix, connections in (".one", "1"), ("", "64"):
+        for variant, store in reversed(STORES.items()):
+            name = workload + variant + suffix
+            for program, rate in figures.get(name, {}).items():
+                lines.append([f"{OURS} on {store}" if program == OURS else PROGRAMS[program], connections, with_range(rate),
+                              "" if program == OURS else comparison(figures[name][OURS], rate), with_range(figures[f"{name}.cpu"][program])])
+    return markdown([f"`{workload}`", "Connections", "Calls per second", "Ratio", "CPU time of a call"], lines)
+
+
+def beside(figures, workload, peer):
+    return markdown(["Figure", OURS, PROGRAMS[peer], "Ratio"],
+                    [[label(row[OURS]), with_range(row[OURS]), with_range(row[peer]), comparison(row[OURS], row[peer])]
+                     for name, row in figures.items() if name.startswith(f"{workload}.")])
+
+
+def calls(figures):
+    def cell(series):
+        return quantity(series) if series["unit"] == "B" else f"{series['median']:g}"
+
+    names = dict.fromkeys(name.rpartition(".")[0] for name in figures if name.startswith("calls."))
+    return markdown(["Call", *CALL_COUNTS.values()],
+                    [[f"`{name}`", *(cell(figures[f"{name}.{count}"][OURS]) for count in CALL_COUNTS)] for name in names])
 
 
 def slower(figures):
@@ -152,7 +204,7 @@ def slower(figures):
 
 
 def without_peer(figures, anchors):
-    alone = [row[OURS] for name, row in figures.items() if len(row) == 1 and not name.startswith("counts-")]
+    alone = [row[OURS] for name, row in figures.items() if len(row) == 1 and not name.startswith(("counts-", *APPLICATIONS))]
     return markdown(["Workload", "Median", "Range"], [[label(s), quantity(s), spread(s)] for s in alone + anchors])
 
 
@@ -165,25 +217,20 @@ def counts(figures):
                      for operation, timed in OPERATIONS.items() if f"{operation}.allocations" in figures])
 
 
-def goal_row(row, goal):
-    series = row[OURS]
+def goal_row(verdict):
+    series, goal = verdict.series, verdict.goal
     operation, _, count = series["name"].rpartition(".")
     name = f"`{OPERATIONS[operation]}`, {count.replace('-', ' ')}" if operation in OPERATIONS else label(series)
-    bound = "at least" if is_rate(series) else "at most"
-    if goal["type"] == "absolute":
-        wanted, reached = f"{bound} {quantity({**series, 'median': goal['goal']})}", quantity(series)
+    if verdict.reference:
+        reference = PROGRAMS.get(verdict.reference, f"`{verdict.reference}`")
+        wanted, reached = f"{goal.limit:.3g}× {reference}", f"{digits(verdict.reached)}×"
     else:
-        times, of = f"{goal['goal']:g}×", PROGRAMS.get(goal["of"], goal["of"])
-        wanted = f"{times} as good as {of}" if goal["type"] == "peer" else f"{bound} {times} `{of}`"
-        reached = f"{digits(goal['reached'])}×"
-        if goal["of"] == "every peer":
-            reached += f" ({PROGRAMS[min((p for p in row if p != OURS), key=lambda p: ratio(series, row[p]))]})"
-    return [name, wanted, reached, "met" if goal["met"] else "**missed**"]
+        wanted, reached = quantity({**series, "median": goal.limit}), quantity(series)
+    return [name, f"{verdict.bound} {wanted}", reached, "met" if verdict.is_met else "**missed**"]
 
 
-def goals(figures):
-    return markdown(["Figure", "Goal", "Reached", "Result"],
-                    [goal_row(row, goal) for row in figures.values() for goal in row[OURS].get("goals", [])])
+def goals(data):
+    return markdown(["Figure", "Goal", "Reached", "Result"], [goal_row(verdict) for verdict in judge(data)])
 
 
 def page(name, **sections):
@@ -213,29 +260,38 @@ def panel(title, measure, row):
 
 
 def chart(figures):
-    if missing := [name for name in PANELS if name not in figures]:
-        sys.exit(f"{DATA}: the chart needs {', '.join(missing)} of goakt-cpp and of a peer")
-    parts, pitch = [], 61 + 19 * max(len(figures[name]) for name in PANELS)
-    for n, (name, (title, measure)) in enumerate(PANELS.items()):
-        parts += [f'<g transform="translate({20 + n % 3 * 264} {32 + n // 3 * pitch})">', *panel(title, measure, figures[name]), "</g>"]
-    versions, machine = setup(figures[name] for name in PANELS)
+    names, parts, top = [name for name in PANELS if name in figures], [], 32
+    for line in (names[first:first + 3] for first in range(0, len(names), 3)):
+        for n, name in enumerate(line):
+            parts += [f'<g transform="translate({20 + n * 264} {top})">', *panel(*PANELS[name], figures[name]), "</g>"]
+        top += 61 + 19 * max(len(figures[name]) for name in line)
+    versions, machine = setup(figures[name] for name in names)
     footer = ["Bars show medians on linear axes from zero. Whiskers span the lowest and the highest repetition.",
-              machine, *textwrap.wrap(" · ".join(versions), 135)]
-    parts += [f'<text class="note" x="20" y="{26 + 2 * pitch + 15 * n}">{escape(line)}</text>' for n, line in enumerate(footer)]
-    height = 27 + 2 * pitch + 15 * len(footer)
+              f"{machine} Our durable grains are in PostgreSQL.", *textwrap.wrap(" · ".join(versions), 135)]
+    parts += [f'<text class="note" x="20" y="{top - 6 + 15 * n}">{escape(line)}</text>' for n, line in enumerate(footer)]
+    height = top - 5 + 15 * len(footer)
     return "\n".join([
         f'<svg xmlns="http://www.w3.org/2000/svg" width="800" height="{height}" viewBox="0 0 800 {height}" role="img">',
-        f"<title>goakt-cpp compared with other actor systems</title><style>{STYLE}</style>",
+        f"<title>goakt-cpp compared with other systems</title><style>{STYLE}</style>",
         f'<rect class="card" x=".5" y=".5" width="799" height="{height - 1}" rx="8"/>', *parts, "</svg>\n"])
 
 
 def main():
-    if sys.argv[1:] not in ([], ["--check"]):
-        sys.exit(__doc__)
-    figures, anchors = load()
+    match sys.argv[1:]:
+        case [] | ["--check"]:
+            pass
+        case [run] if not run.startswith("-"):
+            adopt(read(Path(run)))
+        case _:
+            sys.exit(__doc__)
+    data = read(ROOT / DATA)
+    figures, anchors = arrange(data)
     compared = {name: row for name, row in figures.items() if len(row) > 1}
-    files = {PAGE: page(PAGE, results=results(compared), slower=slower(compared), alone=without_peer(figures, anchors), counts=counts(figures)),
-             GOALS: page(GOALS, goals=goals(figures)), CHART: chart(compared)}
+    operations = {name: row for name, row in compared.items() if not name.startswith(APPLICATIONS)}
+    files = {PAGE: page(PAGE, counter=rivals(figures, "counter"), saga=rivals(figures, "saga"), application=beside(compared, "application", "pekko"),
+                        calls=calls(figures), add=beside(compared, "add", "sql"), results=results(operations), slower=slower(compared),
+                        alone=without_peer(figures, anchors), counts=counts(figures), runs=runs(figures)),
+             GOALS: page(GOALS, goals=goals(data)), CHART: chart(compared)}
     for name, text in files.items():
         path = ROOT / name
         if "--check" not in sys.argv:

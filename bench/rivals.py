@@ -19,7 +19,6 @@ import pathlib
 import resource
 import subprocess
 import sys
-import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests"))
 
@@ -114,7 +113,7 @@ class System:
         return sent / elapsed, used / sent
 
     def check_durability(self, calls=20):
-        trace, pids = self.folder / "trace", list(usage.family(*(server.process.pid for server in self.servers)))
+        trace, pids = self.folder / "trace", usage.processes(*self.servers)
         with subprocess.Popen(["strace", "--follow-forks", "--trace=fsync,fdatasync", f"--output={trace}",
                                *(f"--attach={pid}" for pid in pids)], stderr=subprocess.PIPE) as tracer:
             try:
@@ -209,6 +208,7 @@ def measure(systems, workload, options):
             system.create_counters()
         system.load(workload, max(CONNECTIONS), options.warm_up * system.warm_up)
     for system in series.turns(options, systems):
+        usage.wait_until_calm(*(server for each in systems for server in each.servers))
         for connections in options.connections or CONNECTIONS:
             for figure, value in zip(rows[connections, system], system.load(workload, connections, options.seconds)):
                 figure.values.append(value)
@@ -244,13 +244,9 @@ def main():
     # workerd keeps files open for each object.
     resource.setrlimit(resource.RLIMIT_NOFILE, [resource.getrlimit(resource.RLIMIT_NOFILE)[1]] * 2)
     with contextlib.ExitStack() as stack:
-        def new_folder():
-            # Not in /tmp, which may be in memory: commits must reach a disk.
-            return pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="goakt-", dir="/var/tmp")))
-
         bookings, = free_ports(1)
-        stack.enter_context(Listener(new_folder(), bookings, options.peers / "node/bin/node", SOURCES / "bookings.mjs", bookings))
-        systems = [SYSTEMS[name](name, stack, new_folder(), bookings, options) for name in options.system or SYSTEMS]
+        stack.enter_context(Listener(series.folder_on_disk(stack), bookings, options.peers / "node/bin/node", SOURCES / "bookings.mjs", bookings))
+        systems = [SYSTEMS[name](name, stack, series.folder_on_disk(stack), bookings, options) for name in options.system or SYSTEMS]
         for workload in options.workload or WORKLOADS:
             series.save(options, measure(systems, workload, options))
 

@@ -6,6 +6,7 @@ import pathlib
 import re
 import statistics
 import subprocess
+import tempfile
 
 OURS = "goakt-cpp"
 
@@ -18,7 +19,6 @@ class Series:
     unit: str
     values: list = dataclasses.field(default_factory=list)
     version: str = ""
-    goals: list = dataclasses.field(default_factory=list)
 
     @property
     def median(self):
@@ -45,6 +45,11 @@ def parse_options(parser, has_peers=False):
     return parser.parse_args()
 
 
+def folder_on_disk(stack):
+    """Returns a temporary folder outside /tmp, which may be in memory: commits must reach a disk."""
+    return pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="goakt-", dir="/var/tmp")))
+
+
 def repetitions(options):
     return range(options.reps or (1 if options.quick else 5))
 
@@ -65,7 +70,10 @@ def save(options, all_series):
                                                         capture_output=True, text=True, check=False).stdout.strip()
     cpu = re.search(r"^model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text("utf-8"), re.MULTILINE)
     new = [{"program": each.program, "version": each.version or revision, "name": each.name, "unit": each.unit, "reps": len(each.values),
-            "median": each.median, "min": min(each.values), "max": max(each.values), "values": each.values, "goals": each.goals,
+            "median": each.median, "min": min(each.values), "max": max(each.values), "values": each.values,
             "anchors": {}, "cpu": cpu[1] if cpu else "", "cpus": os.cpu_count(), "git": revision, "quick": options.quick} for each in all_series]
-    merged = {(each["program"], each["name"]): json.dumps(each, separators=(",", ":")) for each in old + new}
-    options.json.write_text("[\n" + ",\n".join(merged.values()) + "\n]\n", "utf-8")
+    write(options.json, {(each["program"], each["name"]): each for each in old + new}.values())
+
+
+def write(path, records):
+    path.write_text("[\n" + ",\n".join(json.dumps(each, separators=(",", ":")) for each in records) + "\n]\n", "utf-8")

@@ -1,7 +1,5 @@
 #include "bench/harness/baseline.h"
 
-#include "bench/harness/goals.h"
-
 #include <nlohmann/json.hpp>
 
 #include <cstdio>
@@ -10,6 +8,18 @@
 namespace goakt::bench {
 
 namespace {
+
+// Returns the anchor that changes with the machine as the figure does, or null if there is none.
+const char* baseline_anchor(std::string_view figure, std::string_view unit) {
+  const bool is_remote = figure.starts_with("remote-");
+  if (figure == "tell-2-2" || figure == "tell-fan") return "mpsc_cross";
+  if (figure == "ask-worker") return "spin_rtt";
+  if (figure == "remote-tell-zstd") return "zstd1";
+  if (figure == "codec") return "hand_codec";
+  if (unit == "ns") return is_remote ? "tcp_pp" : "atomic_inc";
+  if (unit == "msg/s" || unit == "op/s") return is_remote ? "tcp_framed_pb" : "lifo_1p1c";
+  return unit == "actors/s" ? "malloc64" : nullptr;
+}
 
 // "More is better", in units of the anchor. Anchors that are rates divide; those that are times
 // multiply.

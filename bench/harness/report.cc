@@ -56,25 +56,6 @@ std::string times(std::optional<double> ratio) {
   return ratio ? short_number(*ratio) + " \u00d7" : "-";
 }
 
-std::string judged(const std::string& value, const std::string& goal, Verdict verdict) {
-  if (verdict == Verdict::none) return "-";
-  return value + " of " + goal + ", " + std::string(verdict_name(verdict));
-}
-
-std::string peer_cell(const PeerGoal& goal, std::optional<double> ratio, Verdict verdict) {
-  if (goal.peer == nullptr) return "-";
-  if (verdict == Verdict::none) return std::string(goal.peer) + ": not here";
-  return std::string(goal.peer) + ": " +
-         judged(times(ratio), short_number(goal.times_better), verdict);
-}
-
-// "0.9 lifo_1p1c", "0.5 zstd1 / 137 B".
-std::string anchor_goal(const AnchorGoal& anchor) {
-  if (anchor.name == nullptr) return "";
-  const std::string text = short_number(anchor.factor) + " " + anchor.name;
-  return anchor.bytes == 1 ? text : text + " / " + std::to_string(std::lround(anchor.bytes)) + " B";
-}
-
 void print_machine() {
   std::printf("%u x %s, %s, revision %s\n\n", cpu_count(), cpu_model().c_str(), compiler().c_str(),
               git_revision().c_str());
@@ -105,37 +86,12 @@ void print_figures(const Results& results) {
     for (const std::string& peer : peers) {
       const Series* here = results.find(peer, series.name);
       row.push_back(here != nullptr ? range(here->summary()) : "-");
-      row.push_back(times(ratio_to(peer, series.name, series.name, results)));
+      row.push_back(times(results.ratio_to(peer, series.name)));
     }
     row.push_back(std::to_string(series.values.size()) + (ours.is_noisy() ? " noisy" : ""));
     table.add(row);
   }
   table.print();
-}
-
-void print_goals(const Results& results) {
-  const auto judgements = judge(kGoals, results);
-  if (judgements.empty()) return;
-  Table table;
-  table.add({"row", "goal on", "figure", "best peer", "goakt", "anchor", "absolute", "row is"});
-  for (const Judgement& j : judgements) {
-    const Goal& goal = *j.goal;
-    std::string peers = peer_cell(goal.best_peer, j.best_peer, j.best_peer_verdict);
-    if (goal.second_peer.peer != nullptr)
-      peers += "; " + peer_cell(goal.second_peer, j.second_peer, j.second_peer_verdict);
-    table.add(
-        {goal.row, goal.figure, short_number(j.series->summary().median) + " " + j.series->unit,
-         peers, judged(times(j.goakt), short_number(goal.goakt), j.goakt_verdict),
-         judged(short_number(j.anchor), anchor_goal(goal.anchor), j.anchor_verdict),
-         goal.absolute > 0
-             ? short_number(goal.absolute) + ", " + std::string(verdict_name(j.absolute_verdict))
-             : "-",
-         std::string(verdict_name(j.overall))});
-  }
-  table.print();
-  std::printf(
-      "Absolute times and rates are goals on the reference host only and do not decide a row that "
-      "has ratios.\n");
 }
 
 }  // namespace
@@ -163,7 +119,6 @@ void print_tables(const Results& results) {
   print_machine();
   print_anchors(results);
   print_figures(results);
-  print_goals(results);
 }
 
 }  // namespace goakt::bench

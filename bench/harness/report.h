@@ -1,6 +1,5 @@
 #pragma once
 
-#include "bench/harness/goals.h"
 #include "bench/harness/options.h"
 #include "bench/harness/results.h"
 
@@ -12,7 +11,7 @@ namespace goakt::bench {
 // "27.3 M", "105", "1.21 k": three digits, as the tables show them.
 std::string short_number(double value);
 
-// The tables for people, on standard output: machine, anchors, figures beside the peers', goals.
+// The tables for people, on standard output: machine, anchors, figures beside the peers'.
 void print_tables(const Results& results);
 
 // Replaces `file` atomically with one JSON object per figure of ours, of each peer and of the

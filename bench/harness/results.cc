@@ -33,4 +33,13 @@ std::vector<std::string> Results::peers() const {
   return names;
 }
 
+std::optional<double> Results::ratio_to(std::string_view peer, std::string_view name) const {
+  const Series* ours = find(kOurs, name);
+  const Series* theirs = find(peer, name);
+  if (ours == nullptr || theirs == nullptr) return std::nullopt;
+  if (ours->summary().median <= 0 || theirs->summary().median <= 0) return std::nullopt;
+  const double quotient = ours->summary().median / theirs->summary().median;
+  return lower_is_better(ours->unit) ? 1 / quotient : quotient;
+}
+
 }  // namespace goakt::bench

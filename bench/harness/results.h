@@ -3,6 +3,7 @@
 #include "bench/harness/benchmark.h"
 #include "bench/harness/statistics.h"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,9 @@ class Results {
 
   // The peers' names, in the order of first appearance.
   std::vector<std::string> peers() const;
+
+  // Returns how many times better our median is than the peer's, unless one is missing or zero.
+  std::optional<double> ratio_to(std::string_view peer, std::string_view name) const;
 
  private:
   std::vector<Series> all_;

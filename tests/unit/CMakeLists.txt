@@ -21,7 +21,7 @@ function(unit_tests program)
 endfunction()
 
 # The parts of goakt_bench that judge results. No workload runs here.
-set(harness baseline benchmark budget child goal_table goals json machine options program results)
+set(harness baseline benchmark budget child json machine options program results)
 list(TRANSFORM harness REPLACE ".+" "${PROJECT_SOURCE_DIR}/bench/harness/\\0.cc")
 
 unit_tests(test_unit FOLDERS base config remote/wire cluster/datacenter cluster/dmap plugin node node/telemetry testkit
