@@ -62,3 +62,22 @@ def test_a_bookmark_does_not_expire(store):
     store.sql("INSERT INTO goakt.replies (id, key, expires) VALUES ('k/1', 'key', '2000-01-01')")
     count = "SELECT count(*) FROM goakt.replies WHERE id = 'k/1'"
     assert store.sql(poll("actor", ancient), count, poll("actor"), count).split() == ["1", "0"]
+
+
+def test_saves_that_share_their_statements_keep_their_own_verdicts_and_replies(store):
+    def save(name, version, *replies):
+        rows = ", ".join(f"('{key}', '{body}', 3600000)" for key, body in replies)
+        return (f"('k/{name}', md5('')::uuid, 0, {version}, 't', 'v{version}', '', 0, NULL, NULL, NULL, NULL, NULL, "
+                f"ARRAY[{rows}]::goakt.new_reply[], NULL)")
+
+    store.sql("INSERT INTO goakt.actors (id, token) SELECT 'k/' || n, md5('')::uuid FROM generate_series(1, 4) n",
+              "UPDATE goakt.actors SET token = gen_random_uuid() WHERE id = 'k/2'",
+              "INSERT INTO goakt.replies (id, key, body, expires) VALUES ('k/3', 'a', 'expired', now())")
+    saves = ", ".join([save(1, 1, ("a", "locked")), save(2, 1, ("a", "fenced")), save(3, 1, ("a", "renewed")),
+                       save(4, 1, ("a", "earlier"), ("b", "other")), save(4, 2, ("a", "later"))])
+    with store.holding("SELECT FROM goakt.actors WHERE id = 'k/1' FOR UPDATE"):
+        verdicts = store.sql(f"SELECT coalesce(save, 'stored') FROM goakt.save({CALLER}, ARRAY[{saves}]::goakt.actor_save[], '{{}}')")
+    assert verdicts.split() == ["locked", "fenced", "stored", "stored", "stored"]
+    stored = store.sql("SET bytea_output = escape", "SELECT id, state, key, body FROM goakt.actors JOIN goakt.replies USING (id) "
+                       "WHERE id ^@ 'k/' AND expires > now() ORDER BY id, key")
+    assert stored.split() == ["k/3|v1|a|renewed", "k/4|v2|a|later", "k/4|v2|b|other"]

@@ -5,7 +5,7 @@ SELECT string_agg(replace(line, E'\n', ' '), E'\n') FROM (
   SELECT 'table ' || relname::text FROM relations WHERE relkind = 'r'
   UNION ALL SELECT concat_ws(' ', 'option', relname, unnest(reloptions)) FROM relations
   UNION ALL SELECT concat_ws(' ', 'column', relname, attname, format_type(atttypid, atttypmod),
-      attcollation::regcollation, attnotnull, attidentity, attgenerated, attstorage, pg_get_expr(adbin, adrelid))
+      attcollation::regcollation, attnotnull, attidentity, attgenerated, attstorage, attcompression, pg_get_expr(adbin, adrelid))
     FROM relations JOIN pg_attribute ON attrelid = relations.oid
       LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
     WHERE relkind IN ('r', 'c') AND attnum > 0 AND NOT attisdropped

@@ -24,19 +24,21 @@ CREATE TYPE queue_fronts AS (
   drawn_before xid8  -- ... by transactions with lower ids than this one.
 );
 
--- One row for each actor that has a state or is active. The free space keeps its updates heap-only.
+-- One row for each actor that has a state or is active. The free space keeps its updates heap-only. Such
+-- an update logs the bytes from its first change to its last, so the columns that a save changes are
+-- neighbours, here and in `messages`.
 CREATE TABLE actors (
   id text COLLATE "C" PRIMARY KEY,             -- KIND/NAME
   token uuid,                                  -- of the last load
-  version bigint DEFAULT 0,                    -- of the last save
   type text DEFAULT '',                        -- of the state; empty if there is none
-  state bytea DEFAULT '',
-  created bigint NOT NULL DEFAULT 0,           -- distinguishes the row from earlier ones of the actor
   stamp text COLLATE "C" NOT NULL DEFAULT '',  -- the indexed fields
-  digest bigint NOT NULL DEFAULT 0,            -- of the index entries
-  state_version bigint NOT NULL DEFAULT 0,     -- of the last save with a state
+  fronts queue_fronts,
   has_new_digest bool,                         -- tells a save what it has replaced, which RETURNING cannot
-  fronts queue_fronts
+  created bigint NOT NULL DEFAULT 0,           -- distinguishes the row from earlier ones of the actor
+  digest bigint NOT NULL DEFAULT 0,            -- of the index entries
+  version bigint DEFAULT 0,                    -- of the last save
+  state_version bigint NOT NULL DEFAULT 0,     -- of the last save with a state
+  state bytea DEFAULT ''
 ) WITH (fillfactor = 70);
 -- A backward scan would meet the versions of a row oldest first if their entries were merged.
 ALTER INDEX actors_pkey SET (deduplicate_items = off);
@@ -65,8 +67,8 @@ CREATE TABLE messages (
   id text COLLATE "C",               -- of the receiver
   number bigserial,
   name text COLLATE "C",             -- of a reminder; NULL for a message that was sent
-  body bytea,
   due timestamptz,
+  body bytea,
   postponed_to timestamptz,          -- overrides `due`, and is in no index
   attempts int DEFAULT 0,            -- that have failed
   error text,                        -- of the last attempt
@@ -190,3 +192,13 @@ CREATE TABLE type_catalog (
   is_only_row bool PRIMARY KEY DEFAULT true CHECK (is_only_row),
   document bytea NOT NULL
 );
+
+-- LZ4 compresses large values several times faster than the default method.
+BEGIN
+  ALTER TABLE actors ALTER state SET COMPRESSION lz4;
+  ALTER TABLE messages ALTER body SET COMPRESSION lz4;
+  ALTER TABLE replies ALTER body SET COMPRESSION lz4;
+  ALTER TABLE events ALTER body SET COMPRESSION lz4;
+EXCEPTION WHEN feature_not_supported THEN
+  NULL;  -- The server was built without it.
+END;

@@ -58,6 +58,8 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, TimePo
                             nullptr));
   if (db->has_failed()) return unexpected(std::move(*db->error_));
   sqlite3_busy_handler(db->handle_, &wait_for_lock, db.get());
+  // Otherwise a statement is compiled for each call if a parameter might select a partial index.
+  sqlite3_db_config(db->handle_, SQLITE_DBCONFIG_ENABLE_QPSG, 1, static_cast<int*>(nullptr));
 
   // If two connections switch a new file at once, SQLite fails one without calling the handler.
   int attempts = 0;

@@ -8,6 +8,7 @@ CREATE FUNCTION is_free(creator xid, locker xid) RETURNS bool IMMUTABLE
 
 -- Finds the row of an actor. An old snapshot keeps all versions of it, and the live one is usually the
 -- last. A range, unlike an equality, can be scanned from its end. The planner inlines this function.
+-- No other row gets the address during a request, because its snapshot keeps that version from being removed.
 CREATE FUNCTION row_of(actor text)
 RETURNS TABLE (address tid, token uuid, created bigint, version bigint, type text, state bytea, fronts queue_fronts)
 STABLE AS $$

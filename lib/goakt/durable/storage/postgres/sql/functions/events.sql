@@ -4,15 +4,17 @@
 CREATE FUNCTION append_event(actor text, event_type text, event_body bytea, event_tag bigint)
 RETURNS void AS $$
 DECLARE
-  recorded timestamptz := now();
-  -- The last number moves from each of these tables to the next, so they are read in one snapshot.
-  last_number bigint := coalesce(
-    (SELECT number FROM events WHERE id = actor ORDER BY number DESC LIMIT 1),
-    (SELECT number FROM horizons WHERE id = actor ORDER BY number DESC LIMIT 1),
-    (SELECT forgotten_number FROM feed_progress ORDER BY step DESC LIMIT 1));
+  last_number bigint;
 BEGIN
+  -- The last number moves from each of these three tables to the next, so they are read in that order.
+  SELECT number INTO last_number FROM events WHERE id = actor ORDER BY number DESC LIMIT 1;
+  IF NOT FOUND THEN
+    last_number := coalesce(
+      (SELECT number FROM horizons WHERE id = actor ORDER BY number DESC LIMIT 1),
+      (SELECT forgotten_number FROM feed_progress ORDER BY step DESC LIMIT 1));
+  END IF;
   INSERT INTO events (id, type, body, at, number, tag)
-    VALUES (actor, event_type, event_body, recorded, last_number + 1, event_tag);
+    VALUES (actor, event_type, event_body, now(), last_number + 1, event_tag);
 END $$ LANGUAGE plpgsql;
 
 -- Returns the first events of the feed behind a position. A quiet store has a run for almost every event,
@@ -77,8 +79,10 @@ STABLE AS $$
 DECLARE
   horizon horizons := horizon_of(actor);
 BEGIN
-  SELECT number, tag INTO place, event_tag FROM events
-    WHERE id = actor AND number > horizon.number AND number <= after_number ORDER BY number DESC LIMIT 1;
+  IF after_number > horizon.number THEN
+    SELECT number, tag INTO place, event_tag FROM events
+      WHERE id = actor AND number > horizon.number AND number <= after_number ORDER BY number DESC LIMIT 1;
+  END IF;
   IF NOT FOUND THEN
     place := horizon.number;
     event_tag := horizon.tag;
@@ -100,29 +104,26 @@ RETURNS TABLE (place bigint, id text, type text, body bytea, at timestamptz, num
 STABLE AS $$
 DECLARE
   wanted event_range;
-  start bigint;
+  start record;
   range_bytes bigint;
   total_bytes bigint := 0;
   total_events bigint := 0;
 BEGIN
   PERFORM guard(caller);
   FOREACH wanted IN ARRAY ranges LOOP
-    IF wanted.actor = '' THEN
-      SELECT * INTO start, tag FROM feed_cursor(wanted.after);
-    ELSE
-      SELECT * INTO start, tag FROM history_cursor(wanted.actor, wanted.after);
-    END IF;
-    place := start;
+    start := CASE wanted.actor WHEN '' THEN feed_cursor(wanted.after) ELSE history_cursor(wanted.actor, wanted.after) END;
+    place := start.place;
+    tag := start.event_tag;
     id := NULL;
     body := NULL;
     RETURN NEXT;
 
     range_bytes := 0;
     FOR place, id, type, body, at, number, tag IN
-      SELECT * FROM read_feed(start, wanted.size) WHERE wanted.actor = ''
+      SELECT * FROM read_feed(start.place, wanted.size) WHERE wanted.actor = ''
       UNION ALL (
         SELECT NULL, event.id, event.type, event.body, event.at, event.number, event.tag FROM events event
-        WHERE wanted.actor <> '' AND event.id = wanted.actor AND event.number > start
+        WHERE wanted.actor <> '' AND event.id = wanted.actor AND event.number > start.place
         ORDER BY event.number LIMIT wanted.size)
     LOOP
       IF wanted.omits_bodies THEN body := ''; END IF;

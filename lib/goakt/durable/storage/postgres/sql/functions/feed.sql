@@ -59,11 +59,17 @@ CREATE FUNCTION precedes_all_writers(committed xid8) RETURNS bool STABLE
 CREATE FUNCTION publish_events(max_events bigint = 20000) RETURNS void AS $$
 DECLARE
   progress feed_progress := current_feed_progress();
-  is_final_look bool := precedes_all_writers(progress.marked_by) AND pg_current_xact_id_if_assigned() IS NULL;
-  unpublished int8multirange := progress.gaps + multirange(int8range(progress.next_serial, NULL));
+  is_final_look bool;
+  unpublished int8multirange;
   visible int8multirange;
   run int8range;
 BEGIN
+  IF isempty(progress.gaps) THEN
+    PERFORM FROM events WHERE serial >= progress.next_serial ORDER BY serial LIMIT 1;
+    IF NOT FOUND THEN RETURN; END IF;
+  END IF;
+  is_final_look := precedes_all_writers(progress.marked_by) AND pg_current_xact_id_if_assigned() IS NULL;
+  unpublished := progress.gaps + multirange(int8range(progress.next_serial, NULL));
   -- One snapshot for all ranges, so that no event overtakes one that was committed before it began.
   SELECT coalesce(range_agg(int8range(serial, serial + 1)), '{}'), is_final_look AND count(*) < max_events
     INTO visible, is_final_look

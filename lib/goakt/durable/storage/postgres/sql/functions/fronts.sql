@@ -14,6 +14,14 @@ CREATE FUNCTION fronts_of(actor text) RETURNS queue_fronts AS $$ BEGIN
   RETURN or_beginning((SELECT fronts FROM row_of(actor)));
 END $$ LANGUAGE plpgsql;
 
+-- Returns true if an actor without fronts has no messages. It has left few dead rows, so one scan can
+-- stand in for those of all its queues.
+CREATE FUNCTION is_without_messages(actor text, fronts queue_fronts) RETURNS bool AS $$ BEGIN
+  IF fronts.version > 0 THEN RETURN false; END IF;
+  PERFORM FROM messages WHERE id = actor ORDER BY number DESC LIMIT 1;
+  RETURN NOT FOUND;
+END $$ LANGUAGE plpgsql;
+
 -- Returns the first messages of a queue whose places are not later than `until`. The planner inlines it.
 CREATE FUNCTION head_of_queue(actor text, which text, fronts queue_fronts, until timestamptz, most bigint)
 RETURNS SETOF queued_messages STABLE AS $$

@@ -8,16 +8,19 @@ CREATE FUNCTION fence(caller text[], ids text[], may_wait bool DEFAULT false)
 RETURNS TABLE (new_token uuid, at timestamptz) AS $$
 DECLARE
   actor text;
-  microseconds bigint := extract(epoch FROM now()) * 1000000;
+  found_at tid;
 BEGIN
   PERFORM guard(caller);
   at := now();
   FOREACH actor IN ARRAY ids LOOP
     new_token := gen_random_uuid();
-    UPDATE actors SET token = new_token WHERE ctid = (SELECT address FROM row_of(actor)) AND is_free(xmin, xmax);
+    SELECT address INTO found_at FROM row_of(actor);
+    IF FOUND THEN
+      UPDATE actors SET token = new_token WHERE ctid = found_at AND is_free(xmin, xmax);
+    END IF;
     IF NOT FOUND THEN
-      IF lock_row(actor, waits => may_wait) THEN
-        INSERT INTO actors (id, token, created) VALUES (actor, new_token, microseconds)
+      IF found_at IS NULL OR lock_row(actor, waits => may_wait) THEN
+        INSERT INTO actors (id, token, created) VALUES (actor, new_token, extract(epoch FROM now()) * 1000000)
         ON CONFLICT (id) DO UPDATE SET token = new_token;
       ELSE
         new_token := NULL;
@@ -50,6 +53,7 @@ DECLARE
   stored record;
   fronts queue_fronts;
   loaded loaded_part;
+  has_messages bool;
   has_due bool;
   lone record;
   is_expiring bool;
@@ -57,9 +61,11 @@ DECLARE
 BEGIN
   PERFORM guard(caller);
   FOREACH actor IN ARRAY ids LOOP
+    EXIT WHEN most_bytes <= 0;
     SELECT * INTO stored FROM row_of(actor);
     fronts := or_beginning(stored.fronts);
-    has_due := due_since(actor, fronts) IS NOT NULL;
+    has_messages := NOT is_without_messages(actor, fronts);
+    has_due := has_messages AND due_since(actor, fronts) IS NOT NULL;
     RETURN NEXT ('state', stored.type, stored.state, stored.version, stored.created, NULL, NULL, has_due)::loaded_part;
     most_bytes := most_bytes - coalesce(length(stored.state), 0);
     IF has_due THEN
@@ -70,10 +76,16 @@ BEGIN
       END IF;
     END IF;
 
+    FOR loaded IN SELECT 'key', key FROM some_keys(actor, most_keys) keys (key) LOOP
+      RETURN NEXT loaded;
+      most_bytes := most_bytes - row_overhead - length(loaded.name);
+    END LOOP;
+    CONTINUE WHEN NOT has_messages;
+
     is_expiring := false;
     FOR loaded IN
-      SELECT 'key', key, NULL::bytea, NULL::bigint, NULL::bigint, NULL, NULL, NULL FROM some_keys(actor, most_keys) keys (key)
-      UNION ALL SELECT 'reminder', name, NULL, NULL, NULL, schedule, due, dead FROM reminders_of(actor, fronts, most_reminders)
+      SELECT 'reminder', name, NULL::bytea, NULL::bigint, NULL::bigint, schedule, due, dead
+      FROM reminders_of(actor, fronts, most_reminders)
     LOOP
       RETURN NEXT loaded;
       most_bytes := most_bytes - row_overhead - length(loaded.name) - coalesce(length(loaded.schedule), 0);
@@ -88,6 +100,5 @@ BEGIN
       GET DIAGNOSTICS waiting = ROW_COUNT;
       most_bytes := most_bytes - waiting * row_overhead;
     END IF;
-    EXIT WHEN most_bytes <= 0;
   END LOOP;
 END $$ LANGUAGE plpgsql;

@@ -24,7 +24,9 @@ BEGIN
   PERFORM expire_events(rules.event_retention_ms, rules.event_max_age_ms, rules.passed_position);
   mark.replies := expire_replies(mark.replies, rules.most_rows);
   mark.tombstones := expire_tombstones(mark.tombstones, rules.most_rows);
-  RETURN QUERY SELECT *, NULL FROM take_due_actors(kinds, mark.wake_ups, most, after(lease_ms));
+  IF EXISTS (SELECT FROM unnest(mark.wake_ups) WHERE has_due) THEN
+    RETURN QUERY SELECT *, NULL FROM take_due_actors(kinds, mark.wake_ups, most, after(lease_ms));
+  END IF;
   next_bookmark := mark;
   RETURN NEXT;
 END $$ LANGUAGE plpgsql;

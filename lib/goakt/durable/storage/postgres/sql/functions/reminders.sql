@@ -1,17 +1,32 @@
 -- A reminder is a message with a name, which an actor addresses to itself. A time to live and the
 -- position of a projection are reminders too, so many actors postpone one with every save.
 
--- Replaces a reminder that is not due yet with one that is not due earlier. Returns false if there is
--- no such reminder. The update is heap-only, because the row keeps its place in the queue.
-CREATE FUNCTION postpone_reminder(actor text, reminder new_reminder, due_at timestamptz, fronts queue_fronts)
-RETURNS bool AS $$ BEGIN
-  UPDATE messages SET postponed_to = due_at, body = reminder.body, schedule = nullif(reminder.schedule, '')
-  WHERE ctid = (
-      -- The live version of a row is usually the last one.
-      SELECT address FROM queued_messages WHERE id = actor AND name = reminder.name AND place >= least(fronts.due, now())
-      ORDER BY place DESC LIMIT 1)
-    AND attempts = 0 AND coalesce(postponed_to, due) > now() AND coalesce(postponed_to, due) <= due_at;
-  RETURN FOUND;
+-- Sets a reminder. Returns 'added', 'replaced', or 'postponed' if it replaces one that is not due yet
+-- and is not due later. That update is heap-only, because the row keeps its place in the queue.
+CREATE FUNCTION set_reminder(actor text, reminder new_reminder, due_at timestamptz, fronts queue_fronts)
+RETURNS text AS $$
+DECLARE
+  former record;
+  outcome text;
+BEGIN
+  IF reminder.replaces THEN
+    -- The live version of a row is usually the last one.
+    SELECT address, number, attempts = 0 AND due > now() AND due <= due_at AS can_wait INTO former FROM queued_messages
+    WHERE id = actor AND name = reminder.name AND place >= least(fronts.due, now()) ORDER BY place DESC LIMIT 1;
+    IF former.can_wait THEN
+      UPDATE messages SET postponed_to = due_at, body = reminder.body, schedule = nullif(reminder.schedule, '')
+      WHERE ctid = former.address;
+      -- Otherwise a poll has just requeued it.
+      IF FOUND THEN RETURN 'postponed'; END IF;
+    END IF;
+    IF former.number IS NOT NULL THEN
+      DELETE FROM messages WHERE id = actor AND number = former.number;
+      outcome := 'replaced';
+    END IF;
+  END IF;
+  INSERT INTO messages (id, name, body, schedule, due)
+  VALUES (actor, reminder.name, reminder.body, nullif(reminder.schedule, ''), due_at);
+  RETURN coalesce(outcome, 'added');
 END $$ LANGUAGE plpgsql;
 
 -- Moves postponed reminders that have reached the head of the queue to the places of their due times.
@@ -28,14 +43,15 @@ CREATE FUNCTION cancel_reminders(actor text, reminder text, fronts queue_fronts)
 DECLARE
   cancelled bigint;
 BEGIN
-  FOR cancelled IN
-    (SELECT number FROM queued_messages
-     WHERE reminder <> '' AND id = actor AND name = reminder AND place >= least(fronts.due, now())
-     ORDER BY place DESC LIMIT 1)
-    UNION ALL SELECT number FROM reminders_of(actor, fronts, NULL) WHERE reminder = ''
-  LOOP
-    PERFORM settle_message(actor, (cancelled, NULL, false));
-  END LOOP;
+  IF reminder = '' THEN
+    FOR cancelled IN SELECT number FROM reminders_of(actor, fronts, NULL) LOOP
+      DELETE FROM messages WHERE id = actor AND number = cancelled;
+    END LOOP;
+  ELSE
+    SELECT number INTO cancelled FROM queued_messages
+    WHERE id = actor AND name = reminder AND place >= least(fronts.due, now()) ORDER BY place DESC LIMIT 1;
+    IF FOUND THEN DELETE FROM messages WHERE id = actor AND number = cancelled; END IF;
+  END IF;
   RETURN FOUND;
 END $$ LANGUAGE plpgsql;
 

@@ -1,11 +1,30 @@
 -- The replies that are stored under idempotency keys. A key may be used again when it has expired,
 -- even if no poll has removed its row yet.
 
-CREATE FUNCTION store_reply(actor text, idempotency_key text, reply bytea, retention_ms bigint)
-RETURNS void AS $$
+-- The caller has locked the actor's row, so nobody else adds the key. A new one thus needs no ON CONFLICT,
+-- which would write a second record to the log.
+CREATE FUNCTION store_reply(actor text, reply new_reply) RETURNS void AS $$ BEGIN
+  INSERT INTO replies (id, key, body, expires) SELECT actor, reply.key, reply.body, after(reply.retention_ms)
+  WHERE NOT EXISTS (SELECT FROM replies WHERE id = actor AND key = reply.key);
+  IF FOUND THEN RETURN; END IF;
+  INSERT INTO replies (id, key, body, expires) VALUES (actor, reply.key, reply.body, after(reply.retention_ms))
+  ON CONFLICT (id, key) DO UPDATE SET body = excluded.body, expires = excluded.expires;
+END $$ LANGUAGE plpgsql;
+
+-- Stores each reply for the actor in the same place. Of two with the same actor and key, the later remains.
+CREATE FUNCTION store_replies(ids text[], added new_reply[]) RETURNS void AS $$
+DECLARE
+  inserted bigint;
 BEGIN
-  INSERT INTO replies (id, key, body, expires) VALUES (actor, idempotency_key, reply, after(retention_ms))
-    ON CONFLICT (id, key) DO UPDATE SET body = excluded.body, expires = excluded.expires;
+  INSERT INTO replies (id, key, body, expires)
+  SELECT DISTINCT ON (actor COLLATE "C", (reply).key COLLATE "C") actor, (reply).key, (reply).body, after((reply).retention_ms)
+  FROM (SELECT unnest(ids) AS actor, unnest(added) AS reply) batch
+  WHERE NOT EXISTS (SELECT FROM replies WHERE id = actor AND key = (reply).key OFFSET 0);
+  GET DIAGNOSTICS inserted = ROW_COUNT;
+  IF inserted = cardinality(ids) THEN RETURN; END IF;
+  FOR place IN 1..cardinality(ids) LOOP
+    PERFORM store_reply(ids[place], added[place]);
+  END LOOP;
 END $$ LANGUAGE plpgsql;
 
 -- Returns up to `max_keys` keys of an actor that have not expired. The scan begins at the present, so

@@ -52,15 +52,22 @@ CREATE TYPE actor_save AS (
   tombstone_ms bigint  -- Asks to remove the row if it has no state, and to remember that for this time.
 );
 
+CREATE TYPE written_row AS (has_new_entries bool, fronts queue_fronts);
+
 -- Returns a verdict for each save, in order: NULL if it is stored, 'locked' if another transaction is
 -- in the way, and otherwise 'fenced' or 'lost'; see losses.sql. `entries` has the index entries of all
 -- new states.
 --
 -- Only a save that is alone in its batch may wait for its row, so one locked row does not hold up other actors.
 CREATE FUNCTION save(caller text[], saves actor_save[], entries index_entry[], may_wait bool DEFAULT false) RETURNS SETOF text
-SET enable_sort = off AS $$ BEGIN
+SET enable_sort = off AS $$
+DECLARE
+  verdict text;
+BEGIN
   PERFORM guard(caller);
-  RETURN QUERY SELECT unnest(apply_saves(saves, entries, may_wait));
+  FOREACH verdict IN ARRAY apply_saves(saves, entries, may_wait) LOOP
+    RETURN NEXT verdict;
+  END LOOP;
 END $$ LANGUAGE plpgsql;
 
 -- Nodes call this when `save` has timed out on some other lock, such as that of a table. It finds the
@@ -85,57 +92,68 @@ END $$ LANGUAGE plpgsql;
 CREATE FUNCTION apply_saves(saves actor_save[], entries index_entry[], may_wait bool) RETURNS text[] AS $$
 DECLARE
   drawn bigint := last_number_of_older_transactions();  -- for `move_fronts`; must precede all writes
+  -- A statement for many rows takes longer to start than one for a single row.
+  is_batch bool := cardinality(saves) > 2;
+  batch written_row[];
   request actor_save;
-  written record;
-  verdict text;
-  verdicts text[];
+  written written_row;
+  verdicts text[] := array_fill(NULL::text, ARRAY[cardinality(saves)]);
+  event new_event;
+  reply new_reply;
+  send new_message;
   reindexed text[];
+  repliers text[];
+  replies new_reply[];
   sends new_message[];
 BEGIN
-  FOREACH request IN ARRAY saves LOOP
-    verdict := NULL;
-    -- Usually nobody has locked the row, and this one statement suffices.
-    written := write_row(request, has_lock => false);
-    IF NOT written.is_applied THEN
-      IF lock_row(request.id, waits => may_wait) THEN
-        written := write_row(request, has_lock => true);
-        IF NOT written.is_applied THEN verdict := confirm_or_refuse(request); END IF;
-      ELSE
-        verdict := 'locked';
+  IF is_batch THEN batch := write_rows(saves); END IF;
+  FOR place IN 1..cardinality(saves) LOOP
+    request := saves[place];
+    -- Usually nobody has locked the row, and this suffices.
+    written := coalesce(batch[place], write_row(request, has_lock => false));
+    IF written IS NULL THEN
+      IF NOT lock_row(request.id, waits => may_wait) THEN
+        verdicts[place] := 'locked';
+        CONTINUE;
+      END IF;
+      written := write_row(request, has_lock => true);
+      IF written IS NULL THEN
+        verdicts[place] := confirm_or_refuse(request);
+        CONTINUE;
       END IF;
     END IF;
-    verdicts := array_append(verdicts, verdict);
-    CONTINUE WHEN NOT written.is_applied;
 
     IF num_nonnulls(request.handled, request.cancelled, request.reminders) > 0 THEN
       PERFORM change_own_messages(request, written.fronts, drawn);
     END IF;
-    FOR i IN 1..coalesce(cardinality(request.events), 0) LOOP
-      PERFORM append_event(request.id, request.events[i].type, request.events[i].body, request.events[i].tag);
+    FOREACH event IN ARRAY coalesce(request.events, '{}') LOOP
+      PERFORM append_event(request.id, event.type, event.body, event.tag);
     END LOOP;
-    FOR i IN 1..coalesce(cardinality(request.replies), 0) LOOP
-      PERFORM store_reply(request.id, request.replies[i].key, request.replies[i].body, request.replies[i].retention_ms);
+    FOREACH reply IN ARRAY coalesce(request.replies, '{}') LOOP
+      IF is_batch OR cardinality(request.replies) > 2 THEN
+        repliers := array_append(repliers, request.id);
+        replies := array_append(replies, reply);
+      ELSE
+        PERFORM store_reply(request.id, reply);
+      END IF;
     END LOOP;
     IF request.tombstone_ms IS NOT NULL THEN PERFORM release_row(request.id, request.tombstone_ms); END IF;
     IF written.has_new_entries THEN reindexed := array_append(reindexed, request.id); END IF;
-    FOR i IN 1..coalesce(cardinality(request.sends), 0) LOOP
-      sends := array_append(sends, request.sends[i]);
+    FOREACH send IN ARRAY coalesce(request.sends, '{}') LOOP
+      sends := array_append(sends, send);
     END LOOP;
   END LOOP;
 
   -- These are cheaper for the whole batch at once.
+  IF replies IS NOT NULL THEN PERFORM store_replies(repliers, replies); END IF;
   IF reindexed IS NOT NULL THEN PERFORM write_entries(reindexed, entries); END IF;
   IF sends IS NOT NULL THEN PERFORM send_messages(sends); END IF;
   RETURN verdicts;
 END $$ LANGUAGE plpgsql;
 
--- Writes the version and the state if the save applies. Unless the caller has the row's lock, this
--- also leaves a row alone that somebody may have locked, because the update would wait for it.
-CREATE FUNCTION write_row(request actor_save, has_lock bool,
-  OUT is_applied bool, OUT has_new_entries bool, OUT fronts queue_fronts) AS $$
-DECLARE
-  stored record;
-BEGIN
+-- Writes the version and the state if the save applies, and otherwise returns NULL. Unless the caller has
+-- the row's lock, it also leaves a row alone that somebody may have locked, because it would wait for it.
+CREATE FUNCTION write_row(request actor_save, has_lock bool, OUT written written_row) AS $$ BEGIN
   UPDATE actors SET
     version = request.version,
     type = coalesce(request.type, type),
@@ -144,13 +162,33 @@ BEGIN
     stamp = coalesce(request.stamp, stamp),
     digest = coalesce(request.digest, digest),
     has_new_digest = digest <> request.digest
-  WHERE ctid = (SELECT address FROM row_of(request.id))
+  WHERE ctid = (SELECT ctid FROM actors WHERE id BETWEEN request.id AND request.id ORDER BY id DESC LIMIT 1)  -- see row_of
     AND token = request.token AND version = request.version - 1
     AND (has_lock OR is_free(xmin, xmax))
-  RETURNING has_new_digest, actors.fronts INTO stored;
-  is_applied := FOUND;
-  has_new_entries := stored.has_new_digest;
-  fronts := or_beginning(stored.fronts);
+  RETURNING has_new_digest, or_beginning(fronts) INTO written;
+END $$ LANGUAGE plpgsql;
+
+-- Does the same for many saves, without locks. IS TRUE leaves the address as the only way to join them.
+CREATE FUNCTION write_rows(saves actor_save[], OUT written written_row[]) AS $$
+DECLARE
+  updated record;
+BEGIN
+  FOR updated IN
+    UPDATE actors SET
+      version = (request).version,
+      type = coalesce((request).type, type),
+      state = coalesce((request).state, state),
+      state_version = CASE WHEN (request).type IS NULL THEN state_version ELSE (request).version END,
+      stamp = coalesce((request).stamp, stamp),
+      digest = coalesce((request).digest, digest),
+      has_new_digest = digest <> (request).digest
+    FROM (SELECT unnest(saves) AS request, generate_subscripts(saves, 1) AS place) batch
+    WHERE ctid = (SELECT address FROM row_of((request).id))
+      AND (token = (request).token AND version = (request).version - 1 AND is_free(xmin, xmax)) IS TRUE
+    RETURNING place, (has_new_digest, or_beginning(fronts))::written_row AS result
+  LOOP
+    written[updated.place] := updated.result;
+  END LOOP;
 END $$ LANGUAGE plpgsql;
 
 -- Returns the verdict on a save that does not apply. If the row has its token and its version, an
@@ -167,9 +205,10 @@ END $$ LANGUAGE plpgsql;
 -- the wake-up that the remaining ones need. `fronts` says where its queues begin; see fronts.sql.
 CREATE FUNCTION change_own_messages(request actor_save, fronts queue_fronts, drawn bigint) RETURNS void AS $$
 DECLARE
-  has_changed_queues bool := request.handled IS NOT NULL;
+  has_removed bool := request.handled IS NOT NULL;
   reminder new_reminder;
   due_at timestamptz;
+  outcome text;
   earliest timestamptz;  -- of the added reminders
   former removed_wake_ups;
 BEGIN
@@ -177,21 +216,24 @@ BEGIN
     PERFORM settle_message(request.id, request.handled[i]);
   END LOOP;
   FOR i IN 1..coalesce(cardinality(request.cancelled), 0) LOOP
-    IF cancel_reminders(request.id, request.cancelled[i], fronts) THEN has_changed_queues := true; END IF;
+    IF cancel_reminders(request.id, request.cancelled[i], fronts) THEN has_removed := true; END IF;
   END LOOP;
   FOREACH reminder IN ARRAY coalesce(request.reminders, '{}') LOOP
     due_at := coalesce(after(reminder.delay_ms), timestamptz 'epoch' + reminder.epoch_ms * interval '1 millisecond');
-    IF reminder.replaces THEN
-      CONTINUE WHEN postpone_reminder(request.id, reminder, due_at, fronts);
-      PERFORM cancel_reminders(request.id, reminder.name, fronts);
-    END IF;
-    INSERT INTO messages (id, name, body, schedule, due)
-    VALUES (request.id, reminder.name, reminder.body, nullif(reminder.schedule, ''), due_at);
+    outcome := set_reminder(request.id, reminder, due_at, fronts);
+    -- A postponement only makes the wake-up early, which does no harm.
+    CONTINUE WHEN outcome = 'postponed';
     earliest := least(earliest, due_at);
-    has_changed_queues := true;
+    has_removed := has_removed OR outcome = 'replaced';
   END LOOP;
-  -- A postponement only makes the wake-up early, which does no harm.
-  IF NOT has_changed_queues THEN RETURN; END IF;
+  IF NOT has_removed THEN
+    IF earliest IS NULL THEN RETURN; END IF;
+    -- The other messages have their wake-up, so reminders in the future need no look at the queues.
+    IF earliest > greatest(now(), fronts.due) THEN
+      INSERT INTO wake_ups (id, kind, at, is_reminder) VALUES (request.id, wake_up_kind(request.id), earliest, true);
+      RETURN;
+    END IF;
+  END IF;
 
   -- The queues must be read after this; see wake_ups.sql.
   former := remove_wake_ups(request.id, fronts);

@@ -16,14 +16,25 @@ CREATE FUNCTION wake_up_kind(actor text) RETURNS text IMMUTABLE
   RETURN lower(split_part(actor, '/', 1) COLLATE "C");
 
 -- The caller must go on with `add_next_wake_up`.
-CREATE FUNCTION remove_wake_ups(actor text, fronts queue_fronts, OUT summary removed_wake_ups) AS $$ BEGIN
-  WITH removed AS (
+CREATE FUNCTION remove_wake_ups(actor text, fronts queue_fronts) RETURNS removed_wake_ups AS $$
+DECLARE
+  summary removed_wake_ups := (NULL, false, false, NULL)::removed_wake_ups;
+  removed record;
+BEGIN
+  FOR removed IN
     DELETE FROM wake_ups WHERE ctid = ANY (ARRAY(
       SELECT ctid FROM wake_ups WHERE id = actor AND number >= fronts.wake_up
       ORDER BY number LIMIT 10000 FOR UPDATE SKIP LOCKED))
-    RETURNING at, is_reminder, was_taken, number)
-  SELECT min(at), (min(at) = min(at) FILTER (WHERE is_reminder)) IS TRUE, bool_or(was_taken) IS TRUE, max(number)
-  INTO summary FROM removed;
+    RETURNING at, is_reminder, was_taken, number
+  LOOP
+    IF summary.at IS NULL OR removed.at < summary.at OR removed.at = summary.at AND removed.is_reminder THEN
+      summary.at := removed.at;
+      summary.is_reminder := removed.is_reminder;
+    END IF;
+    summary.was_taken := summary.was_taken OR removed.was_taken;
+    summary.last_number := greatest(summary.last_number, removed.number);
+  END LOOP;
+  RETURN summary;
 END $$ LANGUAGE plpgsql;
 
 -- Adds the wake-up that an actor needs, if any. The last three parameters describe the one for messages
@@ -36,6 +47,7 @@ DECLARE
   next_retry timestamptz;
   wake_at timestamptz;
 BEGIN
+  IF is_without_messages(actor, fronts) THEN RETURN false; END IF;
   SELECT EXISTS (SELECT FROM head_of_queue(actor, 'sent', fronts, now(), 1)),
     (SELECT place FROM head_of_queue(actor, 'reminders', fronts, 'infinity', 1)),
     (SELECT place FROM head_of_queue(actor, 'retries', fronts, 'infinity', 1))
