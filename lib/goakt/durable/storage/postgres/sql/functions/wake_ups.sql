@@ -1,9 +1,9 @@
 -- An actor with waiting messages has a wake-up, which tells the polls when to look at them. It may be
 -- early, but never late. The rules are those of wake_up_rules.h.
 --
--- Senders only add wake-ups. The actor's saves and the polls replace those that they can lock with one,
--- so nobody waits. None is lost: a wake-up commits together with the messages that need it, and whoever
--- removes one reads the queues afterwards.
+-- Senders only add wake-ups, and so does a save that only adds reminders for the future. The actor's other
+-- saves and the polls replace those that they can lock with one, so nobody waits. None is lost: a wake-up
+-- commits together with the messages that need it, and whoever removes one reads the queues afterwards.
 
 CREATE TYPE removed_wake_ups AS (
   at timestamptz,    -- of the earliest; NULL if there was none
