@@ -7,7 +7,6 @@
 #include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
-#include <sys/timerfd.h>
 
 namespace goakt::bench {
 
@@ -95,12 +94,6 @@ int epoll_ctl(int set, int operation, int descriptor, epoll_event* event) noexce
   static auto* const original = goakt::bench::original_of(&epoll_ctl, "epoll_ctl");
   goakt::bench::count_registration();
   return original(set, operation, descriptor, event);
-}
-
-int timerfd_settime(int timer, int flags, const itimerspec* setting, itimerspec* former) noexcept {
-  static auto* const original = goakt::bench::original_of(&timerfd_settime, "timerfd_settime");
-  goakt::bench::count_registration();
-  return original(timer, flags, setting, former);
 }
 }
 

@@ -10,7 +10,7 @@ namespace goakt::bench {
 struct LibraryCalls {
   std::atomic<std::uint64_t> allocations{0};    // malloc, operator new and their variants
   std::atomic<std::uint64_t> sends{0};          // successful calls of send and sendmsg
-  std::atomic<std::uint64_t> registrations{0};  // epoll_ctl and timerfd_settime
+  std::atomic<std::uint64_t> registrations{0};  // calls of epoll_ctl
 };
 
 // Begins to count in this process and in those that it forks from now on, and returns their sums.

@@ -16,9 +16,9 @@ constexpr Budget kBudgetTable[] = {
     {"counts-local.ask.allocations", 0.1},
     {"counts-local.grain-ask.allocations", 0.1},
     {"counts-local.ping-pong.allocations", 0.1},
-    {"counts-remote.ask.allocations", 8.5},
+    {"counts-remote.ask.allocations", 7.5},
     {"counts-remote.ask.round-trips", 1.1},
-    {"counts-remote.ask-actor.allocations", 8.5},
+    {"counts-remote.ask-actor.allocations", 7},
     {"counts-remote.ask-actor.round-trips", 1.1},
     // Unlike the number of polls, this part of the socket calls does not depend on other load.
     {"counts-remote.ask.registrations", 0.1},

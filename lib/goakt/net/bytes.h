@@ -15,10 +15,16 @@ class Bytes {
   template <class Buffer>
   static Bytes own(Buffer buffer) {
     auto* const owner = new Buffer(std::move(buffer));
+    return lent({reinterpret_cast<const char*>(owner->data()), owner->size()}, owner,
+                [](void* released) { delete static_cast<Buffer*>(released); });
+  }
+
+  // Bytes that stay valid until release(owner) is called. Unlike own(), this allocates nothing.
+  static Bytes lent(std::string_view view, void* owner, void (*release)(void*)) noexcept {
     Bytes bytes;
-    bytes.view_ = {reinterpret_cast<const char*>(owner->data()), owner->size()};
+    bytes.view_ = view;
     bytes.owner_ = owner;
-    bytes.release_ = [](void* released) { delete static_cast<Buffer*>(released); };
+    bytes.release_ = release;
     return bytes;
   }
 

@@ -83,29 +83,14 @@ class WriteQueue {
     std::size_t size = 0;
   };
 
-  // A finished tail, which returns its block to the pool when it has been written.
-  class PooledBytes {
-   public:
-    explicit PooledBytes(TailBlock tail) noexcept : tail_(std::move(tail)) {}
-
-    PooledBytes(PooledBytes&&) noexcept = default;
-    PooledBytes& operator=(PooledBytes&&) noexcept = default;
-
-    ~PooledBytes() {
-      if (tail_.block) BlockPool::of_thread().release(std::move(tail_.block));
-    }
-
-    const char* data() const noexcept { return tail_.block.get(); }
-
-    std::size_t size() const noexcept { return tail_.size; }
-
-   private:
-    TailBlock tail_;
-  };
+  static void return_to_pool(void* block) {
+    BlockPool::of_thread().release(BlockPool::Block(static_cast<char*>(block)));
+  }
 
   void finish_tail() {
     if (!tail_.block) return;
-    items_.push_back(Bytes::own(PooledBytes(std::exchange(tail_, {}))));
+    char* const block = tail_.block.release();
+    items_.push_back(Bytes::lent({block, std::exchange(tail_.size, 0)}, block, &return_to_pool));
   }
 
   std::deque<Bytes> items_;

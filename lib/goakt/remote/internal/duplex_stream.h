@@ -37,11 +37,11 @@ class DuplexOutput {
   // still pass large ones.
   Status write(duplex::Channel& channel, Transport& transport) {
     for (;;) {
-      SharedBuffer output = unused();
-      wire::Buffer& bytes = *output.bytes;
+      auto output = unused();
+      wire::Buffer& bytes = output->bytes;
       bytes = channel.take_output(transport.is_congested() ? 0 : kBudget, std::move(bytes));
       if (bytes.empty()) return {};
-      GOAKT_CHECK(transport.send(net::Bytes::own(std::move(output))));
+      GOAKT_CHECK(transport.send(lend(std::move(output))));
     }
   }
 
@@ -53,24 +53,28 @@ class DuplexOutput {
   // Only the unchunked messages for some GoAkt (Go) nodes need more.
   static constexpr std::size_t kMaxKept = 1024 * 1024;
 
-  // The transport releases its share on its own thread; see net::Bytes::own.
   struct SharedBuffer {
-    const char* data() const { return bytes->data(); }
-
-    std::size_t size() const { return bytes->size(); }
-
-    std::shared_ptr<wire::Buffer> bytes;
+    wire::Buffer bytes;
+    std::shared_ptr<SharedBuffer> loan;  // the transport's share, which it releases on its thread
   };
 
-  SharedBuffer unused() {
-    for (auto& buffer : kept_) {
-      if (!buffer || buffer->capacity() > kMaxKept) buffer = std::make_shared<wire::Buffer>();
-      if (buffer.use_count() == 1) return {buffer};
-    }
-    return {std::make_shared<wire::Buffer>()};
+  static net::Bytes lend(std::shared_ptr<SharedBuffer> shared) {
+    SharedBuffer& buffer = *shared;
+    buffer.loan = std::move(shared);
+    return net::Bytes::lent(buffer.bytes.view(), &buffer, [](void* returned) {
+      const auto ended = std::move(static_cast<SharedBuffer*>(returned)->loan);
+    });
   }
 
-  std::array<std::shared_ptr<wire::Buffer>, 4> kept_;
+  std::shared_ptr<SharedBuffer> unused() {
+    for (auto& buffer : kept_) {
+      if (!buffer || buffer->bytes.capacity() > kMaxKept) buffer = std::make_shared<SharedBuffer>();
+      if (buffer.use_count() == 1) return buffer;
+    }
+    return std::make_shared<SharedBuffer>();
+  }
+
+  std::array<std::shared_ptr<SharedBuffer>, 4> kept_;
 };
 
 }  // namespace goakt::remote
