@@ -38,12 +38,12 @@ class Cost(typing.NamedTuple):
 
 # Lower a limit when a change saves work.
 BUDGET = {
-    "counter": Cost(1, 1, 1, 9000),
-    "add": Cost(1, 1, 1, 9000),
-    "first": Cost(9, 9, 9, 9000),
-    "send": Cost(9, 9, 9, 9000),
-    "step": Cost(9, 9, 9, 9000),
-    "saga": Cost(30, 30, 30, 30000)}
+    "counter": Cost(1, 1, 1, 650),
+    "add": Cost(1, 1, 1, 1050),
+    "first": Cost(2, 2, 2, 1200),
+    "send": Cost(1, 1, 1, 2500),
+    "step": Cost(1, 1, 1, 2500),
+    "saga": Cost(9, 10, 5, 8000)}
 # Load adds to a count, by a retry or a new connection, so a call is repeated until it is within its budget. A regression never is.
 BUDGET_ATTEMPTS = 30
 # A cart holds 20 articles.

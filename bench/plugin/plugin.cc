@@ -58,6 +58,8 @@ class Saga final : public goakt::Durable<Progress> {
     proceed();
   }
 
+  void accepted(const goakt::ActivityAccepted&) { done(Done()); }
+
   void failed(const goakt::ActivityFailed&) {
     change().set_failed(true);
     proceed();
@@ -73,7 +75,8 @@ class Saga final : public goakt::Durable<Progress> {
 
  public:
   static constexpr std::string_view kind = "saga";
-  static constexpr auto handles = goakt::handlers(&Saga::book, &Saga::done, &Saga::failed);
+  static constexpr auto handles =
+      goakt::handlers(&Saga::book, &Saga::done, &Saga::accepted, &Saga::failed);
 };
 
 // Starts the saga with the same name, and replies with its outcome. The saga itself cannot hold a
@@ -111,11 +114,14 @@ class Relay final : public goakt::Durable<Total> {
 
   void done(const Done&) {}
 
+  void accepted(const goakt::ActivityAccepted&) {}
+
   void failed(const goakt::ActivityFailed&) {}
 
  public:
   static constexpr std::string_view kind = "relay";
-  static constexpr auto handles = goakt::handlers(&Relay::pass, &Relay::done, &Relay::failed);
+  static constexpr auto handles =
+      goakt::handlers(&Relay::pass, &Relay::done, &Relay::accepted, &Relay::failed);
   static constexpr auto exposes = goakt::messages<Baton>();
 };
 
