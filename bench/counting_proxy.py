@@ -78,8 +78,8 @@ class CountingProxy(PostgresProxy):
                 held, sql = held + message, sql + conversation.statement_of(kind, message)
                 if kind in b"QS":
                     self.admit(conversation, sql)
-                # Parse, Bind, Describe and Execute wait for their Sync.
-                if kind not in b"PBDE":
+                # Parse, Bind, Describe, Execute, Close and Flush wait for their Sync, which a node sends at once.
+                if kind not in b"PBDECH":
                     server.sendall(held)
                     held = sql = b""
         with self.lock:

@@ -113,7 +113,8 @@ def setup(rows):
     series = [s for row in rows for s in row.values()]
     versions = {p: " and ".join(dict.fromkeys(s["version"] for s in series if s["program"] == p)) for p in PROGRAMS}
     machines = sorted({f"{s['cpu']} with {s['cpus']} CPUs" for s in series})
-    reps = sorted({s["reps"] for s in series} - {1}) or [1]  # The table of ranges marks single values.
+    # The tables mark single values, and the workloads counts-* have a value for each batch.
+    reps = sorted({s["reps"] for s in series if not s["name"].startswith("counts-")} - {1}) or [1]
     count = f"{reps[0]} to {reps[-1]}" if len(reps) > 1 else reps[0]
     return ([f"{name} {versions[p]}" for p, name in PROGRAMS.items() if versions[p]],
             f"Measured in {count} repetitions on {' and '.join(machines)}.")
@@ -267,7 +268,7 @@ def chart(figures):
         top += 61 + 19 * max(len(figures[name]) for name in line)
     versions, machine = setup(figures[name] for name in names)
     footer = ["Bars show medians on linear axes from zero. Whiskers span the lowest and the highest repetition.",
-              f"{machine} Our durable grains are in PostgreSQL.", *textwrap.wrap(" · ".join(versions), 135)]
+              *textwrap.wrap(f"{machine} Our durable grains are in PostgreSQL.", 135), *textwrap.wrap(" · ".join(versions), 135)]
     parts += [f'<text class="note" x="20" y="{top - 6 + 15 * n}">{escape(line)}</text>' for n, line in enumerate(footer)]
     height = top - 5 + 15 * len(footer)
     return "\n".join([
