@@ -68,7 +68,8 @@ ErrorCode classify(const PGresult* error) {
   for (const char* transient : {"55P03", "40P01", "40001", "57014"})
     if (state == transient) return ErrorCode::request_timeout;
   // A prepared statement refers to types by their ids, which a restore of the schema changes.
-  if (state == "XX000" && field_of(error, PG_DIAG_MESSAGE_PRIMARY).starts_with("cache lookup failed"))
+  if (state == "XX000" &&
+      field_of(error, PG_DIAG_MESSAGE_PRIMARY).starts_with("cache lookup failed"))
     return ErrorCode::state_unavailable;
   // These concern a row or the data of the request: invalid data, a constraint, a limit, a trigger,
   // corruption. Any other error affects every request until the server is repaired.
@@ -79,7 +80,8 @@ ErrorCode classify(const PGresult* error) {
 
 // Only the response to a preparation has no command tag. libpq lacks a `const` here.
 bool confirms_preparation(const PGresult* result) {
-  return PQresultStatus(result) == PGRES_COMMAND_OK && *PQcmdStatus(const_cast<PGresult*>(result)) == '\0';
+  return PQresultStatus(result) == PGRES_COMMAND_OK &&
+         *PQcmdStatus(const_cast<PGresult*>(result)) == '\0';
 }
 
 // The details are left out, because they can quote the state of an actor.
@@ -190,13 +192,16 @@ bool Session::send(std::string_view sql, std::span<const Parameter> parameters) 
   if (known == prepared_.end()) {
     const std::string labelled = std::string(label_).append(sql);
     if (!prepares_)
-      return PQsendQueryParams(connection, labelled.c_str(), count, types, values, lengths, formats, kBinary) != 0;
+      return PQsendQueryParams(connection, labelled.c_str(), count, types, values, lengths, formats,
+                               kBinary) != 0;
     // With the label, it cannot be mistaken for a statement of another session.
     known = prepared_.emplace(sql, label_ + std::to_string(++last_name_)).first;
     unconfirmed_.push_back(known);
-    if (PQsendPrepare(connection, known->second.c_str(), labelled.c_str(), count, types) == 0) return false;
+    if (PQsendPrepare(connection, known->second.c_str(), labelled.c_str(), count, types) == 0)
+      return false;
   }
-  return PQsendQueryPrepared(connection, known->second.c_str(), count, values, lengths, formats, kBinary) != 0;
+  return PQsendQueryPrepared(connection, known->second.c_str(), count, values, lengths, formats,
+                             kBinary) != 0;
 }
 
 // There is only one synchronization point, because a pooler may take the server away at each. BEGIN

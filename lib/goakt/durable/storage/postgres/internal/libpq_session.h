@@ -101,7 +101,7 @@ class Session {
   const std::string name_;  // of the server, for errors
   const std::string label_;
   bool prepares_ = false;
-  Names prepared_;  // by their SQL, which is one of a few constants
+  Names prepared_;                           // by their SQL, which is one of a few constants
   std::deque<Names::iterator> unconfirmed_;  // those that the server has yet to prepare
   std::size_t last_name_ = 0;
   bool is_overdue_ = false;

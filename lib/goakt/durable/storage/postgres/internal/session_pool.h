@@ -67,7 +67,7 @@ class SessionPool {
   std::size_t busy_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::vector<Overdue> overdue_ GOAKT_GUARDED_BY(mutex_);
   bool was_turned_away_ GOAKT_GUARDED_BY(mutex_) = false;  // The last opening has failed.
-  bool may_prepare_ GOAKT_GUARDED_BY(mutex_) = true;  // until a server has lost a statement
+  bool may_prepare_ GOAKT_GUARDED_BY(mutex_) = true;       // until a server has lost a statement
   bool is_inspecting_ GOAKT_GUARDED_BY(mutex_) = false;
   TimePoint next_inspection_ GOAKT_GUARDED_BY(mutex_){};
   std::string standby_names_ GOAKT_GUARDED_BY(mutex_);  // as of the last inspection
