@@ -13,7 +13,6 @@ constexpr int kBatches = 10;
 struct Counters::Totals {
   std::uint64_t allocations;
   std::uint64_t sends;
-  std::uint64_t registrations;
   std::uint64_t system_calls;
   std::uint64_t socket_calls;
   std::uint64_t context_switches;
@@ -25,8 +24,8 @@ Counters::Counters(Run& run) : run_(run) {
 }
 
 Counters::Totals Counters::totals() const {
-  return {library_.allocations,  library_.sends,        library_.registrations,
-          system_calls_.value(), socket_calls_.value(), context_switches_.value()};
+  return {library_.allocations, library_.sends, system_calls_.value(), socket_calls_.value(),
+          context_switches_.value()};
 }
 
 void Counters::report(const std::string& operation, std::uint64_t batch,
@@ -42,7 +41,6 @@ void Counters::report(const std::string& operation, std::uint64_t batch,
     };
     add("allocations", &Totals::allocations);
     add("round-trips", &Totals::sends, 0.5);
-    add("registrations", &Totals::registrations);
     if (system_calls_.is_open()) add("system-calls", &Totals::system_calls);
     if (socket_calls_.is_open()) add("socket-calls", &Totals::socket_calls);
     if (context_switches_.is_open()) add("context-switches", &Totals::context_switches);

@@ -18,8 +18,7 @@ class Counters {
   explicit Counters(Run& run);
 
   // Calls pass(batch) to warm up, and then several times more. Each of those batches adds a value
-  // to the figures "OPERATION.allocations", ".round-trips", ".registrations", ".system-calls",
-  // ".socket-calls" and
+  // to the figures "OPERATION.allocations", ".round-trips", ".system-calls", ".socket-calls" and
   // ".context-switches". Periodic work of the nodes only raises some of these values, so their
   // median ignores it, and their minimum does so even on a busy machine.
   void report(const std::string& operation, std::uint64_t batch,

@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <dlfcn.h>
 #include <new>
-#include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 
@@ -17,10 +16,6 @@ LibraryCalls* calls = nullptr;
 
 void count_allocation() {
   if (calls != nullptr) calls->allocations.fetch_add(1, std::memory_order_relaxed);
-}
-
-void count_registration() {
-  if (calls != nullptr) calls->registrations.fetch_add(1, std::memory_order_relaxed);
 }
 
 ssize_t count_send(ssize_t sent) {
@@ -88,12 +83,6 @@ ssize_t send(int socket, const void* bytes, std::size_t size, int flags) {
 ssize_t sendmsg(int socket, const msghdr* message, int flags) {
   static auto* const original = goakt::bench::original_of(&sendmsg, "sendmsg");
   return goakt::bench::count_send(original(socket, message, flags));
-}
-
-int epoll_ctl(int set, int operation, int descriptor, epoll_event* event) noexcept {
-  static auto* const original = goakt::bench::original_of(&epoll_ctl, "epoll_ctl");
-  goakt::bench::count_registration();
-  return original(set, operation, descriptor, event);
 }
 }
 

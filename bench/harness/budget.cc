@@ -20,9 +20,6 @@ constexpr Budget kBudgetTable[] = {
     {"counts-remote.ask.round-trips", 1.1},
     {"counts-remote.ask-actor.allocations", 7},
     {"counts-remote.ask-actor.round-trips", 1.1},
-    // Unlike the number of polls, this part of the socket calls does not depend on other load.
-    {"counts-remote.ask.registrations", 0.1},
-    {"counts-remote.ask-actor.registrations", 0.1},
     {"counts-remote.ask-256.allocations", 8},
     // A claim needs a round trip less in a run in which the node owns the key of its own session.
     // These limits are for the other runs.

@@ -1,4 +1,4 @@
-find_package(Boost 1.81 CONFIG REQUIRED)  # for Beast's HTTP parser
+find_package(Boost 1.81 CONFIG REQUIRED)  # Asio of 1.74 lacks what net/ needs
 find_package(CURL 7.87 REQUIRED)
 find_package(fmt CONFIG REQUIRED)
 find_package(nlohmann_json 3.11 CONFIG REQUIRED)

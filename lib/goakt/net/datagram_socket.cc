@@ -96,12 +96,12 @@ class DatagramCore final : public LoopResource, public std::enable_shared_from_t
       const ssize_t got = ::recvfrom(socket_.number(), scratch.data(), scratch.size(), 0,
                                      reinterpret_cast<sockaddr*>(&from), &size);
       if (got < 0) {
-        if (errno == EAGAIN || errno == EWOULDBLOCK) return wait_read();
+        if (errno == EAGAIN || errno == EWOULDBLOCK) break;
         continue;  // an interruption, or an ICMP error caused by an earlier datagram
       }
       receive_(from_socket_address(from), {scratch.data(), static_cast<std::size_t>(got)});
     }
-    loop->post([self = shared_from_this()] { self->read(); });
+    if (!is_closed_) wait_read();  // calls read() at once if more datagrams are queued
   }
 
   void wait_write() {

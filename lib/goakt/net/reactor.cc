@@ -4,12 +4,43 @@
 #include "goakt/base/async/thread.h"
 #include "goakt/net/internal/reactor_core.h"
 
-#include <cstdint>
+#include <boost/asio/post.hpp>
+
 #include <utility>
 
 namespace goakt::net {
 
 namespace internal {
+
+namespace {
+
+// Other threads wait for sockets again while one polls, so the events need not end by themselves.
+constexpr int kMaxEventsPerPoll = 256;
+// See ReactorCore::wait.
+constexpr std::uint32_t kWaitsPerPoll = 32;
+
+}  // namespace
+
+bool ReactorCore::poll_all() {
+  int events = 0;
+  while (events < kMaxEventsPerPoll && context.poll_one() != 0) ++events;
+  return events != 0;
+}
+
+void ReactorCore::wait(std::optional<Duration> timeout) {
+  if (timeout)
+    context.run_one_for(*timeout);
+  else
+    context.run_one();
+  // Asio does not tell whether the kernel has reported further events, and finding that there are
+  // none costs a system call. So a reactor with little load rarely looks. An event that it leaves
+  // behind is treated like one that occurs a moment later.
+  if (--waits_until_poll_ == 0) waits_until_poll_ = poll_all() ? 1 : kWaitsPerPoll;
+}
+
+void ReactorCore::interrupt() {
+  boost::asio::post(context, [] {});
+}
 
 void ReactorCore::attach(polling::Scheduler& scheduler) {
   MutexLock lock(thread_mutex_);
@@ -83,9 +114,11 @@ void ReactorCore::serve() {
     is_waiting_ = true;
     const bool is_idle = queued() == 0;
     if (is_attached_ || (is_stopped_ && is_idle)) return;
-    if (is_idle) wait({});
+    if (is_idle)
+      wait({});
+    else
+      poll();
     is_waiting_ = false;
-    if (!is_idle) poll();
   }
 }
 

@@ -38,7 +38,7 @@ class LoopTable : public std::enable_shared_from_this<LoopTable> {
   void stop();
 
   const std::shared_ptr<ReactorCore> reactor;
-  polling::Poller& poller;  // the same object, for sources that do not know its class
+  polling::Poller& poller;  // the same object, for sources that do not include Asio
 
  private:
   Mutex mutex_;

@@ -3,18 +3,26 @@
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/poller.h"
 #include "goakt/base/mutex.h"
-#include "goakt/net/internal/event_set.h"
 #include "goakt/net/reactor.h"
 
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+
 #include <atomic>
+#include <cstdint>
 #include <optional>
 
 namespace goakt::net::internal {
 
 // The state of a Reactor, which its loops share. It is its own scheduler, with one thread, while no
-// other is attached. Its events only post to loops, and own none of them.
+// other is attached. The handlers that Asio calls only post to loops, and own none of them.
+//
+// Include this header only in reactor.cc, readiness.cc and resolve.cc, because every file that
+// includes Asio takes seconds to compile.
 class ReactorCore final : private polling::Scheduler, public polling::Poller {
  public:
+  using Executor = boost::asio::io_context::executor_type;
+
   explicit ReactorCore(const ReactorOptions& options)
       : Poller(static_cast<polling::Scheduler&>(*this)), options_(options) {}
 
@@ -23,16 +31,14 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
   // called on that thread.
   void stop();
 
-  void poll() override { events.dispatch(Duration::zero()); }
+  void poll() override { poll_all(); }
 
-  void wait(std::optional<Duration> timeout) override { events.dispatch(timeout); }
-
-  void interrupt() override { events.interrupt(); }
-
+  void wait(std::optional<Duration> timeout) override;
+  void interrupt() override;
   void attach(polling::Scheduler& scheduler) override;
   void detach() override;
 
-  EventSet events;
+  boost::asio::io_context context{1};
   // Resolves host names, which blocks.
   BlockingPool lookups{"goakt-resolve", 1};
 
@@ -41,10 +47,14 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
   void wake() override;
   Lend lending() const override;
 
+  // Returns false if there was no event.
+  bool poll_all();
   void run_own_thread();
   void serve();
 
   const ReactorOptions options_;
+  const boost::asio::executor_work_guard<Executor> work_{context.get_executor()};
+  std::uint32_t waits_until_poll_ = 1;  // belongs to the thread that polls
 
   std::atomic<bool> is_waiting_{false};  // its own thread waits, and has not been interrupted
   std::atomic<bool> is_attached_{false};

@@ -3,122 +3,184 @@
 #include "goakt/net/internal/loop_core.h"
 #include "goakt/net/internal/reactor_core.h"
 
+#include <boost/asio/basic_waitable_timer.hpp>
+#include <boost/asio/posix/basic_stream_descriptor.hpp>
+
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <sys/epoll.h>
+#include <new>
 #include <utility>
 
 namespace goakt::net::internal {
 
 namespace {
 
-EventSet& events_of(const LoopCore& loop) {
-  return loop.table->reactor->events;
-}
+// Asio's predefined types use a type-erased executor, which makes each operation slower.
+using AsioStream = boost::asio::posix::basic_stream_descriptor<ReactorCore::Executor>;
+using AsioTimer =
+    boost::asio::basic_waitable_timer<TimePoint::clock, boost::asio::wait_traits<TimePoint::clock>,
+                                      ReactorCore::Executor>;
+
+// What a loop shares with the operations of Asio that wait for one kind of event. An operation that
+// is cancelled ends only when the reactor is polled, which may be never, so it does not own the
+// loop, and cancelling takes the callback away. Each callback owns its descriptor or timer, which
+// is therefore not destroyed while it is pending.
+struct Wait {
+  explicit Wait(LoopCore& owner) : loop(owner.weak_from_this()) {}
+
+  const std::weak_ptr<LoopCore> loop;
+
+  // Access these only on the loop.
+  Function<void()> callback;
+  std::uint32_t round = 0;  // identifies the operation to which the callback belongs
+
+  // The memory of one operation, so that a wait allocates nothing.
+  std::atomic<bool> is_storage_used{false};
+  alignas(std::max_align_t) std::byte storage[128];
+};
+
+template <class T>
+struct WaitAllocator {
+  using value_type = T;
+
+  explicit WaitAllocator(Wait& owner) noexcept : wait(&owner) {}
+
+  template <class Other>
+  WaitAllocator(const WaitAllocator<Other>& other) noexcept  // NOLINT: allocators convert
+      : wait(other.wait) {}
+
+  T* allocate(std::size_t count) {
+    const std::size_t size = count * sizeof(T);
+    const bool fits = size <= sizeof wait->storage &&
+                      !wait->is_storage_used.exchange(true, std::memory_order_acquire);
+    return static_cast<T*>(fits ? wait->storage : ::operator new(size));
+  }
+
+  void deallocate(T* memory, std::size_t) noexcept {
+    if (static_cast<void*>(memory) == wait->storage)
+      wait->is_storage_used.store(false, std::memory_order_release);
+    else
+      ::operator delete(memory);
+  }
+
+  bool operator==(const WaitAllocator&) const = default;
+
+  Wait* wait;
+};
+
+// Runs on the thread that polls. Asio frees the operation before it destroys this handler.
+struct WaitHandler {
+  using allocator_type = WaitAllocator<std::byte>;
+
+  allocator_type get_allocator() const noexcept { return allocator_type(*wait); }
+
+  void operator()(const boost::system::error_code& error) const {
+    const std::shared_ptr<LoopCore> loop = error ? nullptr : wait->loop.lock();
+    if (!loop) return;
+    loop->post([ended = wait, mine = round] {
+      if (ended->round == mine) std::exchange(ended->callback, {})();
+    });
+  }
+
+  std::shared_ptr<Wait> wait;
+  std::uint32_t round;
+};
+
+// The loop's side of a Wait, which is created when it is first needed.
+class PendingCallback {
+ public:
+  explicit PendingCallback(LoopCore& loop) : loop_(loop) {}
+
+  WaitHandler set(Function<void()> callback) {
+    if (!wait_) wait_ = std::make_shared<Wait>(loop_);
+    cancel();
+    wait_->callback = std::move(callback);
+    return {wait_, wait_->round};
+  }
+
+  void cancel() {
+    if (!wait_) return;
+    ++wait_->round;
+    if (wait_->callback) loop_.discard(std::exchange(wait_->callback, {}));
+  }
+
+ private:
+  LoopCore& loop_;
+  std::shared_ptr<Wait> wait_;
+};
 
 }  // namespace
 
-// Carries the events of one registration from the thread that polls to the loop. It does not own
-// the loop, which owns the reactor.
-struct PollableDescriptor::Watch final : EventSet::Observer, std::enable_shared_from_this<Watch> {
-  explicit Watch(LoopCore& owner) : loop(owner.weak_from_this()) {}
+struct PollableDescriptor::Impl {
+  explicit Impl(LoopCore& loop)
+      : stream(loop.table->reactor->context.get_executor()), readable(loop), writable(loop) {}
 
-  void on_events(std::uint32_t events) override {
-    if (undelivered.fetch_or(events) != 0) return;
-    if (const auto owner = loop.lock())
-      owner->post([self = shared_from_this()] { self->deliver(); });
+  void cancel() {
+    readable.cancel();
+    writable.cancel();
   }
 
-  void deliver() {
-    const std::uint32_t events = undelivered.exchange(0);
-    if ((events & (EPOLLRDHUP | EPOLLHUP)) != 0) has_ended = true;
-    if ((events & (EPOLLIN | EPOLLERR)) != 0) has_new_input = true;
-    // The first callback may begin a wait for writing, which these events must not end.
-    const bool can_write = on_writable && (events & (EPOLLOUT | EPOLLERR | EPOLLHUP)) != 0;
-    if (on_readable && is_readable()) {
-      has_new_input = false;
-      std::exchange(on_readable, {})();
-    }
-    if (can_write && on_writable) std::exchange(on_writable, {})();
-  }
-
-  bool is_readable() const { return has_new_input || has_ended; }
-
-  const std::weak_ptr<LoopCore> loop;
-  std::atomic<std::uint32_t> undelivered{0};  // a task has been posted unless it is zero
-
-  // Access these only on the loop.
-  EventSet::Key key = 0;
-  Function<void()> on_readable;
-  Function<void()> on_writable;
-  bool has_new_input = false;  // since on_readable was last called
-  // It stays set, because the last bytes and the end may share one event, but take two reads.
-  bool has_ended = false;
+  AsioStream stream;
+  PendingCallback readable;
+  PendingCallback writable;
 };
 
-PollableDescriptor::~PollableDescriptor() {
-  close();
-}
+PollableDescriptor::PollableDescriptor(LoopCore& loop) : impl_(std::make_unique<Impl>(loop)) {}
+
+PollableDescriptor::~PollableDescriptor() = default;
 
 bool PollableDescriptor::assign(Descriptor& descriptor) {
-  auto watch = std::make_shared<Watch>(loop_);
-  const auto key = events_of(loop_).add(descriptor.get(), watch);
-  if (!key) return false;
-  watch->key = *key;
-  watch_ = std::move(watch);
-  descriptor_ = std::move(descriptor);
+  boost::system::error_code error;
+  impl_->stream.assign(descriptor.get(), error);
+  if (error) return false;
+  descriptor.release();
   return true;
 }
 
 Descriptor PollableDescriptor::release() {
-  Descriptor released = std::move(descriptor_);
-  if (const auto watch = std::move(watch_)) {
-    events_of(loop_).remove(released.get(), watch->key);
-    loop_.discard(std::move(watch->on_readable));
-    loop_.discard(std::move(watch->on_writable));
-  }
-  return released;
+  impl_->cancel();
+  return Descriptor(impl_->stream.release());
+}
+
+void PollableDescriptor::close() {
+  impl_->cancel();
+  boost::system::error_code ignored;
+  impl_->stream.close(ignored);
+}
+
+int PollableDescriptor::number() const noexcept {
+  return impl_->stream.native_handle();
 }
 
 void PollableDescriptor::wait_readable(Function<void()> ready) {
-  if (!watch_) return loop_.discard(std::move(ready));
-  watch_->on_readable = std::move(ready);
-  if (watch_->is_readable()) watch_->on_events(EPOLLIN);
+  impl_->stream.async_wait(AsioStream::wait_read, impl_->readable.set(std::move(ready)));
 }
 
 void PollableDescriptor::wait_writable(Function<void()> ready) {
-  if (!watch_) return loop_.discard(std::move(ready));
-  watch_->on_writable = std::move(ready);
-  events_of(loop_).report_writable(number(), watch_->key);
+  impl_->stream.async_wait(AsioStream::wait_write, impl_->writable.set(std::move(ready)));
 }
 
-// What a timer shares with its expiry, which may be on its way to the loop when it is cancelled.
-struct DeadlineTimer::Wait {
-  Function<void()> due;
-  TimerId timer;
-  std::uint32_t round = 0;  // identifies the expiry to which `due` belongs
+struct DeadlineTimer::Impl {
+  explicit Impl(LoopCore& loop) : timer(loop.table->reactor->context.get_executor()), due(loop) {}
+
+  AsioTimer timer;
+  PendingCallback due;
 };
 
+DeadlineTimer::DeadlineTimer(LoopCore& loop) : impl_(std::make_unique<Impl>(loop)) {}
+
+DeadlineTimer::~DeadlineTimer() = default;
+
 void DeadlineTimer::set(TimePoint at, Function<void()> due) {
-  cancel();
-  if (!wait_) wait_ = std::make_shared<Wait>();
-  wait_->due = std::move(due);
-  wait_->timer =
-      events_of(loop_).at(at, [loop = loop_.weak_from_this(), wait = wait_, round = wait_->round] {
-        const auto owner = loop.lock();
-        if (!owner) return;
-        owner->post([wait, round] {
-          if (wait->round == round) std::exchange(wait->due, {})();
-        });
-      });
+  impl_->timer.expires_at(at);
+  impl_->timer.async_wait(impl_->due.set(std::move(due)));
 }
 
 void DeadlineTimer::cancel() {
-  if (!wait_ || !wait_->due) return;
-  ++wait_->round;
-  events_of(loop_).cancel(wait_->timer);
-  loop_.discard(std::move(wait_->due));
+  impl_->due.cancel();
+  impl_->timer.cancel();
 }
 
 }  // namespace goakt::net::internal
