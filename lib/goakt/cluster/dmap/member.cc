@@ -30,8 +30,9 @@ constexpr Duration kFetchInterval = std::chrono::seconds(1);
 constexpr std::uint64_t kNoEpoch = 0;
 // Expired entries are removed at this interval.
 constexpr Duration kExpiryInterval = std::chrono::seconds(10);
-// That happens in steps of at most this time, and of about this many entries.
-constexpr Duration kMaxExpiryStep = std::chrono::seconds(1);
+// That happens in steps of at most this time, and of about this many entries. The ticks of the
+// balancer are more frequent, so a small map needs no others.
+constexpr Duration kMaxExpiryStep = std::chrono::seconds(2);
 constexpr std::size_t kEntriesPerExpiryStep = 1'000;
 
 // A request that cannot be answered at once.
