@@ -66,8 +66,8 @@ class Cost(typing.NamedTuple):
 BUDGET_SCALE = 0.01
 # The limits hold in every stage. Load can only add to a count, by a retry or a new connection, so the cheapest repetition is checked.
 BUDGET = {
-    "`Add` with a key": Cost(50, 1300, 1),
-    "`Add` to a busy cart": Cost(55, 1300, 2),
+    "`Add` with a key": Cost(50, 1000, 1),
+    "`Add` to a busy cart": Cost(55, 1000, 2),
     "`Add` to an inactive cart": Cost(110, 2400, 3),
     "`GetCart`": Cost(8, 100, 1),
     "`GetCart` of an unknown name": Cost(50, 500, 3),

@@ -33,9 +33,9 @@ CREATE TABLE actors (
   type text DEFAULT '',                        -- of the state; empty if there is none
   stamp text COLLATE "C" NOT NULL DEFAULT '',  -- the indexed fields
   fronts queue_fronts,
-  has_new_digest bool,                         -- tells a save what it has replaced, which RETURNING cannot
   created bigint NOT NULL DEFAULT 0,           -- distinguishes the row from earlier ones of the actor
   digest bigint NOT NULL DEFAULT 0,            -- of the index entries
+  has_new_digest bool,                         -- tells a save what it has replaced, which RETURNING cannot
   version bigint DEFAULT 0,                    -- of the last save
   state_version bigint NOT NULL DEFAULT 0,     -- of the last save with a state
   state bytea DEFAULT ''
