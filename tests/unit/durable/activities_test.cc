@@ -275,6 +275,47 @@ TEST_CASE_FIXTURE(Shop, "after an interruption, an outcome is stored before its 
   CHECK(stored_type == "google.protobuf.StringValue");
 }
 
+TEST_CASE("if the database rejects the changes of its handler, a result is kept") {
+  engine_test::SqliteStore store;
+  Shop shop;
+  shop.database->connection = store.connect();
+  shop.open();
+  store.sql(
+      "CREATE TRIGGER rejects BEFORE UPDATE ON actors WHEN length(NEW.state) > 0 "
+      "BEGIN SELECT raise(ABORT, 'no state'); END");
+  int runs = 0;
+  Buyer::on_result = [&](Buyer&, ReceiveContext&) {
+    if (++runs == 2) store.sql("DROP TRIGGER rejects");
+    return Status();
+  };
+  shop.charge();
+  shop.kit.advance(3s);
+  CHECK(runs == 2);
+  CHECK(shop.calls.size() == 1);
+  CHECK(shop.text() == "pay=x;");
+}
+
+TEST_CASE_FIXTURE(Shop, "an outcome does not overtake the fetch that follows a load") {
+  open({.delay = 1ms});
+  charge();
+  const storage::MessageBody body{
+      {"google.protobuf.StringValue", text_of("sent").SerializeAsString()}};
+  const storage::Effect send{storage::Effect::Op::send, "buyer/a", 0, encode(body)};
+  engine_test::Writer(*database->connection, "buyer/b").commit({send, send});
+  database->hold();
+  auto restarts = kit.begin_ask(buyer, Int64Value());
+  kit.run();
+  database->serve();  // the check of the failed handler's read
+  kit.run();
+  database->serve();  // the load
+  kit.run();
+  kit.advance(1ms);
+  database->resume();
+  kit.run();
+  CHECK(restarts.is_done());
+  CHECK(text() == "=sent;=sent;pay=x;");
+}
+
 // -- Failures
 
 TEST_CASE_FIXTURE(Shop, "failed attempts have one id, and end with one ActivityFailed") {

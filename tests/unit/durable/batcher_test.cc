@@ -85,6 +85,15 @@ TEST_CASE_FIXTURE(Fixture, "a write that the database refuses fails a read only 
   CHECK(take()->calls == std::vector{saved});
 }
 
+TEST_CASE_FIXTURE(Fixture, "the parts of a batch that has failed are not mixed") {
+  for (std::size_t i = 0; i < Batcher::kMaxParts; ++i) {
+    save(std::to_string(i) + "a");
+    add(Verify{std::to_string(i) + "b", {}});
+  }
+  fail_next(ErrorCode::internal);
+  CHECK(take()->count<Verify>() == 2);
+}
+
 TEST_CASE_FIXTURE(Fixture, "a batch is limited in calls, in bytes and in effects") {
   SUBCASE("calls") {
     for (std::size_t i = 0; i <= Batcher::kMaxCalls; ++i) save(std::to_string(i));

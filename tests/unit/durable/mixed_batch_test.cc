@@ -71,5 +71,18 @@ TEST_CASE("PostgreSQL: a mixed batch has one commit, and outlasts locks and chan
   check_error(batch.reader.try_verify(), ErrorCode::state_unavailable, "cache lookup failed");
 }
 
+TEST_CASE("PostgreSQL: a load that waits for an insert does not fail the saves of its batch") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  MixedBatch batch(*db);
+  store.sql(
+      "BEGIN; INSERT INTO goakt.actors (id, token, created) VALUES ('a/4', gen_random_uuid(), 1)");
+  const Responses responses = batch.serve(0);
+  store.sql("ROLLBACK");
+  CHECK(responses.saved.at(0).has_value());
+  CHECK(responses.loaded.at(1).is_deferred);
+}
+
 }  // namespace
 }  // namespace engine_test

@@ -55,6 +55,11 @@ storage::Value new_activity(std::string_view kind, std::string_view nonce, stora
   return {std::string(kStoredActivityType), stored.SerializeAsString()};
 }
 
+void add_replacement(std::vector<Effect>& effects, Effect row) {
+  effects.push_back({Effect::Op::forget, row.key});
+  effects.push_back(std::move(row));
+}
+
 // It has a ticket while it waits, and an attempt, with its slot, until the outcome arrives.
 struct GrainActivities::Entry {
   ~Entry() {
@@ -152,8 +157,10 @@ void GrainActivities::replace_row(const std::string& reminder, std::optional<Eff
                                   const storage::DueMessage* fetched) {
   storage::Transaction changes;
   if (fetched != nullptr) changes.effects.push_back({Effect::Op::done, {}, fetched->number});
-  changes.effects.push_back({Effect::Op::forget, reminder});
-  if (row) changes.effects.push_back(*std::move(row));
+  if (row)
+    add_replacement(changes.effects, *std::move(row));
+  else
+    changes.effects.push_back({Effect::Op::forget, reminder});
   host_.add_step(std::move(changes));
 }
 
@@ -175,8 +182,10 @@ void GrainActivities::cancel(const std::string& reminder) {
     entries_.clear();
   else
     entries_.erase(reminder);
-  if (unstored_outcome_ && (reminder.empty() || reminder == unstored_outcome_->reminder))
-    unstored_outcome_.reset();
+  if (unstored_outcome_ && (reminder.empty() || reminder == unstored_outcome_->reminder)) {
+    uncommitted_outcomes_.push_back(*std::exchange(unstored_outcome_, std::nullopt));
+    host_.after_commit([this] { uncommitted_outcomes_.erase(uncommitted_outcomes_.begin()); });
+  }
 }
 
 Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageBody body) {
@@ -304,8 +313,8 @@ void GrainActivities::conclude(const Entry& entry, storage::Value message) {
 
 void GrainActivities::add_outcome_to(storage::Transaction& changes) {
   storage::DueMessage outcome = *std::exchange(unstored_outcome_, std::nullopt);
-  changes.effects.push_back({Effect::Op::forget, outcome.reminder});
-  changes.effects.push_back({Effect::Op::remind, outcome.reminder, 0, std::move(outcome.body)});
+  add_replacement(changes.effects,
+                  {Effect::Op::remind, outcome.reminder, 0, std::move(outcome.body)});
   host_.fetch_after_commit();
 }
 
@@ -381,13 +390,26 @@ void GrainActivities::on_activation_end(std::optional<Version> saved) {
   is_suspended_ = true;
   saved_ = saved;
   unstored_outcome_.reset();
+  uncommitted_outcomes_.clear();
   if (!saved) entries_.clear();
+}
+
+// The changes of a handler may be at fault, which is no reason to call the service again.
+void GrainActivities::on_rejected_save(Version saved) {
+  std::vector<storage::DueMessage> outcomes = std::exchange(uncommitted_outcomes_, {});
+  on_activation_end(std::nullopt);
+  saved_ = saved;
+  uncommitted_outcomes_ = std::move(outcomes);
 }
 
 // Attempts outlast a restart, which every exception of a handler may cause.
 void GrainActivities::resume(Version loaded) {
-  if (saved_ != loaded) entries_.clear();
+  if (saved_ != loaded) on_activation_end(std::nullopt);
   is_suspended_ = false;
+  for (storage::DueMessage& outcome : std::exchange(uncommitted_outcomes_, {})) {
+    unstored_outcome_ = std::move(outcome);
+    store_outcome();
+  }
   proceed();
 }
 

@@ -27,6 +27,9 @@ struct Cell;
 // Returns the message of the row of a new activity, whose id follows from the nonce.
 storage::Value new_activity(std::string_view kind, std::string_view nonce, storage::Value request);
 
+// Adds the effects that put `row`, a reminder, in the place of the one with its name.
+void add_replacement(std::vector<storage::Effect>& effects, storage::Effect row);
+
 // The activities that one durable grain is working on (docs/design/050-activities.md).
 //
 // The row of an activity always says when to look at it again, so whatever this object holds may be
@@ -100,6 +103,8 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   void suspend(bool restarts);
   // The activation has ended, with all its steps saved as that version, or with some in doubt.
   void on_activation_end(std::optional<Version> saved);
+  // The activation has ended because the database has rejected the save after that version.
+  void on_rejected_save(Version saved);
   // The grain has loaded that version.
   void resume(Version loaded);
 
@@ -144,6 +149,8 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   Entries entries_;
   std::deque<News> news_;  // at most one for each entry
   std::optional<storage::DueMessage> unstored_outcome_;
+  // Unstored outcomes whose rows are removed by steps that await their commit, in that order.
+  std::vector<storage::DueMessage> uncommitted_outcomes_;
   std::uint64_t serials_ = 0;
   bool is_suspended_ = false;
   bool is_watched_ = false;       // check_for_stall() will be called

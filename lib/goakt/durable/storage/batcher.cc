@@ -20,6 +20,13 @@ bool may_be_mixed(const Call& call) {
   return call.first_failure == TimePoint::max() && !std::holds_alternative<Probe>(call.request);
 }
 
+// A batch that is apart is sent again as it is, so it must not be mixed. Keeps the order of ids.
+auto calls_by_type(const std::vector<CallPtr>& calls) {
+  std::map<std::size_t, std::vector<CallPtr>> groups;
+  for (const CallPtr& call : calls) groups[call->request.index()].push_back(call);
+  return groups;
+}
+
 TransactionSize size_of(const Request& request) {
   if (const auto* lookups = std::get_if<Lookups>(&request)) return {0, lookups->keys.size()};
   const auto* save = std::get_if<Save>(&request);
@@ -246,10 +253,12 @@ void Batcher::requeue(std::vector<CallPtr> calls) {
 // Most of these calls are not at fault, so they precede those that are known to be slow.
 void Batcher::split(const std::vector<CallPtr>& calls) {
   const std::size_t part_size = (calls.size() + kMaxParts - 1) / kMaxParts;
-  for (std::size_t i = 0; i < calls.size(); ++i) {
-    if (i % part_size == 0) apart_.push_front({.calls = {}, .is_apart = true});
-    apart_.front().calls.push_back(calls[i]);
-    calls[i]->max_batch = calls.size() / 2;
+  for (const auto& [type, group] : calls_by_type(calls)) {
+    for (std::size_t i = 0; i < group.size(); ++i) {
+      if (i % part_size == 0) apart_.push_front({.calls = {}, .is_apart = true});
+      apart_.front().calls.push_back(group[i]);
+      group[i]->max_batch = calls.size() / 2;
+    }
   }
   if (std::ranges::any_of(calls, is_load)) max_loads_ = std::min(max_loads_, calls.size() / 2);
 }
@@ -293,7 +302,8 @@ void Batcher::on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& fin
     }
   }
   // They stay among themselves, because newer calls with lower ids would overtake them for ever.
-  if (!deferred.empty()) apart_.push_front({.calls = std::move(deferred), .is_apart = true});
+  for (auto& [type, group] : calls_by_type(deferred))
+    apart_.push_front({.calls = std::move(group), .is_apart = true});
   if (has_locked) expire_loads(kLocked, now, finished);
 }
 

@@ -44,6 +44,11 @@ bool is_event(const storage::DueMessage& due) {
   return due.number < 0;
 }
 
+bool fetches_due_messages(const storage::Request& request) {
+  const auto* verify = std::get_if<storage::Verify>(&request);
+  return verify != nullptr && verify->limit != 0;
+}
+
 // See GrainActivities::unstored_outcome().
 bool is_unstored_outcome(const storage::DueMessage& due) {
   return due.number == 0 && !due.reminder.empty();
@@ -54,10 +59,12 @@ bool is_unstored_outcome(const storage::DueMessage& due) {
 void settle_unstored_outcome(const storage::DueMessage& outcome, bool is_refused,
                              std::vector<storage::Effect>& effects) {
   using Op = storage::Effect::Op;
-  effects.insert(effects.begin(), storage::Effect{Op::forget, outcome.reminder});
-  if (!is_refused) return;
+  if (!is_refused) {
+    effects.insert(effects.begin(), storage::Effect{Op::forget, outcome.reminder});
+    return;
+  }
   const std::chrono::milliseconds delay = storage::retry_delay(0);
-  effects.push_back({Op::remind, outcome.reminder, delay.count(), outcome.body});
+  add_replacement(effects, {Op::remind, outcome.reminder, delay.count(), outcome.body});
 }
 
 // A recurring reminder that release 2.0 has stored gets its nonce with its next run.
@@ -115,8 +122,7 @@ void Durability::begin_activation(storage::Loaded& row) {
 
 void Durability::on_request_done(const storage::Request& request, bool has_fetched_any) {
   owes_messages_ = (owes_messages_ || has_fetched_any) && activation_->has_messages_left();
-  const auto* verify = std::get_if<storage::Verify>(&request);
-  if (verify != nullptr && verify->limit != 0) acknowledge_wake_ups();
+  if (fetches_due_messages(request)) acknowledge_wake_ups();
 }
 
 void Durability::acknowledge_wake_ups() {
@@ -308,6 +314,7 @@ Envelope* Durability::begin_unstored_outcome() {
 }
 
 bool Durability::is_ready_for_outcome() const {
+  if (call_ && fetches_due_messages(call_->request)) return false;
   return cell_.masked == 0 && !extension_of(cell_).start && !is_held_off_ && !owes_messages_ &&
          !activation_->has_messages_left() && activation_->confirmed() >= fetch_after_;
 }

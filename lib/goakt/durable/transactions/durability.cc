@@ -207,7 +207,13 @@ void Durability::abort(const Error& cause) {
   const TimePoint now = system.clock.now();
   if (now - std::exchange(last_abort_, now) > kAbortWindow) recent_aborts_ = 0;
   ++recent_aborts_;
-  if (activities_) activities_->on_activation_end(std::nullopt);
+  if (activities_) {
+    const auto* const save = call_ ? std::get_if<storage::Save>(&call_->request) : nullptr;
+    if (save != nullptr && cause.is(ErrorCode::state_unavailable))
+      activities_->on_rejected_save({save->created, save->version - 1});
+    else
+      activities_->on_activation_end(std::nullopt);
+  }
   end_activation(cause);
   if (std::exchange(drain_deadline_, std::nullopt)) return finish_stop(cell_);
   if (extension_of(cell_).start) return start_again(cell_);

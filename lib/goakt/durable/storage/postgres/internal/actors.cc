@@ -163,8 +163,11 @@ class ServerConnection::Exchange {
   }
 
   Result<Responses> after_failure(Error error) {
-    // The saves are committed. The unanswered requests will meet the error again without them.
+    // The saves are committed. The unanswered requests will meet the error again without them, but
+    // nobody repeats the prefetches.
     if (!responses_.saved.empty()) {
+      connection_.store_->logger().log(LogLevel::warn, "a read that follows a commit has failed",
+                                       error);
       responses_.verified.resize(requests_.verifies.size(), tl::unexpected(Refusal::deferred));
       return std::move(responses_);
     }
@@ -183,7 +186,7 @@ class ServerConnection::Exchange {
   // ROWS FROM puts the results of its functions side by side. The saves come first, because of
   // last_number_of_older_transactions().
   Statement writing(bool saves_each) const {
-    const Parameter may_wait = boolean(requests_.size() == 1);
+    const Parameter may_wait = boolean(requests_.size() == 1 && !saves_each);
     if (requests_.saves.empty())
       return statement(Access::write, "SELECT * FROM {schema}.fence($1, $2, $3)", loaded_ids(),
                        may_wait);
@@ -309,9 +312,16 @@ class ServerConnection::Exchange {
 Result<Responses> ServerConnection::serve(const Requests& requests) {
   const TimePoint end = deadline();
   Result<Responses> responses = Exchange(*this, requests, /*saves_each=*/false).run(end);
-  if (!responses && is_lock_timeout(responses.error()) && !requests.saves.empty() &&
-      requests.size() > 1)
-    return Exchange(*this, requests, /*saves_each=*/true).run(end);
+  if (responses || !is_lock_timeout(responses.error()) || requests.saves.empty() ||
+      requests.size() == 1)
+    return responses;
+  // A fence cannot skip a row that another transaction is inserting, and would fail the saves
+  // again.
+  Requests others = requests;
+  others.loads = {};
+  responses = Exchange(*this, others, /*saves_each=*/true).run(end);
+  if (responses)
+    responses->loaded.resize(requests.loads.size(), Loaded{.token = {}, .is_deferred = true});
   return responses;
 }
 

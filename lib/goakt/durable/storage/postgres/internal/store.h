@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
@@ -32,7 +33,7 @@ class Store {
 
   Store(const SqlSchema& sql, std::function<Result<std::string>()> url, std::string schema,
         const Logger& log)
-      : url_(std::move(url)), schema_(std::move(schema)), migrator_(sql, log) {}
+      : url_(std::move(url)), schema_(std::move(schema)), log_(log), migrator_(sql, log) {}
 
   // For `system`, see Engine::connect. Error: state_unavailable, with the reason for each host.
   Result<std::unique_ptr<Session>> open_session(std::string_view system, Purpose purpose,
@@ -43,6 +44,8 @@ class Store {
                         std::span<const Parameter> parameters, TimePoint deadline) const;
 
   const std::string& schema() const { return schema_; }
+
+  const Logger& logger() const { return log_; }
 
   // Returns the first argument of the functions of the store; see sql/functions/meta.sql.
   Parameter caller(std::string_view system) const;
@@ -79,6 +82,7 @@ class Store {
 
   const std::function<Result<std::string>()> url_;
   const std::string schema_;
+  const Logger log_;
   std::atomic<std::size_t> last_target_ = 0;  // that has worked
   std::atomic<std::int64_t> found_version_ = 0;
   mutable Mutex mutex_;
