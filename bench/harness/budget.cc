@@ -23,9 +23,9 @@ constexpr Budget kBudgetTable[] = {
     {"counts-remote.ask-256.allocations", 8},
     // A claim needs a round trip less in a run in which the node owns the key of its own session.
     // These limits are for the other runs.
-    {"counts-cluster.spawn-one.allocations", 165},
+    {"counts-cluster.spawn-one.allocations", 150},
     {"counts-cluster.spawn-one.round-trips", 3.9},
-    {"counts-cluster.activate-one.allocations", 180},
+    {"counts-cluster.activate-one.allocations", 160},
     {"counts-cluster.activate-one.round-trips", 3.9},
     {"counts-cluster.lookup-first.allocations", 100},
     {"counts-cluster.lookup-first.round-trips", 0.9},
