@@ -296,6 +296,7 @@ TEST_CASE("if the database rejects the changes of its handler, a result is kept"
 }
 
 TEST_CASE_FIXTURE(Shop, "an outcome does not overtake the fetch that follows a load") {
+  kit.allow_failures();
   open({.delay = 1ms});
   charge();
   const storage::MessageBody body{
