@@ -18,7 +18,7 @@ from support.cluster import Cluster, three_nodes
 from support.node import Node
 from support.postgres import ChildPostgres
 
-SETTLING_SECONDS, SECONDS = 5, 2
+SETTLING_SECONDS, SECONDS = 15, 4
 
 
 def main():
