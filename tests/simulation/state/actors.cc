@@ -151,7 +151,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     failed.request().UnpackTo(&letter);
     ledger_.require(failed.id() == ledger_.letter(letter.value()).activity_id, "activities",
                     "a failure precedes the first attempt of letter", letter.value());
-    ledger_.on_handler(letter.value(), ctx.request_id(), failed.SerializeAsString());
+    ledger_.on_handler(letter.value(), ctx.request_id(), /*is_failure=*/true);
     return wait_and_act(letter.value(), ctx);
   }
 

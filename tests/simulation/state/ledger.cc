@@ -206,12 +206,12 @@ void Ledger::on_attempt(Id id, const std::string& activity_id) {
   if (!earlier.empty()) count(Race::repeated_attempt);
 }
 
-void Ledger::on_handler(Id id, const std::string& request_id, const std::string& failure) {
+void Ledger::on_handler(Id id, const std::string& request_id, bool is_failure) {
   const Letter& handled = letter(id);
   const bool is_new_id = used_request_ids_.insert(request_id).second;
   if (!handled.recurs) {
-    const auto [first, is_first] =
-        request_ids_.emplace(std::pair(handled.key != 0 ? handled.key : id, failure), request_id);
+    const auto [first, is_first] = request_ids_.emplace(
+        std::pair(handled.key != 0 ? handled.key : id, is_failure), request_id);
     require(is_first == is_new_id && first->second == request_id, "request ids",
             "the wrong id has letter", id);
   }

@@ -203,8 +203,8 @@ class Ledger {
   Id on_start(ActorIndex actor, Id saw, std::size_t position);
   // The same for an operator, who can also read what actors cannot.
   Id add_life(ActorIndex actor, Id saw);
-  // `failure` distinguishes the outcomes of an activity, which is repeated if one is lost unstored.
-  void on_handler(Id letter, const std::string& request_id, const std::string& failure = {});
+  // An activity is repeated if its outcome is lost unstored, so it can have a result and a failure.
+  void on_handler(Id letter, const std::string& request_id, bool is_failure = false);
   void on_attempt(Id letter, const std::string& activity_id);
   Id add(Run run);
 
@@ -300,8 +300,8 @@ class Ledger {
   std::vector<Actor> actors_{kMaxActors};
   std::map<Id, Id> process_of_;  // by letter
   std::map<Id, Key> keys_;
-  std::set<Id> without_outcome_;                                   // the stored activities
-  std::map<std::pair<Id, std::string>, std::string> request_ids_;  // by letter or key, and failure
+  std::set<Id> without_outcome_;                            // the stored activities
+  std::map<std::pair<Id, bool>, std::string> request_ids_;  // by letter or key, and failure
   std::set<std::string> used_request_ids_;
   std::set<Id> notices_;     // that are stored, or have been
   std::vector<Id> waiting_;  // durable letters, in the order of their commits

@@ -76,8 +76,14 @@ struct GrainActivities::Entry {
     return row_with({std::string(kStoredActivityType), stored.SerializeAsString()}, delay);
   }
 
+  // If an activity is repeated after a restore, its notice may have another count of attempts or
+  // another wording. It is still the same notice, and a compensation must keep its id.
   Effect row_of_outcome(storage::Value message) const {
-    std::string nonce = storage::derived_nonce(stored.id(), reminder, message);
+    const bool is_notice = message.type == ActivityFailed::descriptor()->full_name() ||
+                           message.type == ActivityAccepted::descriptor()->full_name();
+    const storage::Value only_type{message.type, {}};
+    std::string nonce =
+        storage::derived_nonce(stored.id(), reminder, is_notice ? only_type : message);
     return row_with(std::move(message), Duration::zero(), std::move(nonce));
   }
 
