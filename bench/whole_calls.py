@@ -38,12 +38,12 @@ class Cost(typing.NamedTuple):
 
 # Lower a limit when a change saves work.
 BUDGET = {
-    "counter": Cost(1, 1, 1, 650),
-    "add": Cost(1, 1, 1, 1050),
+    "counter": Cost(1, 1, 1, 600),
+    "add": Cost(1, 1, 1, 1000),
     "first": Cost(2, 2, 2, 1200),
-    "send": Cost(1, 1, 1, 2500),
-    "step": Cost(1, 1, 1, 2500),
-    "saga": Cost(9, 10, 5, 8000)}
+    "send": Cost(1, 1, 1, 1100),
+    "step": Cost(1, 1, 1, 450),
+    "saga": Cost(7, 7, 5, 3500)}
 # Load adds to a count, by a retry or a new connection, so a call is repeated until it is within its budget. A regression never is.
 BUDGET_ATTEMPTS = 30
 # A cart holds 20 articles.
