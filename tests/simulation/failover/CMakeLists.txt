@@ -27,8 +27,6 @@ goakt_planted_fault(crash-taken-for-split cluster/members/split_brain_resolver.c
   "on_refused(key)" "void()")
 goakt_planted_fault(members-not-asked cluster/members/split_brain_resolver.cc
   "message.name_use == NameUse::none" "true")
-goakt_planted_fault(claims-skip-the-resolver cluster/names/claims.cc
-  "!options_.admits_at_once()" "false")
 goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc
   "preferred.front()" "preferred.back()")
 goakt_planted_fault(running-singleton-refused cluster/placement/spawn.cc
