@@ -98,7 +98,7 @@ void Cluster::pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t or
        [actor, prefetch, answer](Node& owner) { owner.receive_wake_up(actor, prefetch, answer); });
 }
 
-// Delivers a late copy of a wake-up to whoever has the actor then.
+// Delivers a late copy of a wake-up to the nodes that run the actor at that time.
 void Cluster::repeat_prefetch(ActorIndex actor, const std::string& prefetch) {
   const Duration delay = scene.world.up_to(scene.one_of<Duration>({50ms, 2s, 8s}));
   scene.world.after(delay, [this, actor, prefetch] {

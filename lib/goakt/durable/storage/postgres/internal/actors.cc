@@ -164,7 +164,7 @@ class ServerConnection::Exchange {
 
   Result<Responses> after_failure(Error error) {
     // The saves are committed. The unanswered requests will meet the error again without them, but
-    // nobody repeats the prefetches.
+    // the prefetches are not repeated, so it is logged here.
     if (!responses_.saved.empty()) {
       connection_.store_->logger().log(LogLevel::warn, "a read that follows a commit has failed",
                                        error);
