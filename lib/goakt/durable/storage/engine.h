@@ -6,6 +6,7 @@
 #include "goakt/durable/storage/engine_options.h"
 #include "goakt/durable/storage/event_cursor.h"
 #include "goakt/durable/storage/index.h"
+#include "goakt/durable/storage/lease/lease_connection.h"
 #include "goakt/durable/storage/upkeep.h"
 
 #include <cstddef>
@@ -537,6 +538,8 @@ inline bool is_rejection(const Error& error) {
          !error.is(ErrorCode::request_timeout);
 }
 
+class SharedLeasePass;
+
 // Does what Engine::connect() does. Thread-safe.
 using Connector = std::function<std::unique_ptr<Connection>(std::string_view system)>;
 
@@ -567,6 +570,21 @@ class Engine {
   // nodes that use it are not affected. Blocks. The result is a connection for tools that leaves
   // the schema version as it is, or null if the store is too old for that.
   virtual Result<std::unique_ptr<Connection>> check(std::string_view system) = 0;
+
+  // -- The store lease; see lease/lease_record.h. An engine that has none returns null.
+
+  // Returns a connection whose calls wait at most for `timeout`, and is otherwise like connect().
+  virtual std::unique_ptr<LeaseConnection> connect_lease([[maybe_unused]] std::string_view system,
+                                                         [[maybe_unused]] Duration timeout) {
+    return nullptr;
+  }
+
+  // Returns this database as a member of a cluster uses it: each request presents the current pass.
+  // The requests of an actor system without a pass are refused while a cluster renews the lease.
+  // The lease refuses neither tools, nor check(), nor Connection::store_id().
+  virtual std::shared_ptr<Engine> for_member(const std::shared_ptr<const SharedLeasePass>&) {
+    return nullptr;
+  }
 };
 
 }  // namespace goakt::storage

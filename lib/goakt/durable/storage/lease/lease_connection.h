@@ -1,0 +1,62 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/lease/lease_record.h"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace goakt::storage {
+
+// The row of a process that the record does not list is removed after this much silence.
+inline constexpr auto kLeaseRowRetention = std::chrono::seconds(60);
+
+// A compare-and-set of the record. It is applied only if all its conditions hold.
+struct LeaseChange {
+  // The counter of a process, which is 0 if the process has no row.
+  struct Counter {
+    std::uint64_t process = 0;
+    std::int64_t renewals = 0;
+  };
+
+  Epoch expected = {};       // The record has this epoch.
+  LeaseRecord record = {};   // replaces it, including the epoch
+  std::uint64_t server = 0;  // Unless it is 0, LeaseView::server has this value.
+  // These counters are unchanged. So a renewal that succeeds refutes an expiry seen before it.
+  std::vector<Counter> unrenewed = {};
+};
+
+// What a process sends once a second.
+struct LeaseRequest {
+  LeaseNode node = {};  // is inserted or replaced
+  bool renews = false;  // increments the counter of the row
+  std::optional<LeaseChange> change = {};
+  bool leaves = false;  // removes the row instead, unless the record still lists the process
+};
+
+// The lease after a request, which is committed.
+struct LeaseView {
+  LeaseRecord record = {};          // has the epoch of the change if that was applied
+  std::vector<LeaseRow> rows = {};  // in the order of their processes
+  std::uint64_t server = 0;         // changes with each failover, restart and restore; never 0
+};
+
+// A connection for the store lease. It shares no session with other requests, so it works when
+// those are congested. Use it from one thread at a time.
+class LeaseConnection {
+ public:
+  LeaseConnection() = default;
+  LeaseConnection(const LeaseConnection&) = delete;
+  LeaseConnection& operator=(const LeaseConnection&) = delete;
+  virtual ~LeaseConnection() = default;
+
+  // Applies the request in one transaction. It needs no ticket, and otherwise blocks and fails as a
+  // call of Connection does: a read-only server is an error, and a request that has failed may
+  // still be applied later.
+  virtual Result<LeaseView> exchange(const LeaseRequest& request) = 0;
+};
+
+}  // namespace goakt::storage

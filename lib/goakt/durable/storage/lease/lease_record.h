@@ -1,0 +1,73 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+// The store lease says which processes may use a store. The database only compares, sets, renews
+// and guards it; all decisions are made by the nodes. See docs/design/063-the-store-lease.md.
+//
+// A process is named by its cluster::ProcessKey. For all keys, ids and tickets, 0 means none.
+namespace goakt::storage {
+
+// A random number that admits the requests of a process for as long as the record lists it.
+using Ticket = std::uint64_t;
+
+// A version of the record. A new store has the default value.
+struct Epoch {
+  std::int64_t number = 0;  // increases with each change
+  std::uint64_t token = 0;  // random, because a restore can make a number occur again
+
+  bool operator==(const Epoch&) const = default;
+};
+
+// A process that may use the store.
+struct LeaseMember {
+  std::uint64_t process = 0;
+  Ticket ticket = 0;
+
+  bool operator==(const LeaseMember&) const = default;
+};
+
+// The cluster that serves a store.
+struct LeaseRecord {
+  std::string datacenter = {};
+  std::uint64_t cluster = 0;  // random
+  Epoch epoch = {};
+  Duration duration{};                    // for which a renewal lasts
+  std::vector<LeaseMember> members = {};  // The database keeps their order.
+  std::uint64_t arbiter = 0;              // the process whose side wins the current split
+
+  bool operator==(const LeaseRecord&) const = default;
+
+  // Returns null if the process is not listed.
+  const LeaseMember* find(std::uint64_t process) const {
+    for (const LeaseMember& member : members)
+      if (member.process == process) return &member;
+    return nullptr;
+  }
+};
+
+// What a process says about itself in the table of nodes, whether or not the record lists it.
+struct LeaseNode {
+  std::uint64_t process = 0;
+  std::string name = {};
+  std::string address = {};  // for gossip, as HOST:PORT
+  std::string datacenter = {};
+  std::uint64_t cluster = 0;
+
+  bool operator==(const LeaseNode&) const = default;
+};
+
+// A row of the table of nodes.
+struct LeaseRow {
+  LeaseNode node = {};
+  std::int64_t renewals = 0;
+  // The time since the last exchange of the process. It is measured by the server's clock, which
+  // can jump, so it must not decide that a lease has expired.
+  Duration silence{};
+};
+
+}  // namespace goakt::storage

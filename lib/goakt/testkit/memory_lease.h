@@ -1,0 +1,109 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/lease/lease_connection.h"
+#include "goakt/durable/storage/lease/lease_pass.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+
+namespace goakt::storage {
+
+// The store lease as PostgreSQL keeps it, for the memory engine and for simulations. A copy serves
+// as a backup or as a standby that lags. Each `now` is the server's time. Not thread-safe.
+class MemoryLease {
+ public:
+  // See LeaseConnection::exchange.
+  Result<LeaseView> exchange(const LeaseRequest& request, TimePoint now) {
+    GOAKT_CHECK(availability());
+    if (request.change && holds(*request.change)) record_ = request.change->record;
+    Row& own = rows_[request.node.process];
+    own.node = request.node;
+    own.seen = now;
+    if (request.renews) {
+      ++own.renewals;
+      own.renewed = now;
+    }
+    std::erase_if(rows_, [&](const auto& row) {
+      const bool leaves = request.leaves && row.first == request.node.process;
+      return !record_.find(row.first) && (leaves || now - row.second.seen > kLeaseRowRetention);
+    });
+    LeaseView view{.record = record_, .server = server_};
+    for (const auto& [process, row] : rows_)
+      view.rows.push_back({row.node, row.renewals, now - row.seen});
+    return view;
+  }
+
+  // Fails unless the store admits a request of an actor system. One without a cluster has no pass.
+  Status guard(const std::optional<LeasePass>& pass, TimePoint now) const {
+    GOAKT_CHECK(availability());
+    const auto any_member = [&](const auto& predicate) {
+      return std::any_of(record_.members.begin(), record_.members.end(), predicate);
+    };
+    if (!pass) {
+      if (any_member([&](const LeaseMember& member) { return is_fresh(member.process, now); }))
+        return fail(ErrorCode::state_unavailable, "a cluster serves the store");
+    } else if (pass->epoch > record_.epoch.number) {
+      return fail(ErrorCode::state_unavailable, "the store has been rewound");
+    } else if (!any_member([&](const LeaseMember& one) { return one.ticket == pass->ticket; })) {
+      return fail(ErrorCode::state_unavailable, "this node does not hold the store lease");
+    }
+    return {};
+  }
+
+  const LeaseRecord& record() const { return record_; }
+
+  std::uint64_t server() const { return server_; }
+
+  // -- Faults
+
+  // Begins or ends an outage.
+  void set_available(bool is_available) { is_available_ = is_available; }
+
+  // A restart, or a failover that loses nothing.
+  void fail_over() { ++server_; }
+
+  // A restore, or a failover that loses all that was committed after the copy was made.
+  void restore(const MemoryLease& copy) {
+    record_ = copy.record_;
+    rows_ = copy.rows_;
+    fail_over();
+  }
+
+ private:
+  struct Row {
+    LeaseNode node;
+    std::int64_t renewals = 0;
+    TimePoint seen{};
+    std::optional<TimePoint> renewed;
+  };
+
+  Status availability() const {
+    if (is_available_) return {};
+    return fail(ErrorCode::state_unavailable, "the database is down");
+  }
+
+  bool holds(const LeaseChange& change) const {
+    for (const LeaseChange::Counter& counter : change.unrenewed) {
+      const auto row = rows_.find(counter.process);
+      if (counter.renewals != (row == rows_.end() ? 0 : row->second.renewals)) return false;
+    }
+    return change.expected == record_.epoch && (change.server == 0 || change.server == server_);
+  }
+
+  bool is_fresh(std::uint64_t process, TimePoint now) const {
+    const auto row = rows_.find(process);
+    return row != rows_.end() && row->second.renewed &&
+           now - *row->second.renewed < record_.duration;
+  }
+
+  LeaseRecord record_;
+  std::map<std::uint64_t, Row> rows_;
+  std::uint64_t server_ = 1;
+  bool is_available_ = true;
+};
+
+}  // namespace goakt::storage
