@@ -157,8 +157,14 @@ class Network(contextlib.ExitStack):
         parts.needs("privileged")
         requires("ip", "apt-get install iproute2")
         try:
-            switch = self.enter_context(contextlib.closing(Switch()))
+            self.switch = self.enter_context(contextlib.closing(Switch()))
         except subprocess.SubprocessError as error:
             pytest.skip(f"cannot create a network namespace with a bridge ({getattr(error, 'stderr', 'not permitted').strip()}); "
                         "run as root, or allow user namespaces")
-        self.hosts = [self.enter_context(contextlib.closing(Host(switch, number))) for number in range(1, size + 1)]
+        self.hosts = []
+        for _ in range(size):
+            self.add_host()
+
+    def add_host(self):
+        self.hosts.append(self.enter_context(contextlib.closing(Host(self.switch, len(self.hosts) + 1))))
+        return self.hosts[-1]

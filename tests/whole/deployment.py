@@ -1,6 +1,7 @@
 """Three nodes of the application on hosts of their own, with a service manager, PostgreSQL and its standby, and possibly etcd."""
 import contextlib
 import dataclasses
+import shutil
 import signal
 import threading
 
@@ -13,7 +14,8 @@ from support.network import Host, Network
 from support.node import Node
 from support.postgres import Postgres, url_of
 
-REGISTRIES = ("map", "etcd")
+# "anchored" is the map in a cluster that has only the URL of its database. The others have seeds and a quorum.
+REGISTRIES = ("anchored", "map", "etcd")
 NAMES = ("n1", "n2", "n3")
 # Only this node has the role that the placement rule asks for.
 BIG = "n3"
@@ -53,7 +55,8 @@ class Deployment(contextlib.ExitStack):
     def __init__(self, folder, registry, *flags):
         super().__init__()
         self.folder, self.registry, self.flags = folder, registry, flags
-        first, second, third, *self.hosts = self.enter_context(Network(3 + len(NAMES) + 2)).hosts
+        self.network = self.enter_context(Network(3 + len(NAMES) + 2))
+        first, second, third, *self.hosts = self.network.hosts
         self.primary = self.enter_context(Postgres(folder, name="first", host=first))
         self.standby = self.enter_context(Postgres(folder, name="second", host=second, standby_of=self.primary))
         self.primary.require_standby(self.standby)
@@ -70,12 +73,16 @@ class Deployment(contextlib.ExitStack):
         home = self.folder / member.name
         member.node = self.enter_context(Node(
             home, f"--plugin={build.plugin('whole_plugin')}", f"--node.name={member.name}", f"--data.dir={home}/data",
-            "--cluster.enabled=true", "--cluster.minimum-peers-quorum=2", f"--cluster.app-version={member.version}",
+            "--cluster.enabled=true", *self.membership_flags(), f"--cluster.app-version={member.version}",
             *(["--cluster.roles=big"] if member.name == BIG else []), *(self.etcd.store_flags if self.etcd else []),
             f"--remoting.bind={member.host.address}", "--remoting.insecure=true", f"--api.listen=127.0.0.1:{API_PORT}",
-            "--discovery.static.hosts=" + ",".join(f"{each.host.address}:3322" for each in self.members),
             "--state.engine=postgres", f"--state.postgres.url={url_of(self.primary, self.standby)}",
             f"--state.event-retention={EVENT_RETENTION}s", "--shutdown.drain-timeout=20s", *self.flags, preexec_fn=member.host.enter))
+
+    def membership_flags(self):
+        if self.registry == "anchored":
+            return ()
+        return "--cluster.minimum-peers-quorum=2", "--discovery.static.hosts=" + ",".join(f"{each.host.address}:3322" for each in self.members)
 
     def supervise(self):
         """Starts the nodes that have ended, as a service manager does. A crash fails the test."""
@@ -135,6 +142,19 @@ class Deployment(contextlib.ExitStack):
             for link in links:
                 self.broken_links.remove(link)
             apply()
+
+    def replace_machines(self, *members):
+        """Their addresses stay silent for ever, and their successors have empty disks."""
+        with self.troubled(*members, holds=1), self.lock:
+            for member in members:
+                member.host.unplug()
+            for member in members:
+                member.node.kill()
+                shutil.rmtree(self.folder / member.name / "data", ignore_errors=True)
+                self.hosts.remove(member.host)
+                member.host = self.spare_host()
+                self.hosts.append(self.network.add_host())
+        self.supervise()
 
     def database_hosts(self):
         return [self.primary.host, self.standby.host]

@@ -85,6 +85,13 @@ def majority_lost(_run, cluster, member):
         yield
 
 
+@event(NODES, registries=("anchored",))
+def majority_replaced(_run, cluster, member):
+    """Two of the three machines of an `anchored` cluster fail for good, and new ones start at once at other addresses."""
+    cluster.replace_machines(*others(cluster, member)[:2])
+    yield
+
+
 @event(NODES)
 def long_outage(_run, cluster, _member):
     """All nodes are killed, and stay down for longer than the retention of events and the time to live."""

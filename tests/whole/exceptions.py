@@ -26,7 +26,8 @@ class Excuse:
 DURABLE = ("DURABLE_GRAIN", "IDEMPOTENCY_KEY", "DURABLE_MESSAGE", "REMINDER", "TIME_TO_LIVE", "ACTIVITY", "INDEX", "PROJECTION", "FOLLOWER", "FLOW")
 # The probes of these features need a spawned actor.
 SPAWNED = ("ACTOR", "SINGLETON", "TOPIC", "STREAM", "FLOW", "REPLICATED_DATA")
-FAILOVERS = ("kill", "power-off", "freeze", "partition", "majority-lost", "etcd-cut")
+LOSSES = ("kill", "power-off", "freeze", "partition", "majority-lost")
+FAILOVERS = (*LOSSES, "majority-replaced", "etcd-cut")
 FULL_STOPS = ("long-outage", "full-restart", "restore")
 SHUTDOWNS = ("rolling-update", "rollback", "scaling")
 
@@ -43,11 +44,13 @@ EXCUSES = (
     Excuse(Effect.WAITS, ("etcd-down",), FEATURES, "A node that cannot renew its lease pauses its actors.", ("etcd",)),
     Excuse(Effect.WAITS, ("partition",), FEATURES,
            "A node that reaches etcd keeps its actors, although the other nodes cannot call them.", ("etcd",)),
-    Excuse(Effect.WAITS, ("majority-lost",), FEATURES,
-           "One node of three has no quorum. It cannot tell the failure from a partition, because the database does not act as an arbiter."),
+    Excuse(Effect.WAITS, ("majority-lost",), FEATURES, "One node of three lacks the quorum of two.", ("map", "etcd")),
     Excuse(Effect.ENDS, FULL_STOPS, (*SPAWNED, "EAGER_GRAIN"),
            "The map is in the memory of the nodes, so it forgets the spawned actors and eager grains. "
-           "[Start them with the node](../operations/running-a-node.md#actors-that-start-with-the-node).", ("map",)),
+           "[Start them with the node](../operations/running-a-node.md#actors-that-start-with-the-node).", ("anchored", "map")),
+    Excuse(Effect.ENDS, ("majority-replaced",), (*SPAWNED, "EAGER_GRAIN"),
+           "Only if the third node fails or stops as well, so that no copy of the map remains.", ("anchored",),
+           together_with=LOSSES + SHUTDOWNS),
     Excuse(Effect.ENDS, ("etcd-wiped",), (*SPAWNED, "EAGER_GRAIN"),
            "If etcd is wiped, and a node fails or stops before it has registered its spawned actors and eager grains again, "
            "the application must start them.", ("etcd",), together_with=FAILOVERS + FULL_STOPS + SHUTDOWNS),

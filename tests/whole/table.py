@@ -20,11 +20,14 @@ def label(excuse):
     return f"{excuse.effect.name.lower()} ({EXCUSES.index(excuse) + 1})"
 
 
+def scope(event, excuse):
+    """Names the registries if the exception does not apply to all."""
+    return "" if set(event.registries) <= set(excuse.registries) else " and ".join(f"`{name}`" for name in excuse.registries) + ": "
+
+
 def cell(event, feature):
-    """Names the registry if an exception applies to only one."""
-    found = {excuse: None for registry in REGISTRIES for excuse in excuses(registry, event.name) if feature in excuse.features}
-    return ", ".join(("" if set(event.registries) <= set(excuse.registries) else f"`{excuse.registries[0]}`: ") + label(excuse)
-                     for excuse in found) or "✓"
+    found = {excuse for registry in REGISTRIES for excuse in excuses(registry, event.name) if feature in excuse.features}
+    return ", ".join(scope(event, excuse) + label(excuse) for excuse in EXCUSES if excuse in found) or "✓"
 
 
 def sections():
