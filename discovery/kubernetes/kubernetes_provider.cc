@@ -11,13 +11,19 @@
 #include <cstdint>
 #include <cstdlib>
 #include <fstream>
+#include <functional>
 #include <iterator>
+#include <map>
+#include <optional>
+#include <set>
 
 namespace goakt::discovery {
 
 namespace {
 
 constexpr const char* kPageSize = "500";
+// Older deletions are forgotten.
+constexpr std::size_t kMaxDeletedPods = 256;
 
 std::string trimmed_file(const std::string& path) {
   std::ifstream file(path);
@@ -40,11 +46,6 @@ Result<http::Address> api_server_of_pod() {
                               ":" + port);
 }
 
-bool has_ip_family(const std::string& ip, KubernetesOptions::IpFamily family) {
-  using enum KubernetesOptions::IpFamily;
-  return !ip.empty() && (family == any || family == (ip.find(':') == std::string::npos ? v4 : v6));
-}
-
 // Returns the member `field` of the port with that name, or 0.
 std::int64_t named_port(std::span<const Json> ports, const std::string& name, const char* field) {
   for (const Json& port : ports)
@@ -52,16 +53,15 @@ std::int64_t named_port(std::span<const Json> ports, const std::string& name, co
   return 0;
 }
 
-// Returns the gossip address of a pod, or nothing if it has none or is being deleted.
-std::vector<std::string> pod_addresses(const Json& pod, const KubernetesOptions& options) {
+// Returns the gossip address of a pod. A node listens only on IPv4, so that family is preferred.
+std::optional<std::string> pod_address(const Json& pod, const KubernetesOptions& options) {
   std::string ip = pod.text("status.podIP");
   for (const Json& other : pod.items("status.podIPs"))
-    if (!has_ip_family(ip, options.ip_family)) ip = other.text("ip");
-  if (!has_ip_family(ip, options.ip_family)) return {};
-  if (!pod.text("metadata.deletionTimestamp").empty()) return {};
+    if (other.text("ip").find('.') != std::string::npos) ip = other.text("ip");
+  if (ip.empty()) return {};
   for (const Json& container : pod.items("spec.containers")) {
     const auto port = named_port(container.items("ports"), options.port_name, "containerPort");
-    if (port > 0) return {join_host_port(ip, port)};
+    if (port > 0) return join_host_port(ip, port);
   }
   return {};
 }
@@ -74,18 +74,22 @@ std::vector<std::string> slice_addresses(const Json& slice, const KubernetesOpti
   for (const Json& endpoint : slice.items("endpoints")) {
     if (endpoint.is_true("conditions.terminating")) continue;
     for (const Json& address : endpoint.items("addresses"))
-      if (const std::string ip = address.text(); has_ip_family(ip, options.ip_family))
+      if (const std::string ip = address.text(); !ip.empty())
         addresses.push_back(join_host_port(ip, port));
   }
   return addresses;
 }
 
-// Returns path and query of the list of pods or endpoint slices.
-std::string list_target(const KubernetesOptions& options) {
+std::string namespace_path(const KubernetesOptions& options) {
   std::string name_space = options.name_space;
   if (name_space.empty()) name_space = trimmed_file(options.account_folder + "/namespace");
+  return "/namespaces/" + percent_encode(name_space);
+}
+
+// Returns path and query of the list of pods or endpoint slices.
+std::string list_target(const KubernetesOptions& options) {
   if (!options.service.empty())
-    return "/apis/discovery.k8s.io/v1/namespaces/" + percent_encode(name_space) +
+    return "/apis/discovery.k8s.io/v1" + namespace_path(options) +
            "/endpointslices?labelSelector=" +
            percent_encode("kubernetes.io/service-name=" + options.service);
   std::vector<std::pair<std::string, std::string>> labels = options.pod_labels;
@@ -93,7 +97,7 @@ std::string list_target(const KubernetesOptions& options) {
   std::string selector;
   for (const auto& [name, value] : labels)
     selector += (selector.empty() ? "" : ",") + name + "=" + value;
-  return "/api/v1/namespaces/" + percent_encode(name_space) +
+  return "/api/v1" + namespace_path(options) +
          "/pods?fieldSelector=status.phase%3DRunning&labelSelector=" + percent_encode(selector);
 }
 
@@ -123,6 +127,9 @@ class KubernetesProvider final : public Provider {
   Status publish(Duration) override { return {}; }
 
   Result<std::vector<std::string>> find(Duration timeout) override;
+
+  Deletions deletions() const override { return {deleted_, pods_.size()}; }
+
   void wait_for_change(Duration timeout) override;
 
   Status remove(Duration) override { return {}; }
@@ -134,14 +141,28 @@ class KubernetesProvider final : public Provider {
   }
 
  private:
+  struct Pod {
+    std::string name;
+    std::string address;
+  };
+
   // Returns the connection to the API server, whose address is known only in a pod.
   Result<HttpCalls*> connect();
-  http::Request request(const std::string& query) const;
+  http::Request request(std::string target) const;
+  // Visits the items on all pages of a list, and returns its resource version.
+  Result<std::string> list(const std::string& target, TimePoint deadline,
+                           const std::function<void(const Json&)>& visit);
+  // Updates `deleted_`. `running` has the UIDs of the pods that find() has just listed.
+  Status confirm_deletions(const std::set<std::string>& running, TimePoint deadline);
 
   const KubernetesOptions options_;
   Cancellation cancellation_;
   // The state that find() has seen. Empty: none.
   std::string version_;
+  // The pods that were seen running and are not known to be deleted, by their UIDs.
+  std::map<std::string, Pod> pods_;
+  // The addresses of deleted pods, the oldest first.
+  std::vector<std::string> deleted_;
   Mutex mutex_;
   std::unique_ptr<HttpCalls> calls_ GOAKT_GUARDED_BY(mutex_);
 };
@@ -161,21 +182,20 @@ Result<HttpCalls*> KubernetesProvider::connect() {
   return calls_.get();
 }
 
-http::Request KubernetesProvider::request(const std::string& query) const {
+http::Request KubernetesProvider::request(std::string target) const {
   http::Request request;
-  request.target = list_target(options_) + query;
+  request.target = std::move(target);
   request.headers = {
       {"Accept", "application/json"},
       {"Authorization", "Bearer " + trimmed_file(options_.account_folder + "/token")}};
   return request;
 }
 
-Result<std::vector<std::string>> KubernetesProvider::find(Duration timeout) {
+Result<std::string> KubernetesProvider::list(const std::string& target, TimePoint deadline,
+                                             const std::function<void(const Json&)>& visit) {
   GOAKT_TRY(HttpCalls* const calls, connect());
   const std::string resource = options_.service.empty() ? "pods" : "endpointslices";
-  const auto addresses_of = options_.service.empty() ? pod_addresses : slice_addresses;
-  std::vector<std::string> addresses;
-  const TimePoint deadline = SystemClock::instance().now() + timeout;
+  std::string version;
   std::string page;
   do {
     const Duration left = deadline - SystemClock::instance().now();
@@ -185,20 +205,61 @@ Result<std::vector<std::string>> KubernetesProvider::find(Duration timeout) {
     std::string query = std::string("&limit=") + kPageSize;
     if (!page.empty()) query += "&continue=" + percent_encode(page);
     // A request without time to connect would count as a failure of the server.
-    GOAKT_TRY(const http::Response response,
-              calls->send(request(query), std::max<Duration>(left, std::chrono::seconds(1))));
+    GOAKT_TRY(
+        const http::Response response,
+        calls->send(request(target + query), std::max<Duration>(left, std::chrono::seconds(1))));
     if (response.status != 200) return unexpected(kubernetes_error(response, resource));
-    const Json list = Json::parse(response.body).value_or(Json());
-    const Json* items = list.find("items");
+    const Json body = Json::parse(response.body).value_or(Json());
+    const Json* items = body.find("items");
     if (items == nullptr || !items->is_array())
       return fail(ErrorCode::connection_lost,
                   "Kubernetes: the response is not a list of " + resource);
-    for (const Json& item : items->items())
-      std::ranges::move(addresses_of(item, options_), std::back_inserter(addresses));
-    version_ = list.text("metadata.resourceVersion");
-    page = list.text("metadata.continue");
+    for (const Json& item : items->items()) visit(item);
+    version = body.text("metadata.resourceVersion");
+    page = body.text("metadata.continue");
   } while (!page.empty());
+  return version;
+}
+
+Result<std::vector<std::string>> KubernetesProvider::find(Duration timeout) {
+  const TimePoint deadline = SystemClock::instance().now() + timeout;
+  std::vector<std::string> addresses;
+  std::set<std::string> running;
+  const auto add = [&](const Json& item) {
+    if (!options_.service.empty()) {
+      std::ranges::move(slice_addresses(item, options_), std::back_inserter(addresses));
+    } else if (const auto address = pod_address(item, options_)) {
+      if (item.text("metadata.deletionTimestamp").empty()) addresses.push_back(*address);
+      const std::string uid = item.text("metadata.uid");
+      running.insert(uid);
+      if (options_.reports_deletions) pods_[uid] = {item.text("metadata.name"), *address};
+    }
+  };
+  GOAKT_TRY(version_, list(list_target(options_), deadline, add));
+  GOAKT_CHECK(confirm_deletions(running, deadline));
   return addresses;
+}
+
+Status KubernetesProvider::confirm_deletions(const std::set<std::string>& running,
+                                             TimePoint deadline) {
+  for (auto known = pods_.begin(); known != pods_.end();) {
+    bool exists = running.contains(known->first);
+    if (!exists) {
+      // A pod also leaves the list when its labels or its phase change, so it is looked up by name.
+      // A list needs no further right, and unlike a status 404 it cannot come from a proxy.
+      const std::string target = "/api/v1" + namespace_path(options_) + "/pods?fieldSelector=" +
+                                 percent_encode("metadata.name=" + known->second.name);
+      const auto compare = [&](const Json& pod) {
+        exists |= pod.text("metadata.uid") == known->first;
+      };
+      GOAKT_CHECK(list(target, deadline, compare));
+    }
+    if (!exists) deleted_.push_back(known->second.address);
+    known = exists ? std::next(known) : pods_.erase(known);
+  }
+  for (const auto& [uid, pod] : pods_) std::erase(deleted_, pod.address);
+  while (deleted_.size() > kMaxDeletedPods) deleted_.erase(deleted_.begin());
+  return {};
 }
 
 void KubernetesProvider::wait_for_change(Duration timeout) {
@@ -206,10 +267,10 @@ void KubernetesProvider::wait_for_change(Duration timeout) {
   if (!calls || version_.empty()) return cancellation_.sleep(timeout);
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(timeout);
   // The first event is a change: no others are requested.
-  const auto response =
-      (*calls)->stream(request("&watch=1&resourceVersion=" + percent_encode(version_) +
-                               "&timeoutSeconds=" + std::to_string(seconds.count())),
-                       timeout + std::chrono::seconds(5), [](std::string_view) { return false; });
+  const auto response = (*calls)->stream(
+      request(list_target(options_) + "&watch=1&resourceVersion=" + percent_encode(version_) +
+              "&timeoutSeconds=" + std::to_string(seconds.count())),
+      timeout + std::chrono::seconds(5), [](std::string_view) { return false; });
   // Without the right to watch, nodes are searched for at intervals.
   if (!response || response->status != 200) cancellation_.sleep(timeout);
 }
@@ -230,9 +291,11 @@ Result<std::unique_ptr<Provider>> kubernetes_from_settings(const Self&,
   options.pod_labels = settings.get(config::kDiscoveryKubernetesPodLabels);
   options.port_name = settings.get(config::kDiscoveryKubernetesDiscoveryPortName);
   options.service = settings.get(config::kDiscoveryKubernetesService);
-  const std::string& family = settings.get(config::kDiscoveryKubernetesIpFamily);
-  if (family == "ipv4") options.ip_family = KubernetesOptions::IpFamily::v4;
-  if (family == "ipv6") options.ip_family = KubernetesOptions::IpFamily::v6;
+  options.reports_deletions = settings.get(config::kDiscoveryKubernetesDownDeletedPods);
+  if (options.reports_deletions && !options.service.empty())
+    return fail(ErrorCode::invalid_argument,
+                "discovery.kubernetes.down-deleted-pods: endpoint slices do not show whether a pod "
+                "exists; set discovery.kubernetes.pod-labels instead of the service");
   return make_kubernetes(std::move(options));
 }
 

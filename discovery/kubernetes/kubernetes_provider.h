@@ -5,7 +5,6 @@
 #include "goakt/net/http/client/address.h"
 
 #include <chrono>
-#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
@@ -15,9 +14,6 @@ namespace goakt::discovery {
 
 // Options of make_kubernetes().
 struct KubernetesOptions {
-  // Which addresses of a dual-stack pod are used.
-  enum class IpFamily : std::uint8_t { any, v4, v6 };
-
   // The next one is used if one fails. Empty: the one that Kubernetes gives to each pod in the
   // environment variables KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT.
   std::vector<http::Address> api_servers = {};
@@ -32,8 +28,9 @@ struct KubernetesOptions {
   std::string service = {};
   // The name of the gossip port in the description of the containers, or of the service.
   std::string port_name;
-  // With `any`, a pod is found at its primary address, and in each of its slices.
-  IpFamily ip_family = IpFamily::any;
+  // Provider::deletions() reports the pods that were found earlier and no longer exist. It cannot
+  // be combined with `service`.
+  bool reports_deletions = false;
 };
 
 // Finds the pods that run and have certain labels, as GoAkt does. They need not be ready. The

@@ -124,8 +124,10 @@ std::unique_ptr<httplib::Server> tls_server(const std::string& identity,
       client_authority.empty() ? nullptr : authority.c_str());
 }
 
-std::unique_ptr<Provider> kubernetes(const RecordedServer& server, const Account& account) {
+std::unique_ptr<Provider> kubernetes(const RecordedServer& server, const Account& account,
+                                     bool reports_deletions = false) {
   KubernetesOptions options;
+  options.reports_deletions = reports_deletions;
   options.api_servers = {*http::Address::parse(server.url())};
   options.account_folder = account.folder;
   options.pod_labels = {{"tier", "x"}, {"app", "goakt"}};
@@ -245,6 +247,44 @@ TEST_CASE("a change of the pods ends the wait, as does an expired state of the l
   for (int i = 0; i < 2; ++i) provider->wait_for_change(kTimeout);
   CHECK(std::chrono::steady_clock::now() - begin < kTimeout);
   CHECK(server.requests.back().target.find("&watch=1&resourceVersion=") != std::string::npos);
+}
+
+TEST_CASE("a pod counts as deleted only when the API server no longer has its UID") {
+  const auto list_with = [](const std::string& uid, const std::string& ip,
+                            const std::string& deletion_time = "") {
+    Json pod;
+    pod["metadata"] = {{"name", "bank-1"}, {"uid", uid}, {"deletionTimestamp", deletion_time}};
+    pod["spec"]["containers"][0]["ports"][0] = {{"name", "discovery-port"}, {"containerPort", 1}};
+    pod["status"]["podIP"] = ip;
+    return Json{{"status", 200}, {"body", R"({"items":[)" + pod.dump() + "]}"}};
+  };
+  const Json original = list_with("a", "10.0.0.1");
+  const Json none = {{"status", 200}, {"body", R"({"items":[]})"}};
+  const Json error = {{"status", 404}, {"body", "no route"}};
+  const Account account;
+  // The responses are those to the second search: the list, and then the lookup by name.
+  const auto after = [&](std::deque<Json> responses, bool is_enabled = true) {
+    responses.push_front(original);
+    const RecordedServer server(responses);
+    const auto provider = kubernetes(server, account, is_enabled);
+    REQUIRE(provider->find(kTimeout));
+    CHECK(provider->find(kTimeout).has_value() == (responses.back() != error));
+    const Deletions deleted = provider->deletions();
+    return std::pair(deleted.addresses, static_cast<int>(deleted.remaining));
+  };
+  const std::pair unchanged(Texts(), 1);
+  CHECK(after({list_with("a", "10.0.0.1", "2026-01-01T00:00:00Z")}) == unchanged);
+  CHECK(after({error}) == unchanged);
+  CHECK(after({none, error}) == unchanged);
+  // The pod has lost its labels.
+  CHECK(after({none, original}) == unchanged);
+  CHECK(after({none, none}) == std::pair(Texts{"10.0.0.1:1"}, 0));
+  CHECK(after({none, none}, false).first.empty());
+
+  const Json elsewhere = list_with("b", "10.0.0.2");
+  CHECK(after({elsewhere, elsewhere}) == std::pair(Texts{"10.0.0.1:1"}, 1));
+  const Json at_same_address = list_with("b", "10.0.0.1");
+  CHECK(after({at_same_address, at_same_address}) == unchanged);
 }
 
 TEST_CASE("a new certificate of the authority of Kubernetes is used at once") {

@@ -20,11 +20,10 @@ def test_kubernetes_lists_the_endpoint_slices_of_a_service(folder, etcd):
         add_slice("b", "orders", "IPv6", {"2001:db8::1": {}})
         add_slice("c", "payments", "IPv4", {"203.0.113.3": {}})
         flags = [flag for flag in server.flags if "pod-labels" not in flag]
-        with one_node(folder, *flags, "--discovery.kubernetes.service=orders", "--discovery.kubernetes.ip-family=ipv4",
-                      "--cluster.bootstrap-timeout=1s") as node:
+        with one_node(folder, *flags, "--discovery.kubernetes.service=orders", "--cluster.bootstrap-timeout=1s") as node:
             assert "endpointslices" in fails(node, "403")["hint"]
             server.allow_discovery("discovery.k8s.io", "endpointslices")
-            finds(node, "203.0.113.1:1")
+            finds(node, "203.0.113.1:1", "[2001:db8::1]:1")
 
 
 def test_kubernetes_connects_three_nodes(folder, etcd):
@@ -41,7 +40,7 @@ def test_kubernetes_lists_running_pods_with_an_address_and_the_named_port_on_all
             server.add(port, port_name="http")
         server.add(20, conditions=[{"type": "Ready", "status": "True"}])
         server.add(21, conditions=[{"type": "Ready", "status": "False"}])
-        server.add(22, podIPs=[{"ip": "127.0.0.1"}, {"ip": "::1"}])
+        server.add(22, podIP="::1", podIPs=[{"ip": "::1"}, {"ip": "127.0.0.1"}])
         server.add(23, podIP="::1")
         server.add(24, podIP=None)
         server.add(25, phase="Pending")
@@ -51,11 +50,8 @@ def test_kubernetes_lists_running_pods_with_an_address_and_the_named_port_on_all
         # The finalizer keeps the pod in the state Terminating.
         server.call("PATCH", f"{PODS}/node-28", {"metadata": {"finalizers": ["goakt.test/hold"]}})
         server.remove(28)
-        with one_node(folder, *server.flags) as node:
+        with one_node(folder, *server.flags, f"--discovery.kubernetes.api-server=127.0.0.1:1,{server.url}") as node:
             finds(node, "127.0.0.1:20", "127.0.0.1:21", "127.0.0.1:22", "[::1]:23")
-        with one_node(folder, *server.flags, "--discovery.kubernetes.ip-family=ipv6", "--cluster.bootstrap-timeout=1s",
-                      f"--discovery.kubernetes.api-server=127.0.0.1:1,{server.url}") as node:
-            finds(node, "[::1]:22", "[::1]:23")
 
 
 def test_kubernetes_without_any_pod_delays_the_start_and_reports_newcomers_at_once(folder, etcd):

@@ -268,9 +268,10 @@ GOAKT_KEY(kDiscoveryKubernetesPodLabels, "discovery.kubernetes.pod-labels", map,
 GOAKT_KEY(kDiscoveryKubernetesService, "discovery.kubernetes.service", text, .reload = true,
           .cluster_only = true,
           .doc = "service whose endpoint slices are listed instead of pods")
-GOAKT_KEY(kDiscoveryKubernetesIpFamily, "discovery.kubernetes.ip-family", text,
-          .default_value = "any", .choices = "any|ipv4|ipv6", .reload = true, .cluster_only = true,
-          .doc = "which address of pods with IPv4 and IPv6 is used")
+GOAKT_KEY(kDiscoveryKubernetesDownDeletedPods, "discovery.kubernetes.down-deleted-pods", flag,
+          .default_value = "false", .reload = true, .cluster_only = true,
+          .doc = "count an unreachable member as dead once its pod has been deleted; a forced "
+                 "deletion can then duplicate actors")
 GOAKT_KEY(kDiscoveryKubernetesDiscoveryPortName, "discovery.kubernetes.discovery-port-name", text,
           .default_value = "discovery-port", .reload = true, .cluster_only = true,
           .doc = "name of the pods' gossip port")

@@ -159,6 +159,7 @@ class PeerFinder::Search {
   const Duration interval_;
   const Logger log_;
   const std::function<void(const std::vector<net::Endpoint>&)> on_found_;
+  const std::function<void(const Deletions&)> on_deleted_;
   const net::Endpoint self_;
   const TimePoint startup_end_;
   std::deque<Source> sources_;
@@ -174,6 +175,7 @@ PeerFinder::Search::Search(const PeerFinderOptions& options,
     : interval_(options.interval),
       log_(options.log),
       on_found_(options.on_found),
+      on_deleted_(options.on_deleted),
       self_(net::Endpoint::parse(options.self.address).value_or(net::Endpoint())),
       startup_end_(SystemClock::instance().now() +
                    (known ? Duration::zero() : options.startup_window)),
@@ -195,6 +197,9 @@ Duration PeerFinder::Search::step(Source& source) {
   if (source.thread.is_stop_requested()) return {};
   const bool is_complete = !answer.error && (!answer.is_empty || !is_starting());
   record(source, answer);
+  // After an error, it is unknown whether a new node has the address of a deleted one.
+  const Deletions deleted = answer.error ? Deletions() : source.provider->deletions();
+  if (!deleted.addresses.empty()) on_deleted_(deleted);
   source.failures = is_complete ? 0 : source.failures + 1;
   if (is_complete) source.provider->wait_for_change(with_jitter(interval_));
   const Duration pause =

@@ -29,6 +29,8 @@ struct PeerFinderOptions {
   // Called with the gossip addresses that were found, perhaps including that of this node, whenever
   // they have changed. The first call may have none: this node is alone. Must not block.
   std::function<void(const std::vector<net::Endpoint>&)> on_found;
+  // Called after each successful search of a provider that knows of deleted nodes. Must not block.
+  std::function<void(const Deletions&)> on_deleted = [](const Deletions&) {};
 };
 
 // What a provider does, for tools.

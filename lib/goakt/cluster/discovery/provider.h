@@ -5,6 +5,7 @@
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
 
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <string>
@@ -19,6 +20,14 @@ struct Self {
   std::string system;
   // HOST:PORT of gossip, with brackets around an IPv6 address.
   std::string address;
+};
+
+// The nodes that an orchestrator has deleted, so that their processes no longer run.
+struct Deletions {
+  // IP:PORT of their gossip, unless another node has that address by now.
+  std::vector<std::string> addresses = {};
+  // The number of nodes that may still run, including this one.
+  std::size_t remaining = 0;
 };
 
 // Finds the addresses of other nodes through a server or the network. The providers in
@@ -45,6 +54,11 @@ class GOAKT_API Provider {
   // Returns the gossip addresses of nodes that are published, perhaps including this one:
   // HOST:PORT, or HOST if the port is that of this node. HOST may be a DNS name.
   [[nodiscard]] virtual Result<std::vector<std::string>> find(Duration timeout) = 0;
+
+  // Returns the deletions that were confirmed when find() last succeeded. The actors of these nodes
+  // may start elsewhere, so a node that is merely missing or unhealthy must not be among them.
+  virtual Deletions deletions() const { return {}; }
+
   // Blocks until find() may have another result, at most for `timeout`.
   virtual void wait_for_change(Duration timeout) = 0;
   // Withdraws this node.

@@ -209,10 +209,12 @@ void SplitBrainResolver::give_way() {
   if (state_ != ResolverState::joining) set_state(ResolverState::down);
 }
 
-std::vector<std::string> SplitBrainResolver::down_unreachable() {
+std::vector<std::string> SplitBrainResolver::down_unreachable(const VoterTable::Filter& is_dead) {
   const auto inside = strand_->enter();
   if (!begin_input()) return {};
   std::vector<std::string> ids = current_status().unreachable;
+  for (const Voter& voter : voters_)
+    if (is_dead && std::ranges::count(ids, voter.process.id) != 0 && !is_dead(voter)) return {};
   for (Voter& voter : voters_)
     if (std::find(ids.begin(), ids.end(), voter.process.id) != ids.end())
       voter.standing = Voter::Standing::fenced;

@@ -133,8 +133,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   void on_message(std::string_view bytes);
 
   // Fences the members that do not respond, because an operator says that they do not run. Returns
-  // their ids.
-  std::vector<std::string> down_unreachable();
+  // their ids. With `is_dead`, it fences them only if that holds for all of them.
+  std::vector<std::string> down_unreachable(const VoterTable::Filter& is_dead = {});
 
   SplitBrainStatus status();
   // Returns the ids of the members that have responded to a heartbeat that was sent within that

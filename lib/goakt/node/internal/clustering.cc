@@ -5,6 +5,7 @@
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/cluster/members/deleted_members.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/peer_tls.h"
@@ -56,6 +57,13 @@ Result<std::unique_ptr<discovery::PeerFinder>> find_peers(const config::Settings
   options.startup_window = settings.get(config::kClusterBootstrapTimeout);
   options.log = log.named("discovery");
   options.on_found = [&membership](const auto& addresses) { membership.set_seeds(addresses); };
+  options.on_deleted = [&membership, logger = options.log](const discovery::Deletions& deleted) {
+    cluster::SplitBrainResolver* const resolver = membership.resolver();
+    if (resolver == nullptr) return;
+    for (const auto& id : cluster::down_deleted(*resolver, deleted.addresses, deleted.remaining))
+      logger.warn("an unreachable member has been deleted, and counts as dead",
+                  {{"node", membership.name_of(id)}});
+  };
   return std::make_unique<discovery::PeerFinder>(std::move(options));
 }
 

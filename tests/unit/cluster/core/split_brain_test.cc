@@ -1,3 +1,4 @@
+#include "goakt/cluster/members/deleted_members.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "tests/unit/cluster/core/memory_store.h"
 
@@ -444,6 +445,22 @@ TEST_CASE("an operator lets a minority continue through one of its members") {
   CHECK(members.run_for(30s) == "llldd");
   CHECK(members[3].down_unreachable() == std::vector<std::string>{"0", "1", "2"});
   CHECK(members.run_for(1s) == "lllaa");
+}
+
+TEST_CASE("a minority continues when all unreachable members have been deleted") {
+  Members members(3);
+  const std::vector<std::string> both{"0", "1"};
+  CHECK(down_deleted(members[2], both, 1).empty());
+  for (std::size_t id = 0; id < 2; ++id) members[id].close();
+  members.split({0, 1}, {2});
+  CHECK(members.run_for(30s) == "lld");
+  CHECK(down_deleted(members[2], {"0"}, 1).empty());
+  // A successor that this node does not reach may have taken over.
+  CHECK(down_deleted(members[2], both, 2).empty());
+  members.add({}, {2});
+  CHECK(members.run_for(2s) == "lldj");
+  CHECK(down_deleted(members[2], both, 3) == both);
+  CHECK(members.run_for(3s) == "llaa");
 }
 
 TEST_CASE("a singleton is not admitted while another member has it") {
