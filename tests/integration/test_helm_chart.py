@@ -1,8 +1,7 @@
-"""Tests the Helm chart with the values and the commands of docs/kubernetes/README.md."""
-import base64
+"""Tests the Helm chart with the values of docs/kubernetes/README.md."""
 import json
-import os
 import re
+import signal
 import ssl
 import subprocess
 import urllib.error
@@ -12,9 +11,9 @@ import yaml
 
 from support import build
 from support.api import Api
-from support.helm import CHART, Helm, Pod
+from support.discovery import finds
+from support.helm import CHART, SECRETS, Container, Helm, Pod, read_secret
 from support.kubernetes import PODS, KubeServer
-from support.node import run_goaktd
 from support.postgres import Postgres
 from support.waiting import DEADLINE, eventually, invariant
 
@@ -24,6 +23,8 @@ PAGE = (build.SOURCE / "docs/kubernetes/README.md").read_text(encoding="utf-8")
 BANK = "--values=bank.yaml"
 MONITORING = "--values=monitoring.yaml"
 PLUGIN_IMAGE = "--set=plugins.image=bank-plugin:1.0.0"
+NO_DATABASE = "--set=database.url="
+OWN_SECRETS = "--set=tls.nodesSecret=a,tls.apiSecret=b,tokensSecret=c"
 
 
 @pytest.fixture(autouse=True)
@@ -32,26 +33,19 @@ def values(folder):
         (folder / name).write_text(text, encoding="utf-8")
 
 
-def make_credentials(folder):
-    """Runs the commands of the page that create the certificates and the tokens."""
-    sessions = "".join(re.findall(r"^```console\n(.*?)^```", PAGE, re.MULTILINE | re.DOTALL))
-    subprocess.run(["sh", "-ec", "\n".join(re.findall(r"^[$>] (.*)", sessions, re.MULTILINE))], cwd=folder, check=True, timeout=DEADLINE,
-                   env={**os.environ, "PATH": f"{build.goaktd().parent}:{os.environ['PATH']}"})
-
-
 def test_the_chart_passes_the_linter(folder):
-    for flags in ((), (BANK,), (BANK, MONITORING, PLUGIN_IMAGE), (BANK, "--set=replicas=1,quorum=1,networkPolicy.enabled=false")):
+    for flags in ((), (BANK,), (BANK, MONITORING, PLUGIN_IMAGE), (BANK, NO_DATABASE, OWN_SECRETS, "--set=replicas=1,networkPolicy.enabled=false")):
         Helm(folder).run("lint", "--strict", CHART, *flags)
 
 
 def test_wrong_values_are_refused_with_their_names(folder):
     for wrong, error in {
-        "image=": "set image to", "appVersion=": "set appVersion to", "tokensSecret=": "set tokensSecret to",
-        "tls.nodesSecret=": "set tls.nodesSecret to", "tls.apiSecret=": "set tls.apiSecret to",
-        "appVersion=latest": "appVersion", "replica=5": "replica", "database.url=x": "url", "spread=yes": "DoNotSchedule",
+        "image=": "set image to", "appVersion=": "set appVersion to",
+        "database.secret=a": "not both", "downDeletedPods=true": "without PostgreSQL",
+        "appVersion=latest": "appVersion", "replica=5": "replica", "database.uri=x": "uri", "spread=yes": "DoNotSchedule",
         "networkPolicy.callers[0].app=web": "callers",
-        "replicas=2": "quorum is 2, but an update of 2 replicas leaves only 1",
-        "monitoring.podMonitor=true": "needs monitoring.tokenSecret",
+        "replicas=2,quorum=2": "quorum is 2, but an update of 2 replicas leaves only 1",
+        "monitoring.podMonitor=true,tokensSecret=a": "needs monitoring.tokenSecret",
         "monitoring.podMonitor=true,monitoring.tokenSecret=a": "list Prometheus in networkPolicy.prometheus",
     }.items():
         assert error in Helm(folder).run("template", "bank", CHART, BANK, f"--set={wrong}", code=1)
@@ -73,7 +67,7 @@ def test_the_network_policy_opens_each_port_only_to_its_peers(folder):
 
 def test_the_packaged_chart_has_the_alert_rules_of_the_debian_package(folder):
     helm = Helm(folder)
-    helm.run("package", CHART)
+    subprocess.run([build.SOURCE / "scripts/package-chart", folder], check=True, timeout=DEADLINE)
     rule = helm.render(BANK, MONITORING, chart=next(folder.glob("*.tgz")))["PrometheusRule"]
     assert rule["spec"] == yaml.safe_load((build.SOURCE / "packaging/monitoring/alerts.yml").read_text(encoding="utf-8"))
     assert rule["metadata"]["labels"]["release"] == "prometheus"
@@ -87,40 +81,38 @@ def test_a_changed_configuration_replaces_the_pods_but_scaling_does_not(folder):
     assert template("--set=shutdown.drainSeconds=600")["spec"]["terminationGracePeriodSeconds"] > 600 + 5 + 60
 
 
-def test_goaktd_accepts_the_configuration_with_the_addresses_of_a_pod(folder):
-    """On loopback, as in the next test, goaktd would not insist on TLS and tokens."""
-    objects = Helm(folder).render(BANK)
-    make_credentials(folder)
-    for mount, source in {"nodes-tls": "nodes", "api-tls": "api"}.items():
-        (folder / source).rename(folder / mount)
-    text = objects["ConfigMap"]["data"]["10-chart.toml"].replace("tokens/tokens", "tokens")
-    (folder / "node.toml").write_text(text.replace("/etc/goaktd", str(folder)).replace("/run/goaktd", str(folder)), encoding="utf-8")
-    result = run_goaktd("config", "check", folder / "node.toml", env={**os.environ, "GOAKTD_REMOTING_BIND": "10.1.2.3"})
-    assert (result.returncode, result.stderr) == (0, "")
+def test_a_small_release_with_given_secrets_has_only_the_objects_that_it_needs(folder):
+    optional = {"Secret", "Role", "PodDisruptionBudget"}
+    for values, expected in {"replicas=1,database.secret=d": set(), "replicas=2": {"Role", "PodDisruptionBudget"}}.items():
+        assert optional & set(Helm(folder).render(BANK, NO_DATABASE, OWN_SECRETS, f"--set={values}")) == expected
 
 
 class Release:
     """The bank in a namespace with the level `restricted`."""
 
-    def __init__(self, folder, server, database):
+    def __init__(self, folder, server, *flags):
         self.folder, self.server, self.helm = folder, server, Helm(folder, server)
         server.call("PATCH", "/api/v1/namespaces/shop", {"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "restricted"}}})
-        make_credentials(folder)
-        self.add_secret("bank-nodes", *(folder / "nodes").iterdir())
-        self.add_secret("bank-api", *(folder / "api").iterdir())
-        self.add_secret("bank-tokens", folder / "tokens")
-        (folder / "url").write_text(database.url, encoding="ascii")
-        self.add_secret("bank-database", folder / "url")
+        self.flags = BANK, PLUGIN_IMAGE, "--values=test.yaml", *flags
         # A busy machine must not make calls time out.
         (folder / "test.yaml").write_text(yaml.safe_dump({"shutdown": {"lingerSeconds": 1}, "config": (
             "[cluster]\nread-timeout = '20s'\nwrite-timeout = '20s'\nbootstrap-timeout = '2m'\n[state]\ntimeout = '30s'\n")}), encoding="ascii")
 
-    def add_secret(self, name, *files):
-        self.server.call("POST", "/api/v1/namespaces/shop/secrets", {
-            "metadata": {"name": name}, "data": {file.name: base64.b64encode(file.read_bytes()).decode() for file in files}})
+    def run(self, command, *flags, code=0):
+        """Helm would wait for a kubelet to run the pod of the check."""
+        return self.helm.run(command, "bank", CHART, *self.flags, "--set=check.enabled=false", *flags, code=code)
+
+    def check(self, name, *flags):
+        """Runs that pod. On loopback, goaktd would not insist on TLS and tokens."""
+        pod = self.helm.render(*self.flags, "--set-literal=database.url=", "--set=database.secret=bank-database-url", *flags)["Pod"]
+        check_admission(self.server, pod)
+        return Container(self.folder / name, self.server, "bank-check", pod, "10.1.2.3").run()
+
+    def credentials(self):
+        return {**read_secret(self.server, "bank-tls"), **read_secret(self.server, "bank-tokens")}
 
     def deploy(self, command, version):
-        self.helm.run(command, "bank", CHART, BANK, PLUGIN_IMAGE, "--values=test.yaml", f"--set=appVersion={version}")
+        self.run(command, f"--set=appVersion={version}")
         self.version = version
         self.template = self.spec_of("/apis/apps/v1", "statefulsets")["template"]
         self.server.write_token(self.template["spec"]["serviceAccountName"])
@@ -133,15 +125,15 @@ class Release:
 
     def client(self, port, token=None):
         """Verifies the certificate, but not the name, because it connects to 127.0.0.1."""
-        tls = ssl.create_default_context(cafile=self.folder / "api/ca.crt")
+        tls = ssl.create_default_context(cadata=self.credentials()["ca.crt"])
         tls.check_hostname = False
-        return Api(port, (self.folder / f"{token}.token").read_text(encoding="ascii").strip() if token else "", tls)
+        return Api(port, self.credentials()[token] if token else "", tls)
 
     def ask(self, pod, account, message, key=None, **fields):
         """Calls the port that the Service selects, and retries as a client should."""
         service = self.spec_of("/api/v1", "services")
         assert service["selector"].items() <= self.template["metadata"]["labels"].items()
-        api = self.client(pod.ports[service["ports"][0]["targetPort"]], "web")
+        api = self.client(pod.ports[service["ports"][0]["targetPort"]], "caller")
         headers = {"Host": "bank.shop.svc", **({"Idempotency-Key": key} if key else {})}
 
         def call():
@@ -165,7 +157,7 @@ def check_scrape(release, pod):
     connection.connect()
     assert ("DNS", scrape["tlsConfig"]["serverName"]) in connection.sock.getpeercert()["subjectAltName"]
     connection.close()
-    assert b"goakt_uptime_seconds" in release.client(pod.ports[scrape["port"]], "prometheus").get(scrape["path"]).body
+    assert b"goakt_uptime_seconds" in release.client(pod.ports[scrape["port"]], scrape["authorization"]["credentials"]["key"]).get(scrape["path"]).body
     assert release.client(pod.ports[scrape["port"]]).get(scrape["path"]).status == 401
 
 
@@ -181,17 +173,27 @@ def wait_for_versions(pod, versions):
                lambda: pod.node.try_ctl("wait", "cluster", "--for", "settled", "--wait-timeout", "10s").returncode == 0, 3 * DEADLINE)
 
 
+def check_mistakes_are_refused(release):
+    accepted = release.check("good")
+    assert (accepted.returncode, accepted.stderr) == (0, "")
+    refused = release.check("bad", "--set-literal=config=log.levle = 'debug'")
+    assert refused.returncode != 0 and "log.levle" in refused.stderr
+    assert "also set database.storeId" in release.run("upgrade", "--set-literal=database.url=postgresql://other", code=1)
+
+
 @pytest.mark.slow
 def test_the_installed_chart_runs_the_bank_and_updates_it(folder, etcd):
     with KubeServer(folder, etcd) as server, Postgres(folder) as database:
-        release = Release(folder, server, database)
+        release = Release(folder, server, f"--set-literal=database.url={database.url}")
         release.deploy("install", "1.0.0")
         check_admission(server, release.template)
+        check_mistakes_are_refused(release)
 
-        pods = [release.start(0)]
-        eventually("the first pod is alive", lambda: pods[0].probe("livenessProbe"))
-        assert not pods[0].probe("readinessProbe"), "without a quorum"
-        pods += [release.start(1), release.start(2)]
+        # The pods of the first revision are not affected by a later one that no node accepts.
+        credentials = release.credentials()
+        release.run("upgrade", "--set-literal=config=log.levle = 'debug'")
+        assert release.credentials() == credentials
+        pods = [release.start(number) for number in range(3)]
         for pod in pods:
             wait_until_ready(pod)
         wait_for_versions(pods[0], ["1.0.0"] * 3)
@@ -204,7 +206,11 @@ def test_the_installed_chart_runs_the_bank_and_updates_it(folder, etcd):
             eventually("the deposit", lambda: pods[0].node.try_ctl(*credit, "--idempotency-key", "deposit").returncode == 0)
         assert [release.ask(pod, "alice", "Transfer", "first", to="bob", amount=5) for pod in pods] == [95] * 3
 
+        # The update also renews the certificate.
+        server.call("DELETE", f"{SECRETS}/bank-tls")
         release.deploy("upgrade", "1.1.0")
+        renewed = release.credentials()
+        assert {key for key, text in renewed.items() if text != credentials[key]} == {"tls.crt", "tls.key"}
         for done, number in enumerate((2, 1, 0), 1):
             pods[number].delete()
             pods[number].node.said("drain finished")
@@ -214,3 +220,33 @@ def test_the_installed_chart_runs_the_bank_and_updates_it(folder, etcd):
             wait_for_versions(pods[number], ["1.0.0"] * (3 - done) + ["1.1.0"] * done)
         eventually("bob has all transfers", lambda: release.ask(pods[0], "bob", "GetBalance") == 20)
         assert database.sql("SELECT count(*) > 0 FROM pg_tables WHERE schemaname = 'goakt'") == "t"
+        release.helm.run("rollback", "bank", "1")
+        assert release.credentials() == renewed
+
+
+@pytest.mark.slow
+def test_without_a_database_the_replacements_of_a_deleted_majority_become_ready(folder, etcd):
+    with KubeServer(folder, etcd) as server:
+        release = Release(folder, server, NO_DATABASE, "--set=downDeletedPods=true", "--set-json=plugins.load=[]")
+        release.deploy("install", "1.0.0")
+        survivor = release.start(0)
+        eventually("a pod that waits is not restarted", lambda: survivor.probe("startupProbe") and survivor.probe("livenessProbe"))
+        assert not survivor.probe("readinessProbe"), "without a quorum"
+        lost = [release.start(1), release.start(2)]
+        for pod in (survivor, *lost):
+            wait_until_ready(pod)
+        wait_for_versions(survivor, ["1.0.0"] * 3)
+        finds(survivor.node, *(f"127.0.0.1:{pod.ports['discovery-port']}" for pod in (survivor, *lost)))
+
+        # Like a lost machine, a stopped process does not refuse connections.
+        for pod in lost:
+            pod.node.process.send_signal(signal.SIGSTOP)
+        eventually("the survivor pauses", lambda: not survivor.probe("readinessProbe"))
+        for pod in lost:
+            server.call("DELETE", f"{PODS}/{pod.name}")
+        replacements = [Pod(folder / pod.name, server, pod.name, release.template) for pod in lost]
+        for pod in (survivor, *replacements):
+            wait_until_ready(pod)
+        survivor.node.said("an unreachable member has been deleted, and counts as dead")
+        for pod in lost:
+            pod.node.process.kill()

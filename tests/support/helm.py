@@ -13,12 +13,17 @@ import yaml
 from support import build
 from support.api import Api
 from support.kubernetes import PODS
-from support.node import Node
+from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.server import requires
 from support.waiting import DEADLINE
 
 CHART = build.SOURCE / "packaging/helm/goaktd"
+SECRETS = "/api/v1/namespaces/shop/secrets"
+
+
+def read_secret(server, name):
+    return {key: base64.b64decode(text).decode() for key, text in json.loads(server.call("GET", f"{SECRETS}/{name}"))["data"].items()}
 
 
 class Helm:
@@ -44,23 +49,23 @@ class Helm:
         return {each["kind"]: each for each in reversed(objects)}
 
 
-class Pod:
-    """Creates a pod of a StatefulSet in the API server, and starts its node on 127.0.0.1 with free ports.
+class Container:
+    """The files and variables of a pod's container, with free ports.
 
-    The folder is the root of the containers. The image of the init container has the bank's plugin.
+    The folder is its root. The image of the init container has the bank's plugin.
     """
 
-    def __init__(self, folder, server, name, template):
+    def __init__(self, folder, server, name, template, address):
         self.folder, self.server, self.name = folder, server, name
-        spec = json.loads(json.dumps(template["spec"]))
+        self.spec = spec = json.loads(json.dumps(template["spec"]))
+        self.fields = {"metadata.name": name, "status.podIP": address,
+                       **{f"metadata.annotations['{key}']": text for key, text in template["metadata"]["annotations"].items()}}
         (self.container,) = spec["containers"]
-        declared = self.container["ports"]
+        declared = self.container.get("ports", [])
         self.moved = dict(zip((port["containerPort"] for port in declared), free_ports(len(declared))))
         for port in declared:
             port["containerPort"] = self.moved[port["containerPort"]]
         self.ports = {port["name"]: port["containerPort"] for port in declared}
-        server.call("POST", PODS, {"metadata": {**template["metadata"], "name": name}, "spec": spec})
-        server.call("PATCH", f"{PODS}/{name}/status", {"status": {"phase": "Running", "podIP": "127.0.0.1"}})
 
         volumes = {volume["name"]: volume for volume in spec["volumes"]}
         for mount in self.container["volumeMounts"]:
@@ -70,31 +75,41 @@ class Pod:
         for container in spec["initContainers"]:
             subprocess.run([self.mapped(word) for word in container["command"]], check=True, timeout=DEADLINE)
 
-        fields = {"metadata.name": name, "status.podIP": "127.0.0.1"}
-        variables = {each["name"]: self.mapped(each.get("value") or fields[each["valueFrom"]["fieldRef"]["fieldPath"]])
-                     for each in self.container["env"]}
+        self.variables = {each["name"]: self.mapped(each.get("value") or self.fields[each["valueFrom"]["fieldRef"]["fieldPath"]])
+                          for each in self.container["env"]}
         (folder / "etc/goaktd/goaktd.toml").touch()
-        self.node = Node(folder, f"--config={folder}/etc/goaktd/goaktd.toml", f"--plugins.dir={folder}/usr/lib/goaktd/plugins",
-                         f"--discovery.kubernetes.account-folder={server.account}", admin_flags=False, environment={
-                             **variables, "KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(server.port),
-                             "GOAKTCTL_ENDPOINTS": f"unix://{folder}/run/goaktd/admin.sock"})
+        self.flags = f"--config={folder}/etc/goaktd/goaktd.toml", f"--plugins.dir={folder}/usr/lib/goaktd/plugins"
+
+    def run(self):
+        return run_goaktd(*self.flags, *self.container["args"], env={**os.environ, **self.variables})
 
     def mapped(self, text):
-        text = re.sub(r'(^|")(/(etc|run|usr|var|plugins)/)', rf"\1{self.folder}\2", text).replace("0.0.0.0:", "127.0.0.1:")
-        return re.sub(r"(?<=port = )\d+|(?<=127\.0\.0\.1:)\d+", lambda port: str(self.moved[int(port[0])]), text)
+        text = re.sub(r'(^|")(/(etc|run|usr|var|plugins)/)', rf"\1{self.folder}\2", text)
+        if not self.moved:
+            return text
+        return re.sub(r"(?<=port = )\d+|(?<=127\.0\.0\.1:)\d+", lambda port: str(self.moved[int(port[0])]), text.replace("0.0.0.0:", "127.0.0.1:"))
 
     def mount(self, volume, path):
         path.mkdir(parents=True)
-        if source := volume.get("configMap"):
-            for name, text in self.data_of(f"configmaps/{source['name']}"):
-                (path / name).write_text(self.mapped(text), encoding="utf-8")
+        if source := volume.get("downwardAPI"):
+            for item in source["items"]:
+                (path / item["path"]).write_text(self.mapped(self.fields[item["fieldRef"]["fieldPath"]]), encoding="utf-8")
         if source := volume.get("secret"):
-            for name, text in self.data_of(f"secrets/{source['secretName']}"):
-                (path / name).write_bytes(base64.b64decode(text))
+            for name, text in read_secret(self.server, source["secretName"]).items():
+                (path / name).write_text(text, encoding="utf-8")
                 (path / name).chmod(source["defaultMode"])
 
-    def data_of(self, path):
-        return json.loads(self.server.call("GET", f"/api/v1/namespaces/shop/{path}"))["data"].items()
+
+class Pod(Container):
+    """Creates a pod of a StatefulSet in the API server, and starts its node on 127.0.0.1."""
+
+    def __init__(self, folder, server, name, template):
+        super().__init__(folder, server, name, template, "127.0.0.1")
+        server.call("POST", PODS, {"metadata": {**template["metadata"], "name": name}, "spec": self.spec})
+        server.call("PATCH", f"{PODS}/{name}/status", {"status": {"phase": "Running", "podIP": "127.0.0.1"}})
+        self.node = Node(folder, *self.flags, f"--discovery.kubernetes.account-folder={server.account}", admin_flags=False, environment={
+            **self.variables, "KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(server.port),
+            "GOAKTCTL_ENDPOINTS": f"unix://{folder}/run/goaktd/admin.sock"})
 
     def probe(self, name):
         """Returns whether the probe succeeds. Like the kubelet, it has no token and does not verify the certificate."""

@@ -1,4 +1,4 @@
-# docs/kubernetes/README.md shows how to build the image and to create the Secrets.
+# docs/kubernetes/README.md shows how to build the image and to install the chart.
 
 # Required. An image with goaktd, such as registry.example.com/bank:1.0.0.
 image: ""
@@ -15,24 +15,41 @@ plugins:
   image: ""
 
 replicas: 3
-# The number of members that a node needs to be ready (cluster.minimum-peers-quorum). Use a majority of `replicas`.
-quorum: 2
+# The number of members that a node needs to be ready (cluster.minimum-peers-quorum).
+# 0 selects 2 for three or more replicas without a database, and otherwise 1.
+quorum: 0
 
+# PostgreSQL stores the durable actors. The nodes also find each other in it, and it decides partitions.
 database:
-  # A Secret whose key `url` is the URL of PostgreSQL. Durable actors need it.
+  # Such as postgresql://USER:PASSWORD@HOST/DATABASE. The chart puts it into a Secret.
+  url: ""
+  # Instead of `url`: a Secret with the key `url`.
   # It is mounted at /etc/goaktd/database, so the URL can name its other keys, for example as sslrootcert.
   secret: ""
+  # The id that `goaktctl state status` shows. If it is set, the pods refuse any other store (state.store-id).
+  storeId: ""
 
+# Without a database: an unreachable pod counts as dead once it has been deleted. A forced deletion can then duplicate actors.
+downDeletedPods: false
+
+# By default, the chart creates the Secret RELEASE-tls and uses it for both purposes.
+# With `helm template` or Argo CD, set both names and `tokensSecret`, or each rendering has new credentials.
 tls:
-  # Required. A Secret with tls.crt, tls.key and ca.crt, for mutual TLS between the nodes.
+  # A Secret with tls.crt, tls.key and ca.crt, for mutual TLS between the nodes.
   # Every certificate of that authority gives full control of the cluster, so it must sign nothing else.
   nodesSecret: ""
-  # Required. A Secret with tls.crt and tls.key for both HTTP ports, valid for RELEASE.NAMESPACE.svc.
+  # A Secret with tls.crt and tls.key for both HTTP ports, valid for RELEASE.NAMESPACE.svc.
   # The PodMonitor also needs its ca.crt.
   apiSecret: ""
 
-# Required. A Secret whose key `tokens` is a file that `goaktd token new` has written.
+# A Secret whose key `tokens` is a file that `goaktd token new` has written. By default, the chart creates RELEASE-tokens.
 tokensSecret: ""
+
+# Before an installation, upgrade or rollback, the pod RELEASE-check runs `goaktd config check` with the new image and values.
+check:
+  enabled: true
+  # Also try the database, and compare the stored types with those of the application.
+  connect: true
 
 # The Service of the API for applications.
 service:
@@ -52,7 +69,7 @@ networkPolicy:
 # These objects need the Prometheus Operator.
 monitoring:
   podMonitor: false
-  # A Secret whose key `token` is a token with the role viewer. The PodMonitor needs it.
+  # A Secret whose key `token` is a token with the role viewer. The PodMonitor needs it if `tokensSecret` is set.
   tokenSecret: ""
   # A PrometheusRule. The rules cover all clusters of a Prometheus, so enable them in only one release.
   alerts: false
@@ -77,7 +94,7 @@ resources:
   requests: {cpu: 250m, memory: 1Gi}
   limits: {memory: 1Gi}
 
-# If the pods cannot be spread evenly over machines: ScheduleAnyway or DoNotSchedule.
+# If the pods cannot be spread evenly over machines: ScheduleAnyway or DoNotSchedule. Different zones are always preferred.
 spread: ScheduleAnyway
 nodeSelector: {}
 tolerations: []

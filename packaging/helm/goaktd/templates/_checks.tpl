@@ -3,16 +3,26 @@
 {{- with .Values }}
   {{- $_ := required "set image to an image with goaktd, such as registry.example.com/bank:1.0.0" .image }}
   {{- $_ := required "set appVersion to the version of your application, such as 1.0.0" .appVersion }}
-  {{- $_ := required "set tls.nodesSecret to a Secret with tls.crt, tls.key and ca.crt for the connections between nodes" .tls.nodesSecret }}
-  {{- $_ := required "set tls.apiSecret to a Secret with tls.crt and tls.key for the HTTP ports" .tls.apiSecret }}
-  {{- $_ := required "set tokensSecret to a Secret whose key `tokens` is a file of `goaktd token new`" .tokensSecret }}
+  {{- if and .database.url .database.secret }}
+    {{- fail "set either database.url or database.secret, not both" }}
+  {{- end }}
+  {{- /* A pod has no disk on which it could remember its store. On an empty database, it would begin a second cluster. */}}
+  {{- if and $.Release.IsUpgrade .database.url (not .database.storeId) }}
+    {{- $current := lookup "v1" "Secret" $.Release.Namespace (include "goaktd.databaseSecret" $) }}
+    {{- if and $current (ne $current.data.url (b64enc .database.url)) }}
+      {{- fail "database.url has changed; also set database.storeId to the id that `goaktctl state status` shows, so that the pods refuse another store" }}
+    {{- end }}
+  {{- end }}
+  {{- if and .downDeletedPods (or .database.url .database.secret) }}
+    {{- fail "downDeletedPods is for clusters without PostgreSQL; the database already decides which pods continue" }}
+  {{- end }}
   {{- $replicas := int .replicas }}
   {{- $quorum := int .quorum }}
   {{- if and (gt $replicas 0) (gt $quorum 1) (ge $quorum $replicas) }}
     {{- fail (printf "quorum is %d, but an update of %d replicas leaves only %d; lower quorum or add replicas" $quorum $replicas (sub $replicas 1)) }}
   {{- end }}
-  {{- if and .monitoring.podMonitor (not .monitoring.tokenSecret) }}
-    {{- fail "monitoring.podMonitor needs monitoring.tokenSecret, a Secret whose key `token` is a token with the role viewer" }}
+  {{- if and .monitoring.podMonitor .tokensSecret (not .monitoring.tokenSecret) }}
+    {{- fail "with tokensSecret, monitoring.podMonitor needs monitoring.tokenSecret, a Secret whose key `token` is a token with the role viewer" }}
   {{- end }}
   {{- if and .monitoring.podMonitor .networkPolicy.enabled (not .networkPolicy.prometheus) }}
     {{- fail "the network policy would block the scrapes of monitoring.podMonitor; list Prometheus in networkPolicy.prometheus" }}

@@ -12,3 +12,18 @@ labels: {{ include "goaktd.labels" . }}
 {{- define "goaktd.containerSecurity" -}}
 {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 {{- end }}
+
+{{/* The host names of the Service, as a JSON array. */}}
+{{- define "goaktd.serviceNames" }}
+{{- $name := printf "%s.%s" .Release.Name .Release.Namespace }}
+{{- list .Release.Name $name (print $name ".svc") (print $name ".svc.cluster.local") | toJson }}
+{{- end }}
+
+{{- define "goaktd.apiSecret" }}
+{{- .Values.tls.apiSecret | default (print .Release.Name "-tls") }}
+{{- end }}
+
+{{/* Empty if the release has no database. */}}
+{{- define "goaktd.databaseSecret" }}
+{{- if .Values.database.url }}{{ .Release.Name }}-database-url{{ else }}{{ .Values.database.secret }}{{ end }}
+{{- end }}

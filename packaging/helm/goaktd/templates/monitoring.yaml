@@ -18,9 +18,13 @@ spec:
       tlsConfig:
         serverName: {{ .Release.Name }}.{{ .Release.Namespace }}.svc
         ca:
-          secret: {name: {{ quote .Values.tls.apiSecret }}, key: ca.crt}
+          secret: {name: {{ include "goaktd.apiSecret" . | quote }}, key: ca.crt}
       authorization:
-        credentials: {name: {{ quote .Values.monitoring.tokenSecret }}, key: token}
+        {{- with .Values.monitoring.tokenSecret }}
+        credentials: {name: {{ quote . }}, key: token}
+        {{- else }}
+        credentials: {name: {{ .Release.Name }}-tokens, key: viewer}
+        {{- end }}
       relabelings:
         # The alert rules and the dashboard expect one job for each cluster, whose name begins with "goakt".
         - {action: replace, targetLabel: job, replacement: goakt/{{ .Release.Namespace }}/{{ .Release.Name }}}

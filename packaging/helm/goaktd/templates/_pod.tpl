@@ -1,0 +1,94 @@
+{{/* What the nodes have in common with the pod that checks their configuration. */}}
+
+{{/*
+The configuration files are annotations, which the downward API mounts. As part of the pod template, they last exactly as long as
+their revision, so an old pod that is replaced during a failed upgrade gets the old files. A ConfigMap would have changed or gone.
+*/}}
+{{- define "goaktd.podAnnotations" }}
+{{- $files := dict "goaktd/chart-config" (include "goaktd.config" .) "goaktd/values-config" .Values.config }}
+{{- merge $files .Values.podAnnotations | toYaml }}
+{{- end }}
+
+{{- define "goaktd.pod" -}}
+# A Service named goaktd would add variables that look like settings.
+enableServiceLinks: false
+imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  seccompProfile: {type: RuntimeDefault}
+{{- if .Values.plugins.image }}
+initContainers:
+  - name: plugins
+    image: {{ quote .Values.plugins.image }}
+    command: [cp, -R, /plugins/., /usr/lib/goaktd/plugins]
+    securityContext: {{ include "goaktd.containerSecurity" . }}
+    resources: {{ toJson .Values.resources }}
+    volumeMounts:
+      - {name: plugins, mountPath: /usr/lib/goaktd/plugins}
+{{- end }}
+{{- end }}
+
+{{- define "goaktd.container" -}}
+name: goaktd
+image: {{ quote .Values.image }}
+securityContext: {{ include "goaktd.containerSecurity" . }}
+resources: {{ toJson .Values.resources }}
+terminationMessagePolicy: FallbackToLogsOnError
+env:
+  - name: GOAKTD_NODE_NAME
+    valueFrom: {fieldRef: {fieldPath: metadata.name}}
+  - name: GOAKTD_REMOTING_BIND
+    valueFrom: {fieldRef: {fieldPath: status.podIP}}
+  - {name: GOAKTD_CLUSTER_APP_VERSION, value: {{ quote .Values.appVersion }}}
+  {{- with .Values.plugins.load }}
+  - {name: GOAKTD_PLUGINS_LOAD, value: {{ join "," . | quote }}}
+  {{- end }}
+  {{- if include "goaktd.databaseSecret" . }}
+  - {name: GOAKTD_STATE_ENGINE, value: postgres}
+  - {name: GOAKTD_STATE_POSTGRES_URL_FILE, value: /etc/goaktd/database/url}
+  {{- end }}
+  {{- range .Values.env }}
+  - {{ toJson . }}
+  {{- end }}
+volumeMounts:
+  - {name: config, mountPath: /etc/goaktd/conf.d, readOnly: true}
+  - {name: nodes-tls, mountPath: /etc/goaktd/nodes-tls, readOnly: true}
+  - {name: api-tls, mountPath: /etc/goaktd/api-tls, readOnly: true}
+  - {name: tokens, mountPath: /etc/goaktd/tokens, readOnly: true}
+  - {name: run, mountPath: /run/goaktd}
+  - {name: data, mountPath: /var/lib/goaktd}
+  {{- if include "goaktd.databaseSecret" . }}
+  - {name: database, mountPath: /etc/goaktd/database, readOnly: true}
+  {{- end }}
+  {{- if .Values.plugins.image }}
+  - {name: plugins, mountPath: /usr/lib/goaktd/plugins, readOnly: true}
+  {{- end }}
+{{- end }}
+
+{{/* All volumes except `database`. */}}
+{{- define "goaktd.volumes" -}}
+- name: config
+  downwardAPI:
+    items:
+      - {path: 10-chart.toml, fieldRef: {fieldPath: "metadata.annotations['goaktd/chart-config']"}}
+      - {path: 20-values.toml, fieldRef: {fieldPath: "metadata.annotations['goaktd/values-config']"}}
+- name: nodes-tls
+  secret: {secretName: {{ .Values.tls.nodesSecret | default (print .Release.Name "-tls") | quote }}, defaultMode: 0440}
+- name: api-tls
+  secret: {secretName: {{ include "goaktd.apiSecret" . | quote }}, defaultMode: 0440}
+- name: tokens
+  secret:
+    secretName: {{ .Values.tokensSecret | default (print .Release.Name "-tokens") | quote }}
+    defaultMode: 0440
+    items: [{key: tokens, path: tokens}]
+- {name: run, emptyDir: {medium: Memory, sizeLimit: 1Mi}}
+- {name: data, emptyDir: {}}
+{{- if .Values.plugins.image }}
+- {name: plugins, emptyDir: {}}
+{{- end }}
+{{- end }}
