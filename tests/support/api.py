@@ -29,11 +29,13 @@ class Api:
     port: int
     token: str = ""
     tls: object = None
+    address: str = "127.0.0.1"
+    timeout: float = DEADLINE
 
     def connect(self):
         if self.tls:
-            return http.client.HTTPSConnection("127.0.0.1", self.port, timeout=DEADLINE, context=self.tls)
-        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=DEADLINE)
+            return http.client.HTTPSConnection(self.address, self.port, timeout=self.timeout, context=self.tls)
+        return http.client.HTTPConnection(self.address, self.port, timeout=self.timeout)
 
     def send(self, method, path, body=None, headers=None):
         """Returns the connection, without waiting for the response. A body that is not bytes is sent as JSON."""

@@ -13,7 +13,26 @@ def run_goaktd(*words, **process):
     return subprocess.run([build.goaktd(), *words], capture_output=True, text=True, timeout=DEADLINE, check=False, **process)
 
 
-class Node:
+class Client:
+    """goaktctl for one node, which the `environment` of a subclass names."""
+
+    def try_ctl(self, *words, stdin=None):
+        """Runs goaktctl, and returns the CompletedProcess."""
+        return subprocess.run([build.goaktctl(), *words], env=self.environment, capture_output=True, text=True,
+                              timeout=DEADLINE, check=False, input=stdin)
+
+    def ctl(self, *words, code=0, stdin=None):
+        """Runs goaktctl, checks its exit code, and returns its standard output followed by its standard error.
+
+        The remark of a successful command that a member has failed is omitted, so that its output can be parsed.
+        """
+        result = self.try_ctl(*words, stdin=stdin)
+        assert result.returncode == code, f"goaktctl {' '.join(words)}: {result.stderr}"
+        remarks = result.stderr.splitlines(keepends=True)
+        return result.stdout + "".join(line for line in remarks if code != 0 or not line.rstrip().endswith("(node-failed)"))
+
+
+class Node(Client):
     """A goaktd process with its socket and its log in a folder of its own.
 
     Without `admin_flags`, its configuration determines where the admin API listens.
@@ -82,18 +101,3 @@ class Node:
     def kill(self):
         self.process.kill()
         self.process.wait(DEADLINE)
-
-    def try_ctl(self, *words, stdin=None):
-        """Runs goaktctl, and returns the CompletedProcess."""
-        return subprocess.run([build.goaktctl(), *words], env=self.environment, capture_output=True, text=True,
-                              timeout=DEADLINE, check=False, input=stdin)
-
-    def ctl(self, *words, code=0, stdin=None):
-        """Runs goaktctl, checks its exit code, and returns its standard output followed by its standard error.
-
-        The remark of a successful command that a member has failed is omitted, so that its output can be parsed.
-        """
-        result = self.try_ctl(*words, stdin=stdin)
-        assert result.returncode == code, f"goaktctl {' '.join(words)}: {result.stderr}"
-        remarks = result.stderr.splitlines(keepends=True)
-        return result.stdout + "".join(line for line in remarks if code != 0 or not line.rstrip().endswith("(node-failed)"))

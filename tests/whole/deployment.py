@@ -9,6 +9,7 @@ from faults.cluster import NOT_DRAINED, TRY_AGAIN
 from faults.runs import RECOVERY, wait_for_none
 from support import build
 from support.admin import request
+from support.api import Api
 from support.etcd import Etcd
 from support.network import Host, Network
 from support.node import Node
@@ -37,6 +38,13 @@ class Member:
     def is_running(self):
         return self.node is not None and self.node.process.poll() is None
 
+    def process_id(self):
+        return self.node.process.pid
+
+    def api(self):
+        """Returns a client of the API for applications, for use on `host`."""
+        return Api(API_PORT)
+
     def get(self, path):
         """Returns a document of the admin API, or None."""
         status, document = request(self.node, "GET", path, timeout=10)
@@ -49,7 +57,54 @@ class Member:
         return {actor["name"] for actor in self.get("/v1/actors?node=self")["items"]}
 
 
-class Deployment(contextlib.ExitStack):
+class Members:
+    """What a run needs of any deployment of the application. A subclass sets `registry` and `members`."""
+    big_node, big_role = BIG, "big"
+
+    def __init__(self):
+        super().__init__()
+        # Guards the members and the links.
+        self.lock = threading.RLock()
+        self.members = []
+
+    def supervise(self):
+        """Gives each member a running node, as far as the events allow."""
+        raise NotImplementedError
+
+    def serving(self):
+        """Returns the members that no event affects."""
+        return [member for member in self.members if not member.troubles]
+
+    @contextlib.contextmanager
+    def troubled(self, *members, holds=0):
+        def count(sign):
+            with self.lock:
+                for member in members:
+                    member.troubles += sign
+                    member.holds += sign * holds
+        count(+1)
+        yield
+        count(-1)
+
+    def wait_until_settled(self):
+        """Waits as the runbook of a rolling update does after each node."""
+        def obstacle(member):
+            cluster = member.get("/v1/cluster")
+            if not cluster or request(member.node, "GET", "/readyz", timeout=10)[0] != 200:
+                return "is not ready"
+            if cluster["members"]["active"] != len(self.members):
+                return f"has the members {cluster['members']}"
+            if self.registry != "etcd" and (not cluster["partitions"]["owned"] or cluster["partitions"]["moving"]):
+                return f"has the partitions {cluster['partitions']}"
+            return None
+
+        def obstacles():
+            self.supervise()
+            return [f"{member.name} {found}" for member in list(self.members) if (found := obstacle(member))]
+        wait_for_none(obstacles)
+
+
+class Deployment(Members, contextlib.ExitStack):
     """Two events can use it at once, each on its own thread."""
 
     def __init__(self, folder, registry, *flags):
@@ -63,8 +118,6 @@ class Deployment(contextlib.ExitStack):
         self.etcd = self.enter_context(Etcd(folder, host=third)) if registry == "etcd" else None
         # Held by an event that needs the primary to stay the same.
         self.database_lock = threading.Lock()
-        # Guards the members and the links.
-        self.lock = threading.RLock()
         self.members = [Member(name, host) for name, host in zip(NAMES, self.hosts)]
         self.broken_links = []
         self.supervise()
@@ -94,23 +147,8 @@ class Deployment(contextlib.ExitStack):
                         f"{member.name} has ended with {code}: {member.node.stderr()}"
                     self.start(member)
 
-    def serving(self):
-        """Returns the members that no event affects."""
-        return [member for member in self.members if not member.troubles]
-
     def spare_host(self):
         return next(host for host in self.hosts if all(member.host is not host for member in self.members))
-
-    @contextlib.contextmanager
-    def troubled(self, *members, holds=0):
-        def count(sign):
-            with self.lock:
-                for member in members:
-                    member.troubles += sign
-                    member.holds += sign * holds
-        count(+1)
-        yield
-        count(-1)
 
     @contextlib.contextmanager
     def down(self, number, *members):
@@ -161,20 +199,3 @@ class Deployment(contextlib.ExitStack):
 
     def all_hosts(self):
         return [*self.hosts, *self.database_hosts(), *([self.etcd.host] if self.etcd else [])]
-
-    def wait_until_settled(self):
-        """Waits as the runbook of a rolling update does after each node."""
-        def obstacle(member):
-            cluster = member.get("/v1/cluster")
-            if not cluster or request(member.node, "GET", "/readyz", timeout=10)[0] != 200:
-                return "is not ready"
-            if cluster["members"]["active"] != len(self.members):
-                return f"has the members {cluster['members']}"
-            if not self.etcd and (not cluster["partitions"]["owned"] or cluster["partitions"]["moving"]):
-                return f"has the partitions {cluster['partitions']}"
-            return None
-
-        def obstacles():
-            self.supervise()
-            return [f"{member.name} {found}" for member in list(self.members) if (found := obstacle(member))]
-        wait_for_none(obstacles)

@@ -1,4 +1,5 @@
 """The clients of the application's probes. application/whole.proto describes the requests and the readings."""
+import dataclasses
 import datetime
 import http.client
 import re
@@ -7,10 +8,9 @@ import time
 
 from support import build
 from support.admin import request
-from support.api import Api
 from support.followers import Follower
 from support.waiting import eventually
-from whole.deployment import API_PORT, BIG, EVENT_RETENTION
+from whole.deployment import EVENT_RETENTION
 
 FEATURES = tuple(re.findall(r"^  ([A-Z_]+) = \d+;", (build.SOURCE / "tests/whole/application/whole.proto").read_text(), re.MULTILINE))
 TIMEOUT = 10
@@ -22,8 +22,7 @@ class NoProgress(Exception):
 
 
 def ask_prober(member, message_type, **message):
-    node = member.node
-    status, document = request(node, "POST", f"/v1/grains/whole.prober/{member.name}-{node.process.pid}/ask",
+    status, document = request(member.node, "POST", f"/v1/grains/whole.prober/{member.name}-{member.process_id()}/ask",
                                {"type": message_type, "message": message, "timeoutMs": 1000 * TIMEOUT}, TIMEOUT)
     if status != 200:
         raise NoProgress(f"{status} {document['detail'] if document else ''}")
@@ -40,14 +39,14 @@ def start_application(member):
     eventually(attempt)
 
 
-def configure(member):
+def configure(cluster):
     """Makes the decisions of an operator. No event is a reason to make them again."""
     def command(*words):
-        result = member.node.try_ctl(*words)
+        result = cluster.members[0].node.try_ctl(*words)
         assert result.returncode == 0 or "exists" in result.stderr, result.stderr
 
-    eventually(lambda: command("placement", "set", "--kind=whole.placed", "--role=big"))
-    eventually(lambda: command("node", "set", BIG, f"--weight={WEIGHT}"))
+    eventually(lambda: command("placement", "set", "--kind=whole.placed", f"--role={cluster.big_role}"))
+    eventually(lambda: command("node", "set", cluster.big_node, f"--weight={WEIGHT}"))
     eventually(lambda: command("schedule", "create", "whole.witness/schedule", "--every=2s", "--ref=beat", "--type=whole.Beat", "--json={}"))
 
 
@@ -87,18 +86,13 @@ class RuleProbe(Probe):
     """During an event, the grain may run anywhere. At other times, the operator's decisions must be in force."""
 
     def read(self, member):
-        result = super().read(member)
+        result, big = super().read(member), self.run.cluster.big_node
         if not self.run.is_disturbed:
-            if (node := self.last["reading"]["instance"]["node"]) != BIG:
+            if (node := self.last["reading"]["instance"]["node"]) != big:
                 raise NoProgress(f"the grain was activated on {node}")
-            if (weight := (member.get(f"/v1/nodes/{BIG}") or {}).get("weight")) != WEIGHT:
-                raise NoProgress(f"{BIG} has the weight {weight}")
+            if (weight := (member.get(f"/v1/nodes/{big}") or {}).get("weight")) != WEIGHT:
+                raise NoProgress(f"{big} has the weight {weight}")
         return result
-
-
-class ImpatientApi(Api):
-    def connect(self):
-        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=TIMEOUT / 2)
 
 
 class FollowerProbe(Probe):
@@ -121,7 +115,7 @@ class FollowerProbe(Probe):
     def connect(self, member):
         try:
             with member.host.entered():
-                return Follower(ImpatientApi(API_PORT), "whole.source/FOLLOWER", last_id=self.last.get("id", ""))
+                return Follower(dataclasses.replace(member.api(), timeout=TIMEOUT / 2), "whole.source/FOLLOWER", last_id=self.last.get("id", ""))
         except Follower.Refused as refusal:
             if refusal.status == 410:
                 self.require(time.time() - self.last["recorded"] >= EVENT_RETENTION, "an event has expired early")

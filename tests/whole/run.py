@@ -37,7 +37,7 @@ class Run:
     def probing(self):
         self.cluster.wait_until_settled()
         start_application(self.cluster.members[0])
-        configure(self.cluster.members[0])
+        configure(self.cluster)
         with concurrent.futures.ThreadPoolExecutor(len(self.probes) + 2) as pool:
             self.tasks = [pool.submit(self.keep_supervising), pool.submit(self.keep_checking),
                           *(pool.submit(self.keep_using, probe) for probe in self.probes)]
