@@ -25,7 +25,7 @@ goakt_planted_fault(fenced-without-votes cluster/members/split_brain_resolver.cc
   "voters_.wins(options_.strategy, has_lease_, confirms)" "true")
 goakt_planted_fault(crash-taken-for-split cluster/members/split_brain_resolver.cc
   "on_refused(key)" "void()")
-goakt_planted_fault(members-not-asked cluster/members/split_brain_resolver.cc
+goakt_planted_fault(members-not-asked cluster/members/name_admissions.cc
   "message.name_use == NameUse::none" "true")
 goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc
   "preferred.front()" "preferred.back()")

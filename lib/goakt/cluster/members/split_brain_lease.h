@@ -24,8 +24,6 @@ class GOAKT_INTERNAL_API SplitBrainLease {
   // No other member can hold the lease until more than `timeout` after that time.
   TimePoint held_until() const;
 
-  bool is_held(TimePoint now) const { return now < held_until(); }
-
  private:
   // The store may call these while it is being destroyed, so they make no further request.
   void on_earlier_entry();

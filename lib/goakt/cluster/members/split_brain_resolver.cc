@@ -1,12 +1,9 @@
 #include "goakt/cluster/members/split_brain_resolver.h"
 
-#include "goakt/base/errors.h"
 #include "goakt/base/hash.h"
-#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <cstddef>
-#include <optional>
 #include <utility>
 
 namespace goakt::cluster {
@@ -15,8 +12,6 @@ namespace {
 
 // Longer heartbeats travel through a connection.
 constexpr std::size_t kMaxHeartbeatPacket = 1000;
-// The members are asked for this number of names at the same time.
-constexpr std::size_t kParallelAdmissions = 32;
 // The distributed map has merged after this multiple of the timeout.
 constexpr int kMergeTimeouts = 2;
 
@@ -57,9 +52,18 @@ SplitBrainResolver::SplitBrainResolver(Clock& clock, SplitBrainOptions options,
                                        std::shared_ptr<Store> lease_store)
     : clock_(clock),
       options_(options),
+      store_decides_(options.strategy.kind == SplitBrainStrategy::Kind::lease && !lease_store),
       state_(options.strategy.kind == SplitBrainStrategy::Kind::off ? ResolverState::off
                                                                     : ResolverState::joining),
       is_settled_(state_ == ResolverState::off),
+      admissions_(*strand_, voters_,
+                  {.patience = kMergeTimeouts * options.timeout,
+                   .first_retry = tick_interval(),
+                   .later_retry = interval_,
+                   .max_asked_names = options.max_asked_names,
+                   .name_of = options.name_of,
+                   .ask = [this](const Voter& voter, const NameAdmissions::Claim& claim,
+                                 bool is_repeated) { request(voter, is_repeated, &claim); }}),
       lease_(std::move(lease_store), options.timeout) {}
 
 // --- Inputs ---
@@ -100,10 +104,7 @@ void SplitBrainResolver::tick() {
   const auto inside = strand_->enter();
   if (!begin_input()) return;
   if (now_ >= next_tick_) next_tick_ = TimePoint::max();
-  std::erase_if(asked_names_, [limit = now_ - kMergeTimeouts * options_.timeout](const auto& item) {
-    return item.second < limit;
-  });
-  has_asked_names_ = !asked_names_.empty();
+  admissions_.forget_old_questions(now_);
   decide();
 }
 
@@ -168,6 +169,10 @@ void SplitBrainResolver::on_message(std::string_view bytes) {
   }
   const bool is_new = voter->latest.sent == Voter::kNever;
   if (message->sent >= voter->latest.sent) take_state(*voter, *message);
+  // It has been cut off from the database, and does not know that its cluster has a successor.
+  if (is_new && store_decides_ && store_.deposed.contains(voter->key) &&
+      has_actors(message->state) && has_actors(state_))
+    voter->standing = Voter::Standing::fenced;
   if (message->is_response) {
     // Only the response to a later request proves that the process has outlived the refusal.
     if (voter->is_refused() && voter->has_resolver && message->request_sent > voter->refusal.time)
@@ -264,19 +269,22 @@ SplitBrainStatus SplitBrainResolver::current_status() {
 bool SplitBrainResolver::begin_input() {
   now_ = clock_.now();
   if (!is_open_ || state_ == ResolverState::off || state_ == ResolverState::left) return false;
-  has_lease_ = lease_.is_held(now_);
+  has_lease_ = now_ < end_of_lease();
   // This precedes the input, because a response must not hide that the previous ones have expired.
   if (state_ == ResolverState::active && !has_support()) set_state(ResolverState::paused);
   return true;
 }
 
 void SplitBrainResolver::decide() {
+  if (has_actors(state_) && is_excluded()) give_way();
   fence_absent_members();
   if (state_ != ResolverState::active) try_to_activate();
+  if (awaits_arbiter()) state_since_ = now_;
   if (state_ == ResolverState::paused && now_ - state_since_ >= options_.stable_after &&
       !has_support())
     set_state(ResolverState::down);
-  if (options_.strategy.kind == SplitBrainStrategy::Kind::lease) request_lease();
+  if (options_.strategy.kind == SplitBrainStrategy::Kind::lease && !store_decides_)
+    request_etcd_lease();
 
   const std::uint64_t view = voters_.view([](const Voter&) { return true; });
   // While first responses are missing, further changes follow.
@@ -290,6 +298,7 @@ void SplitBrainResolver::decide() {
     return voter.is_present() || voter.presence() == Presence::unknown;
   });
   report_deadline();
+  report_survey();
   send_heartbeats();
   continue_admissions();
   request_tick();
@@ -323,7 +332,7 @@ bool SplitBrainResolver::has_support_at(TimePoint time, bool has_lease) const {
 }
 
 TimePoint SplitBrainResolver::end_of_support() {
-  const TimePoint lease_end = lease_.held_until();
+  const TimePoint lease_end = end_of_lease();
   std::vector<TimePoint> expiries{std::max(lease_end, now_)};
   for (const Voter& voter : voters_)
     if (voter.counts()) expiries.push_back(std::max(voter.contact + options_.timeout, now_));
@@ -351,6 +360,19 @@ bool SplitBrainResolver::has_common_view() const {
   });
 }
 
+bool SplitBrainResolver::is_whole() const {
+  const auto responds = responded_within(options_.timeout);
+  return voters_.all_members(
+      [&](const Voter& voter) { return responds(voter) && voter.is_present(); });
+}
+
+bool SplitBrainResolver::meets_active() const {
+  const auto responds = responded_within(options_.timeout);
+  return !voters_.all_members([&](const Voter& voter) {
+    return !responds(voter) || voter.latest.state != ResolverState::active;
+  });
+}
+
 bool SplitBrainResolver::is_silent(ProcessKey process) {
   const Voter* const voter = voters_.find(process);
   // Half of the additional interval is for the age of the reports that confirm this. The other half
@@ -369,6 +391,8 @@ void SplitBrainResolver::fence_absent_members() {
       continue;
     }
     if (state_ == ResolverState::joining || !is_silent(absent.key)) continue;
+    // A member that is still listed could become the arbiter later, and continue.
+    if (store_decides_ && !is_unlisted(absent.key)) continue;
     const auto is_recent = responded_within(interval_ / 2);
     const auto confirms = [&](const Voter& witness) {
       const auto& silent = witness.response.silent;
@@ -383,24 +407,22 @@ void SplitBrainResolver::fence_absent_members() {
 void SplitBrainResolver::try_to_activate() {
   if (!has_started_ || now_ < merging_until_) return;
   const auto responds = responded_within(options_.timeout);
-  const bool is_whole = voters_.all_members(
-      [&](const Voter& voter) { return responds(voter) && voter.is_present(); });
   if (state_ == ResolverState::paused) {
-    if (is_whole) set_state(ResolverState::active);
+    // An arbiter is listed, so it has not been fenced.
+    if (is_whole() || (store_decides_ && has_lease_)) set_state(ResolverState::active);
     return;
   }
   // A node without actors joins active members, and adopts their view.
-  const bool meets_active = !voters_.all_members([&](const Voter& voter) {
-    return !responds(voter) || voter.latest.state != ResolverState::active;
-  });
-  if (meets_active) {
-    if (!has_common_view()) return;
+  if (meets_active()) {
+    if (!has_common_view() || is_excluded()) return;
     for (Voter& voter : voters_) {
       if (responds(voter)) continue;
       voter.contact = Voter::kNever;
       if (voter.presence() == Presence::failed) voter.standing = Voter::Standing::gone;
     }
-  } else if (!is_whole) {
+  } else if (store_decides_) {
+    if (!may_found_cluster()) return;
+  } else if (!is_whole()) {
     return;
   } else if (state_ == ResolverState::joining) {
     const auto others = std::count_if(voters_.begin(), voters_.end(), std::mem_fn(&Voter::counts));
@@ -416,20 +438,6 @@ void SplitBrainResolver::try_to_activate() {
       return;
   }
   set_state(ResolverState::active);
-}
-
-void SplitBrainResolver::request_lease() {
-  // A node that has paused would get the lease when the side that has won no longer needs it.
-  if (state_ != ResolverState::active && !has_lease_) return;
-  const auto is_punctual = responded_within(2 * interval_);
-  if (voters_.all_members(is_punctual)) return;
-  // The majority gets a head start.
-  const Duration delay = voters_.wins({}, false, is_punctual) ? 2 * interval_ : 3 * interval_;
-  if (voters_.all_members([limit = now_ - delay](const Voter& voter) {
-        return std::max(voter.contact, voter.known_since) > limit;
-      }))
-    return;
-  strand_->output([this, id = voters_.self().id, now = now_] { lease_.request(id, now); });
 }
 
 void SplitBrainResolver::set_state(ResolverState state) {
@@ -469,7 +477,8 @@ void SplitBrainResolver::send(const MemberProcess& to, const Heartbeat& message)
   });
 }
 
-void SplitBrainResolver::request(const Voter& voter, bool is_reliable, const Admission* question) {
+void SplitBrainResolver::request(const Voter& voter, bool is_reliable,
+                                 const NameAdmissions::Claim* question) {
   Heartbeat message = heartbeat_for(voter);
   message.is_reliable = is_reliable;
   if (question != nullptr) {
@@ -554,13 +563,9 @@ void SplitBrainResolver::on_request(Voter& voter, const Heartbeat& message) {
   for (const ProcessKey process : message.silent)
     if (process != voters_.self_key() && is_silent(process)) response.silent.push_back(process);
   // A member whose question has no answer repeats it, and does not claim the name meanwhile.
-  if (!message.name.empty() &&
-      (asked_names_.contains(message.name) ||
-       !at_limit(Limit::asked_names, asked_names_.size() >= options_.max_asked_names))) {
+  // The note precedes the answer, so that a claim which the answer misses finds it.
+  if (!message.name.empty() && admissions_.note_question(now_, message.name)) {
     response.name = message.name;
-    // Before the answer, so that a claim which the answer misses finds the entry.
-    asked_names_[message.name] = now_;
-    has_asked_names_ = true;
     response.name_use = actors_.use_of(message.name, message.name_version);
   }
   send(voter.process, response);
@@ -569,7 +574,7 @@ void SplitBrainResolver::on_request(Voter& voter, const Heartbeat& message) {
 void SplitBrainResolver::on_response(Voter& voter, const Heartbeat& message) {
   for (const Heartbeat::Fence& fence : message.fences)
     if (fence.process == voters_.self_key()) return;
-  if (!message.name.empty()) on_name_use(voter, message);
+  if (!message.name.empty()) admissions_.on_answer(voter, message, view_);
   if (message.request_sent < voter.contact) return;
   voter.contact = message.request_sent;
   voter.response = message;
@@ -581,66 +586,20 @@ void SplitBrainResolver::admit(const std::string& name, Version version, bool as
   if (state_ == ResolverState::off || (!asks_all && admits_at_once())) return done({});
   const auto inside = strand_->enter();
   begin_input();
-  admissions_.push_back({name, version, asks_all, std::move(done), now_, Voter::kNever});
+  admissions_.add(now_, {name, version, asks_all, std::move(done)});
   continue_admissions();
   request_tick();
 }
 
 void SplitBrainResolver::continue_admissions() {
-  std::size_t waiting = 0;
-  for (auto one = admissions_.begin(); one != admissions_.end() && waiting < kParallelAdmissions;) {
-    const bool asks = one->asks_all || now_ < merging_until_ || asked_names_.contains(one->name);
-    std::optional<Status> result;
-    if (state_ != ResolverState::active)
-      result = unexpected(not_active(current_status(), options_.name_of));
-    else if (asks ? ask_members(*one) : is_settled())
-      result = Status();
-    else if (now_ - one->since > kMergeTimeouts * options_.timeout)
-      result = fail(ErrorCode::cluster_quorum,
-                    "a member that does not respond may run the actor " + one->name);
-    if (result) {
-      strand_->reply<void>(std::move(one->done), *std::move(result));
-      one = admissions_.erase(one);
-    } else {
-      ++one;
-      ++waiting;
-    }
-  }
-}
-
-bool SplitBrainResolver::ask_members(Admission& admission) {
-  const bool is_due = now_ >= admission.next_request;
-  const bool is_repeated = admission.next_request != Voter::kNever;
-  if (is_due) admission.next_request = now_ + (is_repeated ? interval_ : tick_interval());
-  bool is_confirmed = true;
-  for (const Voter& voter : voters_) {
-    if (!voter.is_member() || admission.confirmed.contains(voter.key)) continue;
-    if (!voter.has_resolver && voter.is_present()) continue;
-    is_confirmed = false;
-    if (is_due && voter.has_resolver) request(voter, is_repeated, &admission);
-  }
-  return is_confirmed;
-}
-
-void SplitBrainResolver::on_name_use(const Voter& voter, const Heartbeat& message) {
-  const auto one = std::find_if(admissions_.begin(), admissions_.end(), [&](const Admission& a) {
-    return a.name == message.name && a.since <= message.request_sent;
-  });
-  if (one == admissions_.end()) return;
-  if (message.name_use == NameUse::none) {
-    // With another view, there may be a member that this node has not asked.
-    if (message.view == view_) one->confirmed.insert(voter.key);
-    return;
-  }
-  // Of two members that claim a name at the same time, one gives way, and the other asks again.
-  if (message.name_use == NameUse::claiming && voters_.self_key() < voter.key) return;
-  strand_->reply<void>(std::move(one->done),
-                       unexpected(message.name_use == NameUse::held
-                                      ? errors::actor_already_exists(one->name)
-                                      : Error(ErrorCode::cluster_quorum,
-                                              options_.name_of(voter.process.id) +
-                                                  " is starting the actor " + one->name)));
-  admissions_.erase(one);
+  using MapState = NameAdmissions::MapState;
+  if (admissions_.empty()) return;
+  if (state_ != ResolverState::active)
+    admissions_.refuse_all(not_active(current_status(), options_.name_of));
+  else if (now_ < merging_until_)
+    admissions_.proceed(now_, MapState::merging);
+  else
+    admissions_.proceed(now_, is_settled() ? MapState::settled : MapState::lacks_member);
 }
 
 }  // namespace goakt::cluster

@@ -6,6 +6,8 @@
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/heartbeat.h"
+#include "goakt/cluster/members/lease_survey.h"
+#include "goakt/cluster/members/name_admissions.h"
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/cluster/members/split_brain_lease.h"
 #include "goakt/cluster/members/split_brain_strategy.h"
@@ -17,8 +19,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <list>
-#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -70,6 +70,9 @@ struct SplitBrainStatus {
 // A firewall can refuse connections too, and both sides continue then. When they meet again, only a
 // side that would have won the split tells the other one to stop. The other side stops by itself.
 //
+// If the store lease decides (docs/design/063-the-store-lease.md), the side of its arbiter wins, a
+// member is fenced only after its removal from the record, and only a listed node begins a cluster.
+//
 // The class is a state machine on a strand, without threads and timers. It calls the
 // functions that it was given on any thread; they must not block. Thread-safe.
 class GOAKT_INTERNAL_API SplitBrainResolver {
@@ -104,7 +107,7 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
     std::function<void(TimePoint)> on_deadline = {};
   };
 
-  // `lease_store` is required for the strategy "lease".
+  // The strategy "lease" uses an entry of `lease_store`. Without one, a StoreLease decides.
   SplitBrainResolver(Clock& clock, SplitBrainOptions options,
                      std::shared_ptr<Store> lease_store = nullptr);
 
@@ -132,6 +135,11 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   // Takes application data of gossip. Ignores what is no heartbeat.
   void on_message(std::string_view bytes);
 
+  // These two are for StoreLease, and may precede open(). The first takes what it has read, and
+  // returns what follows. The second sets a function that is called when that result changes.
+  LeaseSurvey survey(const LeaseFacts& facts);
+  void on_survey_needed(std::function<void()> request);
+
   // Fences the members that do not respond, because an operator says that they do not run. Returns
   // their ids. With `is_dead`, it fences them only if that holds for all of them.
   std::vector<std::string> down_unreachable(const VoterTable::Filter& is_dead = {});
@@ -148,7 +156,7 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   bool is_settled() const noexcept { return is_settled_; }
 
   // Returns true if admit() would not wait, unless it has to ask all members.
-  bool admits_at_once() const noexcept { return is_settled_ && !has_asked_names_; }
+  bool admits_at_once() const noexcept { return is_settled_ && !admissions_.has_asked_names(); }
 
   // Waits until this node may claim the name, which Actors::use_of must already report. If the
   // store cannot be trusted, or if `asks_all`, that is when all members have confirmed that they do
@@ -157,17 +165,9 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   void admit(const std::string& name, Version version, bool asks_all, Done done);
 
  private:
-  // A call of admit().
-  struct Admission {
-    std::string name;
-    Version version = 0;
-    bool asks_all = false;
-    Done done;
-    TimePoint since;
-    TimePoint next_request;
-    // The members that do not use the name.
-    std::set<ProcessKey> confirmed = {};
-  };
+  static bool has_actors(ResolverState state) {
+    return state == ResolverState::active || state == ResolverState::paused;
+  }
 
   // Reads the clock, and pauses if the responses have expired. Returns false if inputs are ignored.
   bool begin_input();
@@ -188,15 +188,19 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   void report_deadline();
   // Returns true if the members that respond count exactly each other.
   bool has_common_view() const;
+  // Returns true if all members respond and are present.
+  bool is_whole() const;
+  // Returns true if an active member responds.
+  bool meets_active() const;
   void fence_absent_members();
   void try_to_activate();
-  void request_lease();
   void set_state(ResolverState state);
   SplitBrainStatus current_status();
 
   Heartbeat heartbeat_for(const Voter& voter);
   void send(const MemberProcess& to, const Heartbeat& message);
-  void request(const Voter& voter, bool is_reliable, const Admission* question = nullptr);
+  void request(const Voter& voter, bool is_reliable,
+               const NameAdmissions::Claim* question = nullptr);
   void probe(const Voter& voter, bool is_repeated);
   bool is_calm() const;
   void request_tick();
@@ -213,15 +217,35 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   void give_way();
 
   void continue_admissions();
-  // Asks the members that have not confirmed the name. Returns true if there are none.
-  bool ask_members(Admission& admission);
-  void on_name_use(const Voter& voter, const Heartbeat& message);
+
+  // -- Leases (split_brain_arbitration.cc)
+
+  LeaseSurvey::Bid bid() const;
+  void request_etcd_lease();
+  // Returns until when this node holds the lease that decides a split.
+  TimePoint end_of_lease() const;
+  LeaseSurvey::Role lease_role() const;
+  LeaseSurvey current_survey();
+  void report_survey();
+
+  // This and the following functions return false unless the store lease decides.
+  bool has_current_record() const { return store_decides_ && now_ < store_.current_until; }
+
+  bool is_unlisted(ProcessKey process) const;
+  // Returns true if the record shows that this node is not on the side that serves the store.
+  bool is_excluded() const;
+  // Returns true if this node is listed, and no other listed one can be active without it.
+  bool may_found_cluster();
+  // Returns true if no other side is known to have won.
+  bool awaits_arbiter() const;
 
   Clock& clock_;
   const SplitBrainOptions options_;
+  const bool store_decides_;
   // Between two rounds of heartbeats.
   const Duration interval_ = options_.timeout / 4;
-  const std::uint64_t digest_ = options_.digest();
+  // Members that use different leases could both win.
+  const std::uint64_t digest_ = options_.digest() + (store_decides_ ? 1 : 0);
   Transport transport_;  // set by open()
   // It has no timers, and its outputs must not wait.
   const std::shared_ptr<coro::Strand> strand_ =
@@ -229,7 +253,6 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   // These are changed inside the strand.
   std::atomic<ResolverState> state_;
   std::atomic<bool> is_settled_;
-  std::atomic<bool> has_asked_names_ = false;
 
   Actors actors_;
   bool is_open_ = false;
@@ -237,6 +260,7 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   VoterTable voters_;
   // The time of the current input.
   TimePoint now_{};
+  // The wait for an arbiter does not count.
   TimePoint state_since_{};
   // What Actors::on_deadline has last been called with.
   TimePoint deadline_ = TimePoint::max();
@@ -255,10 +279,10 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   bool is_round_due_ = false;
   // The requests of the last round that have no response were repeated.
   bool has_repeated_ = false;
-  std::list<Admission> admissions_;
-  // When other members have last asked about names. Their part of the map may be merging without
-  // this node knowing it, so it asks them in turn before it claims such a name.
-  std::map<std::string, TimePoint> asked_names_;
+  NameAdmissions admissions_;
+  LeaseFacts store_;
+  std::function<void()> request_survey_;
+  LeaseSurvey reported_survey_;
   SplitBrainLease lease_;
 };
 

@@ -1,0 +1,251 @@
+#include "goakt/cluster/lease/lease_policy.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace goakt::cluster {
+
+namespace {
+
+// An arbiter stays named while other members may rely on its votes.
+void unlist(storage::LeaseRecord& record, ProcessKey process) {
+  std::erase_if(record.members, [&](const auto& member) { return member.process == process; });
+  if (record.members.empty()) record.arbiter = 0;
+}
+
+bool can_follow(const storage::Epoch& later, const storage::Epoch& earlier) {
+  return later == earlier || later.number > earlier.number;
+}
+
+}  // namespace
+
+LeasePolicy::LeasePolicy(storage::LeaseNode node, LeaseTimes times, ProcessKey predecessor,
+                         std::uint64_t random_seed)
+    : node_(std::move(node)), own_times_(times), predecessor_(predecessor), random_(random_seed) {}
+
+LeaseTimes LeasePolicy::times() const {
+  return {std::max(own_times_.lease, record_.duration)};
+}
+
+LeaseState LeasePolicy::state() const {
+  if (has_left_) return LeaseState::left;
+  if (!stored_at_) return LeaseState::unknown;
+  if (is_listed()) return LeaseState::listed;
+  if (!node_.datacenter.empty() && !record_.datacenter.empty() &&
+      node_.datacenter != record_.datacenter)
+    return LeaseState::foreign;
+  return record_.members.empty() ? LeaseState::vacant : LeaseState::waiting;
+}
+
+LeaseStatus LeasePolicy::status() const {
+  return {.state = state(),
+          .pass = {is_listed() ? record_.find(self_)->ticket : 0, record_.epoch.number},
+          .record = record_,
+          .rows = stored_.rows,
+          .error = error_.value_or("")};
+}
+
+// --- Responses ---
+
+void LeasePolicy::on_error(const Error& error) {
+  error_ = error.message();
+  facts_.current_until = TimePoint::min();
+}
+
+void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint sent, TimePoint now,
+                              storage::LeaseView view) {
+  now_ = now;
+  if (can_follow(view.record.epoch, record_.epoch)) adopt(view.record);
+  const bool is_new_server =
+      stored_at_ && (view.server != stored_.server || view.record.epoch != record_.epoch);
+  const Duration elapsed = now - stored_at_.value_or(now);
+  // A database that is slow for this node may delay the renewals of the others as well.
+  renewals_.observe(view, std::min(elapsed, own_times_.interval() * 3 / 2));
+  if (is_new_server || error_ || elapsed > times().lease) {
+    renewals_.restart(times().lease);
+    strangers_.clear();
+    delay_smaller_side(times().lease);
+  }
+  if (is_new_server) {
+    new_server_at_ = now;
+    delay_smaller_side(times().succession() + times().head_start());
+  }
+  if (record_.arbiter != 0 && record_.arbiter != self_) delay_smaller_side(times().head_start());
+  stored_ = std::move(view);
+  stored_at_ = now;
+  error_.reset();
+  facts_.current_until =
+      is_server_older_than(times().lease) ? sent + times().lease : TimePoint::min();
+  renew_mandate(request, sent);
+}
+
+void LeasePolicy::adopt(const storage::LeaseRecord& record) {
+  if (is_listed() && record.find(self_) == nullptr) facts_.removed_at = now_;
+  if (record.cluster != record_.cluster) facts_.deposed = facts_.listed;
+  record_ = record;
+  facts_.arbiter = record.arbiter;
+  facts_.listed.clear();
+  for (const storage::LeaseMember& member : record.members) {
+    facts_.listed.insert(member.process);
+    facts_.deposed.erase(member.process);
+  }
+  if (is_listed()) node_.cluster = record.cluster;
+  // If it enters again, this node has only a copy of its directory.
+  if (!facts_.listed.contains(predecessor_)) predecessor_ = 0;
+}
+
+void LeasePolicy::renew_mandate(const storage::LeaseRequest& request, TimePoint sent) {
+  if (record_.arbiter != self_ || !is_listed()) {
+    facts_.arbiter_until = std::min(facts_.arbiter_until, now_);
+    return;
+  }
+  if (cluster_.bid == LeaseSurvey::Bid::none || !is_server_older_than(times().succession())) return;
+  // After a mandate has ended, a resignation may be on its way. Only a new epoch makes that fail.
+  const bool has_changed = request.change && request.change->record.epoch == record_.epoch;
+  if (has_changed || sent < facts_.arbiter_until)
+    facts_.arbiter_until = sent + own_times_.mandate();
+}
+
+void LeasePolicy::delay_smaller_side(Duration delay) {
+  smaller_side_from_ = std::max(smaller_side_from_, now_ + delay);
+}
+
+// --- Requests ---
+
+storage::LeaseRequest LeasePolicy::next_request(TimePoint now, LeaseSurvey cluster) {
+  now_ = now;
+  cluster_ = std::move(cluster);
+  note_strangers();
+  storage::LeaseRequest request{.node = node_, .change = next_change()};
+  const storage::LeaseRecord& intended = request.change ? request.change->record : record_;
+  request.renews = intended.find(self_) != nullptr && cluster_.role != LeaseSurvey::Role::retired;
+  return request;
+}
+
+storage::LeaseRequest LeasePolicy::leave() {
+  has_left_ = true;
+  cluster_ = {};
+  if (!is_listed()) return {.node = node_, .leaves = true};
+  storage::LeaseChange change = draft();
+  unlist(change.record, self_);
+  return {.node = node_, .change = seal(std::move(change)), .leaves = true};
+}
+
+void LeasePolicy::note_strangers() {
+  const auto previous = std::exchange(strangers_, {});
+  if (!cluster_.is_complete || !is_listed()) return;
+  for (const ProcessKey process : facts_.listed)
+    if (process != self_ && !cluster_.members.contains(process))
+      strangers_[process] = previous.contains(process) ? previous.at(process) : now_;
+}
+
+std::optional<storage::LeaseChange> LeasePolicy::next_change() {
+  if (!stored_at_ || error_ || state() == LeaseState::foreign) return std::nullopt;
+  if (is_rewound()) return restoration();
+  // Another node may know a later record, and needs time to write it again.
+  if (!is_server_older_than(times().lease)) return std::nullopt;
+
+  storage::LeaseChange change = draft();
+  unlist(change.record, predecessor_);
+  if (is_listed()) {
+    remove_others(change);
+    dismiss_arbiter(change);
+    if (should_bid(change.record.arbiter)) {
+      change.record.arbiter = self_;
+      return seal(std::move(change));
+    }
+  } else {
+    enter(change);
+  }
+  if (change.record == record_) return std::nullopt;
+  return seal(std::move(change));
+}
+
+// The record keeps its epoch if it can, so that the node with the latest one has the last word.
+storage::LeaseChange LeasePolicy::restoration() {
+  return record_.epoch.number > stored_.record.epoch.number ? draft() : seal(draft());
+}
+
+void LeasePolicy::enter(storage::LeaseChange& change) {
+  if (cluster_.role < LeaseSurvey::Role::candidate) return;
+  storage::LeaseRecord& record = change.record;
+  const auto is_companion = [&](const storage::LeaseMember& member) {
+    return cluster_.companions.contains(member.process);
+  };
+  const auto has_expired = [&](const storage::LeaseMember& member) {
+    return rely_on_expiry(change, member.process, times().lease);
+  };
+  if (std::ranges::any_of(record.members, is_companion)) {
+    if (cluster_.role != LeaseSurvey::Role::accepted) return;
+    record.duration = times().lease;
+  } else {
+    if (!std::ranges::all_of(record.members, has_expired)) return;
+    if (record.arbiter != 0 && !rely_on_expiry(change, record.arbiter, times().succession()))
+      return;
+    record = {.datacenter = node_.datacenter, .cluster = draw(), .duration = own_times_.lease};
+  }
+  record.members.push_back({self_, draw()});
+}
+
+void LeasePolicy::remove_others(storage::LeaseChange& change) const {
+  if (now_ < facts_.arbiter_until)
+    for (const ProcessKey process : cluster_.silent) unlist(change.record, process);
+  if (cluster_.role < LeaseSurvey::Role::candidate) return;
+  // Behind a firewall that rejects, each side has counted the other one out, and both renew. A side
+  // that wins regards the other one as ended. If there is none, a side with actors goes first.
+  const Duration patience = (cluster_.role == LeaseSurvey::Role::accepted ? 1 : 2) * times().lease;
+  for (const ProcessKey process : facts_.listed) {
+    if (process == self_ || cluster_.members.contains(process)) continue;
+    const bool is_rival = strangers_.contains(process) && now_ - strangers_.at(process) >= patience;
+    if (cluster_.ended.contains(process) || is_rival ||
+        rely_on_expiry(change, process, times().lease))
+      unlist(change.record, process);
+  }
+}
+
+// The arbiter is dismissed when no member can be running on the strength of its votes.
+void LeasePolicy::dismiss_arbiter(storage::LeaseChange& change) const {
+  ProcessKey& arbiter = change.record.arbiter;
+  if (arbiter == self_) {
+    if (cluster_.bid == LeaseSurvey::Bid::none &&
+        facts_.arbiter_until <= now_ - times().last_vote())
+      arbiter = 0;
+  } else if (arbiter != 0) {
+    const bool is_forgotten = cluster_.is_complete && !cluster_.members.contains(arbiter) &&
+                              change.record.find(arbiter) == nullptr;
+    if (is_forgotten || rely_on_expiry(change, arbiter, times().succession())) arbiter = 0;
+  }
+}
+
+bool LeasePolicy::should_bid(ProcessKey arbiter) const {
+  using Bid = LeaseSurvey::Bid;
+  // The previous server may have named an arbiter of which this one knows nothing.
+  if (cluster_.bid == Bid::none || !is_server_older_than(times().succession())) return false;
+  if (arbiter != 0) return arbiter == self_ && now_ >= facts_.arbiter_until;
+  if (cluster_.bid == Bid::larger_side) return true;
+  if (cluster_.bid == Bid::smaller_side) return now_ >= smaller_side_from_;
+  return now_ >= smaller_side_from_ + times().head_start();
+}
+
+bool LeasePolicy::rely_on_expiry(storage::LeaseChange& change, ProcessKey process,
+                                 Duration silence) const {
+  if (renewals_.silence_of(process) < silence) return false;
+  change.unrenewed.push_back(renewals_.counter_of(process));
+  return true;
+}
+
+storage::LeaseChange LeasePolicy::draft() const {
+  return {.expected = stored_.record.epoch, .record = record_, .server = stored_.server};
+}
+
+storage::LeaseChange LeasePolicy::seal(storage::LeaseChange change) {
+  change.record.epoch = {record_.epoch.number + 1, draw()};
+  return change;
+}
+
+std::uint64_t LeasePolicy::draw() {
+  return random_() | 1;
+}
+
+}  // namespace goakt::cluster

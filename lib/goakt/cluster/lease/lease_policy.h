@@ -1,0 +1,104 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/random.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/lease/lease_status.h"
+#include "goakt/cluster/lease/lease_times.h"
+#include "goakt/cluster/lease/renewal_watch.h"
+#include "goakt/cluster/members/lease_survey.h"
+#include "goakt/durable/storage/lease/lease_connection.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace goakt::cluster {
+
+// Decides how a node changes the record of the store lease: when it enters or takes the store, whom
+// it removes, and when it becomes the arbiter of a split.
+//
+// Each change follows from the last record and a survey of the cluster, and none is remembered. So
+// a change whose response was lost needs no treatment: the next record shows what is left to do.
+// Not thread-safe.
+class LeasePolicy {
+ public:
+  // StoreLeaseOptions describes the arguments.
+  LeasePolicy(storage::LeaseNode node, LeaseTimes times, ProcessKey predecessor,
+              std::uint64_t random_seed);
+
+  // Returns what to send now. A request without a change can wait until a renewal is due.
+  storage::LeaseRequest next_request(TimePoint now, LeaseSurvey cluster);
+  // Returns the request that removes this node for good. Repeat it while is_listed().
+  storage::LeaseRequest leave();
+
+  // One of these gets the result of the latest request, if that was sent.
+  void on_response(const storage::LeaseRequest& request, TimePoint sent, TimePoint now,
+                   storage::LeaseView view);
+  void on_error(const Error& error);
+
+  bool is_listed() const { return record_.find(self_) != nullptr; }
+
+  const LeaseFacts& facts() const { return facts_; }
+
+  LeaseStatus status() const;
+
+ private:
+  // The serving cluster may have been started with a longer timeout than this node.
+  LeaseTimes times() const;
+  LeaseState state() const;
+
+  bool is_rewound() const { return stored_.record.epoch != record_.epoch; }
+
+  // Returns true if the server has not been replaced or rewound for that long.
+  bool is_server_older_than(Duration age) const { return new_server_at_ <= now_ - age; }
+
+  void adopt(const storage::LeaseRecord& record);
+  void renew_mandate(const storage::LeaseRequest& request, TimePoint sent);
+  void delay_smaller_side(Duration delay);
+  void note_strangers();
+
+  // Returns a change that writes the latest known record. The next functions edit it.
+  storage::LeaseChange draft() const;
+  void enter(storage::LeaseChange& change);
+  void remove_others(storage::LeaseChange& change) const;
+  void dismiss_arbiter(storage::LeaseChange& change) const;
+  // If the result is true, the change fails should the process renew before it.
+  bool rely_on_expiry(storage::LeaseChange& change, ProcessKey process, Duration silence) const;
+  // Gives the change its epoch.
+  storage::LeaseChange seal(storage::LeaseChange change);
+
+  std::optional<storage::LeaseChange> next_change();
+  storage::LeaseChange restoration();
+  bool should_bid(ProcessKey arbiter) const;
+  // Returns a random number other than 0.
+  std::uint64_t draw();
+
+  storage::LeaseNode node_;
+  const ProcessKey self_ = node_.process;
+  const LeaseTimes own_times_;
+  ProcessKey predecessor_;
+  Rng random_;
+
+  // The time of the current input, and the latest survey.
+  TimePoint now_{};
+  LeaseSurvey cluster_;
+  bool has_left_ = false;
+
+  // The last response, its time, and the error of a later exchange.
+  storage::LeaseView stored_;
+  std::optional<TimePoint> stored_at_;
+  std::optional<std::string> error_;
+  // The latest record that this node has seen. It is the stored one, unless the store was rewound.
+  storage::LeaseRecord record_;
+  LeaseFacts facts_;
+  RenewalWatch renewals_;
+  TimePoint new_server_at_ = TimePoint::min();
+  // Until then, only the larger side of a split bids.
+  TimePoint smaller_side_from_ = TimePoint::min();
+  // Since when listed processes have certainly been no members of this node's cluster.
+  std::map<ProcessKey, TimePoint> strangers_;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,28 @@
+#include "goakt/cluster/lease/lease_status.h"
+
+#include <algorithm>
+
+namespace goakt::cluster {
+
+std::vector<std::string> LeaseStatus::serving_nodes() const {
+  std::vector<std::string> names;
+  for (const storage::LeaseRow& row : rows)
+    if (record.find(row.node.process) != nullptr) names.push_back(row.node.name);
+  std::ranges::sort(names);
+  return names;
+}
+
+std::string LeaseStatus::reason() const {
+  if (is_held()) return {};
+  if (state == LeaseState::left) return "this node has left the cluster";
+  if (!error.empty()) return error;
+  if (state == LeaseState::unknown) return "the database has not responded yet";
+  if (state == LeaseState::vacant) return "this node is not an active member of a cluster yet";
+  if (state == LeaseState::foreign)
+    return "the store belongs to the datacenter " + record.datacenter;
+  std::string names;
+  for (const std::string& name : serving_nodes()) names += (names.empty() ? ": " : ", ") + name;
+  return "another cluster serves the store" + names;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,39 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/cluster/members/heartbeat.h"
+#include "goakt/durable/storage/lease/lease_connection.h"
+
+#include <cstdint>
+#include <map>
+
+namespace goakt::cluster {
+
+// Measures for how long the processes of the store lease have not renewed although they could have.
+// It counts only time in which this node has seen the database work. Not thread-safe.
+class RenewalWatch {
+ public:
+  // Takes the next view. The database has worked for `elapsed` since the previous one.
+  void observe(const storage::LeaseView& view, Duration elapsed);
+  // Begins all measurements again, after a time in which the processes can reconnect.
+  void restart(Duration grace);
+
+  // The process must be a member or the arbiter in the last view.
+  Duration silence_of(ProcessKey process) const { return sightings_.at(process).silence; }
+
+  // Returns the condition that it has still not renewed.
+  storage::LeaseChange::Counter counter_of(ProcessKey process) const {
+    return {process, sightings_.at(process).renewals};
+  }
+
+ private:
+  struct Sighting {
+    std::int64_t renewals = 0;
+    // Negative during a grace period.
+    Duration silence{};
+  };
+
+  std::map<ProcessKey, Sighting> sightings_;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,89 @@
+#pragma once
+
+#include "goakt/base/async/executor.h"
+#include "goakt/base/async/strand.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/cluster/lease/lease_status.h"
+#include "goakt/cluster/members/lease_survey.h"
+#include "goakt/durable/storage/lease/lease_connection.h"
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <set>
+
+namespace goakt::cluster {
+
+class LeasePolicy;
+class SplitBrainResolver;
+
+struct StoreLeaseOptions {
+  // The node's row. `process` is MemberProcess::key(); the lease fills in `cluster`.
+  storage::LeaseNode node = {};
+  // SplitBrainOptions::timeout, from which all times of the lease follow.
+  Duration timeout = std::chrono::seconds(4);
+  // A process that is known to have ended, because this one holds its data directory, or 0.
+  ProcessKey predecessor = 0;
+  // For tickets and epochs. It must differ between processes.
+  std::uint64_t random_seed = 0;
+  // Begins LeaseConnection::exchange, and must call back within a bounded time, on any thread. Only
+  // one call is open at a time.
+  std::function<void(storage::LeaseRequest, Callback<storage::LeaseView>)> exchange = {};
+  // Called after each exchange, in order.
+  std::function<void(const LeaseStatus&)> on_status = [](const LeaseStatus&) {};
+};
+
+// Keeps a node listed in the lease of its store for as long as it belongs to the one cluster that
+// serves that store (docs/design/063-the-store-lease.md).
+//
+// It makes one exchange with the database a second, and a further one whenever LeasePolicy wants to
+// change the record. The functions that it was given must not block. Thread-safe.
+class GOAKT_INTERNAL_API StoreLease {
+ public:
+  // The members of a cluster without a resolver, which has etcd or the strategy "off".
+  struct Sessions {
+    // This node has a valid session in the registry.
+    bool has_own = false;
+    // The other members that are present and have one.
+    std::set<ProcessKey> others = {};
+  };
+
+  StoreLease(Clock& clock, Executor executor, StoreLeaseOptions options);
+  ~StoreLease();
+
+  // Call one of these, once. The resolver need not be open yet, and must exist until close().
+  void start(SplitBrainResolver& resolver);
+  void start(std::function<Sessions()> sessions);
+  // Reads the sessions now instead of with the next exchange.
+  void wake();
+
+  // Removes this node from the record, so call it after the node's last request to the store. It
+  // gives up at the first error; the entry then expires.
+  void leave(Callback<void> done);
+  // No function is called after this has returned.
+  void close();
+
+  LeaseStatus status() const;
+
+ private:
+  using Surveyor = std::function<LeaseSurvey(const LeaseFacts&)>;
+
+  void start_with(Surveyor surveyor);
+  coro::Task<> run();
+  coro::Pending<Result<LeaseSurvey>> survey();
+  coro::Task<Status> exchange(storage::LeaseRequest request);
+  coro::Task<Status> withdraw();
+
+  const StoreLeaseOptions options_;
+  const std::unique_ptr<LeasePolicy> policy_;
+  const std::shared_ptr<coro::Strand> strand_;
+  Surveyor surveyor_;
+  bool is_running_ = false;
+  coro::Notification changed_{*strand_};
+  // The calls of leave().
+  coro::Waiters<void> leaving_;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,59 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/cluster/members/heartbeat.h"
+
+#include <cstdint>
+#include <set>
+
+// What the store lease (cluster/lease/store_lease.h) and the membership of a node tell each other.
+namespace goakt::cluster {
+
+// What a node has last read in the store lease. Times are those of its own clock.
+struct LeaseFacts {
+  std::set<ProcessKey> listed = {};
+  // The processes from which the serving cluster has taken the store.
+  std::set<ProcessKey> deposed = {};
+  // The process whose side wins the current split, or 0.
+  ProcessKey arbiter = 0;
+  // Afterwards, the database counts as away, and no decision rests on the fields above.
+  TimePoint current_until = TimePoint::min();
+  // This node may act as the arbiter until then. No other one can for a further timeout.
+  TimePoint arbiter_until = TimePoint::min();
+  // When this node has last found itself removed.
+  TimePoint removed_at = TimePoint::min();
+};
+
+// What a node knows about its own cluster. The sets do not contain the node itself.
+struct LeaseSurvey {
+  enum class Role : std::uint8_t {
+    // It has lost a split or its session, so it must not keep another cluster from the store.
+    retired,
+    // It keeps what it has, and decides nothing.
+    waiting,
+    // It runs no actors and meets no member that does. It may begin a cluster by taking the store.
+    candidate,
+    // Its cluster has accepted it.
+    accepted
+  };
+
+  // Whether the node wants to become the arbiter, and for which side. Earlier ones go first.
+  enum class Bid : std::uint8_t { none, larger_side, smaller_side, without_actors };
+
+  Role role = Role::waiting;
+  Bid bid = Bid::none;
+  // The processes that may run actors of this cluster.
+  std::set<ProcessKey> members = {};
+  // Those of them that have actors and are in contact with this node.
+  std::set<ProcessKey> companions = {};
+  // Those of them that the arbiter would fence as soon as they are not listed.
+  std::set<ProcessKey> silent = {};
+  // Former members that were fenced, have left or have crashed.
+  std::set<ProcessKey> ended = {};
+  // All members respond, and no other process can belong to this cluster.
+  bool is_complete = false;
+
+  bool operator==(const LeaseSurvey&) const = default;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,120 @@
+// The part of SplitBrainResolver that deals with leases: it bids for the one that decides a split,
+// and tells the store lease who belongs to the cluster.
+
+#include "goakt/cluster/members/split_brain_resolver.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::cluster {
+
+void SplitBrainResolver::on_survey_needed(std::function<void()> request) {
+  const auto inside = strand_->enter();
+  request_survey_ = std::move(request);
+}
+
+LeaseSurvey SplitBrainResolver::survey(const LeaseFacts& facts) {
+  const auto inside = strand_->enter();
+  // A new mandate must not hide that the previous one has expired.
+  begin_input();
+  store_ = facts;
+  if (begin_input()) decide();
+  return current_survey();
+}
+
+LeaseSurvey::Bid SplitBrainResolver::bid() const {
+  using Bid = LeaseSurvey::Bid;
+  const auto is_punctual = responded_within(2 * interval_);
+  if (voters_.all_members(is_punctual)) return Bid::none;
+  const auto after = [this](Duration delay, Bid result) {
+    const auto is_recent = [limit = now_ - delay](const Voter& voter) {
+      return std::max(voter.contact, voter.known_since) > limit;
+    };
+    return voters_.all_members(is_recent) ? Bid::none : result;
+  };
+  if (store_decides_ && !has_actors(state_))
+    return meets_active() ? Bid::none : after(options_.timeout + interval_, Bid::without_actors);
+  if (voters_.wins({}, false, is_punctual)) return after(2 * interval_, Bid::larger_side);
+  // The last contacts of the sides can be an interval apart, and a bid may wait for a tick.
+  return after(3 * interval_ + (store_decides_ ? interval_ / 4 : Duration()), Bid::smaller_side);
+}
+
+void SplitBrainResolver::request_etcd_lease() {
+  // A node that has paused would get the lease when the side that has won no longer needs it.
+  if (state_ != ResolverState::active && !has_lease_) return;
+  if (bid() == LeaseSurvey::Bid::none) return;
+  strand_->output([this, id = voters_.self().id, now = now_] { lease_.request(id, now); });
+}
+
+TimePoint SplitBrainResolver::end_of_lease() const {
+  return store_decides_ ? store_.arbiter_until : lease_.held_until();
+}
+
+LeaseSurvey::Role SplitBrainResolver::lease_role() const {
+  using Role = LeaseSurvey::Role;
+  if (state_ == ResolverState::active) return Role::accepted;
+  if (state_ == ResolverState::paused || state_ == ResolverState::left) return Role::waiting;
+  if (store_decides_) return meets_active() && !is_excluded() ? Role::waiting : Role::candidate;
+  return state_ == ResolverState::down ? Role::retired : Role::waiting;
+}
+
+LeaseSurvey SplitBrainResolver::current_survey() {
+  LeaseSurvey result{.role = lease_role()};
+  if (!is_open_ || state_ == ResolverState::left) return result;
+  if (store_decides_) result.bid = bid();
+  const bool is_active = state_ == ResolverState::active;
+  result.is_complete = is_whole() && (is_active ? has_common_view() : !meets_active());
+  const auto responds = responded_within(options_.timeout);
+  for (const Voter& voter : voters_) {
+    if (!voter.is_member()) {
+      // A refusal counts only when the remaining members have agreed that they win.
+      if (is_active && !voter.is_refused()) result.ended.insert(voter.key);
+      continue;
+    }
+    result.members.insert(voter.key);
+    // A response from before a removal is no invitation to enter again.
+    if (responds(voter) && voter.contact > store_.removed_at &&
+        (!voter.has_resolver || has_actors(voter.latest.state)))
+      result.companions.insert(voter.key);
+    if (!voter.is_present() && is_silent(voter.key)) result.silent.insert(voter.key);
+  }
+  return result;
+}
+
+void SplitBrainResolver::report_survey() {
+  if (!request_survey_) return;
+  LeaseSurvey current = current_survey();
+  if (current == reported_survey_) return;
+  reported_survey_ = std::move(current);
+  strand_->output(request_survey_);
+}
+
+bool SplitBrainResolver::is_unlisted(ProcessKey process) const {
+  return has_current_record() && !store_.listed.contains(process);
+}
+
+bool SplitBrainResolver::is_excluded() const {
+  if (!is_unlisted(voters_.self_key())) return false;
+  // The arbiter may have fenced this node, and cannot tell it so.
+  if (state_ == ResolverState::paused) return true;
+  const auto responds = responded_within(options_.timeout);
+  return !store_.listed.empty() && voters_.all_members([&](const Voter& voter) {
+    return !responds(voter) || !store_.listed.contains(voter.key);
+  });
+}
+
+bool SplitBrainResolver::may_found_cluster() {
+  const ProcessKey self = voters_.self_key();
+  if (!has_current_record() || !store_.listed.contains(self)) return false;
+  return (is_whole() || has_lease_) && std::ranges::all_of(store_.listed, [&](ProcessKey process) {
+           const Voter* const voter = voters_.find(process);
+           return process == self || (voter != nullptr && voter->is_member());
+         });
+}
+
+bool SplitBrainResolver::awaits_arbiter() const {
+  return store_decides_ &&
+         (!has_current_record() || store_.arbiter == 0 || store_.arbiter == voters_.self_key());
+}
+
+}  // namespace goakt::cluster
