@@ -2,9 +2,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cinttypes>
+#include <cstdio>
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <fstream>
 #include <malloc.h>
+#include <span>
 #include <sstream>
 #include <string_view>
 #include <sys/resource.h>
@@ -17,6 +21,14 @@ namespace {
 
 // Version 1 reports a number near 2^63 if there is no limit.
 constexpr std::uint64_t kNoLimit = std::uint64_t{1} << 60;
+// A group also needs memory for the code that runs, for the kernel's tables, and for the requests
+// that arrive. These do not shrink with the limit, so a percentage of a small one is too little.
+constexpr std::uint64_t kCgroupReserve = 8 << 20;
+
+// The entries of memory.stat that make up Cgroup::used.
+constexpr std::string_view kUsedInVersion1[] = {"total_rss", "total_shmem"};
+constexpr std::string_view kUsedInVersion2[] = {"anon",         "shmem",      "sock",
+                                                "kernel_stack", "pagetables", "slab_unreclaimable"};
 
 // Reads a file that contains a number. Returns nothing for "max" and for missing files.
 std::optional<std::uint64_t> number_in(const std::string& path) {
@@ -29,11 +41,21 @@ std::optional<std::uint64_t> number_in(const std::string& path) {
   return value;
 }
 
+// Reads a file whose lines have a name and a number.
+std::uint64_t sum_in(const std::string& path, std::span<const std::string_view> names) {
+  std::ifstream file(path);
+  std::uint64_t sum = 0;
+  std::string name;
+  for (std::uint64_t value = 0; file >> name >> value;)
+    if (std::ranges::count(names, name) != 0) sum += value;
+  return sum;
+}
+
 struct Hierarchy {
   std::string mount;
   std::string path;  // The group of this process; "/" is the root.
   const char* limit_file;
-  const char* used_file;
+  std::span<const std::string_view> used_entries;
 };
 
 // Returns the group with the lowest limit on the path from this process's group to the root.
@@ -48,7 +70,8 @@ std::optional<Cgroup> lowest_limit(const Hierarchy& hierarchy) {
     const auto folder = hierarchy.mount + path + "/";
     const auto limit = number_in(folder + hierarchy.limit_file);
     if (limit && *limit < kNoLimit && (!found || *limit < found->limit))
-      found = Cgroup{.limit = *limit, .used = number_in(folder + hierarchy.used_file).value_or(0)};
+      found =
+          Cgroup{.limit = *limit, .used = sum_in(folder + "memory.stat", hierarchy.used_entries)};
     if (path.empty()) return found;
     path.erase(path.rfind('/'));
   }
@@ -69,11 +92,16 @@ struct ResidentSizes {
   std::uint64_t of_files = 0;
 };
 
+// Activations of grains call this, so it does without a stream and its allocations.
 ResidentSizes resident_sizes() {
-  std::ifstream file("/proc/self/statm");
-  std::uint64_t mapped = 0;
+  const int file = ::open("/proc/self/statm", O_RDONLY | O_CLOEXEC);
+  if (file < 0) return {};
+  char text[128] = "";
+  const bool is_read = ::read(file, text, sizeof text - 1) > 0;
+  ::close(file);
   ResidentSizes pages;
-  if (!(file >> mapped >> pages.all >> pages.of_files)) return {};
+  if (!is_read || std::sscanf(text, "%*s %" SCNu64 " %" SCNu64, &pages.all, &pages.of_files) != 2)
+    return {};
   const auto page = static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
   return {pages.all * page, pages.of_files * page};
 }
@@ -170,18 +198,22 @@ std::optional<Cgroup> cgroup(const std::string& membership, const std::string& m
     std::optional<Cgroup> here;
     if (has_memory_controller(controllers))
       here = lowest_limit(
-          {mount + "/memory", std::move(path), "memory.limit_in_bytes", "memory.usage_in_bytes"});
+          {mount + "/memory", std::move(path), "memory.limit_in_bytes", kUsedInVersion1});
     else if (controllers.empty())
-      here = lowest_limit({mount, std::move(path), "memory.max", "memory.current"});
+      here = lowest_limit({mount, std::move(path), "memory.max", kUsedInVersion2});
     if (here && (!found || here->limit < found->limit)) found = here;
   }
   return found;
 }
 
+std::uint64_t Cgroup::room_for(std::uint64_t own) const {
+  return own + limit - std::min(std::max(used, own) + kCgroupReserve, limit);
+}
+
 std::uint64_t limit() {
   const auto machine_size = size();
   const auto group = cgroup();
-  return group && group->limit < machine_size ? group->limit : machine_size;
+  return group && group->limit < machine_size ? group->room_for(anonymous()) : machine_size;
 }
 
 }  // namespace goakt::memory

@@ -29,7 +29,11 @@ GOAKT_INTERNAL_API void trim();
 // A control group with a memory limit, such as that of a container or a systemd unit.
 struct Cgroup {
   std::uint64_t limit = 0;
+  // What its processes and temporary file systems use, without the caches that the kernel can drop.
   std::uint64_t used = 0;
+
+  // Returns the size to which a process of the group can grow, whose anonymous() is `own`.
+  GOAKT_INTERNAL_API std::uint64_t room_for(std::uint64_t own) const;
 };
 
 // Returns the control group with the lowest limit that applies to this process, or nothing if there
@@ -37,7 +41,7 @@ struct Cgroup {
 GOAKT_INTERNAL_API std::optional<Cgroup> cgroup(const std::string& membership = "/proc/self/cgroup",
                                                 const std::string& mount = "/sys/fs/cgroup");
 
-// The memory that this process may use: the limit of its control group or the RAM of the machine.
+// The memory that this process may use: the room in its control group or the RAM of the machine.
 GOAKT_INTERNAL_API std::uint64_t limit();
 
 }  // namespace goakt::memory

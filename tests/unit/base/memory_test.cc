@@ -106,10 +106,10 @@ TEST_CASE("the limit of a version 2 cgroup applies, and that of a parent if it i
   fake.file("mount/pod/container/memory.max", "max");
   CHECK_FALSE(fake.read());
   fake.file("mount/pod/container/memory.max", "2000")
-      .file("mount/pod/container/memory.current", "1500");
+      .file("mount/pod/container/memory.stat", "anon 1000\nfile 700\nshmem 400\nsock 100");
   CHECK(fake.read()->limit == 2000);
   CHECK(fake.read()->used == 1500);
-  fake.file("mount/pod/memory.max", "1800").file("mount/pod/memory.current", "1700");
+  fake.file("mount/pod/memory.max", "1800").file("mount/pod/memory.stat", "anon 1700");
   CHECK(fake.read()->limit == 1800);
   CHECK(fake.read()->used == 1700);
 }
@@ -129,9 +129,20 @@ TEST_CASE("the limit of a version 1 cgroup applies unless it means unlimited") {
       .file("mount/memory/docker/1/memory.limit_in_bytes", "9223372036854771712");
   CHECK_FALSE(fake.read());
   fake.file("mount/memory/docker/1/memory.limit_in_bytes", "1048576")
-      .file("mount/memory/docker/1/memory.usage_in_bytes", "4096");
+      .file("mount/memory/docker/1/memory.stat",
+            "shmem 96\ntotal_cache 500\ntotal_rss 4000\ntotal_shmem 96");
   CHECK(fake.read()->limit == 1048576);
   CHECK(fake.read()->used == 4096);
+}
+
+TEST_CASE("the other users of a cgroup and a reserve reduce the room of a process") {
+  const auto room = [](std::uint64_t used, std::uint64_t own) {
+    return memory::Cgroup{.limit = 96 << 20, .used = used << 20}.room_for(own << 20) >> 20;
+  };
+  CHECK(room(20, 20) == 88);
+  CHECK(room(50, 20) == 58);
+  CHECK(room(95, 20) == 20);
+  CHECK(room(0, 20) == 88);  // The statistics of the group may lag behind, or be missing.
 }
 
 TEST_CASE("unreadable or malformed cgroup files mean that there is no limit") {

@@ -77,7 +77,9 @@ Status admit_activation(const GrainKind& kind, const GrainId& id, const Activati
   GOAKT_CHECK(check_name(kind, id));
   GOAKT_CHECK(check_type_is_handled(kind, cause.message_type));
   GOAKT_CHECK(check_quarantine(kind, id, cause.message_type));
-  Status capacity = check_node_capacity(*PidAccess::cell(kind.parent)->system);
+  System& system = *PidAccess::cell(kind.parent)->system;
+  system.evictor.note_activation();
+  Status capacity = check_node_capacity(system);
   if (at_limit(Limit::grain_activations, !capacity)) return capacity;
   return check_kind_capacity(kind);
 }

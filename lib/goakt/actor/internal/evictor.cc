@@ -23,8 +23,10 @@ constexpr Duration kCloseMemoryInterval = std::chrono::milliseconds(100);
 // waits this many times as long, up to a maximum, unless the process grows.
 constexpr int kMemoryPauseFactor = 10;
 constexpr Duration kMaxMemoryPause = std::chrono::seconds(3);
-// From this percentage of the kernel's limit on, all resident memory counts.
+// From this percentage of memory::limit() on, all resident memory counts.
 constexpr std::uint64_t kFatalPercent = 95;
+// Reading the resident size takes about as long as one activation.
+constexpr std::uint32_t kActivationsPerReading = 64;
 
 // Reads the resident size after each `step`, which is cheap. Calls `round` when that has reached
 // `size`, or when `latest` has passed.
@@ -78,12 +80,16 @@ void Evictor::check_actors() {
 void Evictor::check_memory() {
   const SystemOptions& options = system_.options;
   const TimePoint begin = system_.clock.now();
-  const std::uint64_t limit = options.memory.limit != 0 ? options.memory.limit : memory::limit();
-  const std::uint64_t in_use = measure_memory(limit);
+  const std::uint64_t room = memory::limit();
+  const std::uint64_t limit =
+      options.memory.limit != 0 ? std::min(options.memory.limit, room) : room;
+  const std::uint64_t fatal_size = room / 100 * kFatalPercent;
+  const std::uint64_t in_use = measure_memory(limit, fatal_size);
   limit_ = limit;
   in_use_ = in_use;
   const MemoryLevel level = level_at(in_use, limit);
   const MemoryLevel before = level_.exchange(level);
+  set_ceiling(limit, fatal_size);
   if (level > before)
     options.logger.warn(level == MemoryLevel::exhausted
                             ? "memory is exhausted; no grains are activated"
@@ -101,7 +107,20 @@ void Evictor::check_memory() {
   });
 }
 
-std::uint64_t Evictor::measure_memory(std::uint64_t limit) {
+void Evictor::set_ceiling(std::uint64_t limit, std::uint64_t fatal_size) {
+  const auto percent = static_cast<std::uint64_t>(system_.options.memory.refuse_percent);
+  if (percent == 0 || limit == 0 || system_.options.memory_usage_percent) return;
+  ceiling_ = std::max(limit / 100 * percent, std::min(settled_size_ + limit / 100, fatal_size));
+  is_at_ceiling_ = false;
+}
+
+void Evictor::note_activation() {
+  if (activations_.fetch_add(1, std::memory_order_relaxed) % kActivationsPerReading != 0) return;
+  if (is_watching_memory_ && !is_memory_exhausted() && memory::anonymous() >= ceiling_)
+    is_at_ceiling_ = true;
+}
+
+std::uint64_t Evictor::measure_memory(std::uint64_t limit, std::uint64_t fatal_size) {
   if (const auto& percent = system_.options.memory_usage_percent)
     return limit / 100 * static_cast<std::uint64_t>(std::max(percent(), 0));
   std::uint64_t resident = memory::anonymous();
@@ -111,7 +130,7 @@ std::uint64_t Evictor::measure_memory(std::uint64_t limit) {
   // What the allocators keep for reuse does not count, or the node would evict and refuse for ever
   // after one peak. But while the process grows, that memory is evidently of no use to it, and
   // just below the limit that the kernel enforces, there is no room to find that out.
-  if (resident >= settled_size_ + limit / 100 || resident >= memory::limit() / 100 * kFatalPercent)
+  if (resident >= settled_size_ + limit / 100 || resident >= fatal_size)
     return settled_size_ = resident;
   settled_size_ = std::min(settled_size_, resident);
   const std::uint64_t allocated = memory::allocated();

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <vector>
 
 namespace goakt::internal {
@@ -33,7 +34,11 @@ class Evictor {
 
   std::uint64_t memory_in_use() const { return in_use_; }
 
-  bool is_memory_exhausted() const { return level_ == MemoryLevel::exhausted; }
+  bool is_memory_exhausted() const { return level_ == MemoryLevel::exhausted || is_at_ceiling_; }
+
+  // Call this before a grain is admitted. A burst can fill the memory between two rounds, so some
+  // of these calls compare the resident size with the ceiling that the last round has set.
+  void note_activation();
 
   // Returns the user actors in the order in which they would be evicted.
   std::vector<Pid> candidates(EvictionPolicy policy) const;
@@ -48,7 +53,8 @@ class Evictor {
   void run_after(Duration delay, void (Evictor::*round)());
   void check_actors();
   void check_memory();
-  std::uint64_t measure_memory(std::uint64_t limit);
+  std::uint64_t measure_memory(std::uint64_t limit, std::uint64_t fatal_size);
+  void set_ceiling(std::uint64_t limit, std::uint64_t fatal_size);
   MemoryLevel level_at(std::uint64_t in_use, std::uint64_t limit) const;
   void evict(EvictionPolicy policy, std::size_t count);
 
@@ -58,6 +64,10 @@ class Evictor {
   std::atomic<MemoryLevel> level_{MemoryLevel::ample};
   std::atomic<std::uint64_t> limit_{0};
   std::atomic<std::uint64_t> in_use_{0};
+  // The resident size at which the next round would find the memory exhausted.
+  std::atomic<std::uint64_t> ceiling_{std::numeric_limits<std::uint64_t>::max()};
+  std::atomic<bool> is_at_ceiling_{false};
+  std::atomic<std::uint32_t> activations_{0};
   // The resident size from which measure_memory() counts growth. Only the rounds use it.
   std::uint64_t settled_size_ = 0;
 };
