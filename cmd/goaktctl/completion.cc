@@ -279,7 +279,7 @@ class Completer {
 
   // "a|b" or "@actor".
   void offer(const std::string& what, const std::string& begun) {
-    if (what == "@file") {
+    if (what == "@file" || what == "@directory") {
       out_.files = true;
       return;
     }

@@ -23,8 +23,8 @@ constexpr std::pair<std::string_view, std::string_view> kExclusiveFlags[] = {
     {"--watch", "--require-match"},
     {"--follow", "--require-match"}};
 constexpr std::string_view kTableFlags[] = {"--columns", "--no-headers", "--no-trunc", "--color"};
-constexpr std::string_view kTlsFlags[] = {"--cacert", "--cert", "--key", "--server-name",
-                                          "--insecure-skip-verify"};
+constexpr std::string_view kTlsFlags[] = {"--tls", "--cacert",      "--cert",
+                                          "--key", "--server-name", "--insecure-skip-verify"};
 
 // Returns the first of the names that is given, or an empty text.
 std::string first_given(const auto& names, const GivenNames& given) {

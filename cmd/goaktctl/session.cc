@@ -3,6 +3,7 @@
 #include "exit_codes.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
+#include "goakt/config/tls_directory.h"
 #include "goakt/server/admin/client/endpoints.h"
 #include "output/text.h"
 #include "requests/query.h"
@@ -34,6 +35,16 @@ bool wants_color(const std::string& choice, int descriptor) {
     return true;
   const char* terminal = std::getenv("TERM");
   return is_terminal(descriptor) && !(terminal && std::string_view(terminal) == "dumb");
+}
+
+// Takes the files that have no setting of their own from a directory of `goaktd tls issue`.
+void complete_from_directory(goakt::http::Tls& tls, const std::string& directory) {
+  namespace names = goakt::config::tls_directory;
+  if (tls.cert_file.empty()) tls.cert_file = directory + "/" + names::kCertificate;
+  if (tls.key_file.empty()) tls.key_file = directory + "/" + names::kKey;
+  if (!tls.ca_file.empty()) return;
+  tls.ca_file = directory + "/" + names::kNodeAuthority;
+  if (tls.server_name.empty()) tls.server_name = names::kNodeHost;
 }
 
 }  // namespace
@@ -155,6 +166,8 @@ std::optional<int> Session::prepare_client() {
   options_.tls.cert_file = expand_home(settings_.text("cert"));
   options_.tls.key_file = expand_home(settings_.text("key"));
   options_.tls.server_name = settings_.text("server-name");
+  if (const std::string directory = expand_home(settings_.text("tls")); !directory.empty())
+    complete_from_directory(options_.tls, directory);
   options_.tls.verify = !settings_.on("insecure-skip-verify");
   for (const std::string* file :
        {&options_.tls.ca_file, &options_.tls.cert_file, &options_.tls.key_file})

@@ -30,6 +30,9 @@ std::vector<SettingRow> make_rows() {
        "Connection", "", true},
       {"--token-file", "token-file", "GOAKTCTL_TOKEN_FILE", text, "",
        "file that contains the bearer token", "Connection", "@file", true},
+      {"--tls", "tls", "GOAKTCTL_TLS", text, "",
+       "directory from goaktd tls issue, in place of --cacert, --cert and --key", "Connection",
+       "@directory", true},
       {"--cacert", "cacert", "GOAKTCTL_CACERT", text, "",
        "file with the CA certificates that verify the server (PEM)", "Connection", "@file", true},
       {"--cert", "cert", "GOAKTCTL_CERT", text, "", "file with the client certificate (PEM)",
@@ -114,7 +117,8 @@ std::string source_of(const SettingRow& row, Origin origin) {
 }
 
 // Settings of a context that identify the user or the server, and so belong to its endpoints.
-constexpr std::string_view kCredentials[] = {"token", "token-file", "cert", "key", "server-name"};
+constexpr std::string_view kCredentials[] = {"token", "token-file", "tls",
+                                             "cert",  "key",        "server-name"};
 
 std::vector<std::string> endpoint_list(const std::vector<std::string>& values) {
   std::vector<std::string> endpoints;

@@ -47,8 +47,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 14 days, or has expired."
-          description: Replace the file, and reload the node.
-          runbook_url: docs/operations/troubleshooting.md#a-certificate-expires
+          description: Renew it, and reload the node.
+          runbook_url: docs/operations/troubleshooting.md#certificate
 
       - alert: GoaktLogLinesLost
         expr: sum by (job, instance, log) (increase(goakt_log_lines_lost_total[10m])) > 0

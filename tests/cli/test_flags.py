@@ -24,7 +24,7 @@ VALUES = {"TEXT": "7", "N": "7", "DURATION": "7ms", "FILE": "goaktd.toml"}
 GLOBAL_FLAGS = {
     "--request-id=7": ["--endpoint=http://127.0.0.1:1", "--endpoint-order=random", "--token=7", "--token-file=goaktd.toml", "--cacert=goaktd.toml",
                        "--cert=goaktd.toml", "--key=goaktd.toml", "--server-name=7", "--insecure-skip-verify", "--node=7", "--timeout=7s",
-                       "--retries=7", "-v"],
+                       "--tls=.", "--retries=7", "-v"],
     "--output=yaml": ["--require-match", "--color=always", "--no-trunc"],
     "--jq=7": [], "--columns=other": ["--no-headers"], "--dry-run": [], "--detach": [], "--wait-timeout=1ms": [], "--yes": [],
 }

@@ -87,14 +87,14 @@ def test_a_tell_that_finds_no_actor_corrects_the_address_for_the_next_one(folder
 
 
 def test_a_watch_that_cannot_begin_ends_with_terminated(folder):
-    cluster = Cluster(folder, 3, f"--plugin={build.plugin('interop_plugin')}", "--system.remote-watch-timeout=1s")
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('interop_plugin')}")
     with cluster.start(0) as node, cluster.start(1) as other:
         spawn(node.ready(), "watcher", "interop.watcher")
         other.ready()
         missing, unreachable = (f"goakt://goakt@127.0.0.1:{port}/ghost" for port in cluster.remoting[1:])
         for address in (missing, unreachable):
             string(node, "watcher", f"watch {address}")
-        eventually("both watches end", lambda: set(report(node, "watcher").split()) == {missing, unreachable}, 15)
+        eventually("both watches end", lambda: set(report(node, "watcher").split()) == {missing, unreachable}, 20)
 
 
 def resident_megabytes(node):

@@ -298,10 +298,9 @@ def test_a_short_timeout_ends_the_wait_for_a_silent_consul(folder):
 
 @pytest.mark.slow
 def test_the_watch_of_an_actor_on_a_silent_node_lasts_until_the_timeout(folder):
-    with Node(folder, f"--plugin={build.plugin('interop_plugin')}", "--remoting.port=0", "--remoting.protocol=legacy",
-              "--system.remote-watch-timeout=8s") as node:
+    with Node(folder, f"--plugin={build.plugin('interop_plugin')}", "--remoting.port=0", "--remoting.protocol=legacy") as node:
         create_actor(node.ready(), {"name": "watcher", "kind": "interop.watcher"})
-        with socket.create_server(("127.0.0.1", 0)) as silent, takes_at_least(7.9):
+        with socket.create_server(("127.0.0.1", 0)) as silent, takes_at_least(4.9):
             address = f"goakt://goakt@127.0.0.1:{silent.getsockname()[1]}/ghost"
             string(node, "watcher", f"watch {address}")
             eventually("the watch ends", lambda: address in report(node, "watcher"))

@@ -15,7 +15,7 @@ def openssl(*words, folder=None):
 def make_certificate(folder, name, *options):
     """Makes a certificate that is its own authority. Returns the paths of the certificate and of its key."""
     certificate, key = folder / f"{name}.pem", folder / f"{name}.key"
-    openssl("req", "-x509", *NEW_KEY, "-days", "2", "-subj", f"/CN={name}", "-keyout", key, "-out", certificate, *options)
+    openssl("req", "-x509", *NEW_KEY, "-days", "30", "-subj", f"/CN={name}", "-keyout", key, "-out", certificate, *options)
     return certificate, key
 
 
@@ -31,7 +31,7 @@ def make_authority(folder):
 def issue_certificate(folder, name):
     """Makes a certificate that is signed by the authority of the folder."""
     openssl("req", *NEW_KEY, "-subj", f"/CN={name}", "-keyout", f"{name}.key", "-out", f"{name}.csr", folder=folder)
-    openssl("x509", "-req", "-in", f"{name}.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-days", "2",
+    openssl("x509", "-req", "-in", f"{name}.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-days", "30",
             "-out", f"{name}.pem", folder=folder)
 
 

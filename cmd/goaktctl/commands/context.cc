@@ -120,6 +120,13 @@ int use_context(Session& session, const std::string& name) {
   });
 }
 
+bool names_path(const std::string& key) {
+  return std::ranges::any_of(setting_rows(), [&](const SettingRow& row) {
+    const std::string_view type = row.completes;
+    return row.key == key && (type == "@file" || type == "@directory");
+  });
+}
+
 // Applies "KEY=VALUE" to the context; an empty value removes the key. Returns an error if the key
 // or the value is invalid.
 std::optional<std::string> set_value(Context& context, const std::string& pair) {
@@ -144,7 +151,10 @@ std::optional<std::string> set_value(Context& context, const std::string& pair) 
   }
   if (key == "confirm" && value != "none" && value != "yes-no" && value != "type-name")
     return "confirm: " + in_quotes(value) + " must be one of none, yes-no, type-name";
-  context.values[key] = {value};
+  // A context is used from any working directory.
+  std::error_code ignored;
+  const bool is_relative = names_path(key) && !value.starts_with('~');
+  context.values[key] = {is_relative ? std::filesystem::absolute(value, ignored).string() : value};
   const auto no_variables = [](const char*) { return std::nullopt; };
   return Settings::resolve({}, no_variables, &context).error();
 }

@@ -140,7 +140,8 @@ void check_remoting(const Settings& settings, Checks& checks) {
   checks.report(kRemotingBind,
                 bind +
                     " is reachable from other machines, which requires tls.cert, tls.key and "
-                    "tls.ca; if only trusted machines can connect, set remoting.insecure = true");
+                    "tls.ca; use --tls DIR (see goaktd tls), or if only trusted machines can "
+                    "connect, set remoting.insecure = true");
 }
 
 void check_member(const Settings& settings, Checks& checks) {
@@ -196,6 +197,20 @@ void check_etcd_tables(const Settings& settings, bool check_files, Checks& check
   }
 }
 
+void check_named_files(const Settings& settings, Checks& checks) {
+  std::set<std::string> in_tls_directory;
+  for (const Key& key : keys()) {
+    const bool is_of_tls =
+        key.name.find("tls.") != std::string_view::npos && key.type == KeyType::text;
+    if (KeyRef(key) == kTlsDir || (!is_of_tls && KeyRef(key) != kAdminTokenFile)) continue;
+    if (settings.is_default(key))
+      in_tls_directory.insert(settings.text(key));
+    else
+      checks.readable(key, settings.text(key));
+  }
+  for (const std::string& path : in_tls_directory) checks.readable(kTlsDir, path);
+}
+
 void check_cluster(const Settings& settings, Checks& checks) {
   checks.requires_flag(kDatacenterEnabled, kClusterEnabled);
   checks.different_ports(kClusterDiscoveryPort, kClusterPeersPort);
@@ -247,13 +262,7 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
   check_remoting(settings, checks);
   check_cluster(settings, checks);
   check_etcd_tables(settings, check_files, checks);
-  if (check_files) {
-    for (const Key& key : keys()) {
-      const bool names_file =
-          key.name.find("tls.") != std::string_view::npos && key.type == KeyType::text;
-      if (names_file || KeyRef(key) == kAdminTokenFile) checks.readable(key, settings.text(key));
-    }
-  }
+  if (check_files) check_named_files(settings, checks);
   return checks.take();
 }
 

@@ -2,10 +2,13 @@
 #include "goakt/config/actors.h"
 #include "goakt/config/checks.h"
 #include "goakt/config/file.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/removed_keys.h"
 #include "goakt/config/settings.h"
+#include "goakt/config/tls_directory.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <functional>
 #include <set>
@@ -98,6 +101,33 @@ class Loader {
     for (const Key& key : sources_.keys) read_variable(key);
     find_unknown_variables();
     for (const auto& [name, text] : sources_.flags) read_flag(name, text);
+    apply_tls_directory();
+  }
+
+  // Makes the files in tls.dir the defaults of the settings that name single files.
+  void apply_tls_directory() {
+    const std::filesystem::path directory = settings_.get(kTlsDir);
+    if (directory.empty()) return;
+    const auto provide = [&](KeyRef key, const char* file) {
+      if (settings_.is_default(key)) settings_.values_[key.name()].text = directory / file;
+    };
+    provide(kTlsCert, tls_directory::kCertificate);
+    provide(kTlsKey, tls_directory::kKey);
+    provide(kTlsCa, tls_directory::kNodeAuthority);
+    provide(kAdminTlsCert, tls_directory::kCertificate);
+    provide(kAdminTlsKey, tls_directory::kKey);
+    // The names in the certificates of another authority must not grant roles.
+    std::error_code ignored;
+    if (!settings_.is_default(kAdminTlsClientCa) || settings_.get(kAdminTlsCert).empty() ||
+        !std::filesystem::exists(directory / tls_directory::kClientAuthority, ignored))
+      return;
+    // This is no default for tls.client-ca, because remoting has no roles: a viewer could spawn.
+    provide(kAdminTlsClientCa, tls_directory::kClientAuthority);
+    // The configured rules come first, so that they can revoke a certificate.
+    std::string& rules = settings_.values_[kAdminTlsRoles.name()].text;
+    for (const std::string_view role : tls_directory::kClientRoles)
+      rules += (rules.empty() ? "CN=" : ",CN=") + tls_directory::common_name(role, "*") + ":" +
+               std::string(role);
   }
 
   void check_consistency() {

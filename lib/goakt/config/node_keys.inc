@@ -30,8 +30,6 @@ GOAKT_KEY(kSystemAskTimeout, "system.ask-timeout", duration, .default_value = "5
 GOAKT_KEY(kSystemPassivationTimeout, "system.passivation-timeout", duration,
           .default_value = "never", .choices = "never",
           .doc = "idle time after which an actor is passivated (stopped to free its memory)")
-GOAKT_KEY(kSystemRemoteWatchTimeout, "system.remote-watch-timeout", duration, .default_value = "5s",
-          .doc = "timeout for watching an actor on another node")
 GOAKT_KEY(kSystemDispatcherWorkers, "system.dispatcher-workers", number, .default_value = "0",
           .min = 0, .max = 1024,
           .doc = "number of threads that run actors; 0: one per available core")
@@ -66,7 +64,7 @@ GOAKT_KEY(kSystemDefaultSupervisor, "system.default-supervisor", text, .default_
           .doc = "what happens to a failed actor that was spawned without a supervisor")
 GOAKT_KEY(kSystemMemoryLimit, "system.memory.limit", size, .default_value = "0", .min = 0,
           .max = 1'125'899'906'842'624,
-          .doc = "memory that the node may use; 0: the limit of its cgroup, or else the RAM")
+          .doc = "memory that the node may use; 0: what its cgroup leaves it, or else the RAM")
 GOAKT_KEY(kSystemMemoryEvictPercent, "system.memory.evict-percent", number, .default_value = "80",
           .min = 0, .max = 100,
           .doc = "percentage of system.memory.limit at which idle grains are deactivated; 0: never")
@@ -448,6 +446,9 @@ GOAKT_KEY(kReplicationDatacenterInterval, "replication.datacenter-interval", dur
           .doc = "interval at which changes are sent to the other datacenters")
 
 // [tls]
+GOAKT_KEY(kTlsDir, "tls.dir", text,
+          .doc = "directory from goaktd tls issue, which provides the defaults of tls.cert, "
+                 "tls.key, tls.ca and admin.tls.*")
 GOAKT_KEY(kTlsCert, "tls.cert", text, .reload = true,
           .doc = "certificate chain for connections between nodes, a PEM file; requires tls.key "
                  "and tls.ca")

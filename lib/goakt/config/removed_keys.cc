@@ -48,6 +48,7 @@ constexpr std::pair<std::string_view, std::string_view> kRemovedKeys[] = {
     {"system.eviction.percentage", "its value is now always 10"},
     {"system.inline-ask", "its value is now always true"},
     {"system.message-retention", "its value is now always 2m"},
+    {"system.remote-watch-timeout", "its value is now always 5s"},
     {"system.system-threads", "its value is now always 1"},
     {"system.throughput-budget", "its value is now always 32"},
 };

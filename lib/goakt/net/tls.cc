@@ -136,6 +136,7 @@ class TlsLoader {
     else
       prepare_client();
     state->expiry = expiry_;
+    state->authority_expiry = authority_expiry_;
     if (is_server_ && !options_.guest_authorities.empty())
       state->without_guests = std::move(authorities_);
     return state;
@@ -226,6 +227,7 @@ class TlsLoader {
     if (!text) return;
     std::size_t count = 0;
     std::size_t valid = 0;
+    std::chrono::sys_seconds last_expiry{};
     std::string problem;
     while (X509* const read = PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr)) {
       const TlsPtr<X509> certificate(read);
@@ -236,12 +238,14 @@ class TlsLoader {
       X509_STORE_add_cert(SSL_CTX_get_cert_store(context_), read);
       if (is_server_) SSL_CTX_add_client_CA(context_, read);
       ++count;
+      last_expiry = std::max(last_expiry, to_time(X509_get0_notAfter(read)));
       if (const auto found = validity_problem(read))
         problem = *found;
       else
         ++valid;
     }
     ERR_clear_error();
+    authority_expiry_ = std::min(authority_expiry_.value_or(last_expiry), last_expiry);
     if (count == 0)
       add_problem(source, file, "contains no certificate");
     else if (valid == 0)
@@ -282,6 +286,7 @@ class TlsLoader {
   TlsPtr<X509_STORE> authorities_{X509_STORE_new()};  // without those of guests
   bool has_certificate_ = false;
   std::optional<std::chrono::sys_seconds> expiry_;
+  std::optional<std::chrono::sys_seconds> authority_expiry_;
   std::vector<TlsProblem> problems_;
   std::vector<TlsProblem> warnings_;
 };
@@ -363,6 +368,10 @@ std::optional<std::string> TlsContext::trust_problem(const TlsOptions& options) 
 
 std::optional<std::chrono::sys_seconds> TlsContext::expiry() const {
   return state()->expiry;
+}
+
+std::optional<std::chrono::sys_seconds> TlsContext::authority_expiry() const {
+  return state()->authority_expiry;
 }
 
 Status TlsContext::reload() {

@@ -69,6 +69,8 @@ class GOAKT_INTERNAL_API TlsContext {
   // The time from which peers reject the certificate, because it or one of its chain expires. Not
   // set without a certificate.
   std::optional<std::chrono::sys_seconds> expiry() const;
+  // The time from which a file of authorities has no valid one left. Not set without authorities.
+  std::optional<std::chrono::sys_seconds> authority_expiry() const;
 
   // Reads the files again, for new connections. After an error, nothing has changed.
   [[nodiscard]] Status reload();

@@ -75,7 +75,6 @@ remote::ClientOptions client_options(const config::Settings& settings) {
   options.max_frame_size = static_cast<std::uint32_t>(settings.get(config::kRemotingMaxFrameSize));
   options.protocols = protocols_of(settings);
   options.idle_timeout = settings.get(config::kRemotingIdleTimeout);
-  options.watch_timeout = settings.get(config::kSystemRemoteWatchTimeout);
   return options;
 }
 
@@ -227,6 +226,10 @@ bool Remoting::trusts_nodes() const {
 
 const PeerTls& Remoting::tls() const {
   return impl_->tls;
+}
+
+std::optional<std::chrono::sys_seconds> Remoting::authority_expiry() const {
+  return impl_->tls.server ? impl_->tls.remoting_server->authority_expiry() : std::nullopt;
 }
 
 std::optional<std::chrono::sys_seconds> Remoting::certificate_expiry() const {

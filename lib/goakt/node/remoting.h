@@ -101,6 +101,8 @@ class GOAKT_INTERNAL_API Remoting {
   const PeerTls& tls() const;
   // When the certificate for connections to other nodes expires. Not set without TLS.
   std::optional<std::chrono::sys_seconds> certificate_expiry() const;
+  // The same for the authorities in tls.ca and tls.client-ca.
+  std::optional<std::chrono::sys_seconds> authority_expiry() const;
 
   // Closes all connections. Call it after the actor system has stopped: messages that its actors
   // sent to other nodes have until `timeout` to leave.

@@ -45,6 +45,7 @@ struct TlsState {
   TlsPtr<X509_STORE> without_guests;
   // When the first certificate of the chain expires.
   std::optional<std::chrono::sys_seconds> expiry;
+  std::optional<std::chrono::sys_seconds> authority_expiry;
 
   Mutex sessions_mutex;
   std::map<std::string, TlsPtr<SSL_SESSION>> sessions GOAKT_GUARDED_BY(sessions_mutex);

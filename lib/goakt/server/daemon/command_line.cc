@@ -161,6 +161,34 @@ void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& key
       ->type_name("A,B")
       ->allow_extra_args(false)
       ->group("plugins");
+  app.add_option_function<std::string>(
+         "--tls", [&line](const std::string& value) { line.flags.emplace_back("tls.dir", value); },
+         "short for --tls.dir")
+      ->type_name("DIR")
+      ->group("tls");
+}
+
+void add_tls_flags(CLI::App& command, CommandLine& line) {
+  const bool is_init = command.get_name() == "init";
+  command.add_option("DIR", line.arguments,
+                     is_init ? "directory of the authorities"
+                             : "directory to write, whose name also names the holder");
+  command
+      .add_option("--days", line.days,
+                  is_init ? "days of validity (default: 3650)" : "days of validity (default: 365)")
+      ->option_text("N")
+      ->check(CLI::Range(1, 36'500));
+  if (is_init) return;
+  command.add_option("--ca", line.authority, "directory that tls init has written")
+      ->type_name("DIR");
+  command.add_option("--role", line.role, "node; for a client, admin, operator, viewer or caller")
+      ->type_name("ROLE");
+  command
+      .add_option("--host", line.hosts,
+                  "host name or IP address of the node, for HTTPS clients other than goaktctl")
+      ->option_text("A,B")
+      ->delimiter(',')
+      ->allow_extra_args(false);
 }
 
 // Adds the commands of the grammar. "config check" becomes the subcommand `check` of `config`.
@@ -197,9 +225,11 @@ void add_commands(CLI::App& app, CommandLine& line) {
       at->add_option("--name", line.name, "name of the token")->type_name("NAME");
     }
     if (command == "token revoke") at->add_option("NAME", line.arguments, "name of the token");
+    if (command.starts_with("tls ")) add_tls_flags(*at, line);
     if (command == "docs") at->group("");
   }
   app.get_subcommand("config")->description("check and print the configuration");
+  app.get_subcommand("tls")->description("create and renew the certificates of nodes and clients");
   app.get_subcommand("token")->description("manage the tokens of operators and applications");
 }
 
@@ -327,6 +357,10 @@ const Grammar& grammar() {
           {"config defaults", "print a configuration file with all settings"},
           {"config schema", "print the JSON Schema of configuration files"},
           {"config convert", "convert a JSON or TOML file to TOML"},
+          {"tls init", "create or renew the certificate authorities of a cluster: DIR [--days N]"},
+          {"tls issue",
+           "create or renew the certificate of a node or client: DIR --ca DIR --role ROLE [--host "
+           "A,B] [--days N]"},
           {"token new", "create a token for an operator or application: --role ROLE --name NAME"},
           {"token list", "list the tokens in admin.token-file, without their secrets"},
           {"token revoke", "remove a token from admin.token-file"},
@@ -342,6 +376,7 @@ const Grammar& grammar() {
           {"--dry-run", "validate the configuration without starting, like `config check`"},
           {"--peer", "short for --discovery.static.hosts"},
           {"--plugin", "short for --plugins.load"},
+          {"--tls", "short for --tls.dir"},
           {"--version", "print version and build id"},
           {"--help", "print this help"},
       },

@@ -20,12 +20,15 @@ struct CommandLine {
   std::string config_file;
   bool is_dev = false;  // --dev
   bool permissive = false;
-  bool origin = false;         // config show --origin
-  bool json = false;           // config show --json
-  bool omit_defaults = false;  // config show --changed
-  bool connect = false;        // config check --connect
-  std::string role;            // token new --role
-  std::string name;            // token new --name
+  bool origin = false;             // config show --origin
+  bool json = false;               // config show --json
+  bool omit_defaults = false;      // config show --changed
+  bool connect = false;            // config check --connect
+  std::string role;                // token new --role, tls issue --role
+  std::string name;                // token new --name
+  std::string authority;           // tls issue --ca
+  std::vector<std::string> hosts;  // tls issue --host
+  std::optional<int> days;         // tls init --days, tls issue --days
   // Set if the process should end now. The help or an error has been printed.
   std::optional<int> exit;
 };

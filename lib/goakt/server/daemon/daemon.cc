@@ -30,6 +30,7 @@
 #include "goakt/server/daemon/registration.h"
 #include "goakt/server/daemon/service_manager.h"
 #include "goakt/server/daemon/signals.h"
+#include "goakt/server/daemon/tls_commands.h"
 #include "goakt/server/daemon/token_commands.h"
 
 #include <google/protobuf/stubs/logging.h>
@@ -447,6 +448,7 @@ int run(int argc, char** argv, const Program& program) {
   }
   if (line.command.starts_with("config ") || line.command == "docs")
     return run_config_command(line, kinds);
+  if (line.command.starts_with("tls ")) return run_tls_command(line);
   if (line.command.starts_with("token ")) return run_token_command(line);
   if (!kinds) return report_error(kPlugin, kinds.error());
   auto settings = config::Settings::load(sources_of(line, *kinds));

@@ -77,7 +77,8 @@ std::string man_page() {
   std::string out = head("goaktd", "8", "node of the GoAkt actor system");
   out +=
       ".SH SYNOPSIS\n.B goaktd\n[\\fIflags\\fR]\n.br\n.B goaktd config check|show|defaults|schema|"
-      "convert\n.br\n.B goaktd token new|list|revoke\n.br\n.B goaktd kinds|version\n"
+      "convert\n.br\n.B goaktd tls init|issue\n.br\n.B goaktd token new|list|revoke\n.br\n.B "
+      "goaktd kinds|version\n"
       ".SH DESCRIPTION\nRuns actors. Needs no configuration: by default, the node is not part of "
       "a cluster,\nserves its admin API on a unix socket and on 127.0.0.1:4258, where\n.BR "
       "goaktctl (1)\nfinds it, and provides some demo actors.\n.SH COMMANDS\n";
@@ -132,13 +133,17 @@ std::string bash_completion() {
          "  [[ $before == = ]] && before=${COMP_WORDS[COMP_CWORD-2]} value=1\n"
          "  case $before in\n" +
          below +
-         "    --role) COMPREPLY=($(compgen -W 'viewer operator admin caller' -- \"$word\")); "
-         "return ;;\n"
+         "    --role) local roles='viewer operator admin caller'\n"
+         "      [[ ${COMP_WORDS[1]} == tls ]] && roles+=' node'\n"
+         "      COMPREPLY=($(compgen -W \"$roles\" -- \"$word\")); return ;;\n"
+         "    init|issue|--ca|--tls|--*.dir) COMPREPLY=($(compgen -d -- \"$word\")); return ;;\n"
          "    -c|--config|check|convert|--*.cert|--*.key|--*-file|--log.file|--plugin)\n"
          "      COMPREPLY=($(compgen -f -- \"$word\")); return ;;\n"
          "  esac\n"
          "  [[ $value ]] && return\n"
-         "  if [[ $word == -* ]]; then\n"
+         "  if [[ ${COMP_WORDS[1]} == tls && ${COMP_WORDS[2]} == issue ]]; then\n"
+         "    COMPREPLY=($(compgen -W '--ca --role --host --days' -- \"$word\"))\n"
+         "  elif [[ $word == -* ]]; then\n"
          "    COMPREPLY=($(compgen -W '" +
          all_flags() +
          "' -- \"$word\"))\n"
@@ -167,7 +172,7 @@ std::string zsh_completion() {
   for (const std::string& parent : parents())
     out += "  " + parent + ") compadd " + subcommands_of(parent) + "; return ;;\n";
   out +=
-      "  -c|--config|check|convert) _files; return ;;\nesac\n"
+      "  -c|--config|check|convert|init|issue|--ca|--tls) _files; return ;;\nesac\n"
       "if [[ $PREFIX == -* ]]; then _describe flag flags; else compadd " +
       top_level_commands() + "; fi\n";
   return out;

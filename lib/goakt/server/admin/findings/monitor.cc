@@ -1,5 +1,6 @@
 #include "goakt/server/admin/findings/monitor.h"
 
+#include "goakt/base/formats/timestamp.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/metrics/exposition.h"
 #include "goakt/cluster/timing.h"
@@ -21,6 +22,9 @@ namespace goakt::admin {
 
 namespace {
 
+// The alert GoaktCertificateExpiring has the same threshold.
+constexpr std::chrono::days kCertificateNotice{14};
+
 // Returns the findings that `others` does not have, one for each kind and subject.
 Findings findings_without(const Findings& findings, const Findings& others) {
   std::set<std::pair<FindingKind, std::string_view>> seen;
@@ -34,8 +38,14 @@ Findings findings_without(const Findings& findings, const Findings& others) {
 }  // namespace
 
 FindingMonitor::FindingMonitor(const operations::LocalNode& node, const operations::Health& health,
-                               node::Remoting* remoting, telemetry::EventLog& events, Logger log)
-    : node_(node), health_(health), remoting_(remoting), events_(events), log_(std::move(log)) {
+                               node::Remoting* remoting, Expiries expiries,
+                               telemetry::EventLog& events, Logger log)
+    : node_(node),
+      health_(health),
+      remoting_(remoting),
+      expiries_(std::move(expiries)),
+      events_(events),
+      log_(std::move(log)) {
   if (is_standalone()) return;
   thread_.emplace("goakt-checks");
   post_repeatedly(thread_->executor(), cluster::kCheckInterval, [this] { check(); });
@@ -55,10 +65,10 @@ void FindingMonitor::announce(const Finding& finding, bool is_raised) {
 
 Findings FindingMonitor::check() {
   if (!health_.has_started() || !node_.system().is_running()) return {};
-  if (is_standalone()) return run_standalone_checks(node_, health_);
+  if (is_standalone()) return with_expiring_certificates(run_standalone_checks(node_, health_));
   if (node_.cluster() == nullptr) return {};
   const TimePoint begin = SystemClock::instance().now();
-  Findings found = run_checks(node_, health_, *remoting_);
+  Findings found = with_expiring_certificates(run_checks(node_, health_, *remoting_));
   // The node may have closed its own connections meanwhile.
   if (!node_.system().is_running()) return {};
   MutexLock lock(mutex_);
@@ -69,6 +79,22 @@ Findings FindingMonitor::check() {
   for (const Finding& one : findings_without(found, findings_)) announce(one, true);
   checked_at_ = begin;
   findings_ = found;
+  return found;
+}
+
+Findings FindingMonitor::with_expiring_certificates(Findings found) const {
+  // A distant expiry would overflow the unit of WallTime.
+  const auto now = std::chrono::floor<std::chrono::seconds>(SystemClock::instance().wall());
+  std::string expiring;
+  for (const auto& [use, time] : expiries_())
+    if (time < now + kCertificateNotice)
+      expiring += (expiring.empty() ? "the " : ", the ") + std::string(use) +
+                  (time < now ? " certificate expired on " : " certificate expires on ") +
+                  format_timestamp(time).substr(0, 10);
+  if (expiring.empty()) return found;
+  const std::string name = node_.name();
+  found.push_back({FindingKind::certificate, name, name + ": " + expiring});
+  found.back().links_to("member", name);
   return found;
 }
 

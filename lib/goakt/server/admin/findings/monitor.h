@@ -4,9 +4,11 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
+#include "goakt/server/admin/certificate_expiries.h"
 #include "goakt/server/admin/findings/checks.h"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string_view>
@@ -25,9 +27,12 @@ namespace goakt::admin {
 // becomes an event and a log line. Thread-safe.
 class FindingMonitor {
  public:
+  using Expiries = std::function<std::vector<CertificateExpiry>()>;
+
   // The arguments must outlive it. `remoting` is null unless the node is to join a cluster.
   FindingMonitor(const operations::LocalNode& node, const operations::Health& health,
-                 node::Remoting* remoting, telemetry::EventLog& events, Logger log);
+                 node::Remoting* remoting, Expiries expiries, telemetry::EventLog& events,
+                 Logger log);
 
   // Returns true if the node is not to join a cluster. It is then checked only on request, so its
   // findings become neither events nor metrics, which nothing would clear.
@@ -46,12 +51,14 @@ class FindingMonitor {
   };
 
   void announce(const Finding& finding, bool is_raised);
+  Findings with_expiring_certificates(Findings found) const;
   // Adds a finding for each limit at which this process has refused work recently.
   void add_refusals(Findings& found) GOAKT_REQUIRES(mutex_);
 
   const operations::LocalNode& node_;
   const operations::Health& health_;
   node::Remoting* const remoting_;
+  const Expiries expiries_;
   telemetry::EventLog& events_;
   const Logger log_;
   mutable Mutex mutex_;

@@ -1,6 +1,5 @@
 #include "goakt/base/limits.h"
 #include "goakt/base/resources.h"
-#include "goakt/net/tls.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/operations.h"
@@ -9,6 +8,7 @@
 #include "goakt/node/telemetry/trace_exporter.h"
 #include "goakt/plugin/plugin.h"
 #include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/certificate_expiries.h"
 #include "goakt/server/admin/metrics/families.h"
 #include "goakt/server/admin/routes/routes.h"
 
@@ -73,16 +73,14 @@ void add_limit_metrics(Exposition& out) {
 
 void add_certificate_metrics(Exposition& out, const MetricSources& sources,
                              const AdminMetrics& admin_metrics) {
-  using Expiry = std::optional<std::chrono::sys_seconds>;
-  const Expiry admin = admin_metrics.tls() ? admin_metrics.tls()->expiry() : std::nullopt;
-  const Expiry peers = sources.remoting ? sources.remoting->certificate_expiry() : std::nullopt;
-  if (!admin && !peers) return;
+  const auto expiries = certificate_expiries(admin_metrics.tls(), sources.remoting);
+  if (expiries.empty()) return;
   out.family("goakt_certificate_expiry_timestamp_seconds", MetricType::gauge,
              "When the certificate in use expires, in seconds since the Unix epoch: that of the "
-             "admin API (admin) and that for other nodes (node).");
-  for (const auto& [use, expiry] : {std::pair{"admin", admin}, std::pair{"node", peers}})
-    if (expiry)
-      out.sample({{"certificate", use}}, static_cast<double>(expiry->time_since_epoch().count()));
+             "admin API (admin), that for other nodes (node), and the authorities that each trusts "
+             "(admin-authority, node-authority).");
+  for (const auto& [use, time] : expiries)
+    out.sample({{"certificate", use}}, static_cast<double>(time.time_since_epoch().count()));
 }
 
 void add_process_metrics(Exposition& out, const operations::LocalNode& node) {

@@ -33,6 +33,9 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, 
   const auto rates = std::make_shared<Rates>();
   const auto monitor = std::make_shared<FindingMonitor>(
       node, health, settings.get(config::kClusterEnabled) ? whole.remoting() : nullptr,
+      [&admin_metrics, remoting = whole.remoting()] {
+        return certificate_expiries(admin_metrics.tls(), remoting);
+      },
       whole.events(), whole.options().log.named("cluster"));
   add_health_routes(router, node.system(), health);
   add_metric_routes(router, sources, admin_metrics, monitor);
