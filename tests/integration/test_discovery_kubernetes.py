@@ -4,6 +4,7 @@ import pytest
 from support.certificates import make_loopback_certificate
 from support.discovery import ListedCluster, check_changes_are_found_at_once, check_three_nodes, fails, finds, one_node
 from support.kubernetes import PODS, KubeServer
+from support.node import run_goaktd
 
 pytestmark = pytest.mark.conda
 
@@ -24,6 +25,12 @@ def test_kubernetes_lists_the_endpoint_slices_of_a_service(folder, etcd):
             assert "endpointslices" in fails(node, "403")["hint"]
             server.allow_discovery("discovery.k8s.io", "endpointslices")
             finds(node, "203.0.113.1:1", "[2001:db8::1]:1")
+
+
+def test_kubernetes_cannot_confirm_deletions_with_endpoint_slices():
+    result = run_goaktd("--cluster", "--discovery.providers=kubernetes", "--discovery.kubernetes.service=orders",
+                        "--discovery.kubernetes.down-deleted-pods=true", "config", "check")
+    assert result.returncode != 0 and "endpoint slices do not show whether a pod exists" in result.stderr
 
 
 def test_kubernetes_connects_three_nodes(folder, etcd):
