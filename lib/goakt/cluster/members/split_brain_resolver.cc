@@ -34,20 +34,6 @@ std::uint64_t SplitBrainOptions::digest() const {
                      std::to_string(timeout.count()));
 }
 
-std::string SplitBrainStatus::describe(const NameOf& name_of) const {
-  constexpr std::string_view kTexts[] = {
-      "the other members have not accepted this node yet",
-      "this node has the support of enough members",
-      "this node has paused its actors because the cluster is split",
-      "this node has stopped its actors because the cluster was split, and waits to rejoin",
-      "this node has left the cluster",
-      "the split-brain resolver is off"};
-  std::string text(kTexts[static_cast<std::size_t>(state)]);
-  for (std::size_t i = 0; i < unreachable.size(); ++i)
-    text += (i == 0 ? "; unreachable: " : ", ") + name_of(unreachable[i]);
-  return text;
-}
-
 SplitBrainResolver::SplitBrainResolver(Clock& clock, SplitBrainOptions options,
                                        std::shared_ptr<Store> lease_store)
     : clock_(clock),

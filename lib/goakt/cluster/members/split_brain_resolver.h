@@ -10,6 +10,7 @@
 #include "goakt/cluster/members/name_admissions.h"
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/cluster/members/split_brain_lease.h"
+#include "goakt/cluster/members/split_brain_status.h"
 #include "goakt/cluster/members/split_brain_strategy.h"
 #include "goakt/cluster/members/voter_table.h"
 #include "goakt/cluster/store/store.h"
@@ -40,23 +41,6 @@ struct SplitBrainOptions {
 
   // Covers what decides whether two sides can win: the strategy and the timeout.
   std::uint64_t digest() const;
-};
-
-struct SplitBrainStatus {
-  ResolverState state = ResolverState::joining;
-  // The ids of the members that do not respond and may still run actors.
-  std::vector<std::string> unreachable = {};
-  // The ids of the members that are present but may not run actors, including this node.
-  std::vector<std::string> inactive = {};
-  // The ids of the members with another strategy or timeout.
-  std::vector<std::string> misconfigured = {};
-  // How often this node has stopped its actors.
-  std::uint64_t downs = 0;
-
-  bool runs_actors() const { return state == ResolverState::active || state == ResolverState::off; }
-
-  // Returns a sentence for operators.
-  GOAKT_INTERNAL_API std::string describe(const NameOf& name_of) const;
 };
 
 // Lets at most one side of a split cluster run actors (docs/design/012-split-brain.md).

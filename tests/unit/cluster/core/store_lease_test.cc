@@ -1,0 +1,235 @@
+#include "goakt/cluster/lease/store_lease.h"
+
+#include "goakt/base/async/timer_queue.h"
+#include "goakt/testkit/memory_lease.h"
+#include "tests/unit/cluster/core/resolver_members.h"
+
+#include <doctest/doctest.h>
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace split_brain_test {
+
+// Resolvers with store leases on one database.
+class Anchored : public Members {
+ public:
+  explicit Anchored(std::size_t size, Kind kind = Kind::lease) : Members(0, kind), kind_(kind) {
+    for (Ids all; all.size() < size; all.push_back(all.size())) start(all);
+    REQUIRE(after(3s) == std::string(size, 'A'));
+  }
+
+  void start(const Ids& others, StoreLeaseOptions options = {}) {
+    const std::size_t id = leases.size();
+    add({kind_}, others, /*has_etcd=*/false);
+    options.node.process = process(id).key();
+    options.node.name = "n" + std::to_string(id);
+    options.random_seed = id;
+    options.exchange = std::bind_front(&Anchored::exchange, this, id);
+    const Executor executor = [this](Duration delay, std::function<void()> task) {
+      timers_.at(now() + delay, std::move(task));
+    };
+    leases.emplace_back(clock(), executor, std::move(options)).start((*this)[id]);
+  }
+
+  // As run_for(), with a capital letter for each member whose requests the store admits.
+  std::string after(Duration time) {
+    for (; time > 0s; time -= 200ms) {
+      while (const auto task = timers_.take_due(now())) task();
+      run_for(200ms);
+    }
+    std::string states = run_for(0s);
+    for (std::size_t id = 0; id < states.size(); ++id)
+      if (database.guard(leases[id].status().pass, now()))
+        states[id] = static_cast<char>(states[id] - 'a' + 'A');
+    return states;
+  }
+
+  void isolate(const Ids& lost, const Ids& others) {
+    split(lost, others);
+    without_database.insert(lost.begin(), lost.end());
+  }
+
+  storage::MemoryLease database;
+  std::set<std::size_t> without_database;
+  // For the way to the database.
+  Duration latency{};
+  // The responses to that many changes are lost.
+  int lost_responses = 0;
+  int requests = 0;
+  std::deque<StoreLease> leases;
+
+ private:
+  void exchange(std::size_t id, const storage::LeaseRequest& request,
+                const Callback<storage::LeaseView>& done) {
+    ++requests;
+    timers_.at(now() + latency, [this, id, request, done] {
+      if (without_database.contains(id)) return done(fail(ErrorCode::state_unavailable));
+      auto view = database.exchange(request, now());
+      if (request.change && lost_responses-- > 0) return done(fail(ErrorCode::request_timeout));
+      done(std::move(view));
+    });
+  }
+
+  const Kind kind_;
+  TimerQueue<> timers_;
+};
+
+TEST_CASE("store lease: a calm cluster makes one request a second for each node, and no change") {
+  Anchored cluster(5);
+  const storage::Epoch epoch = cluster.database.record().epoch;
+  cluster.requests = 0;
+  CHECK(cluster.after(10s) == "AAAAA");
+  CHECK(cluster.requests == 50);
+  CHECK(cluster.database.record().epoch == epoch);
+}
+
+TEST_CASE("store lease: a second cluster waits until the first has left") {
+  Anchored cluster(2);
+  cluster.start({});
+  CHECK(cluster.after(30s) == "AAj");
+  CHECK(cluster.leases[2].status().reason() == "another cluster serves the store: n0, n1");
+  int left = 0;
+  for (const std::size_t id : Ids{0, 1}) {
+    cluster[id].leave();
+    cluster.leases[id].leave([&](const Status& status) { left += status.has_value(); });
+  }
+  CHECK(cluster.after(2s) == "llA");
+  CHECK(left == 2);
+}
+
+TEST_CASE("store lease: a successor need not wait, and another datacenter never takes the store") {
+  Anchored cluster(1);
+  cluster.without_database = {0};
+  cluster.start({}, {.node = {.datacenter = "fra"}, .predecessor = Members::process(0).key()});
+  CHECK(cluster.after(1s) == "aA");
+  cluster.without_database = {0, 1};
+  cluster.start({}, {.node = {.datacenter = "nyc"}});
+  CHECK(cluster.after(30s) == "aAj");
+  CHECK(cluster.leases[2].status().state == LeaseState::foreign);
+}
+
+TEST_CASE("store lease: the larger side wins without a pause, and the other one rejoins") {
+  Anchored cluster(3);
+  const storage::LeasePass old_pass = cluster.leases[0].status().pass;
+  cluster.split({0}, {1, 2});
+  for (int step = 0; step < 30; ++step) CHECK(cluster.after(200ms).substr(1) == "AA");
+  CHECK(cluster[2].is_settled());
+  CHECK(cluster.after(30s) == "dAA");
+  CHECK(cluster.database.record().arbiter == 0);
+  cluster.heal({0}, {1, 2});
+  CHECK(cluster.after(12s) == "AAA");
+  CHECK_FALSE(cluster.database.guard(old_pass, cluster.now()).has_value());
+}
+
+TEST_CASE("store lease: one survivor of five continues, and a replacement joins it") {
+  Anchored cluster(5);
+  SUBCASE("with a healthy database") {}
+  SUBCASE("with a slow database") {
+    cluster.latency = 3s;
+  }
+  SUBCASE("with lost responses") {
+    cluster.lost_responses = 3;
+  }
+  cluster.isolate({0, 1, 2, 3}, {4});
+  cluster.start({4});
+  CHECK(cluster.after(30s) == "ppppAA");
+  CHECK(cluster[4].status().downs == 0);
+}
+
+TEST_CASE("store lease: an outage changes nothing, and a split waits for its end") {
+  Anchored cluster(3);
+  cluster.without_database = {0, 1};
+  CHECK(cluster.after(30s) == "AAA");
+  cluster.without_database = {0, 1, 2};
+  cluster.split({0}, {1, 2});
+  CHECK(cluster.after(60s) == "PPP");
+  SUBCASE("on the same server") {}
+  SUBCASE("on another server") {
+    cluster.database.fail_over();
+  }
+  cluster.without_database = {1, 2};
+  CHECK(cluster.after(2s) == "PPP");
+  cluster.without_database = {};
+  CHECK(cluster.after(15s) == "dAA");
+  CHECK(cluster[1].status().downs + cluster[2].status().downs == 0);
+}
+
+TEST_CASE("store lease: the serving cluster has time to reconnect after an outage") {
+  Anchored cluster(1);
+  cluster.start({});
+  cluster.after(1s);
+  cluster.without_database = {0, 1};
+  cluster.after(30s);
+  cluster.without_database = {0};
+  CHECK(cluster.after(10s) == "Aj");
+  CHECK(cluster.after(5s) == "aA");
+  SUBCASE("and gives way when it reaches the database") {
+    cluster.without_database = {};
+  }
+  SUBCASE("and gives way when it reaches its successor") {
+    cluster.heal({0}, {1});
+  }
+  CHECK(cluster.after(2s) == "dA");
+}
+
+TEST_CASE("store lease: an arbiter that is lost during a split is replaced") {
+  Anchored cluster(3);
+  cluster.isolate({2}, {0, 1});
+  cluster.after(3s);
+  REQUIRE(cluster.database.record().arbiter == Members::process(0).key());
+  cluster.isolate({0}, {1});
+  CHECK(cluster.after(7s) == "PPP");
+  CHECK(cluster.after(10s) == "pAp");
+  CHECK(cluster[1].status().downs == 0);
+}
+
+TEST_CASE("store lease: the losers of a split take the store if the winners are lost") {
+  Anchored cluster(5);
+  cluster.split({0, 1}, {2, 3, 4});
+  CHECK(cluster.after(20s) == "ddAAA");
+  cluster.without_database = {2, 3, 4};
+  CHECK(cluster.after(20s) == "AAaaa");
+  CHECK(cluster[1].is_settled());
+}
+
+TEST_CASE("store lease: a restore does not readmit the loser of a split") {
+  Anchored cluster(2);
+  const storage::MemoryLease backup = cluster.database;
+  cluster.isolate({0}, {1});
+  CHECK(cluster.after(20s) == "pA");
+  cluster.database.restore(backup);
+  cluster.without_database = {1};
+  CHECK(cluster.after(3s) == "Pa");
+  cluster.without_database = {};
+  CHECK(cluster.after(10s) == "dA");
+}
+
+TEST_CASE("store lease: one side remains behind a firewall that rejects") {
+  Anchored cluster(3);
+  cluster.cuts_refuse = true;
+  cluster.split({0}, {1, 2});
+  SUBCASE("the majority") {
+    CHECK(cluster.after(4s) == "dAA");
+  }
+  SUBCASE("the only one that reaches the database") {
+    cluster.without_database = {1, 2};
+    CHECK(cluster.after(10s) == "Aaa");
+  }
+}
+
+TEST_CASE("store lease: with keep-majority, the record follows the resolver") {
+  Anchored cluster(3, Kind::keep_majority);
+  cluster.isolate({1, 2}, {0});
+  CHECK(cluster.after(30s) == "DAA");
+  cluster.without_database = {};
+  CHECK(cluster.after(2s) == "dAA");
+  cluster.heal({0}, {1, 2});
+  CHECK(cluster.after(12s) == "AAA");
+}
+
+}  // namespace split_brain_test
