@@ -39,7 +39,7 @@ SETTINGS = ("shared_preload_libraries=pg_stat_statements", "autovacuum=off", "fu
             "work_mem=64MB")
 
 # The functions that a node calls by itself.
-BACKGROUND = r"\.(poll|backlog|inspect_sessions|table_sizes|oldest_snapshot|list_stale)\("
+BACKGROUND = r"\.(poll|backlog|exchange_lease|inspect_sessions|table_sizes|oldest_snapshot|list_stale)\("
 # Conditions on the text of a statement. Only nodes quote the name of the schema.
 FOREGROUND = rf"""query ~ '"goakt"\.' AND query !~ '{BACKGROUND}'"""
 CALLS = r"query ~ '\.(fence|read|read_actors|look_up|verify|save|prefetches|query_index|list_events)\('"

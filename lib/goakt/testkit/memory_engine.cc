@@ -8,6 +8,7 @@
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
+#include "goakt/testkit/internal/memory_lease_server.h"
 #include "goakt/testkit/internal/memory_messages.h"
 
 #include <algorithm>
@@ -74,12 +75,14 @@ struct ActorSpan {
   auto end() const { return last; }
 };
 
+using PassPtr = std::shared_ptr<const SharedLeasePass>;
 using ReplyKey = std::pair<std::string, std::string>;  // actor and idempotency key
 
 struct Tables {
   const std::shared_ptr<const Clock> clock;
   const EngineOptions options;
   const Uuid store = Uuid::random();
+  const std::shared_ptr<MemoryLeaseServer> lease = std::make_shared<MemoryLeaseServer>(clock);
   Mutex mutex = {};
   ActorMap actors = {};
   MemoryMessages messages = {};
@@ -99,9 +102,10 @@ struct Tables {
 // Each call is a transaction, because it holds the mutex.
 class MemoryConnection final : public Connection {
  public:
-  explicit MemoryConnection(std::shared_ptr<Tables> tables) : db_(std::move(tables)) {}
+  MemoryConnection(std::shared_ptr<Tables> tables, bool is_tool, PassPtr pass) : db_(std::move(tables)), is_tool_(is_tool), pass_(std::move(pass)) {}
 
   Result<Responses> serve(const Requests& requests) override {
+    GOAKT_CHECK(guard());
     MutexLock lock(db_->mutex);
     return Responses{save_all(requests.saves), load_all(requests.loads),
                      verify_all(requests.verifies), look_up_all(requests.lookups)};
@@ -182,6 +186,7 @@ class MemoryConnection final : public Connection {
   }
 
   Result<std::vector<DueActor>> poll(const Poll& poll) override {
+    GOAKT_CHECK(guard());
     MutexLock lock(db_->mutex);
     const auto has_event_older_than = [this](Duration age) {
       return age.count() > 0 && !db_->events.empty() && db_->events.front().at < now() - age;
@@ -206,6 +211,7 @@ class MemoryConnection final : public Connection {
 
   // Reads all actors of the kind.
   Result<IndexPage> query(const IndexQuery& query) override {
+    GOAKT_CHECK(guard());
     MutexLock lock(db_->mutex);
     const std::vector<std::string> fields = query.fields();
     const IndexPosition lower = query.lower_bound(), upper = query.upper_bound();
@@ -224,6 +230,7 @@ class MemoryConnection final : public Connection {
   }
 
   Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) override {
+    GOAKT_CHECK(guard());
     MutexLock lock(db_->mutex);
     std::vector<StaleRow> rows;
     std::size_t bytes = 0;
@@ -237,6 +244,7 @@ class MemoryConnection final : public Connection {
   }
 
   Result<std::int64_t> reindex(std::span<const Reindex> rows) override {
+    GOAKT_CHECK(guard());
     MutexLock lock(db_->mutex);
     std::int64_t written = 0;
     for (const Reindex& row : rows) {
@@ -251,7 +259,7 @@ class MemoryConnection final : public Connection {
     return written;
   }
 
-  Result<Uuid> store_id() override { return db_->store; }
+  Result<Uuid> store_id() override { GOAKT_CHECK(guard()); return db_->store; }
 
   Result<std::string> owner() override { return std::string(); }
 
@@ -268,6 +276,7 @@ class MemoryConnection final : public Connection {
   }
 
   Result<Backlog> backlog() override {
+    GOAKT_CHECK(guard());
     MutexLock lock(db_->mutex);
     Backlog backlog = db_->messages.backlog(now());
     backlog.event_retention = db_->options.event_retention;
@@ -298,6 +307,7 @@ class MemoryConnection final : public Connection {
   }
 
   Result<std::optional<ActorRow>> get_actor(std::string_view id) override {
+    GOAKT_CHECK(guard());
     MutexLock lock(db_->mutex);
     const auto found = db_->actors.find(id);
     if (found == db_->actors.end() || found->second.state.type.empty()) return std::nullopt;
@@ -306,6 +316,7 @@ class MemoryConnection final : public Connection {
   }
 
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
+    GOAKT_CHECK(guard());
     MutexLock lock(db_->mutex);
     return db_->messages.list(query);
   }
@@ -316,6 +327,7 @@ class MemoryConnection final : public Connection {
   }
 
   Result<EventRows> list_events(const EventRange& range) override {
+    GOAKT_CHECK(guard());
     MutexLock lock(db_->mutex);
     if (range.id.empty())
       return list_range(range, db_->last_expired, db_->last_expired.position,
@@ -528,29 +540,48 @@ class MemoryConnection final : public Connection {
     }
   }
 
+  Status guard() const { return is_tool_ ? Status() : db_->lease->guard(pass_.get()); }
+
   const std::shared_ptr<Tables> db_;
+  const bool is_tool_;
+  const PassPtr pass_;
 };
 
 class MemoryEngine final : public Engine {
  public:
-  MemoryEngine(std::shared_ptr<const Clock> clock, const EngineOptions& options)
-      : tables_(new Tables{std::move(clock), options}) {}
+  MemoryEngine(std::shared_ptr<Tables> tables, PassPtr pass) : tables_(std::move(tables)), pass_(std::move(pass)) {}
 
-  std::unique_ptr<Connection> connect(std::string_view) override {
-    return std::make_unique<MemoryConnection>(tables_);
+  std::unique_ptr<Connection> connect(std::string_view system) override {
+    return std::make_unique<MemoryConnection>(tables_, system.empty(), pass_);
   }
 
   Result<std::unique_ptr<Connection>> check(std::string_view) override { return connect({}); }
 
+  std::unique_ptr<LeaseConnection> connect_lease(std::string_view, Duration) override {
+    return lease().connect();
+  }
+
+  std::shared_ptr<Engine> for_member(const PassPtr& pass) override {
+    return std::make_shared<MemoryEngine>(tables_, pass);
+  }
+
+  MemoryLeaseServer& lease() { return *tables_->lease; }
+
  private:
   const std::shared_ptr<Tables> tables_;
+  const PassPtr pass_;
 };
 
 }  // namespace
 
 std::shared_ptr<Engine> open_memory(std::shared_ptr<const Clock> clock,
                                     const EngineOptions& options) {
-  return std::make_shared<MemoryEngine>(std::move(clock), options);
+  const std::shared_ptr<Tables> tables(new Tables{std::move(clock), options});
+  return std::make_shared<MemoryEngine>(tables, nullptr);
+}
+
+void visit_memory_lease(Engine& engine, const std::function<void(MemoryLease&)>& visitor) {
+  dynamic_cast<MemoryEngine&>(engine).lease().visit(visitor);
 }
 
 }  // namespace goakt::storage

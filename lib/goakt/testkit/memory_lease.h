@@ -1,12 +1,14 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/durable/storage/lease/lease_connection.h"
 #include "goakt/durable/storage/lease/lease_pass.h"
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 
@@ -46,7 +48,7 @@ class MemoryLease {
     if (!pass) {
       if (any_member([&](const LeaseMember& member) { return is_fresh(member.process, now); }))
         return fail(ErrorCode::state_unavailable, "a cluster serves the store");
-    } else if (pass->epoch > record_.epoch.number) {
+    } else if (pass->ticket != 0 && pass->epoch > record_.epoch.number) {
       return fail(ErrorCode::state_unavailable, "the store has been rewound");
     } else if (!any_member([&](const LeaseMember& one) { return one.ticket == pass->ticket; })) {
       return fail(ErrorCode::state_unavailable, "this node does not hold the store lease");
@@ -105,5 +107,10 @@ class MemoryLease {
   std::uint64_t server_ = 1;
   bool is_available_ = true;
 };
+
+class Engine;
+
+// Lets a test read the lease of an engine of open_memory(), or cause its faults.
+GOAKT_INTERNAL_API void visit_memory_lease(Engine& engine, const std::function<void(MemoryLease&)>& visitor);
 
 }  // namespace goakt::storage

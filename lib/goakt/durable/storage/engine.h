@@ -581,7 +581,7 @@ class Engine {
 
   // Returns this database as a member of a cluster uses it: each request presents the current pass.
   // The requests of an actor system without a pass are refused while a cluster renews the lease.
-  // The lease refuses neither tools, nor check(), nor Connection::store_id().
+  // The lease refuses neither tools nor check().
   virtual std::shared_ptr<Engine> for_member(const std::shared_ptr<const SharedLeasePass>&) {
     return nullptr;
   }

@@ -1,6 +1,7 @@
 #include "goakt/durable/storage/postgres/postgres.h"
 
 #include "goakt/durable/storage/postgres/internal/connection.h"
+#include "goakt/durable/storage/postgres/internal/server_lease.h"
 
 #include <string>
 #include <utility>
@@ -12,8 +13,8 @@ namespace {
 
 class ServerEngine final : public Engine {
  public:
-  ServerEngine(std::shared_ptr<Store> store, const EngineOptions& options)
-      : store_(std::move(store)), options_(options) {}
+  ServerEngine(std::shared_ptr<Store> store, const EngineOptions& options, std::shared_ptr<const SharedLeasePass> pass = {})
+      : store_(std::move(store)), options_(options), pass_(std::move(pass)) {}
 
   std::unique_ptr<Connection> connect(std::string_view system) override {
     return share_sessions(1)(system);
@@ -22,7 +23,8 @@ class ServerEngine final : public Engine {
   Connector share_sessions(std::size_t limit) override {
     return
         [this, sessions = std::make_shared<SessionPool>(store_, limit)](std::string_view system) {
-          return std::make_unique<ServerConnection>(store_, sessions, system, options_);
+          Caller caller{std::string(system), /*is_subject_to_lease=*/!system.empty(), pass_};
+return std::make_unique<ServerConnection>(store_, sessions, std::move(caller), options_);
         };
   }
 
@@ -33,9 +35,18 @@ class ServerEngine final : public Engine {
     return unmigrated ? ServerEngine(std::move(unmigrated), options_).connect({}) : nullptr;
   }
 
+  std::unique_ptr<LeaseConnection> connect_lease(std::string_view system, Duration timeout) override {
+    return std::make_unique<ServerLease>(store_, system, timeout);
+  }
+
+  std::shared_ptr<Engine> for_member(const std::shared_ptr<const SharedLeasePass>& pass) override {
+    return std::make_shared<ServerEngine>(store_, options_, pass);
+  }
+
  private:
   const std::shared_ptr<Store> store_;
   const EngineOptions options_;
+  const std::shared_ptr<const SharedLeasePass> pass_;
 };
 
 }  // namespace
@@ -48,10 +59,10 @@ std::shared_ptr<Engine> open_engine(std::shared_ptr<Store> store, const EngineOp
 
 std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
                                       const EngineOptions& options, std::string schema,
-                                      const Logger& log) {
+                                      const Logger& log, std::function<Status(Uuid)> accept) {
   const SqlSchema sql{postgres::sql_files()};
   return postgres::open_engine(
-      std::make_shared<postgres::Store>(sql, std::move(url), std::move(schema), log), options);
+      std::make_shared<postgres::Store>(sql, std::move(url), std::move(schema), log, std::move(accept)), options);
 }
 
 }  // namespace goakt::storage

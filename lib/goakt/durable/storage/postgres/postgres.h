@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/base/uuid.h"
 #include "goakt/durable/storage/engine_options.h"
 
 #include <functional>
@@ -22,9 +23,12 @@ namespace goakt::storage {
 // Requests fail with state_unavailable if the server is read-only, if it has turned off `fsync` or
 // `synchronous_commit`, or if a later major release has migrated the store. `log` gets the progress
 // of a migration.
+//
+// `accept`, if set, is called with the id of the store for each new connection, on any thread. A
+// store for which it returns an error is neither used nor migrated.
 GOAKT_API std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
                                                 const EngineOptions& options = {},
                                                 std::string schema = "goakt",
-                                                const Logger& log = {});
+                                                const Logger& log = {}, std::function<Status(Uuid)> accept = {});
 
 }  // namespace goakt::storage

@@ -12,14 +12,14 @@
 namespace goakt::storage::postgres {
 
 // Turns the requests of a node into calls of the functions in sql/functions. In each statement, $1
-// is the caller().
+// is the caller.
 class ServerConnection final : public Connection {
  public:
   ServerConnection(std::shared_ptr<Store> store, std::shared_ptr<SessionPool> sessions,
-                   std::string_view system, const EngineOptions& options)
+                   Caller caller, const EngineOptions& options)
       : store_(std::move(store)),
         sessions_(std::move(sessions)),
-        system_(system),
+        caller_(std::move(caller)),
         options_(options) {
     sessions_->attach();
   }
@@ -109,7 +109,7 @@ class ServerConnection final : public Connection {
   std::vector<Result<Table>> execute_all(TimePoint end, Statements... statements) {
     std::vector<Statement> all;
     (all.push_back(std::move(statements)), ...);
-    return sessions_->execute_all(system_, std::move(all), end);
+    return sessions_->execute_all(caller_, std::move(all), end);
   }
 
   template <class... Parameters>
@@ -121,7 +121,7 @@ class ServerConnection final : public Connection {
 
   const std::shared_ptr<Store> store_;
   const std::shared_ptr<SessionPool> sessions_;
-  const std::string system_;
+  const Caller caller_;
   const EngineOptions options_;
 };
 

@@ -26,6 +26,7 @@ namespace {
 constexpr int kBinary = 1;
 constexpr std::size_t kMaxParameters = 16;
 constexpr auto kContinuationInterval = std::chrono::milliseconds(100);
+constexpr std::string_view kLacksLease = "55L01";  // see sql/functions/lease.sql
 constexpr std::string_view kNoResponse = "no response within the timeout";
 
 std::string_view field_of(const PGresult* result, int field) {
@@ -262,8 +263,9 @@ Result<Table> Session::receive(TimePoint deadline) {
   }
   if (PQresultStatus(result.get()) != PGRES_FATAL_ERROR) return result;
   const ErrorCode code = classify(result.get());
-  // The next connection may find a better server.
-  if (code == ErrorCode::state_unavailable || code == ErrorCode::state_outcome_unknown ||
+  // The next connection may find a better server, but would not get the node a ticket.
+  const bool lacks_lease = field_of(result.get(), PG_DIAG_SQLSTATE) == kLacksLease;
+  if ((code == ErrorCode::state_unavailable && !lacks_lease) || code == ErrorCode::state_outcome_unknown ||
       !skip_to_end(deadline))
     return close(code, describe(result.get()));
   return failure(code, describe(result.get()));

@@ -21,20 +21,20 @@ void SessionPool::detach() {
   if (--connections_ < idle_.size()) idle_.pop_front();
 }
 
-std::vector<Result<Table>> SessionPool::execute_all(std::string_view system,
+std::vector<Result<Table>> SessionPool::execute_all(const Caller& caller,
                                                     std::vector<Statement> statements,
                                                     TimePoint deadline) {
   const auto first_write = static_cast<std::size_t>(
       std::ranges::find(statements, Access::write, &Statement::access) - statements.begin());
   const bool writes = first_write < statements.size();
   std::vector<Result<Table>> results;
-  Result<SessionPtr> session = acquire(system, writes, deadline);
+  Result<SessionPtr> session = acquire(caller.system, writes, deadline);
   if (!session) {
     while (results.size() < statements.size())
       results.emplace_back(unexpected(session.error().clone()));
     return results;
   }
-  results = run(**session, system, std::move(statements), deadline);
+  results = run(**session, caller, std::move(statements), deadline);
   MutexLock lock(mutex_);
   if (!results.back() && is_unknown_statement(results.back().error())) may_prepare_ = false;
   if (writes && !results[first_write] && (*session)->is_overdue())
@@ -43,13 +43,13 @@ std::vector<Result<Table>> SessionPool::execute_all(std::string_view system,
   return results;
 }
 
-std::vector<Result<Table>> SessionPool::run(Session& session, std::string_view system,
+std::vector<Result<Table>> SessionPool::run(Session& session, const Caller& caller,
                                             std::vector<Statement> statements,
                                             TimePoint deadline) const {
-  const Parameter caller = store_->caller(system);
+  const Parameter identity = store_->identify(caller);
   for (Statement& statement : statements) {
     statement.sql = in_schema(store_->schema(), statement.sql);
-    statement.parameters.insert(statement.parameters.begin(), caller);
+    statement.parameters.insert(statement.parameters.begin(), identity);
   }
   return session.execute_all(statements, deadline);
 }
@@ -126,7 +126,7 @@ Status SessionPool::open_and_inspect(SessionPtr& session, std::string_view syste
   const Statement inspection{Access::read,
                              "SELECT * FROM {schema}.inspect_sessions($1, $2)",
                              {std::move(labels).finish()}};
-  auto results = run(*session, system, {inspection}, deadline);
+  auto results = run(*session, Caller{std::string(system)}, {inspection}, deadline);
   GOAKT_TRY(const Table rows, std::move(results.front()));
 
   lock.lock();

@@ -32,9 +32,9 @@ class SessionPool {
   void detach();
 
   // Calls Session::execute_all() on a free session. The statements have the placeholder of
-  // in_schema(), and get the caller() as their first parameter. Writes are refused while an overdue
+  // in_schema(), and get the caller as their first parameter. Writes are refused while an overdue
   // one waits for the standby, because they would only join it.
-  std::vector<Result<Table>> execute_all(std::string_view system, std::vector<Statement> statements,
+  std::vector<Result<Table>> execute_all(const Caller& caller, std::vector<Statement> statements,
                                          TimePoint deadline);
 
  private:
@@ -47,7 +47,7 @@ class SessionPool {
 
   Result<SessionPtr> acquire(std::string_view system, bool writes, TimePoint deadline);
   Status open_and_inspect(SessionPtr& session, std::string_view system, TimePoint deadline);
-  std::vector<Result<Table>> run(Session& session, std::string_view system,
+  std::vector<Result<Table>> run(Session& session, const Caller& caller,
                                  std::vector<Statement> statements, TimePoint deadline) const;
   SessionPtr take_place() GOAKT_REQUIRES(mutex_);
   void give_back(SessionPtr session) GOAKT_REQUIRES(mutex_);

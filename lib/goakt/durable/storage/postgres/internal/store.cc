@@ -8,18 +8,28 @@ namespace goakt::storage::postgres {
 
 namespace {
 
-Parameter caller_of(Uuid store, std::string_view system, std::int64_t schema_version) {
+Array caller_parts(Uuid store, std::string_view system, std::int64_t schema_version) {
   Array parts(Type::text);
   parts.add(text(store.to_string()));
   parts.add(text(system));
   parts.add(text(std::to_string(schema_version)));
-  return std::move(parts).finish();
+  return parts;
+}
+
+Parameter caller_of(Uuid store, std::string_view system, std::int64_t schema_version) {
+  return caller_parts(store, system, schema_version).finish();
 }
 
 }  // namespace
 
-Parameter Store::caller(std::string_view system) const {
-  return caller_of(id(), system, migrator_.schema().version);
+Parameter Store::identify(const Caller& caller) const {
+  Array parts = caller_parts(id(), caller.system, migrator_.schema().version);
+  if (caller.is_subject_to_lease) {
+    const LeasePass pass = caller.pass ? caller.pass->get() : LeasePass();
+    parts.add(text(std::to_string(static_cast<std::int64_t>(pass.ticket))));
+    if (caller.pass) parts.add(text(std::to_string(pass.epoch)));
+  }
+  return std::move(parts).finish();
 }
 
 std::shared_ptr<Store> Store::without_migration() const {
@@ -103,6 +113,8 @@ Status Store::prepare(Session& session, const Target& server, std::string_view s
         "the store has the id " + meta.store.to_string() + " instead of " + expected.to_string());
   };
   GOAKT_CHECK(is_expected(id()));
+  if (const Status accepted = accept_ ? accept_(meta.store) : Status(); !accepted)
+    return session.failure(ErrorCode::state_unavailable, accepted.error().message());
   found_version_ = meta.schema_version;
   if (purpose == Purpose::check && meta.schema_version < migrator_.schema().version)
     GOAKT_CHECK(

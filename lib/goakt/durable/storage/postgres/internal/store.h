@@ -6,6 +6,7 @@
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
 #include "goakt/durable/storage/engine_options.h"
+#include "goakt/durable/storage/lease/lease_pass.h"
 #include "goakt/durable/storage/postgres/internal/libpq_session.h"
 #include "goakt/durable/storage/postgres/internal/migrations.h"
 
@@ -21,6 +22,13 @@
 
 namespace goakt::storage::postgres {
 
+// On whose behalf a request is made.
+struct Caller {
+  std::string system;  // see Engine::connect
+  bool is_subject_to_lease = false;
+  std::shared_ptr<const SharedLeasePass> pass = {};  // null unless it is a member of a cluster
+};
+
 // Finds the server that has the store and accepts writes. The first store that it finds or creates
 // is the only one that it uses. Thread-safe.
 class Store {
@@ -32,8 +40,8 @@ class Store {
   };
 
   Store(const SqlSchema& sql, std::function<Result<std::string>()> url, std::string schema,
-        const Logger& log)
-      : url_(std::move(url)), schema_(std::move(schema)), log_(log), migrator_(sql, log) {}
+        const Logger& log, std::function<Status(Uuid)> accept = {})
+      : url_(std::move(url)), schema_(std::move(schema)), log_(log), accept_(std::move(accept)), migrator_(sql, log) {}
 
   // For `system`, see Engine::connect. Error: state_unavailable, with the reason for each host.
   Result<std::unique_ptr<Session>> open_session(std::string_view system, Purpose purpose,
@@ -48,7 +56,7 @@ class Store {
   const Logger& logger() const { return log_; }
 
   // Returns the first argument of the functions of the store; see sql/functions/meta.sql.
-  Parameter caller(std::string_view system) const;
+  Parameter identify(const Caller& caller) const;
 
   // Returns this store in the schema version that the last session has found; see
   // SqlSchema::limited_to.
@@ -83,6 +91,7 @@ class Store {
   const std::function<Result<std::string>()> url_;
   const std::string schema_;
   const Logger log_;
+  const std::function<Status(Uuid)> accept_;  // may be null
   std::atomic<std::size_t> last_target_ = 0;  // that has worked
   std::atomic<std::int64_t> found_version_ = 0;
   mutable Mutex mutex_;

@@ -11,8 +11,37 @@ CREATE TABLE meta (
   store uuid PRIMARY KEY,
   layout int,
   oldest_version int NOT NULL DEFAULT 6,
-  system text NOT NULL DEFAULT ''
+  system text NOT NULL DEFAULT '',
+  -- The record of the store lease; see durable/storage/lease/lease_record.h.
+  datacenter text NOT NULL DEFAULT '',
+  cluster bigint NOT NULL DEFAULT 0,
+  epoch bigint NOT NULL DEFAULT 0,
+  epoch_token bigint NOT NULL DEFAULT 0,
+  lease_nanoseconds bigint NOT NULL DEFAULT 0,
+  arbiter bigint NOT NULL DEFAULT 0,
+  members bigint[] NOT NULL DEFAULT '{}',
+  tickets bigint[] NOT NULL DEFAULT '{}'
 );
+
+-- The processes that hold the store lease or wait for it.
+CREATE TABLE lease_nodes (
+  process bigint PRIMARY KEY,
+  name text NOT NULL,
+  address text NOT NULL,
+  datacenter text NOT NULL,
+  cluster bigint NOT NULL
+);
+
+-- The last exchange of each of them. `serial` counts the exchanges, so that the live version of a row is
+-- its last one in the index. A truncation by autovacuum would hold up the renewals.
+CREATE TABLE lease_exchanges (
+  process bigint,
+  serial bigint,
+  seen_at timestamptz NOT NULL,
+  renewals bigint NOT NULL,
+  renewed_at timestamptz,
+  PRIMARY KEY (process, serial)
+) WITH (vacuum_truncate = off);
 
 -- Where the scans of an actor's queues begin; see functions/fronts.sql.
 CREATE TYPE queue_fronts AS (

@@ -1,7 +1,9 @@
 -- Which nodes may use the store.
 --
 -- Each function that nodes call has the parameter `caller`, with three texts: the id of the store that
--- the node expects, the name of its actor system (empty for a tool), and its schema version.
+-- the node expects, the name of its actor system (empty for a tool), and its schema version. A
+-- request that is subject to the store lease also has a ticket, which may be 0, and that of a cluster's
+-- member then has the highest epoch that it has seen.
 
 -- Returns why a commit on this server could be lost or is impossible, or NULL.
 CREATE FUNCTION server_problem() RETURNS text STABLE RETURN CASE
@@ -31,19 +33,24 @@ $$ LANGUAGE sql;
 
 -- Fails unless the caller may use the store on this server. It is part of every request, because
 -- settings and the store's system can change, and a pooler can change the server. It reads one page,
--- because `meta` is not updated in normal operation.
+-- because `meta` changes only with the members of the cluster.
 --
 -- All schema versions must keep this signature, so that older nodes learn why they are refused.
 CREATE FUNCTION guard(caller text[]) RETURNS bool STABLE AS $$
 DECLARE
   admitted record;
 BEGIN
-  SELECT store, system, oldest_version, layout INTO STRICT admitted FROM {schema}.meta;
+  SELECT store, system, oldest_version, layout, epoch, tickets INTO STRICT admitted FROM {schema}.meta;
   IF caller[1]::uuid <> admitted.store OR caller[2] NOT IN ('', admitted.system)
       OR caller[3]::int NOT BETWEEN admitted.oldest_version AND admitted.layout
       OR {schema}.server_problem() IS NOT NULL THEN
     RAISE object_not_in_prerequisite_state USING MESSAGE =
       coalesce({schema}.caller_problem(caller[1]::uuid, caller[2], caller[3]::int), {schema}.server_problem());
+  END IF;
+  IF (CASE cardinality(caller)
+      WHEN 4 THEN cardinality(admitted.tickets) > 0
+      WHEN 5 THEN caller[4]::bigint <> ALL (admitted.tickets) OR caller[5]::bigint > admitted.epoch END) THEN
+    PERFORM {schema}.guard_lease(caller[4]::bigint, caller[5]::bigint, admitted.epoch);
   END IF;
   -- Only a warning tells that a commit has not reached the standby.
   IF current_setting('client_min_messages') = 'error' THEN
@@ -76,7 +83,12 @@ CREATE FUNCTION claim_store(caller text[], new_system text) RETURNS void SET loc
   UPDATE meta SET system = new_system WHERE system = '';
 END $$ LANGUAGE plpgsql;
 
-CREATE FUNCTION reassign_store(caller text[], new_system text) RETURNS void AS $$ BEGIN
+-- The lease of another system ends at once. A store that no cluster serves also forgets its datacenter.
+CREATE FUNCTION reassign_store(caller text[], new_system text) RETURNS void SET lock_timeout = '5s' AS $$ BEGIN
   PERFORM guard(caller);
-  UPDATE meta SET system = new_system;
+  PERFORM lock_lease(true);
+  UPDATE meta SET system = new_system, epoch = epoch + 1, cluster = 0, arbiter = 0, members = '{}', tickets = '{}'
+  WHERE system <> new_system;
+  IF FOUND THEN PERFORM forget_nodes(NULL, 'infinity'); END IF;
+  UPDATE meta SET datacenter = '', epoch = epoch + 1 WHERE datacenter <> '' AND serving_nodes() IS NULL;
 END $$ LANGUAGE plpgsql;

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "goakt/durable/storage/lease/lease_connection.h"
+#include "goakt/durable/storage/postgres/internal/session_pool.h"
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace goakt::storage::postgres {
+
+// Calls exchange_lease() of sql/functions/lease.sql on a session of its own. That has a pool, so
+// that exchanges which have timed out do not pile up in the server.
+class ServerLease final : public LeaseConnection {
+ public:
+  ServerLease(std::shared_ptr<Store> store, std::string_view system, Duration timeout)
+      : sessions_(std::move(store), 1), caller_{std::string(system)}, timeout_(timeout) {
+    sessions_.attach();
+  }
+
+  Result<LeaseView> exchange(const LeaseRequest& request) override;
+
+ private:
+  SessionPool sessions_;
+  const Caller caller_;
+  const Duration timeout_;
+};
+
+}  // namespace goakt::storage::postgres

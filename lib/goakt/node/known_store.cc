@@ -1,0 +1,74 @@
+#include "goakt/node/known_store.h"
+
+#include "goakt/base/replace_file.h"
+#include "goakt/config/data_directory.h"
+#include "goakt/config/node_keys.h"
+
+#include <fstream>
+#include <system_error>
+#include <utility>
+
+namespace goakt::node {
+
+namespace {
+
+bool is_alone_on_sqlite(const config::Settings& settings) {
+  return settings.get(config::kStateEngine) == "sqlite" && !settings.get(config::kClusterEnabled);
+}
+
+std::filesystem::path file_of_store_id(const config::Settings& settings) {
+  // All programs of a user share this directory, and each may have a SQLite file of its own.
+  const bool is_shared = settings.get(config::kDataDir) == "auto" &&
+                         !config::Settings::process_environment("STATE_DIRECTORY");
+  if (settings.get(config::kStateStoreId) == "any" || (is_shared && is_alone_on_sqlite(settings)))
+    return {};
+  return config::data_directory(settings) + "/store-" + settings.get(config::kSystemName) + ".id";
+}
+
+Uuid read_store_id(const std::filesystem::path& file) {
+  std::string text;
+  std::ifstream(file) >> text;
+  return Uuid::parse(text).value_or(Uuid());
+}
+
+}  // namespace
+
+KnownStore::KnownStore(const config::Settings& settings, Logger log)
+    : log_(std::move(log)),
+      relies_on_memory_(settings.get(config::kStateStoreId) == "auto"),
+      is_in_data_directory_(is_alone_on_sqlite(settings) &&
+                            settings.get(config::kStateSqlitePath).empty()),
+      file_(file_of_store_id(settings)),
+      id_(Uuid::parse(settings.get(config::kStateStoreId)).value_or(read_store_id(file_))) {}
+
+Status KnownStore::check(Uuid store) const {
+  const Uuid known = id();
+  if (known.is_none() || known == store) return {};
+  return fail(ErrorCode::state_unavailable,
+              describe_other_store(store, known.to_string(),
+                                   relies_on_memory_ ? file_.string() : "state.store-id"));
+}
+
+void KnownStore::remember(Uuid store) {
+  if (file_.empty() || (!relies_on_memory_ && store != id())) return;
+  std::error_code ignored;  // replace_file() reports a directory that is missing.
+  // No setting can miss this store, and whoever deletes its file wants to begin anew.
+  if (is_in_data_directory_) {
+    std::filesystem::remove(file_, ignored);
+    return;
+  }
+  id_.set(store);
+  if (read_store_id(file_) == store) return;
+  std::filesystem::create_directories(file_.parent_path(), ignored);
+  if (const Status written = replace_file(file_, store.to_string() + "\n"); !written && relies_on_memory_)
+    log_.warn("the node cannot remember its store; make data.dir writable, or set state.store-id",
+              {{"store", store.to_string()}, {"error", written.error().message()}});
+}
+
+std::string describe_other_store(Uuid found, const std::string& known, const std::string& witness) {
+  return "the store has the id " + found.to_string() + " instead of " + known + ", which " + witness +
+         " names; correct the settings state.*, or accept this store with --state.store-id=" +
+         found.to_string();
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/base/uuid.h"
+#include "goakt/config/settings.h"
+
+#include <filesystem>
+#include <string>
+
+namespace goakt::node {
+
+// Knows which store has the data of a node, so that a wrong URL or path does not start its grains
+// empty. The setting state.store-id states the id, or else data.dir remembers it. Thread-safe.
+class KnownStore {
+ public:
+  // Reads data.dir, but writes nothing.
+  explicit KnownStore(const config::Settings& settings, Logger log = {});
+
+  // Returns true unless state.store-id overrides all that is remembered.
+  bool relies_on_memory() const { return relies_on_memory_; }
+
+  // None while the node would accept any store.
+  Uuid id() const { return id_.get(); }
+
+  // Error: state_unavailable if the node knows another store.
+  Status check(Uuid store) const;
+  // Notes the store that the node or its cluster uses. Blocks. Calls must not overlap.
+  void remember(Uuid store);
+
+ private:
+  const Logger log_;
+  const bool relies_on_memory_;
+  const bool is_in_data_directory_;  // as state.db
+  const std::filesystem::path file_;  // empty if the node keeps none
+  Guarded<Uuid> id_;
+};
+
+// Says that a store is not the one that `witness` knows, and what an operator can do.
+std::string describe_other_store(Uuid found, const std::string& known, const std::string& witness);
+
+}  // namespace goakt::node

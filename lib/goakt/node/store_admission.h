@@ -1,0 +1,79 @@
+#pragma once
+
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/base/uuid.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::cluster {
+class MemberList;
+class MemberStates;
+class Store;
+}  // namespace goakt::cluster
+
+namespace goakt::remote {
+class Client;
+}
+
+namespace goakt::storage {
+class Connection;
+}
+
+namespace goakt::node {
+
+class KnownStore;
+
+// Lets a node use its store only if it is the one that the node, etcd and the other members know.
+// The store lease cannot ensure that, because each store has a lease of its own.
+//
+// A member announces the id in its status before its first request. The store that was announced
+// first wins; after simultaneous announcements, that of the older member. A refusal lasts until the
+// node restarts, and the node remembers the store that has won. Thread-safe.
+class StoreAdmission {
+ public:
+  // What a member asks.
+  struct Witnesses {
+    std::weak_ptr<const cluster::MemberList> members;
+    std::shared_ptr<cluster::MemberStates> states;
+    std::weak_ptr<remote::Client> client;
+    std::weak_ptr<cluster::Store> etcd;  // empty if the cluster uses none
+  };
+
+  StoreAdmission(std::shared_ptr<KnownStore> known, bool is_member, Logger log)
+      : known_(std::move(known)), is_member_(is_member), log_(std::move(log)) {}
+
+  // A member calls it when it has joined the cluster.
+  void open(Witnesses witnesses);
+
+  // For storage::Options::admit. For a member, it fails until all other goaktd have acknowledged
+  // the announcement, or one has announced the same store; until then, each call waits for their
+  // responses. Errors: state_unavailable.
+  Status admit(storage::Connection& connection);
+
+ private:
+  Status propose(const Result<Uuid>& store, const cluster::MemberList* members) GOAKT_REQUIRES(mutex_);
+  Status confirm(const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
+  Status compare_with_members(Uuid store, const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
+  Status compare_with_etcd(Uuid store) GOAKT_REQUIRES(mutex_);
+  void remember_store_of(const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
+  Status refuse(std::string reason) GOAKT_REQUIRES(mutex_);
+  void set_proposed(Uuid store) GOAKT_REQUIRES(mutex_);
+  // See MemberStates::announce.
+  std::vector<std::string> exchange_statuses(const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
+
+  const std::shared_ptr<KnownStore> known_;
+  const bool is_member_;
+  const Logger log_;
+  Mutex mutex_;
+  Witnesses witnesses_ GOAKT_GUARDED_BY(mutex_);
+  Uuid proposed_ GOAKT_GUARDED_BY(mutex_);
+  bool is_admitted_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::string refusal_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::node
