@@ -165,7 +165,7 @@ std::unique_ptr<Provider> etcd_from_settings(const Self& self, const config::Set
       .ca_file = server.ca_file, .cert_file = server.cert_file, .key_file = server.key_file};
   options.client.timeout = settings.get(config::kDiscoveryEtcdTimeout);
   options.client.endpoint_timeout = settings.get(config::kDiscoveryEtcdTimeout);
-  options.ttl = std::chrono::ceil<std::chrono::seconds>(settings.get(config::kDiscoveryEtcdTtl));
+  options.ttl = std::chrono::ceil<std::chrono::seconds>(settings.get(config::kClusterEtcdTtl));
   return make_etcd(self, std::move(options));
 }
 

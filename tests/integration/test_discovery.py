@@ -173,7 +173,7 @@ def test_nodes_find_each_other_through_kubernetes(folder):
 @pytest.mark.slow
 def test_nodes_find_each_other_through_etcd(folder, etcd):
     cluster = DiscoveringCluster(folder, 3, "--system.name=Orders", "--discovery.providers=etcd",
-                                 f"--etcd.endpoints={etcd.endpoint}", "--discovery.etcd.ttl=3s")
+                                 f"--etcd.endpoints={etcd.endpoint}", "--cluster.etcd.ttl=3s")
     check_three_nodes(cluster, etcd)
 
 
@@ -188,7 +188,7 @@ def test_discovery_does_not_read_the_registry_in_the_same_etcd(folder, etcd):
 
 def test_nodes_write_their_records_again_after_etcd_has_lost_them(folder, etcd):
     cluster = DiscoveringCluster(folder, 2, "--system.name=Orders", "--discovery.providers=etcd",
-                                 f"--etcd.endpoints={etcd.endpoint}", "--discovery.etcd.ttl=3s")
+                                 f"--etcd.endpoints={etcd.endpoint}", "--cluster.etcd.ttl=3s")
     gossip = sorted(f"127.0.0.1:{port}" for port in cluster.gossip)
     gossip_of_first = f"127.0.0.1:{cluster.gossip[0]}"
     with cluster.start(0) as first, cluster.start(1) as second:

@@ -226,7 +226,7 @@ def test_discovery_publishes_on_the_configured_subject_of_nats(folder):
 
 def test_the_record_of_discovery_in_etcd_has_the_configured_lease(folder):
     with Etcd(folder) as etcd, DiscoveringCluster(
-            folder, 1, "--discovery.providers=etcd", f"--etcd.endpoints={etcd.endpoint}", "--discovery.etcd.ttl=777s").start(0):
+            folder, 1, "--discovery.providers=etcd", f"--etcd.endpoints={etcd.endpoint}", "--cluster.etcd.ttl=777s").start(0):
         lease = eventually("the lease", lambda: etcd.ctl("lease", "list").stdout.splitlines()[1])
         assert "TTL(777s)" in etcd.ctl("lease", "timetolive", lease).stdout
 

@@ -25,7 +25,7 @@ enum class KeyType : std::uint8_t {
 };
 
 // The syntax that a value of type `text` must have.
-enum class Form : std::uint8_t { any, system_name, node_name, ip, ipv4, host_port };
+enum class Form : std::uint8_t { any, system_name, node_name, ip, ipv4, host_port, store_id };
 
 // One setting of a node. Flags, environment variables, configuration files, the help, the
 // reference, the man page and the JSON schema are all made from this table, so that none of them

@@ -243,9 +243,6 @@ GOAKT_KEY(kDiscoveryEtcdConnection, "discovery.etcd.connection", table, .reload 
           .secret = true, .cluster_only = true,
           .doc = "another etcd for discovery: has the keys of the section etcd, and replaces all "
                  "of them")
-GOAKT_KEY(kDiscoveryEtcdTtl, "discovery.etcd.ttl", duration, .default_value = "30s", .reload = true,
-          .cluster_only = true,
-          .doc = "time after which the record of a lost member expires")
 GOAKT_KEY(kDiscoveryEtcdTimeout, "discovery.etcd.timeout", duration, .default_value = "5s",
           .reload = true, .cluster_only = true,
           .doc = "timeout for connecting to etcd, and of requests to it")
@@ -401,6 +398,9 @@ GOAKT_KEY(kStatePostgresSchema, "state.postgres.schema", text, .default_value = 
           .form = Form::system_name,
           .doc = "schema that contains the tables; actor systems that share a database need one "
                  "each")
+GOAKT_KEY(kStateStoreId, "state.store-id", text, .default_value = "auto", .form = Form::store_id,
+          .doc = "id of the only store that the node accepts; auto: the one that data.dir and etcd "
+                 "remember; any: whichever it finds at its start")
 GOAKT_KEY(kStateConnections, "state.connections", number, .default_value = "4", .min = 1, .max = 64,
           .doc = "number of database connections for loading and saving grains")
 GOAKT_KEY(kStateTimeout, "state.timeout", duration, .default_value = "5s",

@@ -3,6 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
+#include "goakt/base/uuid.h"
 
 #include <algorithm>
 #include <arpa/inet.h>
@@ -55,6 +56,10 @@ std::optional<std::string> text_error(const Key& key, const std::string& text) {
     case Form::host_port:
       if (text.empty() || parse_host_port(text)) return std::nullopt;
       return "must be an address such as 127.0.0.1:4258";
+    case Form::store_id:
+      if (text == "auto" || text == "any" || !Uuid::parse(text).value_or(Uuid()).is_none())
+        return std::nullopt;
+      return "must be auto, any, or the id that goaktctl state status shows";
     case Form::any:
       return std::nullopt;
   }

@@ -16,7 +16,6 @@
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/discovery/peer_finder.h"
 #include "goakt/cluster/dmap/io/map_service.h"
-#include "goakt/cluster/members/io/database_agreement.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
@@ -36,10 +35,12 @@
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
+#include "goakt/node/known_store.h"
 #include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/state_engine.h"
+#include "goakt/node/store_admission.h"
 #include "goakt/node/system_options.h"
 #include "goakt/node/telemetry/audit_log.h"
 #include "goakt/node/type_check.h"
@@ -153,7 +154,7 @@ struct Node::Dependencies {
   std::shared_ptr<net::Reactor> reactor;
   std::unique_ptr<ActorSystem> system;
   std::unique_ptr<Remoting> remoting;
-  std::shared_ptr<cluster::DatabaseAgreement> database_agreement;
+  std::shared_ptr<StoreAdmission> store_admission;
   std::unique_ptr<controlplane::ControlPlane> control_plane;
   std::shared_ptr<cluster::NodeNames> names;
 };
@@ -170,16 +171,18 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   system_options.logger = options.log.named("system");
   GOAKT_CHECK(check_state_engine(settings, kinds));
   const auto url = std::make_shared<Guarded<std::string>>(settings.get(config::kStatePostgresUrl));
+  const auto known_store = std::make_shared<KnownStore>(settings, options.log.named("state"));
   if (needs_state_engine(settings, kinds)) {
     GOAKT_TRY(system_options.state.engine,
               open_state_engine(
-                  settings, [url] { return url->get(); }, options.log.named("state")));
+                  settings, [url] { return url->get(); }, known_store, options.log.named("state")));
   }
-  const auto agreement = std::make_shared<cluster::DatabaseAgreement>(options.log.named("cluster"));
   const ClusterMode mode = cluster_mode(settings);
+  const auto admission = std::make_shared<StoreAdmission>(
+      known_store, mode == ClusterMode::registry, options.log.named("state"));
   const auto types = std::make_shared<TypeCheck>(kinds, settings.get(config::kClusterAppVersion));
-  system_options.state.admit = [mode, agreement, types](storage::Connection& database) -> Status {
-    if (mode == ClusterMode::registry) GOAKT_CHECK(agreement->admit(database));
+  system_options.state.admit = [admission, types](storage::Connection& database) -> Status {
+    GOAKT_CHECK(admission->admit(database));
     return types->admit(database);
   };
   const auto lifecycle = std::make_shared<operations::Lifecycle>();
@@ -222,7 +225,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   std::unique_ptr<Node> node(
       new Node(settings, std::move(options),
                {std::move(kept), std::move(application), exporter, lifecycle, std::move(audit_log),
-                std::move(reactor), std::move(system), std::move(remoting), agreement,
+                std::move(reactor), std::move(system), std::move(remoting), admission,
                 std::move(control_plane), names}));
   node->reloader_.on_reload("state", [url](const config::Settings& fresh) {
     url->set(fresh.get(config::kStatePostgresUrl));
@@ -240,7 +243,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
       reactor_(std::move(dependencies.reactor)),
       system_(std::move(dependencies.system)),
       remoting_(std::move(dependencies.remoting)),
-      database_agreement_(std::move(dependencies.database_agreement)),
+      store_admission_(std::move(dependencies.store_admission)),
       birthdate_(SystemClock::instance().wall()),
       // An actor system accepts subscribers before it starts.
       events_(*system_->subscribe(
@@ -404,7 +407,8 @@ Status Node::join() {
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store)
-    database_agreement_->open(membership_, services_->states(), remoting_->shared_client());
+    store_admission_->open(
+        {membership_, services_->states(), remoting_->shared_client(), store_->etcd});
   bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
   start_roster();
   GOAKT_CHECK(

@@ -26,7 +26,6 @@ class TaskThread;
 }  // namespace goakt
 
 namespace goakt::cluster {
-class DatabaseAgreement;
 class Roster;
 }  // namespace goakt::cluster
 
@@ -52,6 +51,7 @@ namespace goakt::node {
 class ClusterServices;
 class CrashLogStore;
 class Remoting;
+class StoreAdmission;
 struct SharedStore;
 
 // What a program gives its node in addition to the settings.
@@ -172,7 +172,7 @@ class GOAKT_INTERNAL_API Node {
   const std::unique_ptr<ActorSystem> system_;
   const std::unique_ptr<Remoting> remoting_;
   std::shared_ptr<datacenter::Datacenters> datacenters_;
-  const std::shared_ptr<cluster::DatabaseAgreement> database_agreement_;
+  const std::shared_ptr<StoreAdmission> store_admission_;
   // start() sets these in a cluster, but maintenance_ only with an actor registry.
   std::unique_ptr<SharedStore> store_;
   std::shared_ptr<cluster::Membership> membership_;

@@ -5,6 +5,7 @@
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/sqlite/sqlite.h"
+#include "goakt/node/known_store.h"
 #include "goakt/node/type_check.h"
 
 #include <algorithm>
@@ -57,6 +58,7 @@ Status check_state_engine(const config::Settings& settings, const Kinds& kinds) 
 
 Result<std::shared_ptr<storage::Engine>> open_state_engine(const config::Settings& settings,
                                                            std::function<Result<std::string>()> url,
+                                                           std::shared_ptr<const KnownStore> known,
                                                            const Logger& log) {
   const storage::EngineOptions options{
       .timeout = settings.get(config::kStateTimeout),
@@ -65,7 +67,8 @@ Result<std::shared_ptr<storage::Engine>> open_state_engine(const config::Setting
   const std::string& engine = settings.get(config::kStateEngine);
   if (engine == "postgres")
     return storage::open_postgres(std::move(url), options,
-                                  settings.get(config::kStatePostgresSchema), log);
+                                  settings.get(config::kStatePostgresSchema), log,
+                                  std::bind_front(&KnownStore::check, std::move(known)));
   return open_sqlite_file(sqlite_path(settings), options, log);
 }
 
@@ -75,9 +78,15 @@ Status try_state_engine(const config::Settings& settings, const Kinds& kinds) {
   if (std::error_code error;
       is_sqlite && !std::filesystem::exists(sqlite_path(settings), error) && !error)
     return {};
+  const auto known = std::make_shared<const KnownStore>(settings);
   GOAKT_TRY(const auto engine,
-            open_state_engine(settings, [&] { return settings.get(config::kStatePostgresUrl); }));
+            open_state_engine(
+                settings, [&] { return settings.get(config::kStatePostgresUrl); }, known));
   auto checked = engine->check(settings.get(config::kSystemName));
+  if (is_sqlite && checked && *checked) {
+    GOAKT_TRY(const Uuid store, (*checked)->store_id());
+    GOAKT_CHECK(known->check(store));
+  }
   if (checked)
     return *checked ? TypeCheck(kinds, settings.get(config::kClusterAppVersion)).check(**checked)
                     : Status();

@@ -17,6 +17,8 @@ class Engine;
 // The database of durable actors that the settings state.* name.
 namespace goakt::node {
 
+class KnownStore;
+
 // Returns true if a kind is durable, or if state.engine is set.
 GOAKT_INTERNAL_API bool needs_state_engine(const config::Settings& settings, const Kinds& kinds);
 
@@ -25,10 +27,10 @@ GOAKT_INTERNAL_API bool needs_state_engine(const config::Settings& settings, con
                                                            const Kinds& kinds);
 
 // Opens the engine. Creates the file of SQLite, but does not connect to PostgreSQL yet: `url` is
-// called for each connection. Error: state_unavailable.
+// called for each connection, and `known` checks the store that it finds. Error: state_unavailable.
 [[nodiscard]] Result<std::shared_ptr<storage::Engine>> open_state_engine(
     const config::Settings& settings, std::function<Result<std::string>()> url,
-    const Logger& log = {});
+    std::shared_ptr<const KnownStore> known, const Logger& log = {});
 
 // Connects to the database, if the node needs one, and checks that the node could use it. Creates
 // no file, and neither migrates nor claims a store. Blocks. The error is state_unreadable if

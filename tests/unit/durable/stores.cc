@@ -128,6 +128,8 @@ void PostgresStore::pass(std::chrono::seconds time) {
   sql("UPDATE goakt.messages SET postponed_to = postponed_to" + shift +
       "; UPDATE goakt.actors SET fronts.due = (fronts).due" + shift +
       " WHERE (fronts).due IS NOT NULL");
+  sql("UPDATE goakt.lease_exchanges SET seen_at = seen_at" + shift + ", renewed_at = renewed_at" +
+      shift);
   // The times in the engines' bookmarks cannot be shifted, so this voids them, as a restore does.
   sql("REINDEX INDEX goakt.wake_ups_by_time");
 }

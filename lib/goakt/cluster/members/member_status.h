@@ -45,7 +45,7 @@ struct GOAKT_INTERNAL_API MemberStatus {
   std::string by = {};
   std::int64_t since = 0;
 
-  // Identifies the database of its durable actors. Empty if it uses none.
+  // The id of the store of its durable actors. Empty if it uses none.
   std::string database = {};
 
   // The kinds of grains for which it has the class and the role, in lower case.

@@ -135,6 +135,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
     const auto credentials =
         std::make_shared<Guarded<etcd::Credentials>>(etcd_credentials(settings));
     etcd = open_etcd(settings, [credentials] { return credentials->get(); });
+    shared.etcd = etcd;
     shared.reload = [credentials](const config::Settings& fresh) {
       credentials->set(etcd_credentials(fresh));
     };

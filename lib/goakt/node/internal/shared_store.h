@@ -30,6 +30,8 @@ struct SharedStore {
   std::shared_ptr<dmap::MapService> map = nullptr;
   // Set together with `map`. With etcd, the sessions decide which nodes continue after a split.
   std::shared_ptr<cluster::SplitBrainResolver> resolver = nullptr;
+  // Set if `store` or `resolver` uses etcd, and owned by them.
+  std::weak_ptr<cluster::Store> etcd = {};
   // For how long the names of a node that has failed remain taken.
   Duration session_ttl{};
   // Applies changed credentials. Thread-safe.

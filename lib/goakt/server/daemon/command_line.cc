@@ -86,6 +86,7 @@ void add_dev_node(int number, CommandLine& line) {
       {"admin.listen", "127.0.0.1:" + std::to_string(kAdminPort + 100 * number)},
       {"admin.socket", folder / ("admin-" + name + ".sock")},
       {"data.dir", dev_directory(name)},
+      {"state.store-id", "any"},  // The directory outlasts the databases of experiments.
   };
   const config::Settings::KeyValues::value_type clustered{"cluster.enabled", "true"};
   if (std::find(line.flags.begin(), line.flags.end(), clustered) != line.flags.end())
