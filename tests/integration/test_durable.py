@@ -468,7 +468,8 @@ def test_a_member_with_another_database_loads_nothing_until_all_have_restarted(f
         assert "uses another one" in second.ctl("state", "get", f"{KIND}/a", "--retries", "0", code=6)
         assert check_says(first, {"state-store": cluster.id(0)})["state-store"]["nodes"] == [cluster.id(1)]
         assert sql(folder, "SELECT id FROM actors") == []
-    with running(cluster.start(0, shared(folder))) as first, running(cluster.start(1, shared(folder))) as second:
+    accepted = shared(folder), "--state.store-id=" + sql(folder, "SELECT store FROM meta")[0][0]
+    with running(cluster.start(0, *accepted)) as first, running(cluster.start(1, *accepted)) as second:
         activate(second, "a")
         assert ask(first, "a") == 0
 

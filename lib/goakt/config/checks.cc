@@ -274,7 +274,8 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
       checks.report(key, "has no effect unless cluster.enabled is true");
     else if (key.name.starts_with("cluster.split-brain.") && settings.get(kClusterStore) != "map")
       checks.report(key, "has no effect unless cluster.store is \"map\"");
-    else if (KeyRef(key) == kClusterEtcdTtl && settings.get(kClusterStore) != "etcd")
+    else if (KeyRef(key) == kClusterEtcdTtl && settings.get(kClusterStore) != "etcd" &&
+             std::ranges::count(settings.get(kDiscoveryProviders), std::string_view("etcd")) == 0)
       checks.report(key, "has no effect unless cluster.store is \"etcd\"");
   }
   if (is_remoting_enabled(settings) && !settings.get(kTlsCert).empty() &&
