@@ -34,7 +34,6 @@ clean_up() {
   # unshare outlives its child, which in turn outlives all other processes of the namespace.
   for job in $(jobs -pr); do pkill -KILL --parent "$job" || kill -KILL "$job" || true; done
   wait
-  rm -rf --one-file-system "$files"
   [ ${#cgroups[@]} -eq 0 ] || find "${cgroups[@]}" -depth -type d -exec rmdir {} +
 }
 
@@ -42,20 +41,20 @@ outside() {
   [ "$(id -u)" = 0 ] || cannot "they need root"
   [ -d /sys/fs/cgroup/memory ] || cannot "the tests support only cgroup v1; boot with systemd.unified_cgroup_hierarchy=0"
   "${NAMESPACES[@]}" true || cannot "it does not permit new namespaces; a container must be privileged"
-  cgroups=() files=$(mktemp -d)
+  cgroups=()
   trap clean_up EXIT
   trap 'exit 1' INT TERM
-  [ "$(stat -f -c %T "$files")" != overlayfs ] || cannot "images cannot be unpacked on overlayfs; set TMPDIR to another file system"
   create_cgroups
   (
     for cgroup in "${cgroups[@]}"; do echo $BASHPID >"$cgroup/cgroup.procs"; done
-    exec "${NAMESPACES[@]}" bash -euc "$(declare -f inside)"'; inside "$@"' "$0" "$files" "$@"
+    exec "${NAMESPACES[@]}" bash -euc "$(declare -f inside)"'; inside "$@"' "$0" "$@"
   ) &
   wait $!
 }
 
 inside() {
-  local files=$1 controllers setting folder
+  local controllers setting folder
+  for folder in /run /var/lib /var/log; do mount -t tmpfs -o mode=755 tmpfs $folder; done
   mount -t proc proc /proc
   umount --recursive --lazy /sys
   mount -t sysfs -o ro sysfs /sys
@@ -71,17 +70,13 @@ inside() {
   mount -o remount,bind,ro /proc/sys
   # A kubelet requires these values. It reads them from ordinary files, and the kernel keeps its own.
   for setting in vm/{overcommit_memory=1,panic_on_oom=0} kernel/{panic=10,panic_on_oops=1,keys/root_max{keys=1000000,bytes=25000000}}; do
-    echo "${setting#*=}" >"$files/${setting##*/}"
-    mount --bind "$files/${setting##*/}" "/proc/sys/${setting%=*}"
+    echo "${setting#*=}" >"/run/${setting##*/}"
+    mount --bind "/run/${setting##*/}" "/proc/sys/${setting%=*}"
   done
 
-  for folder in /run /var/lib /var/log; do
-    mkdir -p "$files$folder"
-    mount --bind "$files$folder" $folder
-  done
-  # This shares them only with containers, because unshare has detached them from the mounts of the machine.
+  # This shares our mounts only with containers, because unshare has detached them from those of the machine.
   mount --make-rshared /
-  exec "${@:2}"
+  exec "$@"
 }
 
 outside "$@"

@@ -63,7 +63,7 @@ def test_the_cluster_returns_after_a_machine_with_two_of_three_pods_is_lost(kube
 
 
 def test_without_a_database_deleted_pods_can_count_as_dead(kubernetes, release):
-    release.install(downDeletedPods=True, plugins={"load": []}, config="demo.enabled = true")
+    release.install(downDeletedPods=True, plugins={"load": []}, config='demo.kinds = "true"')
     *lost, survivor = release.ready()
     eventually(lambda: lost[0].ctl("spawn", "echo", "--kind=demo.echo"))
     kubernetes.lose(*lost)
