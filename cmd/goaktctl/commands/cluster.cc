@@ -126,6 +126,11 @@ std::string status_text(const Json& cluster) {
   if (const Json* const split = cluster.find("splitBrain"))
     text += "resolver: " + printable(split->text("strategy")) + ", " +
             printable(split->text("detail")) + "\n";
+  if (const Json* const lease = cluster.find("storeLease")) {
+    const std::string reason = printable(lease->text("reason"));
+    text += std::string("lease:    ") + (lease->is_true("held") ? "held" : "NOT HELD") +
+            ", epoch " + cell_at(*lease, "epoch") + (reason.empty() ? "" : ": " + reason) + "\n";
+  }
   return text;
 }
 

@@ -40,7 +40,8 @@ std::vector<Command> event_commands() {
             "relocation.finished|relocation.failed|partitions.lost|placement.changed|operation."
             "changed|"
             "actor.duplicate|finding.raised|finding.cleared|"
-            "split-brain.paused|split-brain.down|split-brain.resolved|config.reloaded|dc.changed"},
+            "split-brain.paused|split-brain.down|split-brain.resolved|"
+            "store-lease.acquired|store-lease.lost|config.reloaded|dc.changed"},
            {"--since", &o->since,
             "only entries since this time: a duration such as 10m, or an RFC 3339 timestamp"},
            {"--limit", &o->limit, "maximum number of stored events to show"},

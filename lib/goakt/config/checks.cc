@@ -6,6 +6,7 @@
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
+#include "goakt/config/store_lease.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -148,6 +149,9 @@ void check_member(const Settings& settings, Checks& checks) {
   if (!checks.are_valid(kDiscoveryProviders, kClusterEnabled)) return;
   for (const std::string& provider : settings.get(kDiscoveryProviders)) {
     if (provider == "kubernetes" && !settings.get(kDiscoveryKubernetesService).empty()) continue;
+    if (provider == "postgres" && !has_store_lease(settings))
+      checks.report(kDiscoveryProviders,
+                    "\"postgres\" requires a store in PostgreSQL: state.postgres.url");
     for (const auto& [name, key] : kRequiredKeys)
       if (provider == name && settings.text(key).empty())
         checks.report(kDiscoveryProviders, "\"" + provider + "\" requires " + key.name());

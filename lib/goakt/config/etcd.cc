@@ -2,6 +2,7 @@
 
 #include "goakt/base/formats/json.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/store_lease.h"
 
 #include <algorithm>
 #include <iterator>
@@ -74,7 +75,9 @@ EtcdConnection etcd_connection(const Settings& settings, TypedKey<KeyType::table
 
 bool does_store_use_etcd(const Settings& settings) {
   const std::string& store = settings.get(kClusterStore);
-  return store == "etcd" || (store == "map" && settings.get(kClusterSplitBrainStrategy) == "lease");
+  return store == "etcd" ||
+         (store == "map" && settings.get(kClusterSplitBrainStrategy) == "lease" &&
+          !does_database_decide_splits(settings));
 }
 
 bool does_etcd_need_restart(const Settings& current, const Settings& fresh) {

@@ -5,6 +5,7 @@
 #include "goakt/config/node_keys.h"
 #include "goakt/config/removed_keys.h"
 #include "goakt/config/settings.h"
+#include "goakt/config/store_lease.h"
 #include "goakt/config/tls_directory.h"
 
 #include <algorithm>
@@ -102,6 +103,7 @@ class Loader {
     find_unknown_variables();
     for (const auto& [name, text] : sources_.flags) read_flag(name, text);
     apply_tls_directory();
+    apply_database_defaults();
   }
 
   // Makes the files in tls.dir the defaults of the settings that name single files.
@@ -109,7 +111,7 @@ class Loader {
     const std::filesystem::path directory = settings_.get(kTlsDir);
     if (directory.empty()) return;
     const auto provide = [&](KeyRef key, const char* file) {
-      if (settings_.is_default(key)) settings_.values_[key.name()].text = directory / file;
+      change_default(key, directory / file);
     };
     provide(kTlsCert, tls_directory::kCertificate);
     provide(kTlsKey, tls_directory::kKey);
@@ -128,6 +130,23 @@ class Loader {
     for (const std::string_view role : tls_directory::kClientRoles)
       rules += (rules.empty() ? "CN=" : ",CN=") + tls_directory::common_name(role, "*") + ":" +
                std::string(role);
+  }
+
+  // A cluster on PostgreSQL needs no setting besides the URL and its certificates.
+  void apply_database_defaults() {
+    if (settings_.get(kStatePostgresUrl).empty()) return;
+    change_default(kStateEngine, "postgres");
+    if (!has_store_lease(settings_) || settings_.get(kClusterStore) != "map") return;
+    if (settings_.get(kDiscoveryStaticHosts).empty())
+      change_default(kDiscoveryProviders, "postgres");
+    if (!does_database_list_members(settings_)) return;
+    change_default(kClusterSplitBrainStrategy, "lease");
+    if (!settings_.get(kTlsCert).empty() || settings_.get(kRemotingInsecure))
+      change_default(kRemotingBind, "0.0.0.0");
+  }
+
+  void change_default(KeyRef key, std::string text) {
+    if (settings_.is_default(key)) settings_.values_[key.name()].text = std::move(text);
   }
 
   void check_consistency() {

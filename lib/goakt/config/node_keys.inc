@@ -94,7 +94,8 @@ GOAKT_KEY(kRemotingTrustLoopback, "remoting.trust-loopback", flag, .default_valu
                  "node; set by --dev")
 GOAKT_KEY(kRemotingBind, "remoting.bind", text, .default_value = "127.0.0.1", .form = Form::ipv4,
           .doc = "IPv4 address at which other nodes reach this one; 0.0.0.0: pick a private "
-                 "address of this machine")
+                 "address of this machine, which is the default with the provider postgres and "
+                 "either TLS or remoting.insecure")
 GOAKT_KEY(kRemotingPort, "remoting.port", number, .default_value = "50052", .min = 0, .max = 65'535,
           .doc = "remoting port; 0: any free port; if the default port is in use, a free one is "
                  "taken")
@@ -189,7 +190,9 @@ GOAKT_KEY(kClusterSplitBrainStrategy, "cluster.split-brain.strategy", text,
           .default_value = "keep-majority",
           .choices = "keep-majority|static-quorum|keep-oldest|lease|off", .cluster_only = true,
           .doc = "which side of a network partition keeps running, with cluster.store = \"map\"; "
-                 "lease: the side that gets a lease from etcd.endpoints; off: all sides")
+                 "lease: the side that gets the lease of the PostgreSQL store, or one from "
+                 "etcd.endpoints if those are set; off: all sides; with the provider postgres, "
+                 "the default is the lease of the store")
 GOAKT_KEY(kClusterSplitBrainQuorum, "cluster.split-brain.quorum", number, .default_value = "2",
           .min = 1, .max = 65'535, .cluster_only = true,
           .doc = "number of members that a side needs with the strategy static-quorum")
@@ -205,8 +208,9 @@ GOAKT_KEY(kClusterSplitBrainStableAfter, "cluster.split-brain.stable-after", dur
 GOAKT_KEY(kDiscoveryProviders, "discovery.providers", list, .default_value = "static",
           .reload = true, .cluster_only = true,
           .doc = "sources of the addresses of other members: static, consul, etcd, kubernetes, "
-                 "nats, mdns, dns, selfmanaged or one of a plugin; several are used at the same "
-                 "time")
+                 "nats, mdns, dns, selfmanaged, postgres or one of a plugin; several are used at "
+                 "the same time; on PostgreSQL with the map and without discovery.static.hosts, "
+                 "the default is postgres")
 GOAKT_KEY(kDiscoveryOptions, "discovery.options", map, .reload = true, .secret = true,
           .cluster_only = true,
           .doc = "settings of the providers that plugins register")
@@ -386,8 +390,8 @@ GOAKT_KEY(kNatsTlsKey, "nats.tls.key", text, .reload = true, .cluster_only = tru
 // [state]
 GOAKT_KEY(kStateEngine, "state.engine", text, .default_value = "sqlite",
           .choices = "sqlite|postgres",
-          .doc = "database of the durable grains; if this is not set, a node without durable "
-                 "kinds opens no database")
+          .doc = "database of the durable grains; postgres is the default if state.postgres.url is "
+                 "set; with neither setting, a node without durable kinds opens no database")
 GOAKT_KEY(kStateSqlitePath, "state.sqlite.path", text,
           .doc = "SQLite file, which all members of a cluster must share; empty: state.db in "
                  "data.dir (not allowed in a cluster)")

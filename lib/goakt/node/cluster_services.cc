@@ -14,6 +14,7 @@
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/io/go_successors.h"
+#include "goakt/cluster/lease/lease_status.h"
 #include "goakt/cluster/members/io/cluster_watch.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -32,12 +33,14 @@
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/store_lease.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/paused_members.h"
 #include "goakt/node/internal/rules_backup.h"
 #include "goakt/node/internal/split_brain.h"
+#include "goakt/node/internal/start_wait.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/hosting.h"
 #include "goakt/remote/client_remote_nodes.h"
@@ -57,16 +60,10 @@ using cluster::NodeAddress;
 using cluster::NodeMeta;
 
 constexpr std::chrono::seconds kReleaseTimeout{5};
-constexpr std::chrono::milliseconds kMinPollInterval{1};
-constexpr std::chrono::milliseconds kMaxPollInterval{100};
+// For the exchanges with which a node enters the store lease.
+constexpr std::chrono::seconds kLeaseEntryTimeout{5};
 // Members notice within this time that their store has lost its data.
 constexpr std::chrono::seconds kStoreChangeTimeout{15};
-
-// A wait that has begun at `begun` ends at most a tenth later than it could.
-void sleep_between_polls(Clock& clock, TimePoint begun) {
-  clock.sleep_for(
-      std::clamp<Duration>((clock.now() - begun) / 10, kMinPollInterval, kMaxPollInterval));
-}
 
 // Names the setting that is wrong.
 Error start_error(const Error& error, bool has_map) {
@@ -254,13 +251,19 @@ Status ClusterServices::open(Environment environment) {
   environment_ = std::move(environment);
   crdt::replicate_with(system_, environment_.members);
   watch_->follow(environment_.members, states_);
-  if (!directory_) return {};
+  if (!directory_) return environment_.store_lease ? await_store_lease() : Status();
   update_status();
-  GOAKT_CHECK(restore_rules());
+  if (!environment_.store_lease) GOAKT_CHECK(restore_rules());
   create_registry();
   if (environment_.resolver) GOAKT_CHECK(await_resolver());
   GOAKT_CHECK(await_lease());
   GOAKT_CHECK(await_same_store());
+  // The database serves this node only now that the cluster has accepted it.
+  if (environment_.store_lease) {
+    GOAKT_CHECK(await_store_lease());
+    update_status();
+    GOAKT_CHECK(restore_rules());
+  }
   open_directory();
   mover_ = std::make_unique<cluster::ActorMover>(system_, environment_.bulk, parts());
   placement_->open({*environment_.members, *environment_.client, *environment_.store, *rules_,
@@ -354,19 +357,7 @@ void ClusterServices::announce_store() {
 
 Status ClusterServices::await(const std::string& what,
                               const std::function<Result<bool>(std::string& reason)>& check) {
-  const TimePoint begun = clock_.now();
-  unsigned report = 1;
-  TimePoint report_at = begun + cluster::kSlowStartReports.after(report);
-  for (;; sleep_between_polls(clock_, begun)) {
-    std::string reason;
-    GOAKT_TRY(const bool has_ended, check(reason));
-    if (has_ended) return {};
-    if (!environment_.keep_waiting(what + ": " + reason))
-      return fail(ErrorCode::system_shutting_down);
-    if (clock_.now() < report_at) continue;
-    log_.warn("waiting for " + what, {{"reason", reason}});
-    report_at = clock_.now() + cluster::kSlowStartReports.after(++report);
-  }
+  return await_at_start(clock_, log_, environment_.keep_waiting, what, check);
 }
 
 // Waits until the split-brain resolver lets this node use the store.
@@ -386,7 +377,8 @@ Status ClusterServices::await_resolver() {
     Status accepted = environment_.resolver->check();
     if (accepted) return true;
     reason = accepted.error().message();
-    if (clock_.now() < deadline) return false;
+    // The database decides sooner or later, and a restart would not hasten that.
+    if (clock_.now() < deadline || config::does_database_decide_splits(settings_)) return false;
     return unexpected(std::move(accepted).error().with_hint(
         "check goaktctl cluster status on another member, and cluster.split-brain.quorum"));
   });
@@ -429,6 +421,19 @@ Status ClusterServices::await_same_store() {
     return unexpected(Error(ErrorCode::invalid_argument,
                             "etcd.endpoints: " + reason + ", so names could exist twice")
                           .with_hint("configure the same etcd for all members"));
+  });
+}
+
+// Waits long enough for the lease of a crashed cluster to expire. After that, or without a
+// database, the node starts without its durable grains, because the other members already count on
+// it.
+Status ClusterServices::await_store_lease() {
+  const TimePoint begun = clock_.now();
+  return await("the store lease", [&](std::string& reason) -> Result<bool> {
+    const cluster::LeaseStatus lease = environment_.store_lease();
+    reason = lease.reason();
+    return lease.is_held() || !lease.error.empty() || lease.state == cluster::LeaseState::foreign ||
+           clock_.now() - begun > lease.record.duration + kLeaseEntryTimeout;
   });
 }
 
@@ -514,7 +519,9 @@ void ClusterServices::update_status() {
     return kind == nullptr || (kind->exposure != nullptr && kind->exposure->authorize != nullptr);
   });
   const storage::Client* const database = state_client(system_);
-  const bool lacks_database = database != nullptr && !database->write_health();
+  const auto& lease = environment_.store_lease;
+  const bool lacks_database =
+      (database != nullptr && !database->write_health()) || (lease && !lease().is_held());
   states_->change_own([&](cluster::MemberStatus& status) {
     // The handlers of a kind never change.
     if (kinds != status.grain_kinds) status.grain_handlers = digests_of_handlers(grains, kinds);

@@ -31,6 +31,7 @@ class Evacuator;
 class GrainBalancer;
 class GrainHandOver;
 class GrainPlacer;
+struct LeaseStatus;
 struct MembershipEvent;
 class MemberStates;
 class PlacementService;
@@ -94,6 +95,10 @@ class GOAKT_INTERNAL_API ClusterServices {
     std::function<Status()> check_store = [] { return Status(); };
     // See cluster::RegistryOptions.
     std::function<void(const cluster::ActorRecord&, Callback<cluster::Takeovers>)> take_over = {};
+    // Set in each mode if the state database has a lease. It must not report the lease as held
+    // before the
+    // requests of the node carry its pass.
+    std::function<cluster::LeaseStatus()> store_lease = {};
   };
 
   // `system` has the cluster_ports(). It and `kinds` must outlive this object.
@@ -159,6 +164,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   Status await_resolver();
   Status await_lease();
   Status await_same_store();
+  Status await_store_lease();
   Status restore_rules();
   void open_directory();
   void start_placement_by_registry();

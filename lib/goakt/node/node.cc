@@ -24,6 +24,7 @@
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
+#include "goakt/config/store_lease.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/net/reactor.h"
@@ -36,6 +37,7 @@
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/known_store.h"
+#include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/remoting.h"
@@ -59,6 +61,7 @@ namespace {
 constexpr std::chrono::seconds kRemotingCloseTimeout{5};
 // Same as GoAkt's cluster engine.
 constexpr std::chrono::seconds kLeaveTimeout{5};
+constexpr std::chrono::seconds kStartReviewInterval{5};
 
 // Grains and their children come and go so often that they would displace all other events.
 bool is_worth_recording(const Event& event) {
@@ -157,6 +160,8 @@ struct Node::Dependencies {
   std::shared_ptr<StoreAdmission> store_admission;
   std::unique_ptr<controlplane::ControlPlane> control_plane;
   std::shared_ptr<cluster::NodeNames> names;
+  std::shared_ptr<Guarded<std::string>> database_url;
+  std::unique_ptr<LeaseKeeper> lease;
 };
 
 Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kinds registered,
@@ -176,6 +181,12 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
     GOAKT_TRY(system_options.state.engine,
               open_state_engine(
                   settings, [url] { return url->get(); }, known_store, options.log.named("state")));
+  }
+  std::unique_ptr<LeaseKeeper> lease;
+  if (config::has_store_lease(settings)) {
+    lease = std::make_unique<LeaseKeeper>(settings, *system_options.state.engine,
+                                          options.log.named("cluster"));
+    system_options.state.engine = lease->engine();
   }
   const ClusterMode mode = cluster_mode(settings);
   const auto admission = std::make_shared<StoreAdmission>(
@@ -226,7 +237,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
       new Node(settings, std::move(options),
                {std::move(kept), std::move(application), exporter, lifecycle, std::move(audit_log),
                 std::move(reactor), std::move(system), std::move(remoting), admission,
-                std::move(control_plane), names}));
+                std::move(control_plane), names, url, std::move(lease)}));
   node->reloader_.on_reload("state", [url](const config::Settings& fresh) {
     url->set(fresh.get(config::kStatePostgresUrl));
   });
@@ -244,6 +255,8 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
       system_(std::move(dependencies.system)),
       remoting_(std::move(dependencies.remoting)),
       store_admission_(std::move(dependencies.store_admission)),
+      database_url_(std::move(dependencies.database_url)),
+      lease_(std::move(dependencies.lease)),
       birthdate_(SystemClock::instance().wall()),
       // An actor system accepts subscribers before it starts.
       events_(*system_->subscribe(
@@ -279,6 +292,10 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
       std::move(dependencies.control_plane), services_->placer(), options_.log.named("dc"));
   set_backfill_host(*system_, std::make_shared<BackfillOperations>(
                                   local_, operations_, settings.get(config::kClusterEnabled)));
+  if (lease_)
+    lease_->on_event([this](std::string_view type, std::string name, std::string reason) {
+      events_.add(type, std::move(name), std::move(reason));
+    });
   add_reload_hooks();
   keep_crash_log(settings);
 }
@@ -352,6 +369,7 @@ Node::~Node() {
   services_->close();
   if (crashes_) crashes_->close();
   if (bulk_) bulk_->stop();
+  if (lease_) lease_->stop();
   if (control_) control_->stop();
   if (membership_) membership_->stop();
 }
@@ -390,17 +408,14 @@ Status Node::start() {
 Status Node::join() {
   const config::Settings settings = reloader_.settings();
   if (!settings.get(config::kClusterEnabled)) return {};
-  const KeepWaiting keep_waiting = [this](std::string awaited) {
-    lifecycle_->awaited.set(std::move(awaited));
-    return !options_.is_cancelled || !options_.is_cancelled();
-  };
+  const KeepWaiting keep_waiting = std::bind_front(&Node::continue_start, this);
   services_->prepare_join(remoting_->shared_client());
   GOAKT_TRY(SharedStore store, SharedStore::open(settings, *remoting_,
                                                  std::bind_front(&cluster::NodeNames::of, names_)));
   store_ = std::make_unique<SharedStore>(std::move(store));
   GOAKT_TRY(JoinedCluster joined,
             join_cluster(settings, kinds_->adapters(), *remoting_, *system_, birthdate_, *store_,
-                         names_, options_.log, keep_waiting));
+                         lease_.get(), names_, options_.log, keep_waiting));
   membership_ = std::move(joined.membership);
   control_ = std::move(joined.control);
   peer_finder_ = std::move(joined.peer_finder);
@@ -421,7 +436,9 @@ Status Node::join() {
                        .bulk = bulk_->executor(),
                        .keep_waiting = keep_waiting,
                        .check_store = [this] { return store_->check_partitions(); },
-                       .take_over = std::bind_front(&CrashLogStore::take_over, crashes_.get())}));
+                       .take_over = std::bind_front(&CrashLogStore::take_over, crashes_.get()),
+                       .store_lease = lease_ ? std::bind_front(&LeaseKeeper::poll, lease_.get())
+                                             : std::function<cluster::LeaseStatus()>()}));
   crashes_->join({membership_, remoting_->shared_client(), store_->store});
   if (store_->store) {
     store_->check_replica_count(settings, options_.log.named("cluster"));
@@ -433,8 +450,24 @@ Status Node::join() {
     parts.registry.emplace(
         operations::Registry{*store_->store, services_->directory(), *services_->relocator(),
                              *maintenance_, store_->map.get(), services_->stopped_duplicates()});
+  parts.lease = lease_.get();
   local_.set_cluster(parts);
   return {};
+}
+
+bool Node::continue_start(std::string awaited) {
+  const TimePoint now = SystemClock::instance().now();
+  if (!next_start_review_) next_start_review_ = now + kStartReviewInterval;
+  if (now >= *next_start_review_) {
+    next_start_review_.reset();
+    if (options_.on_waiting) options_.on_waiting(awaited);
+    // A starting node cannot be reloaded, and would wait for ever with an outdated password.
+    if (lease_ && options_.load_settings)
+      if (const auto fresh = options_.load_settings())
+        database_url_->set(fresh->get(config::kStatePostgresUrl));
+  }
+  lifecycle_->awaited.set(std::move(awaited));
+  return !options_.is_cancelled || !options_.is_cancelled();
 }
 
 void Node::start_roster() {
@@ -486,8 +519,8 @@ Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fre
       });
   const auto providers = std::make_shared<std::vector<std::unique_ptr<discovery::Provider>>>();
   if (has_changed) {
-    GOAKT_TRY(*providers,
-              make_providers(fresh, kinds_->adapters(), describe_self(current, remoting_->host())));
+    GOAKT_TRY(*providers, make_providers(fresh, kinds_->adapters(),
+                                         describe_self(current, remoting_->host()), lease_.get()));
   }
   return config::PreparedReload{{}, [this, fresh, has_changed, providers] {
                                   store_->reload(fresh);
@@ -511,6 +544,7 @@ Status Node::stop() {
   if (peer_finder_) peer_finder_->stop();
   // Same order as GoAkt: the node stays a member until its actors have stopped.
   if (membership_) membership_->leave(kLeaveTimeout);
+  if (lease_) lease_->stop();
   if (control_) control_->stop();
   if (store_ && store_->map) store_->map->stop();
   if (remoting_) remoting_->close(kRemotingCloseTimeout);

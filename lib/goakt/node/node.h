@@ -18,6 +18,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace goakt {
@@ -50,6 +51,7 @@ namespace goakt::node {
 
 class ClusterServices;
 class CrashLogStore;
+class LeaseKeeper;
 class Remoting;
 class StoreAdmission;
 struct SharedStore;
@@ -78,6 +80,8 @@ struct NodeOptions {
   // Polled by start() while it waits for other members, on its thread. Returns true to cancel the
   // start, which then fails with system_shutting_down.
   std::function<bool()> is_cancelled = {};
+  // Called every few seconds meanwhile, with what the start waits for.
+  std::function<void(const std::string& awaited)> on_waiting = {};
   // Message types for JSON. If null, those of plugins.proto-dir are loaded.
   std::shared_ptr<const schema::MessageTypes> types = {};
 };
@@ -158,6 +162,7 @@ class GOAKT_INTERNAL_API Node {
   void add_reload_hooks();
   Result<config::PreparedReload> prepare_servers(const config::Settings& fresh);
   Status join();
+  bool continue_start(std::string awaited);
   void start_roster();
   void start_maintenance();
 
@@ -173,6 +178,9 @@ class GOAKT_INTERNAL_API Node {
   const std::unique_ptr<Remoting> remoting_;
   std::shared_ptr<datacenter::Datacenters> datacenters_;
   const std::shared_ptr<StoreAdmission> store_admission_;
+  const std::shared_ptr<Guarded<std::string>> database_url_;
+  const std::unique_ptr<LeaseKeeper> lease_;  // null except in a cluster on PostgreSQL
+  std::optional<TimePoint> next_start_review_;
   // start() sets these in a cluster, but maintenance_ only with an actor registry.
   std::unique_ptr<SharedStore> store_;
   std::shared_ptr<cluster::Membership> membership_;

@@ -39,6 +39,7 @@ Result<std::shared_ptr<storage::Engine>> open_sqlite_file(const std::filesystem:
 
 bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
   return !settings.is_default(config::kStateEngine) ||
+         settings.get(config::kStateEngine) == "postgres" ||
          std::ranges::any_of(kinds.all(),
                              [](const Kind* kind) { return kind->durable.has_value(); });
 }

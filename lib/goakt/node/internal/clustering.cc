@@ -10,6 +10,7 @@
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
+#include "goakt/node/lease_keeper.h"
 
 #include <algorithm>
 #include <array>
@@ -46,15 +47,15 @@ std::string configured_name(const config::Settings& settings, const std::string&
   return names::is_node_name(host) && host != "localhost" ? host : std::string();
 }
 
-Result<std::unique_ptr<discovery::PeerFinder>> find_peers(const config::Settings& settings,
-                                                          const Adapters& adapters,
-                                                          const std::string& host,
-                                                          const Logger& log,
-                                                          cluster::Membership& membership) {
+Result<std::unique_ptr<discovery::PeerFinder>> find_peers(
+    const config::Settings& settings, const Adapters& adapters, const std::string& host,
+    const LeaseKeeper* lease, const Logger& log, cluster::Membership& membership) {
   discovery::PeerFinderOptions options;
   options.self = describe_self(settings, host);
-  GOAKT_TRY(options.providers, make_providers(settings, adapters, options.self));
+  GOAKT_TRY(options.providers, make_providers(settings, adapters, options.self, lease));
   options.startup_window = settings.get(config::kClusterBootstrapTimeout);
+  // Such a node never gives up and continues alone.
+  if (lease != nullptr && lease->governs_start()) options.startup_window = kLongestTimespan;
   options.log = log.named("discovery");
   options.on_found = [&membership](const auto& addresses) { membership.set_seeds(addresses); };
   options.on_deleted = [&membership, logger = options.log](const discovery::Deletions& deleted) {
@@ -99,7 +100,7 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
 
 Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapters& adapters,
                                    Remoting& remoting, ActorSystem& system, WallTime birthdate,
-                                   const SharedStore& store,
+                                   const SharedStore& store, LeaseKeeper* lease,
                                    std::shared_ptr<cluster::NodeNames> names, const Logger& log,
                                    KeepWaiting keep_waiting) {
   JoinedCluster joined;
@@ -112,13 +113,14 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.
   if (!store.map) options.store_kind = settings.get(config::kClusterStore);
   options.expects_seeds = true;
+  options.needs_permission = lease != nullptr && lease->governs_start();
   options.server_tls = remoting.tls().server;
   options.client_tls = remoting.tls().client;
   options.quorum = static_cast<std::size_t>(settings.get(config::kClusterMinimumPeersQuorum));
   options.map = store.map;
   options.resolver = store.resolver;
   options.log = log.named("cluster");
-  options.keep_waiting = std::move(keep_waiting);
+  options.keep_waiting = keep_waiting;
   options.on_event = std::bind_front(&report_membership, std::ref(system));
   const auto is_go = [](const cluster::NodeMeta& peer) { return !peer.goaktd; };
   options.on_peers = [client = remoting.shared_client(), log = options.log, is_go,
@@ -138,8 +140,19 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   }
   GOAKT_TRY(joined.membership, std::move(opened));
   GOAKT_TRY(joined.peer_finder,
-            find_peers(settings, adapters, remoting.host(), log, *joined.membership));
-  GOAKT_CHECK(joined.membership->join(settings.get(config::kClusterBootstrapTimeout)));
+            find_peers(settings, adapters, remoting.host(), lease, log, *joined.membership));
+  cluster::Membership& members = *joined.membership;
+  if (lease == nullptr) {
+    GOAKT_CHECK(members.join(settings.get(config::kClusterBootstrapTimeout)));
+    return joined;
+  }
+  lease->start({birthdate.time_since_epoch().count(), members.id(),
+                describe_self(settings, remoting.host()).address},
+               members, joined.control->executor());
+  if (Status admitted = lease->join(members, keep_waiting); !admitted) {
+    lease->stop();
+    return unexpected(std::move(admitted).error());
+  }
   return joined;
 }
 

@@ -19,6 +19,8 @@
 
 namespace goakt::node {
 
+class LeaseKeeper;
+
 // Returns what other members learn about this node, which they reach at `host`.
 cluster::NodeMeta describe_node(const config::Settings& settings, std::string host,
                                 std::uint16_t remoting_port);
@@ -33,12 +35,12 @@ struct JoinedCluster {
 // Joins the cluster that the settings describe, with this node's part of the distributed map, if
 // there is one, and publishes changes of the membership on the event stream of `system`. Returns
 // when the node has joined, or has become the first member. `keep_waiting` is polled meanwhile. The
-// topic relay of `system` must be a cluster::RemoteTopics. Errors: those of
-// cluster::Membership::start.
+// topic relay of `system` must be a cluster::RemoteTopics. It starts `lease`, unless that is null.
+// Errors: those of cluster::Membership::start.
 [[nodiscard]] Result<JoinedCluster> join_cluster(const config::Settings& settings,
                                                  const Adapters& adapters, Remoting& remoting,
                                                  ActorSystem& system, WallTime birthdate,
-                                                 const SharedStore& store,
+                                                 const SharedStore& store, LeaseKeeper* lease,
                                                  std::shared_ptr<cluster::NodeNames> names,
                                                  const Logger& log, KeepWaiting keep_waiting);
 

@@ -3,7 +3,10 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/discovery/postgres.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/store_lease.h"
+#include "goakt/node/lease_keeper.h"
 
 #include <map>
 #include <utility>
@@ -57,11 +60,15 @@ discovery::Self describe_self(const config::Settings& settings, const std::strin
 }
 
 Result<std::vector<std::unique_ptr<discovery::Provider>>> make_providers(
-    const config::Settings& settings, const Adapters& adapters, const discovery::Self& self) {
+    const config::Settings& settings, const Adapters& adapters, const discovery::Self& self,
+    const LeaseKeeper* lease) {
+  const auto table = lease != nullptr ? lease->table() : std::make_shared<discovery::NodeTable>();
+  auto factories = adapters.discovery_providers;
+  if (config::has_store_lease(settings))
+    factories["postgres"] = [table](const auto&, const auto&) { return table->make_provider(); };
   std::vector<std::unique_ptr<discovery::Provider>> providers;
   for (const std::string& name : settings.get(config::kDiscoveryProviders)) {
-    GOAKT_TRY(const auto* make,
-              find_factory(adapters.discovery_providers, "discovery.providers", name));
+    GOAKT_TRY(const auto* make, find_factory(factories, "discovery.providers", name));
     GOAKT_TRY(auto provider, make_provider(name, *make, self, settings));
     providers.push_back(std::move(provider));
   }

@@ -14,12 +14,16 @@
 // Makes the adapters that the settings name. They do not connect yet.
 namespace goakt::node {
 
+class LeaseKeeper;
+
 // Returns what this node publishes, which other members reach at `host`.
 discovery::Self describe_self(const config::Settings& settings, const std::string& host);
 
+// Without `lease`, the provider "postgres" finds nothing.
 // Error: invalid_argument, for an unknown name or from a factory.
 [[nodiscard]] Result<std::vector<std::unique_ptr<discovery::Provider>>> make_providers(
-    const config::Settings& settings, const Adapters& adapters, const discovery::Self& self);
+    const config::Settings& settings, const Adapters& adapters, const discovery::Self& self,
+    const LeaseKeeper* lease = nullptr);
 
 // Returns null if datacenters are not enabled. Error: invalid_argument for an unknown name.
 [[nodiscard]] Result<std::unique_ptr<controlplane::ControlPlane>> make_control_plane(

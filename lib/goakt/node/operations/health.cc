@@ -5,6 +5,7 @@
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
+#include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/plugin/application.h"
@@ -54,6 +55,9 @@ std::vector<Check> Health::readiness() const {
     checks.push_back({"state-store", health.has_value(), Problem::state_unavailable,
                       health ? "" : health.error().message()});
   }
+  if (const node::LeaseKeeper* const keeper = node_.store_lease(); keeper != nullptr && running)
+    if (const cluster::LeaseStatus lease = keeper->status(); !lease.is_held())
+      checks.push_back({"store-lease", false, Problem::state_unavailable, lease.reason()});
   if (const Registry* const registry = node_.registry()) {
     const cluster::NodeState state = registry->maintenance.placement().states()->own().state;
     if (state != cluster::NodeState::active && state != cluster::NodeState::cordoned)

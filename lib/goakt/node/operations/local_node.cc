@@ -45,6 +45,10 @@ std::string LocalNode::name_of(std::string_view address) const {
   return names_.of(address);
 }
 
+const node::LeaseKeeper* LocalNode::store_lease() const {
+  return cluster() != nullptr ? cluster_->lease : nullptr;
+}
+
 bool LocalNode::is_paused() const {
   return LocalActors(system_).are_actors_paused();
 }

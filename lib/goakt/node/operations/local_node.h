@@ -32,6 +32,10 @@ namespace goakt::dmap {
 class MapService;
 }
 
+namespace goakt::node {
+class LeaseKeeper;
+}
+
 namespace goakt::operations {
 class Maintenance;
 }
@@ -60,8 +64,9 @@ struct Cluster {
   cluster::Membership& members;
   cluster::Roster& roster;
   discovery::PeerFinder& peer_finder;
-  datacenter::Datacenters* datacenters;   // null unless datacenter.enabled is set
-  std::optional<Registry> registry = {};  // not set if cluster.store is "none"
+  datacenter::Datacenters* datacenters;      // null unless datacenter.enabled is set
+  std::optional<Registry> registry = {};     // not set if cluster.store is "none"
+  const node::LeaseKeeper* lease = nullptr;  // null unless the state database is PostgreSQL
 };
 
 // Who this node is, what it hosts, and how it reaches other nodes. It owns none of that, and
@@ -103,9 +108,10 @@ class GOAKT_INTERNAL_API LocalNode {
   // Null until the node has joined a cluster.
   const Cluster* cluster() const { return has_joined_ ? &*cluster_ : nullptr; }
 
-  // These two return a part of cluster(), or null if either is missing.
+  // These return a part of cluster(), or null if either is missing.
   const Registry* registry() const;
   datacenter::Datacenters* datacenters() const;
+  const node::LeaseKeeper* store_lease() const;
 
   // Returns true while the actors handle no messages, because the store of the cluster's names does
   // not respond. Another node could take over their names.

@@ -59,16 +59,22 @@ std::filesystem::path dev_directory(const std::string& name) {
 }
 
 // Adds the settings of a cluster member for --dev: trust in the other members on this machine, a
-// database for all of them, ports of its own and, unless the command line names others, the first
-// members as seeds.
+// database for all of them, ports of its own and, unless the command line names others or a
+// PostgreSQL database, the first members as seeds.
 void add_dev_cluster(int number, CommandLine& line) {
   line.presets.emplace_back("state.sqlite.path", dev_directory("dev") / "state.db");
   line.presets.emplace_back("remoting.trust-loopback", "true");
   for (const auto port :
        {config::kRemotingPort, config::kClusterDiscoveryPort, config::kClusterPeersPort})
     line.presets.emplace_back(port.name(), std::to_string(dev_port(port, number)));
-  const auto is_seeds = [](const auto& one) { return one.first == "discovery.static.hosts"; };
-  if (std::any_of(line.flags.begin(), line.flags.end(), is_seeds)) return;
+  line.presets.emplace_back("remoting.bind", "127.0.0.1");
+  const auto has_flag = [&line](std::string_view name) {
+    return std::ranges::any_of(line.flags, [name](const auto& flag) { return flag.first == name; });
+  };
+  const bool has_url =
+      has_flag("state.postgres.url") || !variable("GOAKTD_STATE_POSTGRES_URL").empty();
+  // Only the members of a map find each other in the database by default.
+  if (has_flag("discovery.static.hosts") || (has_url && !has_flag("cluster.store"))) return;
   for (int member = 1; member <= kDevSeeds; ++member)
     line.presets.emplace_back(
         "discovery.static.hosts",
@@ -111,7 +117,9 @@ std::string describe_extra_arguments(const std::vector<std::string>& words,
     const bool is_flag = argument.starts_with('-');
     const std::string word = is_flag ? argument.substr(0, argument.find('=')) : argument;
     const bool needs_value = is_flag && word == argument && word.find('.') != word.npos;
-    if (std::exchange(is_value, needs_value) && !is_flag) continue;
+    const bool may_be_url = word.find_first_of("@=") != word.npos;
+    if ((std::exchange(is_value, needs_value) || (may_be_url && !text.empty())) && !is_flag)
+      continue;
     if (const auto removed = config::removal_notice(word.starts_with("--") ? word.substr(2) : "")) {
       text += "goaktd: " + word + " " + *removed + "\n";
       continue;
@@ -143,6 +151,12 @@ void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& key
          "--cluster", [&line] { line.flags.emplace_back("cluster.enabled", "true"); },
          "short for --cluster.enabled true")
       ->group("cluster");
+  app.add_option_function<std::string>(
+         "--database",
+         [&line](const std::string& url) { line.flags.emplace_back("state.postgres.url", url); },
+         "short for --state.postgres.url")
+      ->type_name("URL")
+      ->group("state");
   app.add_option_function<std::vector<std::string>>(
          "--peer",
          [&line](const std::vector<std::string>& values) {
@@ -373,6 +387,7 @@ const Grammar& grammar() {
           {"--config", "configuration file"},
           {"--config-permissive", "report unknown settings in files as warnings"},
           {"--cluster", "short for --cluster.enabled true"},
+          {"--database", "short for --state.postgres.url"},
           {"--dev", "run as node N of several on this machine"},
           {"--dry-run", "validate the configuration without starting, like `config check`"},
           {"--peer", "short for --discovery.static.hosts"},

@@ -3,6 +3,7 @@
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/async/thread_refusal.h"
+#include "goakt/base/errors.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
@@ -367,6 +368,9 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   options.on_leave = options.on_failure;
   options.is_cancelled = [&signals] {
     return ends_node(signals.wait(std::chrono::milliseconds(0)));
+  };
+  options.on_waiting = [&manager](const std::string& awaited) {
+    manager.starting("waiting for " + errors::in_one_line(awaited), std::chrono::minutes(5));
   };
   set_reload_hooks(options, *log, manager);
   auto node = node::Node::create(settings, std::move(kinds), std::move(options));

@@ -8,6 +8,7 @@
 #include "goakt/durable/storage/migration/migrator.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
+#include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/application.h"
 #include "goakt/server/admin/resources/spawn_body.h"
@@ -133,6 +134,15 @@ class ActorStarter {
   std::set<std::string> skipped_;
 };
 
+// After a migration, the store refuses a member until its next exchange with the lease.
+bool is_entering_lease(const node::LeaseKeeper* keeper) {
+  if (keeper == nullptr) return false;
+  const cluster::LeaseStatus lease = keeper->status();
+  if (!lease.error.empty())
+    return storage::Migrator::is_progress(Error(ErrorCode::state_unavailable, lease.error));
+  return !lease.is_held() && keeper->contenders().empty();
+}
+
 }  // namespace
 
 InitialActors read_initial_actors(const config::Settings& settings, const Kinds& kinds) {
@@ -164,9 +174,13 @@ void await_store_migration(node::Node& node, const std::vector<SpawnRequest>& ac
     return;
   const auto database = client->connect(node.system().name());
   for (PollLoop poll(std::chrono::milliseconds(200)); node.system().is_running(); poll.pause()) {
+    const bool is_entering = is_entering_lease(node.local().store_lease());
     const auto store = database->store_id();
-    if (store || !storage::Migrator::is_progress(store.error())) return;
-    on_progress(store.error().message());
+    if (store) return;
+    if (storage::Migrator::is_progress(store.error()))
+      on_progress(store.error().message());
+    else if (!is_entering)
+      return;
   }
 }
 

@@ -134,6 +134,7 @@ class Membership::Impl {
   ~Impl() { stop(); }
 
   Status open();
+  void permit_start(bool is_founder);
   Status join(Duration timeout);
   void leave(Duration timeout);
   void stop();
@@ -248,6 +249,7 @@ class Membership::Impl {
   std::vector<std::function<void()>> listeners_ GOAKT_GUARDED_BY(mutex_);
   LinkStatus link_status_ GOAKT_GUARDED_BY(mutex_);
   std::string leader_ GOAKT_GUARDED_BY(mutex_);
+  bool may_start_ GOAKT_GUARDED_BY(mutex_) = !options_.needs_permission;
   bool has_searched_ GOAKT_GUARDED_BY(mutex_) = false;
   bool started_ GOAKT_GUARDED_BY(mutex_) = false;
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
@@ -357,6 +359,7 @@ bool Membership::Impl::has_running_peer() const {
 }
 
 Status Membership::Impl::open() {
+  search_.set_view({.has_obstacle = options_.needs_permission});
   GOAKT_CHECK(start_service());
   search_.start(
       [this](const std::string& address, const auto& done) {
@@ -368,6 +371,15 @@ Status Membership::Impl::open() {
         if (!stopping_) end_first_search();
       });
   return {};
+}
+
+void Membership::Impl::permit_start(bool is_founder) {
+  MutexLock lock(mutex_);
+  may_start_ = true;
+  update_search();
+  if (!is_founder || !find_obstacle().empty()) return;
+  search_.give_up_first_search();
+  end_first_search();
 }
 
 Status Membership::Impl::join(Duration timeout) {
@@ -536,7 +548,7 @@ std::vector<dmap::MemberRecord> Membership::Impl::find_records() const {
 void Membership::Impl::update_search() {
   search_.set_view({.present = present_.size(),
                     .has_running_peer = has_running_peer(),
-                    .has_obstacle = !find_obstacle().empty()});
+                    .has_obstacle = !may_start_ || !find_obstacle().empty()});
 }
 
 void Membership::Impl::end_first_search() {
@@ -654,6 +666,10 @@ Result<std::unique_ptr<Membership>> Membership::open(MembershipOptions options) 
   auto impl = std::make_unique<Impl>(std::move(options));
   GOAKT_CHECK(impl->open());
   return std::unique_ptr<Membership>(new Membership(std::move(impl)));
+}
+
+void Membership::permit_start(bool is_founder) {
+  impl_->permit_start(is_founder);
 }
 
 Status Membership::join(Duration timeout) {

@@ -66,6 +66,8 @@ struct MembershipOptions {
   std::vector<net::Endpoint> seeds;
   // The seeds are still being searched for: join() waits until set_seeds() is called.
   bool expects_seeds = false;
+  // The first search for other members does not end before Membership::permit_start().
+  bool needs_permission = false;
   // Minimum number of members, including this one. join() waits for them; has_quorum() returns
   // false while fewer are present.
   std::size_t quorum = 1;
@@ -174,6 +176,8 @@ class GOAKT_INTERNAL_API Membership final : public MemberList {
   // Starts gossip: other members can join this one, which contacts the seeds. Call join() next.
   // Errors: address_in_use, invalid_argument.
   [[nodiscard]] static Result<std::unique_ptr<Membership>> open(MembershipOptions options);
+  // Lets the first search end: at once if this node is known to begin the cluster.
+  void permit_start(bool is_founder);
   // Returns when the cluster was found and the quorum is reached, or after `timeout`. If no seed
   // responds in ten attempts, and a quorum of 1 is sufficient, the node continues alone. Errors:
   // cluster_quorum (not enough members within `timeout`, or broken links to them),

@@ -8,6 +8,7 @@
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
@@ -156,6 +157,26 @@ void inspect_store(MemberInspection& in) {
   });
 }
 
+void inspect_store_lease(MemberInspection& in) {
+  const node::LeaseKeeper* const keeper = in.node.store_lease();
+  if (keeper == nullptr) return;
+  const cluster::LeaseStatus lease = keeper->status();
+  // An outage of the database is reported as such.
+  if (!lease.error.empty() || lease.state == cluster::LeaseState::left) return;
+  if (!lease.is_held()) {
+    in.add(member_finding(FindingKind::store_lease, in.node.name(),
+                          "runs no durable grains: " + lease.reason()))
+        .caused_by(FindingKind::paused, in.node.name());
+    return;
+  }
+  for (const std::string& name : keeper->contenders())
+    in.add(FindingKind::store_contender, name,
+           name + " waits for the store, but is not an active member of the cluster that serves it")
+        .caused_by_member(name)
+        .caused_by(FindingKind::paused, name)
+        .caused_by(FindingKind::store_lease, name);
+}
+
 // Returns for example "a, b: REASON; c: REASON".
 std::string names_by_reason(const std::vector<wire::NotRelocated>& actors) {
   std::string text;
@@ -221,6 +242,7 @@ void inspect_discovery(MemberInspection& in) {
     Finding& finding = in.add(FindingKind::discovery, one.provider,
                               one.provider + " has failed since " + time_text(*one.failing_since) +
                                   ": " + one.last_error);
+    if (one.provider == "postgres") finding.caused_by(FindingKind::state_store);
     if (one.provider == "etcd" && !need_map(in.node)) finding.caused_by(FindingKind::store);
   }
 }
@@ -314,8 +336,9 @@ void inspect_readiness(Inspection& in) {
 }
 
 void inspect_cluster(MemberInspection& in) {
-  for (const auto check : {inspect_members, inspect_redundancy, inspect_node_names, inspect_ports,
-                           inspect_resolver, inspect_store, inspect_discovery, inspect_datacenters})
+  for (const auto check :
+       {inspect_members, inspect_redundancy, inspect_node_names, inspect_ports, inspect_resolver,
+        inspect_store, inspect_store_lease, inspect_discovery, inspect_datacenters})
     check(in);
   if (const operations::Registry* const registry = in.node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules}) check(in, *registry);

@@ -46,6 +46,10 @@ constexpr std::string_view severity_word(Severity severity) {
     "cluster.peers-port of all members")                                                           \
   X(paused, "paused", critical,                                                                    \
     "restore the connections of that member to the actor registry and the other members")          \
+  X(store_lease, "store-lease", critical,                                                          \
+    "let that member join the nodes that serve the store, or give it a store of its own")          \
+  X(store_contender, "store-contender", warning,                                                   \
+    "let that node reach the members, give it a store of its own, or stop it")                     \
   X(state_store, "state-store", critical,                                                          \
     "check the database, and the settings state.* of that member")                                 \
   X(state_blocked, "state-blocked", critical,                                                      \

@@ -74,7 +74,9 @@ void inspect_database(Inspection& in) {
                first_of(backlog.first_lost, backlog.lost_actors))
         .links_to("grain", backlog.first_lost);
   if (const Status health = database->write_health(); !health)
-    in.add(FindingKind::state_store, {}, health.error().message()).links_to("database");
+    in.add(FindingKind::state_store, {}, health.error().message())
+        .caused_by(FindingKind::store_lease)
+        .links_to("database");
   if (!database->is_available()) return;
   if (const storage::Blockage& blocked = seen.blockage; blocked.calls > 0)
     in.add(FindingKind::state_blocked, {},

@@ -7,6 +7,7 @@
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
@@ -107,6 +108,15 @@ void add_membership_metrics(Exposition& out, const operations::LocalNode& node,
     out.counter("goakt_split_brain_downs_total",
                 "Splits of the cluster in which this node has stopped its actors.",
                 static_cast<double>(split.downs));
+  }
+  if (const auto* const keeper = node.store_lease()) {
+    const auto lease = keeper->status();
+    out.gauge("goakt_store_lease_held",
+              "1 while the lease of the PostgreSQL store lists this node.",
+              lease.is_held() ? 1 : 0);
+    out.gauge("goakt_store_lease_epoch",
+              "Number of the last change of the store lease that this node has seen.",
+              static_cast<double>(lease.record.epoch.number));
   }
   out.gauge("goakt_actors_paused",
             "1 while the actors handle no messages, because the actor registry does not respond or "

@@ -5,6 +5,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/node/operations/maintenance.h"
@@ -61,9 +62,31 @@ std::string_view own_state(const operations::LocalNode& node) {
 }
 
 std::string_view member_state(const cluster::MemberInfo& view, const operations::LocalNode& node) {
-  if (view.self) return own_state(node);
-  if (view.state != State::alive || node.registry() == nullptr) return state_word(view.state);
-  return to_string(node.registry()->maintenance.placement().states()->of(view).state);
+  std::string_view state = state_word(view.state);
+  if (view.self)
+    state = own_state(node);
+  else if (view.state == State::alive && node.registry() != nullptr)
+    state = to_string(node.registry()->maintenance.placement().states()->of(view).state);
+  return state == "active" && is_paused(view, node) ? "paused" : state;
+}
+
+bool is_paused(const cluster::MemberInfo& view, const operations::LocalNode& node) {
+  return view.state == State::alive &&
+         (view.health == cluster::MemberHealth::split_off ||
+          view.health == cluster::MemberHealth::no_session || (view.self && node.is_paused()));
+}
+
+Json store_lease_json(const node::LeaseKeeper& keeper) {
+  const cluster::LeaseStatus lease = keeper.status();
+  Json members = Json::array(), contenders = Json::array();
+  for (const std::string& name : lease.serving_nodes()) members.push_back(name);
+  for (const std::string& name : keeper.contenders()) contenders.push_back(name);
+  Json json;
+  json.set("held", lease.is_held()).set("reason", lease.is_held() ? lease.error : lease.reason());
+  json.set("epoch", lease.record.epoch.number).set("cluster", std::to_string(lease.record.cluster));
+  json.set("datacenter", lease.record.datacenter);
+  json.set("members", std::move(members)).set("contenders", std::move(contenders));
+  return json;
 }
 
 void add_membership(Json& json, const cluster::MemberInfo& view) {

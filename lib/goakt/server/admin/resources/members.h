@@ -15,6 +15,10 @@ namespace goakt::operations {
 class LocalNode;
 }
 
+namespace goakt::node {
+class LeaseKeeper;
+}
+
 namespace goakt::admin {
 
 // The state of a member as the API writes it: "active", "suspect", "failed" or "left".
@@ -23,6 +27,9 @@ std::string_view state_word(gossip::State state);
 // "stopping".
 std::string_view member_state(const cluster::MemberInfo& view, const operations::LocalNode& node);
 std::string_view own_state(const operations::LocalNode& node);
+// Returns true if the member is alive, but the resolver or the registry lets it run no actors. Its
+// state is then "paused" instead of "active".
+bool is_paused(const cluster::MemberInfo& view, const operations::LocalNode& node);
 
 // Adds the data of the gossip protocol to the document of a node.
 void add_membership(Json& json, const cluster::MemberInfo& view);
@@ -64,5 +71,6 @@ std::optional<ProblemDetails> check_scope(const Request& request,
                                           const operations::LocalNode& node);
 
 Json split_brain_json(cluster::SplitBrainResolver& resolver);
+Json store_lease_json(const node::LeaseKeeper& keeper);
 
 }  // namespace goakt::admin

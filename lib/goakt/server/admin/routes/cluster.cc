@@ -29,10 +29,13 @@ HandlerResult get_cluster(const operations::LocalNode& node, const operations::H
                           const Request&, const operations::Cluster& parts) {
   const cluster::Membership& cluster = parts.members;
   std::array<std::size_t, 4> counts{};
-  for (const auto& view : parts.roster.members()) ++counts[static_cast<std::size_t>(view.state)];
+  std::size_t paused = 0;
+  for (const auto& view : parts.roster.members())
+    ++(is_paused(view, node) ? paused : counts[static_cast<std::size_t>(view.state)]);
   Json members;
   for (const State state : {State::alive, State::suspect, State::dead, State::left})
     members.set(state_word(state), counts[static_cast<std::size_t>(state)]);
+  if (paused != 0) members.set("paused", paused);
   const auto facts = cluster.gossip_stats();
   Json json;
   json.set("kind", "Cluster").set("system", node.system().name()).set("node", node.name());
@@ -44,6 +47,7 @@ HandlerResult get_cluster(const operations::LocalNode& node, const operations::H
   json.set("notReady", std::move(obstacles));
   json.set("healthScore", facts.health).set("newsQueued", facts.queued);
   if (cluster.resolver() != nullptr) json.set("splitBrain", split_brain_json(*cluster.resolver()));
+  if (parts.lease != nullptr) json.set("storeLease", store_lease_json(*parts.lease));
   add_datacenter(json, node);
   if (const auto map = need_map(node)) json.set("partitions", partition_counts(**map, node.id()));
   return json_response(json);

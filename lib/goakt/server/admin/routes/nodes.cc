@@ -67,8 +67,8 @@ Json node_json(const OwnNode& own, const std::optional<cluster::MemberInfo>& vie
     json.set("remotingPort", address.port).set("roles", Json::array());
     json.set("leader", node.cluster() == nullptr || node.cluster()->members.is_leader());
     json.set("impl", "cpp").set("birthdate", time_text(node.birthdate()));
+    json.set("state", own_state(node));
   }
-  json.set("state", own_state(node));
   json.set("ready", own.health.is_ready());
   json.set("version", GOAKT_VERSION).set("system", node.system().name());
   json.set("uptimeSeconds", std::chrono::duration<double>(node.system().uptime()).count());

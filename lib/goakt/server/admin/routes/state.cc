@@ -14,6 +14,7 @@
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/resources/activity_json.h"
 #include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/message_pages.h"
 #include "goakt/server/admin/resources/operation_json.h"
 #include "goakt/server/admin/resources/visibility.h"
@@ -86,6 +87,8 @@ HandlerResult get_store(const Request&, const StateStore& store) {
   json.set("lastEvent", status->last_event).set("idempotencyKeys", status->keys);
   json.set("lostActors", backlog->lost_actors).set("deadLetters", backlog->dead_letters);
   json.set("estimated", status->is_estimate);
+  if (const auto* const lease = store.node.store_lease())
+    json.set("lease", store_lease_json(*lease));
   return json_response(json);
 }
 

@@ -24,7 +24,8 @@ class SeedSearch {
     std::size_t present = 0;  // including this node
     // Another member has ended its own first search.
     bool has_running_peer = false;
-    // This node can neither join the others nor begin a cluster, because links are broken.
+    // This node can neither join the others nor begin a cluster, for example because links are
+    // broken.
     bool has_obstacle = false;
   };
 

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "goakt/cluster/members/heartbeat.h"
+
+#include <filesystem>
+
+namespace goakt::node {
+
+// Tells a node which process it succeeds, so that a restart need not wait for that one to expire.
+// Each process writes its key to the file and keeps it locked, so whoever gets the lock knows that
+// the writer has ended.
+class ProcessFile {
+ public:
+  ProcessFile(const std::filesystem::path& path, cluster::ProcessKey self);
+  ~ProcessFile();
+  ProcessFile(const ProcessFile&) = delete;
+  ProcessFile& operator=(const ProcessFile&) = delete;
+
+  // Returns 0 if the file is new, is in use, or cannot be written.
+  cluster::ProcessKey predecessor() const { return predecessor_; }
+
+ private:
+  int descriptor_ = -1;
+  cluster::ProcessKey predecessor_ = 0;
+};
+
+}  // namespace goakt::node

@@ -1,0 +1,214 @@
+#include "goakt/node/lease_keeper.h"
+
+#include "goakt/base/async/completion.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/random.h"
+#include "goakt/base/text.h"
+#include "goakt/cluster/discovery/postgres.h"
+#include "goakt/cluster/lease/store_lease.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/config/data_directory.h"
+#include "goakt/config/node_keys.h"
+#include "goakt/config/store_lease.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/node/internal/process_file.h"
+#include "goakt/node/internal/start_wait.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace goakt::node {
+
+namespace {
+
+// An exchange may have to connect first, and to try several hosts.
+constexpr Duration kMinExchangeTimeout = std::chrono::seconds(4);
+
+// Unless the lease decides splits, a long one would only delay the restart of a crashed cluster.
+Duration lease_timeout(const config::Settings& settings) {
+  const Duration timeout = settings.get(config::kClusterSplitBrainTimeout);
+  return config::does_database_decide_splits(settings)
+             ? timeout
+             : std::min(timeout, cluster::SplitBrainOptions().timeout);
+}
+
+cluster::ProcessKey process_key_of(const cluster::MemberInfo& member) {
+  return cluster::MemberProcess{member.birthdate.time_since_epoch().count(), member.id}.key();
+}
+
+// The clock of the server measures this, so it may guide a search, but never grants the store.
+bool seems_to_run(const storage::LeaseRow& row, const storage::LeaseRecord& record) {
+  return row.silence < std::max(record.duration, kMinExchangeTimeout) / 2;
+}
+
+// Without etcd, there are no sessions, and each member counts.
+cluster::StoreLease::Sessions sessions_of(const cluster::MemberList& members, bool has_etcd) {
+  cluster::StoreLease::Sessions sessions;
+  const auto present = members.present();
+  for (const cluster::MemberInfo& member : *present) {
+    if (!member.node || !member.node->goaktd || member.health != cluster::MemberHealth::working)
+      continue;
+    if (has_etcd && member.node->goaktd->store.empty()) continue;
+    if (member.self)
+      sessions.has_own = true;
+    else
+      sessions.others.insert(process_key_of(member));
+  }
+  return sessions;
+}
+
+}  // namespace
+
+LeaseKeeper::LeaseKeeper(config::Settings settings, storage::Engine& engine, Logger log)
+    : settings_(std::move(settings)),
+      log_(std::move(log)),
+      pass_(std::make_shared<storage::SharedLeasePass>()),
+      engine_(engine.for_member(pass_)),
+      connection_(engine.connect_lease(settings_.get(config::kSystemName),
+                                       std::max(lease_timeout(settings_), kMinExchangeTimeout))),
+      table_(std::make_shared<discovery::NodeTable>()) {}
+
+LeaseKeeper::~LeaseKeeper() = default;
+
+bool LeaseKeeper::governs_start() const {
+  return config::does_database_list_members(settings_) ||
+         config::does_database_decide_splits(settings_);
+}
+
+void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership& members,
+                        Executor control) {
+  address_ = self.address;
+  process_file_ = std::make_unique<ProcessFile>(
+      config::data_directory(settings_) + "/process-" + settings_.get(config::kSystemName) + ".id",
+      self.key());
+  cluster::StoreLeaseOptions options;
+  options.node = {.process = self.key(), .name = members.name(), .address = self.address};
+  if (settings_.get(config::kDatacenterEnabled))
+    options.node.datacenter = settings_.get(config::kDatacenterName);
+  options.timeout = lease_timeout(settings_);
+  options.predecessor = process_file_->predecessor();
+  options.random_seed = Rng::entropy();
+  options.exchange = [this](const storage::LeaseRequest& request,
+                            const Callback<storage::LeaseView>& done) {
+    thread_.submit([this, request, done] { done(connection_->exchange(request)); });
+  };
+  options.on_status = std::bind_front(&LeaseKeeper::on_status, this);
+  lease_ = std::make_unique<cluster::StoreLease>(SystemClock::instance(), std::move(control),
+                                                 std::move(options));
+  cluster::SplitBrainResolver* const resolver = members.resolver();
+  if (resolver != nullptr && resolver->status().state != cluster::ResolverState::off)
+    return lease_->start(*resolver);
+  lease_->start([this, &members, has_etcd = settings_.get(config::kClusterStore) == "etcd"] {
+    return has_joined_ ? sessions_of(members, has_etcd) : cluster::StoreLease::Sessions();
+  });
+}
+
+Status LeaseKeeper::join(cluster::Membership& members, const KeepWaiting& keep_waiting) {
+  if (governs_start()) {
+    const auto may_start = [&](std::string& reason) -> Result<bool> {
+      reason = find_obstacle(members);
+      return reason.empty();
+    };
+    if (Status waited = await_at_start(SystemClock::instance(), log_, keep_waiting,
+                                       "the store lease", may_start);
+        !waited) {
+      members.leave(kMinExchangeTimeout);
+      return waited;
+    }
+    members.permit_start(/*is_founder=*/status().is_held());
+  }
+  GOAKT_CHECK(members.join(settings_.get(config::kClusterBootstrapTimeout)));
+  has_joined_ = true;
+  return {};
+}
+
+std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const {
+  const cluster::LeaseStatus lease = status();
+  if (lease.is_held() || !lease.error.empty() || lease.state == cluster::LeaseState::unknown ||
+      lease.state == cluster::LeaseState::foreign)
+    return lease.reason();
+  const auto present = members.present();
+  for (const cluster::MemberInfo& member : *present)
+    if (lease.record.find(process_key_of(member)) != nullptr) return {};
+  std::string serving;
+  for (const storage::LeaseRow& row : lease.rows)
+    if (lease.record.find(row.node.process) != nullptr && row.silence < lease.record.duration)
+      serving += (serving.empty() ? "" : ", ") + row.node.address;
+  // With other strategies, a cluster forms first, and takes the store afterwards.
+  if (serving.empty())
+    return config::does_database_decide_splits(settings_) ? lease.reason() : std::string();
+  std::string reason =
+      lease.reason() + "; this node, at " + address_ + ", has no contact with " + serving;
+  if (const std::string links = members.isolation(); !links.empty()) return reason + ": " + links;
+  if (settings_.is_default(config::kRemotingBind) &&
+      is_loopback(settings_.get(config::kRemotingBind)))
+    reason += "; nodes on several machines need --tls";
+  return reason;
+}
+
+void LeaseKeeper::stop() {
+  if (!lease_ || std::exchange(has_stopped_, true)) return;
+  // A database that is away must not delay the stop.
+  if (status().error.empty())
+    if (const Status left = block_on_call<void>([&](auto done) { lease_->leave(std::move(done)); },
+                                                kMinExchangeTimeout);
+        !left)
+      log_.log(LogLevel::warn, "the store lease was not released, and will expire", left.error());
+  lease_->close();
+}
+
+void LeaseKeeper::on_status(const cluster::LeaseStatus& status) {
+  pass_->set(status.pass);
+  const TimePoint now = SystemClock::instance().now();
+  discovery::NodeTable::Reading reading{.error = status.error};
+  MutexLock lock(mutex_);
+  const bool was_held = std::exchange(status_, status).is_held();
+  const auto earlier = std::exchange(unlisted_since_, {});
+  for (const storage::LeaseRow& row : status.rows) {
+    const cluster::ProcessKey process = row.node.process;
+    const bool is_listed = status.record.find(process) != nullptr;
+    if (!is_listed && !seems_to_run(row, status.record)) continue;
+    reading.addresses.push_back(row.node.address);
+    if (!is_listed && status.error.empty())
+      unlisted_since_[process] = earlier.contains(process) ? earlier.at(process) : now;
+  }
+  lock.unlock();
+  table_->set(std::move(reading));
+  if (status.is_held() == was_held || status.state == cluster::LeaseState::left) return;
+  if (was_held) {
+    log_.error("this node has lost the store lease", {{"reason", status.reason()}});
+    add_event_("store-lease.lost", "", status.reason());
+  } else {
+    log_.info("this node holds the store lease", {{"epoch", status.record.epoch.number}});
+    add_event_("store-lease.acquired", "", "epoch " + std::to_string(status.record.epoch.number));
+  }
+}
+
+cluster::LeaseStatus LeaseKeeper::status() const {
+  MutexLock lock(mutex_);
+  return status_;
+}
+
+cluster::LeaseStatus LeaseKeeper::poll() const {
+  cluster::LeaseStatus current = status();
+  if (!current.is_held()) lease_->wake();
+  return current;
+}
+
+std::vector<std::string> LeaseKeeper::contenders() const {
+  MutexLock lock(mutex_);
+  // A node that is joining, or has just crashed, looks the same for a moment.
+  const TimePoint limit =
+      SystemClock::instance().now() - std::max(status_.record.duration, kMinExchangeTimeout);
+  std::vector<std::string> names;
+  for (const storage::LeaseRow& row : status_.rows)
+    if (const auto since = unlisted_since_.find(row.node.process);
+        since != unlisted_since_.end() && since->second <= limit)
+      names.push_back(row.node.name);
+  std::ranges::sort(names);
+  return names;
+}
+
+}  // namespace goakt::node

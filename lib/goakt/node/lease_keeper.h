@@ -1,0 +1,94 @@
+#pragma once
+
+#include "goakt/base/async/blocking_pool.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/cluster/lease/lease_status.h"
+#include "goakt/cluster/members/heartbeat.h"
+#include "goakt/node/cluster_services.h"
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+class Membership;
+class StoreLease;
+}  // namespace goakt::cluster
+
+namespace goakt::discovery {
+class NodeTable;
+}
+
+namespace goakt::storage {
+class Engine;
+class LeaseConnection;
+}  // namespace goakt::storage
+
+namespace goakt::node {
+
+class ProcessFile;
+
+// Runs the store lease of a cluster member: it gives cluster::StoreLease a connection and a thread,
+// and passes the results on to the node's requests, its discovery and its operators. The const
+// functions are thread-safe; the others belong to the thread that starts or stops the node.
+class GOAKT_INTERNAL_API LeaseKeeper {
+ public:
+  // Requires config::has_store_lease(). Does not connect yet.
+  LeaseKeeper(config::Settings settings, storage::Engine& engine, Logger log);
+  ~LeaseKeeper();
+
+  // The database as the actor system must use it.
+  const std::shared_ptr<storage::Engine>& engine() const { return engine_; }
+
+  // Call it before start().
+  void on_event(telemetry::AddEvent add_event) { add_event_ = std::move(add_event); }
+
+  // Returns a value for MembershipOptions::needs_permission.
+  bool governs_start() const;
+  // Call it when gossip listens, because it publishes that address. `members` and `control` must
+  // work until stop().
+  void start(const cluster::MemberProcess& self, cluster::Membership& members, Executor control);
+  // Calls Membership::join. If governs_start(), it first waits without a limit until the node has
+  // met the cluster that serves the store, or may begin one.
+  [[nodiscard]] Status join(cluster::Membership& members, const KeepWaiting& keep_waiting);
+  // Gives up the lease, so call it after the last request to the store. Further calls do nothing.
+  void stop();
+
+  // For the discovery provider "postgres".
+  const std::shared_ptr<discovery::NodeTable>& table() const { return table_; }
+
+  cluster::LeaseStatus status() const;
+  // The same after start(), but it also makes the lease notice a new session at once.
+  cluster::LeaseStatus poll() const;
+  // Returns the names of the running nodes that the record has not listed for a whole lease.
+  std::vector<std::string> contenders() const;
+
+ private:
+  void on_status(const cluster::LeaseStatus& status);
+  // Returns why the node may neither join nor begin a cluster yet, or an empty text.
+  std::string find_obstacle(const cluster::Membership& members) const;
+
+  const config::Settings settings_;
+  const Logger log_;
+  const std::shared_ptr<storage::SharedLeasePass> pass_;
+  const std::shared_ptr<storage::Engine> engine_;
+  const std::unique_ptr<storage::LeaseConnection> connection_;
+  const std::shared_ptr<discovery::NodeTable> table_;
+  telemetry::AddEvent add_event_;
+  std::string address_;  // of gossip
+  std::unique_ptr<ProcessFile> process_file_;
+  std::atomic<bool> has_joined_{false};
+  bool has_stopped_ = false;
+
+  mutable Mutex mutex_;
+  cluster::LeaseStatus status_ GOAKT_GUARDED_BY(mutex_);
+  std::map<cluster::ProcessKey, TimePoint> unlisted_since_ GOAKT_GUARDED_BY(mutex_);
+
+  std::unique_ptr<cluster::StoreLease> lease_;
+  BlockingPool thread_{"goakt-lease", 1, ThreadRole::shared};  // last: it uses the connection
+};
+
+}  // namespace goakt::node
