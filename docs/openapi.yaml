@@ -66,7 +66,7 @@ paths:
       summary: "All nodes of the cluster, or this node if there is none"
       parameters:
         - {name: role, in: query, schema: {type: string}}
-        - {name: state, in: query, schema: {enum: [active, cordoned, draining, drained, leaving, stopping, suspect, failed, left]}, description: members that have left are listed only if requested}
+        - {name: state, in: query, schema: {enum: [active, paused, cordoned, draining, drained, leaving, stopping, suspect, failed, left]}, description: members that have left are listed only if requested}
         - {name: impl, in: query, schema: {enum: [cpp, go, unknown]}}
         - {name: details, in: query, schema: {type: boolean}, description: "ask the other members for their version, load, actors and mailbox as well"}
         - {$ref: "#/components/parameters/fields"}
@@ -317,7 +317,7 @@ paths:
       x-role: viewer
       summary: "Recent events; with follow, or if Accept has text/event-stream, a stream of new ones"
       parameters:
-        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, flow.failed, deadletter, node.joined, node.left, node.failed, node.forgotten, node.state, node.leader-changed, actor.relocated, actor.quarantined, actor.held-off, actor.moved, relocation.started, relocation.finished, relocation.failed, partitions.lost, split-brain.paused, split-brain.down, split-brain.resolved, actor.duplicate, finding.raised, finding.cleared, placement.changed, operation.changed, config.reloaded, dc.changed]}}}
+        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, flow.failed, deadletter, node.joined, node.left, node.failed, node.forgotten, node.state, node.leader-changed, actor.relocated, actor.quarantined, actor.held-off, actor.moved, relocation.started, relocation.finished, relocation.failed, partitions.lost, split-brain.paused, split-brain.down, split-brain.resolved, store-lease.acquired, store-lease.lost, actor.duplicate, finding.raised, finding.cleared, placement.changed, operation.changed, config.reloaded, dc.changed]}}}
         - {name: actor, in: query, schema: {type: string}}
         - {name: after, in: query, schema: {type: string}, description: "only events after this one: the value of `last` in the previous response. Several values, joined by commas, are for requests to several nodes"}
         - {$ref: "#/components/parameters/since"}
@@ -572,7 +572,7 @@ components:
         remotingPort: {type: integer, minimum: 0, maximum: 65535}
         adminPort: {type: integer}
         roles: {type: array, items: {type: string}}
-        state: {type: string, examples: [active, cordoned, draining, drained, leaving, stopping, suspect, failed, left, forgotten]}
+        state: {type: string, examples: [active, paused, cordoned, draining, drained, leaving, stopping, suspect, failed, left, forgotten]}
         ready: {type: boolean, description: "the result of GET /readyz on that node; absent if it has not responded, or was not asked"}
         leader: {type: boolean}
         impl: {type: string, examples: [cpp, go, unknown]}
@@ -667,14 +667,27 @@ components:
         system: {type: string}
         node: {type: string, description: this member}
         leader: {type: string, description: "the oldest member that is present and, with etcd, has a session; empty if it is unknown"}
-        members: {type: object, required: [active, suspect, failed, left], properties: {active: {type: integer, minimum: 0}, suspect: {type: integer, minimum: 0}, failed: {type: integer, minimum: 0}, left: {type: integer, minimum: 0}}}
+        members: {type: object, required: [active, suspect, failed, left], properties: {active: {type: integer, minimum: 0}, paused: {type: integer, minimum: 1, description: "members that are alive but may run no actors, if there are any"}, suspect: {type: integer, minimum: 0}, failed: {type: integer, minimum: 0}, left: {type: integer, minimum: 0}}}
         quorum: {type: integer, minimum: 1}
         hasQuorum: {type: boolean}
         notReady: {type: array, items: {type: string}, description: the checks of /readyz that fail on this member}
         splitBrain: {type: object, description: "the split-brain resolver, if the store is the distributed map", required: [strategy, state, detail, unreachable], properties: {strategy: {enum: [keep-majority, static-quorum, keep-oldest, lease, "off"]}, state: {enum: [joining, active, paused, down, left, "off"]}, detail: {type: string}, unreachable: {type: array, items: {type: string}, description: members that do not respond and may still run actors}}}
+        storeLease: {$ref: "#/components/schemas/StoreLease"}
         healthScore: {type: integer, minimum: 0, description: local health score of the gossip protocol; 0 is healthy}
         newsQueued: {type: integer, minimum: 0}
         partitions: {type: object, description: "those of the distributed map, if there is one", required: [total, owned, moving], properties: {total: {type: integer, minimum: 0}, owned: {type: integer, minimum: 0, description: by this member}, moving: {type: integer, minimum: 0, description: with entries that are being moved to another owner}}}
+    StoreLease:
+      type: object
+      description: The lease by which one cluster serves a PostgreSQL store, as this member has last seen it
+      required: [held, reason, epoch, cluster, datacenter, members, contenders]
+      properties:
+        held: {type: boolean, description: the lease lists this member}
+        reason: {type: string, description: "why this member does not hold the lease or cannot renew it; otherwise empty"}
+        epoch: {type: integer, minimum: 0, description: increases with each change}
+        cluster: {type: string, description: the random id of the serving cluster}
+        datacenter: {type: string}
+        members: {type: array, items: {type: string}, description: the nodes that may use the store}
+        contenders: {type: array, items: {type: string}, description: the running nodes that have waited for it for a whole lease}
     NodeResponses:
       type: object
       description: "The response to a GET with `nodes`, in the order of the nodes"
@@ -1177,6 +1190,7 @@ components:
         messageDelaySeconds: {type: number, minimum: 0, description: how long the oldest due message has been due}
         lastEvent: {type: integer, minimum: 0, description: "the number of events that the feed has had, including expired ones; not a cursor"}
         idempotencyKeys: {type: integer, minimum: 0, description: the stored keys of all actors}
+        lease: {$ref: "#/components/schemas/StoreLease"}
         lostActors: {type: integer, minimum: 0, description: "actors that have lost committed changes, until that is acknowledged"}
     StoredState:
       type: object

@@ -179,6 +179,24 @@ groups:
           description: Restore the database. Restarting nodes does not help, and discards queued messages.
           runbook_url: docs/operations/troubleshooting.md#state-store
 
+      - alert: GoaktStoreLeaseMissing
+        expr: max by (job, instance) (goakt_findings{check="store-lease"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} runs no durable grains, because it does not hold the lease of its store."
+          description: Run goaktctl cluster status on that node.
+          runbook_url: docs/operations/troubleshooting.md#store-lease
+
+      - alert: GoaktStoreContender
+        expr: count by (job) (goakt_findings{check="store-contender"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A node waits for the store of {{ $labels.job }}, but has not joined that cluster."
+          description: Run goaktctl cluster check, which names the node.
+          runbook_url: docs/operations/troubleshooting.md#store-contender
+
       - alert: GoaktDatabaseBlocksRequests
         expr: goakt_state_blocked_requests > 0
         for: 1m

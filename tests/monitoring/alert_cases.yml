@@ -251,6 +251,19 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="GoaktOldSnapshot", severity="warning", job="goakt"}'}
 
+  - name: Two clusters use one store
+    interval: 1m
+    input_series:
+      - *up
+      - {series: 'goakt_findings{job="goakt", instance="a", check="store-contender"}', values: 0 1x9}
+      - {series: 'goakt_findings{job="goakt", instance="b", check="store-lease"}', values: 0 1x9}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktStoreContender", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktStoreLeaseMissing", severity="critical", job="goakt", instance="b"}'}
+
   - name: A projection stops at an event
     interval: 1m
     input_series:
