@@ -1,0 +1,323 @@
+"""One cluster serves a store, and the store decides which. No test needs an operator, except for the runbook of a restore.
+
+Those that rely on the default timeouts or take long have the mark `whole`, so that only `scripts/test full` runs them.
+"""
+import collections
+import concurrent.futures
+import contextlib
+import itertools
+import os
+import random
+import signal
+import threading
+import time
+import uuid
+
+import pytest
+
+from faults.durable_checker import violations
+from faults.runs import RECOVERY, keeping_evidence
+from support.admin import create_actor, request
+from support.anchored import AnchoredCluster, wait_until_united
+from support.cluster import PATIENT_MAP
+from support.history import overlap
+from support.ledger import Ledger, Outcome, activate, ask_tally
+from support.network import Host
+from support.waiting import eventually
+
+pytestmark = [pytest.mark.privileged,
+              pytest.mark.skipif(os.geteuid() != 0, reason="other users are root in their network namespaces, which PostgreSQL refuses")]
+
+PAUSED = "the cluster is split; actors are paused"
+# The seconds after which a client gives up a call, and a time that exceeds both the lease and cluster.split-brain.stable-after.
+TIMEOUT, LONG = 3, 25
+
+
+@pytest.fixture
+def cluster(folder):
+    with AnchoredCluster(folder, *PATIENT_MAP) as empty:
+        yield empty
+
+
+class Bank(Ledger):
+    """Each of the nodes begins with one account."""
+
+    def __init__(self, nodes):
+        super().__init__(*(f"of-{node.name}" for node in nodes), "shared")
+        for node, account in zip(nodes, self.accounts):
+            eventually(f"{account} is active", lambda node=node, account=account: activate(node, account) == 200)
+        self.wait_until_served_by(nodes[0])
+
+    def pays(self, node, account):
+        receiver = self.accounts[self.accounts.index(account) - 1]
+        return self.ask(node, account, self.new_transfer(receiver), timeout=TIMEOUT).outcome == Outcome.DONE
+
+    def wait_until_served_by(self, *nodes):
+        for node, account in itertools.product(nodes, self.accounts):
+            eventually(f"{account} pays through {node.name}", lambda node=node, account=account: self.pays(node, account), RECOVERY)
+
+    def is_refused_by(self, node):
+        return not any(self.pays(node, account) for account in self.accounts) and not commits(node)
+
+    def audit(self, node, database):
+        feed, balances = eventually("all credits arrive", lambda: self.final_state(node, database), RECOVERY)
+        assert violations(self.calls, feed, self.followed, balances) == []
+
+
+@contextlib.contextmanager
+def busy_bank(cluster, nodes):
+    """Clients make transfers through each of the nodes. At the end, those that still run must be one cluster, and pass the audit."""
+    bank, has_ended = Bank(nodes), threading.Event()
+
+    def keep_paying(node):
+        while not has_ended.wait(0.3):
+            bank.pays(node, random.choice(bank.accounts))
+
+    with keeping_evidence(cluster.folder, f"store-lease-{cluster.folder.name}"), concurrent.futures.ThreadPoolExecutor(len(nodes)) as pool:
+        clients = [pool.submit(keep_paying, node) for node in nodes]
+        try:
+            yield bank
+            running = [node for node in cluster.nodes if node.process.poll() not in (0, -signal.SIGKILL)]
+            wait_until_united(*running)
+            bank.wait_until_served_by(*running)
+        finally:
+            has_ended.set()
+        for client in clients:
+            client.result()
+        bank.audit(running[0], cluster.database)
+
+
+def commits(node):
+    """Uses a new grain, for which no other node competes, so only the store lease can keep a second side from committing."""
+    name = str(uuid.uuid4())
+    return ask_tally(node, name, name, 1, TIMEOUT) is not None
+
+
+def holds_for_long(what, condition):
+    end = time.monotonic() + LONG
+    while time.monotonic() < end:
+        assert condition(), what
+        time.sleep(0.5)
+
+
+class Witnesses:
+    """Each of the nodes begins with one spawned actor, which records five times in a second that it runs."""
+
+    def __init__(self, cluster, nodes):
+        self.history, self.names = cluster.history, [node.name for node in nodes]
+        for node in nodes:
+            create_actor(node, {"name": node.name, "kind": "faults.witness", "dependencies": [{"type": "faults.Origin", "text": "-"}]})
+
+    def handled(self):
+        found = collections.defaultdict(list)
+        for line in self.history.read_text(encoding="utf-8").rpartition("\n")[0].splitlines():
+            nanoseconds, name, _, instance = line.split()
+            found[name].append((int(nanoseconds), instance))
+        return found
+
+    def check(self, undisturbed):
+        """All must run, none may have overlapped with its successor, and those of the `undisturbed` nodes must have kept their state."""
+        now = time.monotonic_ns()
+        for name in self.names:
+            eventually(f"the actor of {name} runs", lambda name=name: self.handled()[name][-1][0] > now, RECOVERY)
+            assert overlap(self.handled()[name]) is None
+        for node in undisturbed:
+            assert len({instance for _, instance in self.handled()[node.name]}) == 1, f"the actor of {node.name} has restarted"
+
+
+@contextlib.contextmanager
+def cut_off(host, others, block=Host.drop):
+    """Breaks the links between the host and those nodes or servers."""
+    block(host, *(other.host for other in others))
+    for other in others:
+        block(other.host, host)
+    yield
+    for each in (host, *(other.host for other in others)):
+        each.heal()
+
+
+def waits_for(node, serving):
+    """Returns true if the node is not ready, and names a node of the cluster that has the store."""
+    health = node.try_ctl("health")
+    return health.returncode == 11 and serving.name in health.stdout
+
+
+@pytest.mark.slow(minutes=0.5)
+def test_the_survivor_of_three_continues_with_replacements_at_new_addresses(cluster):
+    *lost, _ = nodes = cluster.form(3)
+    with busy_bank(cluster, nodes):
+        for node in lost:
+            node.power_off()
+        for _ in lost:
+            cluster.start()
+
+
+@pytest.mark.slow(minutes=0.5)
+def test_the_younger_of_two_continues_while_the_older_is_frozen(cluster):
+    older, younger = nodes = cluster.form(2)
+    with busy_bank(cluster, nodes) as bank:
+        older.freeze()
+        bank.wait_until_served_by(younger)
+        older.resume()
+
+
+@pytest.mark.slow
+def test_a_second_cluster_commits_nothing_until_the_first_has_stopped(cluster):
+    def start_alone():
+        """Its only seed is itself. The lease outlasts the test, so only a clean stop can free the store."""
+        host = cluster.network.add_host()
+        return cluster.start(f"--remoting.bind={host.address}", f"--discovery.static.hosts={host.address}:3322",
+                             "--cluster.split-brain.timeout=10m", host=host)
+
+    first = start_alone()
+    bank = Bank([first])
+    second = start_alone()
+    eventually("the second cluster says why it waits", lambda: waits_for(second, first))
+    assert bank.is_refused_by(second)
+    bank.wait_until_served_by(first)
+    first.stop()
+    bank.wait_until_served_by(second)
+    bank.audit(second, cluster.database)
+
+
+@pytest.mark.whole
+def test_five_nodes_start_at_once_on_an_empty_database_and_one_survives_them(cluster):
+    hosts = [cluster.network.add_host() for _ in range(5)]
+    *lost, _ = nodes = [cluster.start(host=host) for host in hosts]
+    wait_until_united(*nodes)
+    with busy_bank(cluster, nodes):
+        for node in lost:
+            node.power_off()
+
+
+@pytest.mark.whole
+def test_a_frozen_cluster_that_resumes_gives_way_to_its_successor(cluster):
+    [former] = cluster.form(1)
+    with busy_bank(cluster, [former]) as bank:
+        former.freeze()
+        with cut_off(host := cluster.network.add_host(), [former]):
+            successor = cluster.start(host=host)
+            bank.wait_until_served_by(successor)
+            witnesses = Witnesses(cluster, [successor])
+            former.resume()
+            assert bank.is_refused_by(former)
+            holds_for_long("only the successor commits", lambda: commits(successor) and not commits(former))
+    witnesses.check(undisturbed=[successor])
+
+
+@pytest.mark.whole
+@pytest.mark.parametrize("unreachable", ["peers", "database"])
+def test_a_new_node_waits_while_it_cannot_reach(cluster, unreachable):
+    nodes = cluster.form(2)
+    witnesses, host = Witnesses(cluster, nodes), cluster.network.add_host()
+    with busy_bank(cluster, nodes), cut_off(host, nodes if unreachable == "peers" else [cluster.database]):
+        new = cluster.start(host=host)
+        holds_for_long("only the cluster serves", lambda: commits(nodes[0]) and not new.is_ready() and not commits(new))
+        assert unreachable == "database" or waits_for(new, nodes[0])
+    witnesses.check(undisturbed=nodes)
+
+
+@pytest.mark.whole
+@pytest.mark.parametrize("count", [1, 3])
+def test_members_that_lack_only_the_database_keep_their_actors(cluster, count):
+    nodes = cluster.form(3)
+    witnesses = Witnesses(cluster, nodes)
+    with busy_bank(cluster, nodes) as bank, cut_off(cluster.database.host, nodes[:count]):
+        holds_for_long("all remain members", lambda: request(nodes[-1], "GET", "/v1/cluster")[1]["members"]["active"] == len(nodes))
+        witnesses.check(undisturbed=nodes)
+        bank.wait_until_served_by(*nodes[count:])
+    witnesses.check(undisturbed=nodes)
+    assert [node.name for node in nodes if node.lines(PAUSED)] == []
+
+
+@pytest.mark.whole
+@pytest.mark.parametrize("commit_delay", ["0", "700ms"], ids=["fast", "slow"])
+def test_the_larger_side_wins_a_partition(cluster, commit_delay):
+    cluster.database.require_standby(standby := cluster.add_standby())
+    cluster.database.configure("synchronous_commit", "remote_apply")
+    oldest, *others = nodes = cluster.form(3)
+    witnesses = Witnesses(cluster, nodes)
+    with busy_bank(cluster, nodes) as bank:
+        standby.configure("recovery_min_apply_delay", commit_delay)
+        with cut_off(oldest.host, others):
+            bank.wait_until_served_by(*others)
+            standby.configure("recovery_min_apply_delay", "0")
+            assert bank.is_refused_by(oldest)
+            witnesses.check(undisturbed=others)
+    witnesses.check(undisturbed=others)
+
+
+@pytest.mark.whole
+def test_a_partition_without_the_database_pauses_both_sides_until_it_returns(cluster):
+    oldest, *others = nodes = cluster.form(3)
+    witnesses = Witnesses(cluster, nodes)
+    with busy_bank(cluster, nodes) as bank:
+        cluster.database.stop()
+        with cut_off(oldest.host, others):
+            for node in nodes:
+                node.said(PAUSED)
+            holds_for_long("no side wins", lambda: not any(node.is_ready() for node in nodes))
+            cluster.database.start()
+            bank.wait_until_served_by(*others)
+            assert bank.is_refused_by(oldest)
+    witnesses.check(undisturbed=others)
+
+
+@pytest.mark.whole
+@pytest.mark.parametrize("moment", ["before-the-decision", "after-the-decision"])
+def test_the_database_fails_over_during_a_partition(cluster, moment):
+    cluster.database.require_standby(standby := cluster.add_standby())
+    oldest, *others = nodes = cluster.form(3)
+    witnesses = Witnesses(cluster, nodes)
+    with busy_bank(cluster, nodes) as bank, cut_off(oldest.host, others):
+        if moment == "after-the-decision":
+            bank.wait_until_served_by(*others)
+        else:
+            # The primary gets a decision that it can never confirm.
+            standby.host.drop(cluster.database.host)
+            oldest.said(PAUSED)
+        cluster.database.stop()
+        standby.promote()
+        cluster.database = standby
+        bank.wait_until_served_by(*others)
+        holds_for_long("the loser commits nothing", lambda: not commits(oldest))
+    witnesses.check(undisturbed=others)
+
+
+@pytest.mark.whole
+def test_a_restore_during_a_partition_does_not_bring_the_loser_back(cluster):
+    def restore():
+        database.run("pg_restore", *database.socket_options(), "--dbname=postgres", "--single-transaction", "backup")
+
+    oldest, *others = nodes = cluster.form(3)
+    database, bank, witnesses = cluster.database, Bank(nodes), Witnesses(cluster, nodes)
+    bank.audit(oldest, database)
+    database.run("pg_dump", *database.socket_options(), "--format=custom", "--file=backup", "postgres")
+    with cut_off(oldest.host, others):
+        oldest.said(PAUSED)
+        eventually("the takeover", lambda: not witnesses.handled()[oldest.name][-1][1].startswith(oldest.name))
+        # It can be the victim of a deadlock with a request.
+        eventually(lambda: database.sql("DROP SCHEMA goakt CASCADE"))
+        restore()
+        holds_for_long("the loser commits nothing", lambda: not commits(oldest))
+        eventually("the winners commit", lambda: all(map(commits, others)))
+        witnesses.check(undisturbed=others)
+
+        # The runbook follows. The backup lists three members that will never respond.
+        for node in nodes:
+            node.power_off()
+    database.crash_and_restart()
+    database.sql("DROP SCHEMA goakt CASCADE")
+    restore()
+    successors = cluster.form(2)
+    bank.wait_until_served_by(*successors)
+    bank.audit(successors[0], database)
+
+
+@pytest.mark.whole
+def test_one_side_commits_although_a_firewall_makes_each_take_the_other_for_crashed(cluster):
+    nodes = cluster.form(2)
+    with busy_bank(cluster, nodes), cut_off(nodes[0].host, nodes[1:], Host.reject):
+        eventually("one side gives way", lambda: sum(node.is_ready() for node in nodes) == 1)
+        [winner] = eventually("the other one commits", lambda: list(filter(commits, nodes)))
+        holds_for_long("the winner stays the same", lambda: list(filter(commits, nodes)) == [winner])
