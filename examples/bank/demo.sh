@@ -55,8 +55,8 @@ start_postgres() {
   postgres initdb --pgdata=data --username=bank --auth=trust --encoding=UTF8 --no-locale --no-sync &&
     postgres pg_ctl start --pgdata=data --options="-c listen_addresses= -k '$work/postgres'" ||
     die "cannot start PostgreSQL: $(tail -n 5 "$work/postgres.log")"
-  database=(--state.engine=postgres)
-  export GOAKTD_STATE_POSTGRES_URL="host='$work/postgres' port=${PGPORT:-5432} user=bank dbname=postgres"
+  # The nodes also find each other through this database, and it decides partitions.
+  database=(--database "host='$work/postgres' port=${PGPORT:-5432} user=bank dbname=postgres")
 }
 
 # The default ports of remoting are among those that the kernel gives to outgoing connections, so they may be in use.

@@ -23,7 +23,7 @@ from support.cluster import PATIENT_MAP
 from support.history import overlap
 from support.ledger import Ledger, Outcome, activate, ask_tally
 from support.network import Host
-from support.waiting import eventually
+from support.waiting import eventually, holds_for
 
 pytestmark = [pytest.mark.privileged,
               pytest.mark.skipif(os.geteuid() != 0, reason="other users are root in their network namespaces, which PostgreSQL refuses")]
@@ -93,13 +93,6 @@ def commits(node):
     return ask_tally(node, name, name, 1, TIMEOUT) is not None
 
 
-def holds_for_long(what, condition):
-    end = time.monotonic() + LONG
-    while time.monotonic() < end:
-        assert condition(), what
-        time.sleep(0.5)
-
-
 class Witnesses:
     """Each of the nodes begins with one spawned actor, which records five times in a second that it runs."""
 
@@ -138,8 +131,8 @@ def cut_off(host, others, block=Host.drop):
 
 def waits_for(node, serving):
     """Returns true if the node is not ready, and names a node of the cluster that has the store."""
-    health = node.try_ctl("health")
-    return health.returncode == 11 and serving.name in health.stdout
+    status, health = request(node, "GET", "/readyz")
+    return status == 503 and serving.name in str(health).partition("another cluster serves the store")[2]
 
 
 @pytest.mark.slow(minutes=0.5)
@@ -163,13 +156,13 @@ def test_the_younger_of_two_continues_while_the_older_is_frozen(cluster):
 
 @pytest.mark.slow
 def test_a_second_cluster_commits_nothing_until_the_first_has_stopped(cluster):
-    def start_alone():
-        """Its only seed is itself. The lease outlasts the test, so only a clean stop can free the store."""
+    def start_alone(*flags):
+        """Its only seed is itself."""
         host = cluster.network.add_host()
-        return cluster.start(f"--remoting.bind={host.address}", f"--discovery.static.hosts={host.address}:3322",
-                             "--cluster.split-brain.timeout=10m", host=host)
+        return cluster.start(f"--remoting.bind={host.address}", f"--discovery.static.hosts={host.address}:3322", *flags, host=host)
 
-    first = start_alone()
+    # This lease outlasts the test, so only a clean stop can free the store.
+    first = start_alone("--cluster.split-brain.strategy=lease", "--cluster.split-brain.timeout=10m")
     bank = Bank([first])
     second = start_alone()
     eventually("the second cluster says why it waits", lambda: waits_for(second, first))
@@ -201,7 +194,7 @@ def test_a_frozen_cluster_that_resumes_gives_way_to_its_successor(cluster):
             witnesses = Witnesses(cluster, [successor])
             former.resume()
             assert bank.is_refused_by(former)
-            holds_for_long("only the successor commits", lambda: commits(successor) and not commits(former))
+            holds_for(LONG, "only the successor commits", lambda: commits(successor) and not commits(former))
     witnesses.check(undisturbed=[successor])
 
 
@@ -212,7 +205,7 @@ def test_a_new_node_waits_while_it_cannot_reach(cluster, unreachable):
     witnesses, host = Witnesses(cluster, nodes), cluster.network.add_host()
     with busy_bank(cluster, nodes), cut_off(host, nodes if unreachable == "peers" else [cluster.database]):
         new = cluster.start(host=host)
-        holds_for_long("only the cluster serves", lambda: commits(nodes[0]) and not new.is_ready() and not commits(new))
+        holds_for(LONG, "only the cluster serves", lambda: commits(nodes[0]) and not new.is_ready() and not commits(new))
         assert unreachable == "database" or waits_for(new, nodes[0])
     witnesses.check(undisturbed=nodes)
 
@@ -223,7 +216,7 @@ def test_members_that_lack_only_the_database_keep_their_actors(cluster, count):
     nodes = cluster.form(3)
     witnesses = Witnesses(cluster, nodes)
     with busy_bank(cluster, nodes) as bank, cut_off(cluster.database.host, nodes[:count]):
-        holds_for_long("all remain members", lambda: request(nodes[-1], "GET", "/v1/cluster")[1]["members"]["active"] == len(nodes))
+        holds_for(LONG, "all remain members", lambda: request(nodes[-1], "GET", "/v1/cluster")[1]["members"]["active"] == len(nodes))
         witnesses.check(undisturbed=nodes)
         bank.wait_until_served_by(*nodes[count:])
     witnesses.check(undisturbed=nodes)
@@ -256,7 +249,7 @@ def test_a_partition_without_the_database_pauses_both_sides_until_it_returns(clu
         with cut_off(oldest.host, others):
             for node in nodes:
                 node.said(PAUSED)
-            holds_for_long("no side wins", lambda: not any(node.is_ready() for node in nodes))
+            holds_for(LONG, "no side wins", lambda: not any(node.is_ready() for node in nodes))
             cluster.database.start()
             bank.wait_until_served_by(*others)
             assert bank.is_refused_by(oldest)
@@ -280,7 +273,7 @@ def test_the_database_fails_over_during_a_partition(cluster, moment):
         standby.promote()
         cluster.database = standby
         bank.wait_until_served_by(*others)
-        holds_for_long("the loser commits nothing", lambda: not commits(oldest))
+        holds_for(LONG, "the loser commits nothing", lambda: not commits(oldest))
     witnesses.check(undisturbed=others)
 
 
@@ -299,7 +292,7 @@ def test_a_restore_during_a_partition_does_not_bring_the_loser_back(cluster):
         # It can be the victim of a deadlock with a request.
         eventually(lambda: database.sql("DROP SCHEMA goakt CASCADE"))
         restore()
-        holds_for_long("the loser commits nothing", lambda: not commits(oldest))
+        holds_for(LONG, "the loser commits nothing", lambda: not commits(oldest))
         eventually("the winners commit", lambda: all(map(commits, others)))
         witnesses.check(undisturbed=others)
 
@@ -320,4 +313,4 @@ def test_one_side_commits_although_a_firewall_makes_each_take_the_other_for_cras
     with busy_bank(cluster, nodes), cut_off(nodes[0].host, nodes[1:], Host.reject):
         eventually("one side gives way", lambda: sum(node.is_ready() for node in nodes) == 1)
         [winner] = eventually("the other one commits", lambda: list(filter(commits, nodes)))
-        holds_for_long("the winner stays the same", lambda: list(filter(commits, nodes)) == [winner])
+        holds_for(LONG, "the winner stays the same", lambda: list(filter(commits, nodes)) == [winner])

@@ -345,7 +345,7 @@ def test_saves_wait_while_the_synchronous_standby_is_missing(folder, database, b
         eventually("a call names the standby", lambda: reason in str(request(node, "POST", f"/v1/grains/{KIND}/new/ask", message(None))))
         pool.shutdown()
         waiting = int(database.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND application_name = 'goakt'"))
-        assert 0 < waiting <= 4 + 2, "the connections of grains and of operators"
+        assert 0 < waiting <= 4 + 2 + 1, "the connections of grains, of operators and of the store lease"
         assert bank.transfer(node, timeout=1).outcome != Outcome.DONE
         database.configure("synchronous_commit", "local")
         bank.wait_until_unavailable(node, "synchronous_commit = local")

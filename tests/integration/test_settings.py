@@ -35,7 +35,7 @@ from support.replicas import Replica
 from support.server import requires
 from support.tls_proxy import TlsProxy
 from support.tokens import Issuer
-from support.waiting import DEADLINE, eventually, invariant
+from support.waiting import DEADLINE, eventually, holds_for
 
 
 @pytest.mark.parametrize("flag, command, refusal, success", [
@@ -261,16 +261,6 @@ def takes_at_least(seconds):
     begin = time.monotonic()
     yield
     assert time.monotonic() - begin >= seconds
-
-
-def holds_for(seconds, what, condition):
-    """For a condition that the default of a setting would end within that time."""
-    def look():
-        invariant(condition(), "no longer true")
-        return time.monotonic() >= end
-
-    end = time.monotonic() + seconds
-    eventually(what, look, seconds + DEADLINE)
 
 
 @pytest.mark.slow

@@ -73,7 +73,7 @@ def wait_until_united(*nodes):
     """Waits until the nodes are ready, and are the only active members of one cluster."""
     def are_united():
         for node in nodes:
-            assert node.is_ready(), f"{node.name}: {request(node, 'GET', '/readyz?verbose')}"
+            assert node.is_ready(), f"{node.name}: {request(node, 'GET', '/readyz')}"
             assert request(node, "GET", "/v1/cluster")[1]["members"]["active"] == len(nodes), node.name
     eventually(are_united, deadline=2 * DEADLINE)
     wait_for_partitions(*nodes)

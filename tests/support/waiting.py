@@ -53,3 +53,13 @@ def becomes(read, expected, what="the expected value"):
         assert read() == expected
         return True
     eventually(what, is_equal)
+
+
+def holds_for(seconds, what, condition):
+    """For a condition that a timeout would otherwise end within that time."""
+    def look():
+        invariant(condition(), "no longer true")
+        return time.monotonic() >= end
+
+    end = time.monotonic() + seconds
+    eventually(what, look, seconds + DEADLINE)
