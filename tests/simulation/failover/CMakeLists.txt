@@ -1,9 +1,10 @@
 # The test runs a short sweep. To run a longer one:
-#   build/release/tests/test_sim_failover --sweep 5000 [--moves]
-file(GLOB sources CONFIGURE_DEPENDS *.cc moves/*.cc)
+#   build/release/tests/test_sim_failover --sweep 5000 [--moves | --lease]
+file(GLOB sources CONFIGURE_DEPENDS *.cc lease/*.cc moves/*.cc)
 list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc)
 goakt_simulation(failover 14)
 goakt_sweep(sim.failover.moves failover 12 --moves)
+goakt_sweep(sim.failover.lease failover 100 --lease)
 # The two members that see a crash know different incarnations of the node.
 goakt_command_test(NAME sim.failover.missed-refutation COMMAND test_sim_failover --seed 9366)
 # The target of a failed move puts back the record of its source, which has offered the actor since.

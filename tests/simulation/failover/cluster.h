@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <iosfwd>
 #include <memory>
 #include <set>
 #include <string>
@@ -57,6 +58,8 @@ class Cluster {
   ~Cluster();
 
   void run();
+
+  void print_history(std::ostream& out) const { workload.print_history(out); }
 
   World world;
   moves::Workload workload;

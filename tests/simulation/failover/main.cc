@@ -1,7 +1,11 @@
 // Simulates clusters whose nodes fail, and reports violated invariants (cluster.h). Each seed
-// determines a run. The options are those of sweep.h, and --moves: actors also move.
+// determines a run. The options are those of sweep.h, and one of these:
+//
+//   --moves   actors also move
+//   --lease   the nodes share a database, and hold its store lease (lease/cluster.h)
 
 #include "tests/simulation/failover/cluster.h"
+#include "tests/simulation/failover/lease/cluster.h"
 #include "tests/simulation/sweep.h"
 
 #include <iostream>
@@ -10,16 +14,16 @@
 
 namespace {
 
-std::optional<std::uint64_t> run(std::uint64_t seed, bool has_moves) {
-  sim::failover::Cluster cluster(seed, has_moves);
+template <class Cluster>
+std::optional<std::uint64_t> run(Cluster&& cluster, std::uint64_t seed, std::string_view mode) {
   try {
     cluster.run();
     return cluster.world.digest();
   } catch (const sim::Violation& violation) {
-    cluster.workload.print_history(std::cout);
+    cluster.print_history(std::cout);
     std::cout << "seed " << seed << ": invariant \"" << violation.invariant
               << "\" is violated: " << violation.what() << "\n"
-              << "to repeat: --seed " << seed << (has_moves ? " --moves" : "") << std::endl;
+              << "to repeat: --seed " << seed << " " << mode << std::endl;
     return std::nullopt;
   }
 }
@@ -28,11 +32,14 @@ std::optional<std::uint64_t> run(std::uint64_t seed, bool has_moves) {
 
 int main(int argc, char** argv) {
   sim::Sweep sweep;
-  bool has_moves = false;
+  std::string_view mode;
   const auto own_option = [&](std::string_view option, const auto&) {
-    has_moves = has_moves || option == "--moves";
-    return option == "--moves";
+    mode = option;
+    return option == "--moves" || option == "--lease";
   };
   if (!sweep.parse(argc, argv, own_option)) return 2;
-  return sweep.run([&](std::uint64_t seed) { return run(seed, has_moves); });
+  return sweep.run([&](std::uint64_t seed) {
+    if (mode == "--lease") return run(sim::lease::Cluster(seed), seed, mode);
+    return run(sim::failover::Cluster(seed, mode == "--moves"), seed, mode);
+  });
 }

@@ -17,14 +17,14 @@ Endpoint endpoint_of(MachineId id) {
   return {std::string(ip, sizeof ip), 7946};
 }
 
-namespace {
-
 MachineId machine_at(const Endpoint& endpoint) {
   MachineId id = 0;
   for (std::size_t i = 1; i < endpoint.ip.size(); ++i)
     id = id << 8 | static_cast<std::uint8_t>(endpoint.ip[i]);
   return id;
 }
+
+namespace {
 
 // The text of an address for JoinPolicy.
 std::string address_of(MachineId id) {
@@ -95,11 +95,16 @@ void MemberMachine::join(TimePoint now, const std::vector<MachineId>& others) {
 
 void MemberMachine::search(TimePoint now, const std::vector<MachineId>& seeds,
                            std::uint64_t random_seed) {
-  std::vector<std::string> addresses;
-  for (const auto seed : seeds) addresses.push_back(address_of(seed));
-  join_policy_.emplace(addresses, random_seed);
+  join_policy_.emplace(std::vector<std::string>(), random_seed);
   for (const auto& member : memberlist_.members())
     join_policy_->member_joined(address_of(machine_at(member.endpoint)));
+  set_seeds(now, seeds);
+}
+
+void MemberMachine::set_seeds(TimePoint now, const std::vector<MachineId>& seeds) {
+  std::vector<std::string> addresses;
+  for (const auto seed : seeds) addresses.push_back(address_of(seed));
+  join_policy_->set_seeds(addresses);
   contact_others(now);
 }
 

@@ -20,6 +20,7 @@ namespace gossip = goakt::gossip;
 
 std::string name_of(MachineId id);
 gossip::Endpoint endpoint_of(MachineId id);
+MachineId machine_at(const gossip::Endpoint& endpoint);
 
 // The outputs of a member since the last check.
 struct Observed {
@@ -43,6 +44,9 @@ class MemberMachine final : public Machine {
 
   gossip::Memberlist& memberlist() { return memberlist_; }
 
+  // Requires search().
+  const goakt::cluster::JoinPolicy& join_policy() const { return *join_policy_; }
+
   // Returns the outputs since the last call.
   Observed take();
 
@@ -53,6 +57,7 @@ class MemberMachine final : public Machine {
   void join(TimePoint now, const std::vector<MachineId>& others);
   // From now on, contacts other members when JoinPolicy says so, as a node does.
   void search(TimePoint now, const std::vector<MachineId>& seeds, std::uint64_t random_seed);
+  void set_seeds(TimePoint now, const std::vector<MachineId>& seeds);
   void leave(TimePoint now);
   void update(TimePoint now, std::string meta);
   void connection_lost(TimePoint now, const std::string& member);
