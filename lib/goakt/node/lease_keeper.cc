@@ -43,7 +43,8 @@ bool seems_to_run(const storage::LeaseRow& row, const storage::LeaseRecord& reco
   return row.silence < std::max(record.duration, kMinExchangeTimeout) / 2;
 }
 
-// Without etcd, there are no sessions, and each member counts.
+}  // namespace
+
 cluster::StoreLease::Sessions sessions_of(const cluster::MemberList& members, bool has_etcd) {
   cluster::StoreLease::Sessions sessions;
   const auto present = members.present();
@@ -58,8 +59,6 @@ cluster::StoreLease::Sessions sessions_of(const cluster::MemberList& members, bo
   }
   return sessions;
 }
-
-}  // namespace
 
 LeaseKeeper::LeaseKeeper(config::Settings settings, storage::Engine& engine, Logger log)
     : settings_(std::move(settings)),

@@ -3,7 +3,7 @@
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/lease/lease_status.h"
+#include "goakt/cluster/lease/store_lease.h"
 #include "goakt/cluster/members/heartbeat.h"
 #include "goakt/node/cluster_services.h"
 
@@ -15,7 +15,6 @@
 
 namespace goakt::cluster {
 class Membership;
-class StoreLease;
 }  // namespace goakt::cluster
 
 namespace goakt::discovery {
@@ -30,6 +29,11 @@ class LeaseConnection;
 namespace goakt::node {
 
 class ProcessFile;
+
+// Describes a cluster without a resolver to its lease. Without etcd, there are no sessions, and
+// each member counts.
+GOAKT_INTERNAL_API cluster::StoreLease::Sessions sessions_of(const cluster::MemberList& members,
+                                                             bool has_etcd);
 
 // Runs the store lease of a cluster member: it gives cluster::StoreLease a connection and a thread,
 // and passes the results on to the node's requests, its discovery and its operators. The const

@@ -1,8 +1,10 @@
 #include "goakt/testkit/cluster/process.h"
 
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/host_port.h"
+#include "goakt/cluster/lease/store_lease.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/placement/io/placement_service.h"
@@ -11,6 +13,7 @@
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/cluster_services.h"
+#include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/system_options.h"
@@ -70,7 +73,8 @@ Process::Process(Site& site, Machine machine)
       log_(site.options.log.named("node-" + std::to_string(machine))),
       birthdate_(site.world.clock().wall()),
       to_registry_(std::make_shared<Channel>(site.world, machine, kRegistryServer)),
-      to_database_(std::make_shared<Channel>(site.world, machine, kDatabaseServer)) {}
+      to_database_(std::make_shared<Channel>(site.world, machine, kDatabaseServer)),
+      to_lease_(std::make_shared<Channel>(site.world, machine, kDatabaseServer)) {}
 
 Process::~Process() = default;
 
@@ -133,9 +137,11 @@ Status Process::create_system() {
   options.extensions = application_->extensions();
   remote_nodes_ = std::make_shared<remote::ClientRemoteNodes>();
   options.extensions.insert(options.extensions.begin(), remote_nodes_);
-  options.state.engine =
+  const auto& database =
       site_.servers.open_database({.event_retention = settings_.get(config::kStateEventRetention)});
-  options.state.pool = site_.servers.connect_database(to_database_);
+  options.state.engine = database->for_member(pass_);
+  options.state.pool = site_.servers.connect_database(
+      to_database_, options.state.engine->connect(settings_.get(config::kSystemName)));
   const auto make = [this](SystemOptions of_kit) -> Result<std::unique_ptr<ActorSystem>> {
     of_kit.clock = std::make_shared<Clock>(*this);
     of_kit.seed = site_.world.random()();
@@ -188,14 +194,38 @@ Status Process::join() {
   update_members();
   const Executor executor = std::bind_front(&Process::post, this);
   post_repeatedly(executor, kGossipInterval, [this] { update_members(); });
+  start_lease();
   GOAKT_CHECK(services_->open({.members = members_,
                                .client = client_,
                                .store = site_.servers.connect_store(to_registry_),
                                .session_ttl = settings_.get(config::kClusterEtcdTtl),
                                .control = executor,
-                               .bulk = executor}));
+                               .bulk = executor,
+                               .store_lease = [this] { return poll_lease(); }}));
   services_->start_placement();
   return {};
+}
+
+// As node::LeaseKeeper does, but without its thread.
+void Process::start_lease() {
+  const std::string id = services_->self().peers_address();
+  const cluster::ProcessKey key =
+      cluster::MemberProcess{birthdate_.time_since_epoch().count(), id}.key();
+  cluster::StoreLeaseOptions options;
+  options.node = {.process = key, .name = id, .address = id};
+  options.predecessor = std::exchange(site_.last_processes[machine_], key);
+  options.random_seed = site_.world.random()();
+  options.exchange = site_.servers.connect_lease(to_lease_, settings_.get(config::kSystemName));
+  options.on_status = [this](const cluster::LeaseStatus& status) { pass_->set(status.pass); };
+  lease_ = std::make_unique<cluster::StoreLease>(
+      site_.world.clock(), std::bind_front(&Process::post, this), std::move(options));
+  lease_->start([this] { return node::sessions_of(*members_, /*has_etcd=*/true); });
+}
+
+cluster::LeaseStatus Process::poll_lease() {
+  cluster::LeaseStatus status = lease_->status();
+  if (!status.is_held()) lease_->wake();
+  return status;
 }
 
 void Process::start_maintenance() {
@@ -281,10 +311,19 @@ Status Process::prepare_stop() {
   return application_->stop(HookTime::before_drain, kit_->system());
 }
 
+void Process::release_lease() {
+  if (!site_.world.are_connected(machine_, kDatabaseServer)) return;
+  const auto left = Completion<>::of([this](auto done) { lease_->leave(std::move(done)); });
+  const TimePoint limit = site_.world.clock().now() + std::chrono::seconds(1);
+  while (is_up() && !left->is_done() && site_.world.clock().now() < limit)
+    sleep(std::chrono::milliseconds(1));
+}
+
 Status Process::stop() {
   if (maintenance_) maintenance_->close();
   Status stopped = services_->stop().and_then(
       [this] { return application_->stop(HookTime::after_actors, kit_->system()); });
+  release_lease();
   crash();
   return stopped;
 }
@@ -296,6 +335,8 @@ void Process::crash() {
   site_.running.erase(machine_);
   to_registry_->close();
   to_database_->close();
+  to_lease_->close();
+  if (lease_) lease_->close();
   if (!kit_) return;
   ActorSystem& system = kit_->system();
   site_.world.remove(system);

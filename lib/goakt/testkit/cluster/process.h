@@ -1,8 +1,11 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/cluster/lease/lease_status.h"
+#include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/settings.h"
+#include "goakt/durable/storage/lease/lease_pass.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/testkit/cluster/members.h"
 #include "goakt/testkit/cluster/servers.h"
@@ -19,6 +22,10 @@
 #include <string>
 #include <utility>
 #include <vector>
+
+namespace goakt::cluster {
+class StoreLease;
+}
 
 namespace goakt::node {
 class ClusterServices;
@@ -60,6 +67,7 @@ struct Site {
   Servers servers;
   Sockets::Listeners listeners;
   Members::Running running;
+  std::map<Machine, cluster::ProcessKey> last_processes;  // as in the data directories
 };
 
 // Returns HOST:PORT of the node's remoting.
@@ -131,6 +139,9 @@ class GOAKT_INTERNAL_API Process {
   [[nodiscard]] Status create_system();
   void open_remoting();
   [[nodiscard]] Status join();
+  void start_lease();
+  cluster::LeaseStatus poll_lease();
+  void release_lease();
   // All executors of the cluster.
   void post(Duration delay, std::function<void()> task);
   void sleep(Duration duration);
@@ -141,6 +152,9 @@ class GOAKT_INTERNAL_API Process {
   const WallTime birthdate_;
   const std::shared_ptr<Channel> to_registry_;
   const std::shared_ptr<Channel> to_database_;
+  const std::shared_ptr<Channel> to_lease_;
+  const std::shared_ptr<storage::SharedLeasePass> pass_ =
+      std::make_shared<storage::SharedLeasePass>();
   int blocked_calls_ = 0;
   bool is_frozen_ = false;
   std::vector<std::function<void()>> due_while_frozen_;
@@ -151,6 +165,7 @@ class GOAKT_INTERNAL_API Process {
   config::Settings settings_;
   std::unique_ptr<plugin::Application> application_;
   std::shared_ptr<Members> members_;
+  std::unique_ptr<cluster::StoreLease> lease_;
   std::shared_ptr<remote::ClientRemoteNodes> remote_nodes_;
   std::unique_ptr<TestKit> kit_;
   // These use the system of the kit.

@@ -10,6 +10,28 @@
 
 namespace goakt::testkit {
 
+namespace {
+
+// Runs `request` at the other end of the channel, unless the call has timed out before.
+template <class T, class Request>
+void call_server(World& world, Channel& channel, Duration timeout, Callback<T> done,
+                 Request request) {
+  // Empty when the call has ended. Only the channel owns it, so it is gone after a crash.
+  const auto open = std::make_shared<Callback<T>>(std::move(done));
+  channel.send([&channel, open, request] {
+    if (!*open) return;
+    channel.send([open, result = Result<T>(request())]() mutable {
+      if (*open) std::exchange(*open, nullptr)(std::move(result));
+    });
+  });
+  world.after(timeout, [weak = std::weak_ptr(open)] {
+    if (const auto late = weak.lock(); late && *late)
+      std::exchange(*late, nullptr)(fail(ErrorCode::request_timeout));
+  });
+}
+
+}  // namespace
+
 class Servers::EtcdClient final : public etcd::Api {
  public:
   EtcdClient(Servers& servers, std::shared_ptr<Channel> channel)
@@ -67,19 +89,11 @@ class Servers::EtcdClient final : public etcd::Api {
  private:
   template <class T, class Request>
   void call(Callback<T> done, Request request) {
-    // Empty when the call has ended. Only the channel owns it, so it is gone after a crash.
-    const auto open = std::make_shared<Callback<T>>(std::move(done));
-    channel_->send([this, open, request] {
-      if (!*open) return;
-      etcd_.expire();
-      channel_->send([open, result = Result<T>(request())]() mutable {
-        if (*open) std::exchange(*open, nullptr)(std::move(result));
-      });
-    });
-    servers_.world_.after(etcd::Options().timeout, [weak = std::weak_ptr(open)] {
-      if (const auto late = weak.lock(); late && *late)
-        std::exchange(*late, nullptr)(fail(ErrorCode::request_timeout));
-    });
+    call_server(servers_.world_, *channel_, etcd::Options().timeout, std::move(done),
+                [this, request] {
+                  etcd_.expire();
+                  return request();
+                });
   }
 
   Servers& servers_;
@@ -89,8 +103,8 @@ class Servers::EtcdClient final : public etcd::Api {
 
 class Servers::DatabasePool final : public storage::Pool {
  public:
-  DatabasePool(Servers& servers, std::shared_ptr<Channel> channel)
-      : connection_(servers.engine_->connect()), channel_(std::move(channel)) {}
+  DatabasePool(std::shared_ptr<Channel> channel, std::unique_ptr<storage::Connection> connection)
+      : connection_(std::move(connection)), channel_(std::move(channel)) {}
 
   void run(std::function<void(storage::Connection&)> request, std::function<void()> done) override {
     if (is_closed_) return;
@@ -135,8 +149,21 @@ std::shared_ptr<cluster::Store> Servers::connect_store(std::shared_ptr<Channel> 
       std::make_unique<EtcdClient>(*this, std::move(channel)), "", *clock_);
 }
 
-std::shared_ptr<storage::Pool> Servers::connect_database(std::shared_ptr<Channel> channel) {
-  return std::make_shared<DatabasePool>(*this, std::move(channel));
+std::shared_ptr<storage::Pool> Servers::connect_database(
+    std::shared_ptr<Channel> channel, std::unique_ptr<storage::Connection> connection) {
+  return std::make_shared<DatabasePool>(std::move(channel), std::move(connection));
+}
+
+Servers::LeaseExchange Servers::connect_lease(std::shared_ptr<Channel> channel,
+                                              std::string_view system) {
+  static constexpr std::chrono::seconds kExchangeTimeout{4};  // as with PostgreSQL
+  const std::shared_ptr<storage::LeaseConnection> connection =
+      engine_->connect_lease(system, kExchangeTimeout);
+  return [this, channel = std::move(channel), connection](const storage::LeaseRequest& request,
+                                                          Callback<storage::LeaseView> done) {
+    call_server(world_, *channel, kExchangeTimeout, std::move(done),
+                [connection, request] { return connection->exchange(request); });
+  };
 }
 
 }  // namespace goakt::testkit

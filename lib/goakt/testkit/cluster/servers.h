@@ -3,12 +3,14 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/lease/lease_connection.h"
 #include "goakt/durable/storage/pool.h"
 #include "goakt/testkit/cluster/etcd_model.h"
 #include "goakt/testkit/cluster/world.h"
 
 #include <functional>
 #include <memory>
+#include <string_view>
 #include <vector>
 
 namespace goakt::testkit {
@@ -17,6 +19,8 @@ namespace goakt::testkit {
 // a process and one of them travel through one channel, so they end when that is closed.
 class Servers {
  public:
+  using LeaseExchange = std::function<void(storage::LeaseRequest, Callback<storage::LeaseView>)>;
+
   // `world` must outlive it. `clock` is that of the world.
   GOAKT_INTERNAL_API Servers(World& world, const std::shared_ptr<FakeClock>& clock);
   Servers(const Servers&) = delete;
@@ -30,7 +34,9 @@ class Servers {
 
   // The results must not outlive this object.
   std::shared_ptr<cluster::Store> connect_store(std::shared_ptr<Channel> channel);
-  std::shared_ptr<storage::Pool> connect_database(std::shared_ptr<Channel> channel);
+  std::shared_ptr<storage::Pool> connect_database(std::shared_ptr<Channel> channel,
+                                                  std::unique_ptr<storage::Connection> connection);
+  LeaseExchange connect_lease(std::shared_ptr<Channel> channel, std::string_view system);
 
  private:
   class EtcdClient;

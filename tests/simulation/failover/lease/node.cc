@@ -61,8 +61,7 @@ void Node::start(TimePoint now) {
 
 void Node::leave() {
   actors_.reset();
-  pause_.session_deadline = TimePoint::min();
-  has_session_ = false;
+  is_active_ = has_session_ = false;
   resolver_.leave();
   gossip_.leave(clock_.now());
   lease_.leave([this](const goakt::Status&) { has_left_ = true; });
@@ -80,20 +79,21 @@ void Node::open_resolver() {
   };
   transport.join = [this](const std::string& to) { gossip_.join(clock_.now(), {machine_at(to)}); };
   resolver_.open(self_, std::move(transport));
-  resolver_.on_tick_needed([this](Duration delay) {
-    executor_(delay, [this] { resolver_.tick(); });
-  });
+  resolver_.on_tick_needed(
+      [this](Duration delay) { executor_(delay, [this] { resolver_.tick(); }); });
 }
 
 void Node::on_resolver_state(const cluster::SplitBrainStatus& status) {
   log("is " + std::string(to_string(status.state)));
+  is_active_ = status.runs_actors();
   if (status.state != cluster::ResolverState::down) return;
   actors_.reset();
   ++downs_;
 }
 
 bool Node::is_working() const {
-  return options_.setup == Setup::etcd ? search_.has_ended() && has_session_ : !pause_.has_begun();
+  if (options_.setup == Setup::etcd) return search_.has_ended() && has_session_;
+  return is_active_ && !pause_.has_begun();
 }
 
 void Node::start_missing_actors() {
@@ -157,7 +157,8 @@ void Node::on_lease_status(const cluster::LeaseStatus& status) {
   if (options_.setup != Setup::anchored || status.rows.empty()) return;
   Ids seeds;
   for (const storage::LeaseRow& row : status.rows)
-    if (record_.find(row.node.process) || row.silence < 3s) seeds.push_back(machine_at(row.node.address));
+    if (record_.find(row.node.process) || row.silence < 3s)
+      seeds.push_back(machine_at(row.node.address));
   if (std::exchange(seeds_, seeds) != seeds) gossip_.set_seeds(clock_.now(), seeds);
   search_.on_seeds();
 }

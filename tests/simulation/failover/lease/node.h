@@ -136,7 +136,7 @@ class Node final : public Machine {
 
   std::map<MachineId, cluster::ProcessKey> present_;
   Ids seeds_;
-  Pause pause_{.clock = clock_, .resolver_deadline = TimePoint::min()};
+  Pause pause_{.clock = clock_};
   Actors actors_;
   Actors claims_;
   storage::LeasePass pass_;
@@ -145,6 +145,7 @@ class Node final : public Machine {
   Contact contact_;
   int requests_ = 0;
   int downs_ = 0;
+  bool is_active_ = false;
   bool has_session_ = true;
   bool has_left_ = false;
 };
