@@ -84,6 +84,7 @@ class Kubernetes(Server):
             requires(program, "`scripts/test pods` installs it")
         self.folder, self.home, self.machine = folder, folder / "kubernetes", None
         self.home.mkdir()
+        self.environment = {"PATH": f"{build.goaktctl().parent}:{os.environ['PATH']}", "HOME": folder, "KUBECONFIG": self.home / "kubeconfig"}
         images = [build.built(f"images/{name}.tar") for name in ("sandbox", "application")]
         super().__init__([HERE / "confined.sh", HERE / "kubernetes.sh", *images], folder / "kubernetes.log", cwd=self.home)
 
@@ -91,6 +92,7 @@ class Kubernetes(Server):
         try:
             super().__enter__()
             self.machine = Machine(find_process(f"/goakt-pods.{self.process.pid}\n"))
+            self.run(f"kubectl config set-context --current --namespace {NAMESPACE}")
         except BaseException:
             self.stop()
             raise
@@ -109,8 +111,7 @@ class Kubernetes(Server):
     def run(self, line, code=0):
         """Runs a line of the shell. Returns its standard output, or after the expected failure also the error."""
         result = subprocess.run(["bash", "-ec", line], cwd=self.folder, preexec_fn=self.machine.enter, capture_output=True, text=True,
-                                env={"PATH": os.environ["PATH"], "HOME": self.folder, "KUBECONFIG": self.home / "kubeconfig"},
-                                timeout=ROLLOUT, check=False)
+                                env=self.environment, timeout=ROLLOUT, check=False)
         assert result.returncode == code, f"{line}: {result.stdout}{result.stderr}"
         return result.stdout + (result.stderr if code else "")
 

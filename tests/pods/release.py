@@ -20,7 +20,7 @@ class Release:
         self.kubernetes = kubernetes
 
     def install(self, **values):
-        self.kubernetes.run(f"kubectl create namespace {NAMESPACE}; kubectl config set-context --current --namespace {NAMESPACE}")
+        self.kubernetes.run(f"kubectl create namespace {NAMESPACE}; kubectl label namespace {NAMESPACE} pod-security.kubernetes.io/enforce=restricted")
         self.helm("install --wait", {**VALUES, **values})
 
     def upgrade(self, flags="--wait", code=0, **values):

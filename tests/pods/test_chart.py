@@ -1,6 +1,7 @@
 """The bank, installed with the Helm chart, under the ordinary accidents of a Kubernetes cluster."""
 import json
 import re
+import shlex
 import signal
 
 import pytest
@@ -10,16 +11,30 @@ from support.waiting import eventually
 
 pytestmark = [pytest.mark.pods, pytest.mark.timeout(900)]
 
-# There are so many that each pod has some.
-ACCOUNTS = [f"bank.account/account-{number}" for number in range(30)]
 MISSPELT = "system.dispatcher-wrokers = 2"
 
 
-def deposit(release, total):
-    """Adds 1 to each account, which must then have that balance."""
-    for account in ACCOUNTS:
-        release.ask(account, "bank.Credit", key=f"deposit-{total}", amount=1)
-        assert release.ask(account, "bank.GetBalance")["amount"] == str(total)
+class Bank:
+    """Opens so many accounts that each pod has some, and uses them through the Service."""
+    ACCOUNTS, BALANCE = 30, 100
+
+    def __init__(self, release):
+        self.release, self.rounds = release, 0
+        pod, message = release.kubernetes.pods()[0], json.dumps({"accounts": self.ACCOUNTS, "balance": self.BALANCE})
+        eventually(lambda: pod.ctl("ask", "bank.office/main", "--type=bank.Open", f"--json={message}", "--idempotency-key=open"))
+        eventually(self.check)
+
+    def transfer(self):
+        """Each account pays the next one, so the balances stay the same unless a payment is lost or repeated."""
+        self.rounds += 1
+        for number in range(self.ACCOUNTS):
+            self.release.ask(f"bank.account/account-{number}", "bank.Transfer", key=f"round-{self.rounds}",
+                             to=f"account-{(number + 1) % self.ACCOUNTS}", amount=1)
+        eventually(self.check)
+
+    def check(self):
+        for number in range(self.ACCOUNTS):
+            assert self.release.ask(f"bank.account/account-{number}", "bank.GetBalance") == {"amount": str(self.BALANCE), "transfers": str(self.rounds)}
 
 
 def expect_health(kubernetes):
@@ -36,29 +51,31 @@ def test_the_documented_installation_serves_and_an_upgrade_keeps_its_secrets(fol
     (folder / "packaging").symlink_to(build.SOURCE / "packaging")
     for name, text in re.findall(r"```\w+ file=(\S+)\n(.*?)```", section, re.DOTALL):
         (folder / name).write_text(text)
-    commands = re.findall(r"^[$>] (.*)", section, re.MULTILINE)
-    # There is no DNS, and kube-proxy learns of ready pods a little later than Helm does.
-    curl = ('curl() { command curl --fail --retry 5 --retry-connrefused '
-            '--resolve bank.shop.svc:443:$(kubectl get service bank --output jsonpath={.spec.clusterIP}) "$@"; }')
-    assert '"transfers"' in kubernetes.run("\n".join([curl, *commands]))
+    notes = kubernetes.run("\n".join(re.findall(r"^[$>] (.*)", section, re.MULTILINE)))
+    expect_health(kubernetes)
+    # The commands that Helm prints must work too. A person would wait until the port is forwarded.
+    printed = "\n".join(re.findall(r"^  (.*)", notes, re.MULTILINE))
+    assert "bank-2" in kubernetes.run(printed.replace(" &\n", " >ports &\ntrap 'kill $!' EXIT; until [ -s ports ]; do sleep 1; done\n"))
 
     old, secrets = release.ready(), release.secrets()
-    deposit(release, 1)
+    bank = Bank(release)
+    bank.transfer()
     release.upgrade(appVersion="1.1.0")
     release.ready(without=old)
     assert release.secrets() == secrets
-    deposit(release, 2)
+    bank.transfer()
     expect_health(kubernetes)
 
 
 def test_the_cluster_returns_after_a_machine_with_two_of_three_pods_is_lost(kubernetes, release, database):
     release.install(database={"url": database.url})
     *lost, survivor = release.ready()
-    deposit(release, 1)
+    bank = Bank(release)
+    bank.transfer()
     kubernetes.lose(*lost)
     kubernetes.replace(*lost)
     assert survivor.container_id in containers(release.ready(without=lost))
-    deposit(release, 2)
+    bank.transfer()
     expect_health(kubernetes)
 
 
@@ -77,18 +94,19 @@ def test_without_a_database_deleted_pods_can_count_as_dead(kubernetes, release):
 def test_the_younger_of_two_pods_serves_while_the_older_is_frozen(kubernetes, release, database):
     release.install(database={"url": database.url}, replicas=1)
     (older,) = release.ready(1)
-    deposit(release, 1)
+    bank = Bank(release)
+    bank.transfer()
     release.upgrade(replicas=2)
     assert older.container_id in containers(release.ready(2))
     older.send(signal.SIGSTOP)
-    deposit(release, 2)
+    bank.transfer()
     older.send(signal.SIGCONT)
     release.ready(2)
-    deposit(release, 3)
+    bank.transfer()
     expect_health(kubernetes)
 
 
-def test_a_misspelt_setting_reaches_no_pod_of_the_previous_revision(kubernetes, release, database):
+def test_a_misspelt_setting_is_refused_and_without_the_check_spares_the_first_pod(kubernetes, release, database):
     release.install(database={"url": database.url})
     old = release.ready()
     assert "dispatcher-wrokers" in release.upgrade(config=MISSPELT, code=1)
@@ -98,16 +116,18 @@ def test_a_misspelt_setting_reaches_no_pod_of_the_previous_revision(kubernetes, 
     eventually("the first new pod fails", lambda: (pod := kubernetes.pods()[2]).uid != old[2].uid and pod.end)
     kubernetes.run("kubectl delete pod bank-0")
     eventually("the replaced pod is ready", lambda: (pod := kubernetes.pods()[0]).name == "bank-0" and pod.is_ready)
-    deposit(release, 1)
+    Bank(release).transfer()
 
 
-def test_a_pod_with_96_mib_survives_messages_to_40000_new_grains(folder, kubernetes, release, database):
+def test_a_pod_with_96_mib_survives_messages_to_40000_new_grains(kubernetes, release, database):
     release.install(database={"url": database.url}, replicas=1, resources={kind: {"memory": "96Mi"} for kind in ("requests", "limits")})
     old = release.ready(1)
-    (folder / "deposits").write_text("".join(
-        json.dumps({"to": f"grain/bank.account/new-{number}", "type": "bank.Credit", "message": {"amount": 1}}) + "\n" for number in range(40_000)))
-    output = kubernetes.run("kubectl exec --stdin bank-0 -- goaktctl send -f - <deposits 2>&1 || echo $?")
-    print(len(output.splitlines()), output[:600], output[-1500:])
+    line = json.dumps({"to": "grain/bank.account/new-%g", "type": "bank.Credit", "message": {"amount": 1}})
+    # goaktctl shares the limit with the node, and fails if a message is refused.
+    flood = shlex.quote(f"seq --format '{line}' 40000 | goaktctl send -f -")
+    responses = kubernetes.run(f"kubectl exec bank-0 -- sh -c {flood} || true").splitlines()
     assert containers(release.ready(1)) == containers(old), kubernetes.pods()[0].end
-    assert release.ask("bank.account/new-0", "bank.GetBalance")["amount"] == "1"
-    deposit(release, 1)
+    assert len(responses) == 40_000
+    assert not [response for response in responses if '"committed"' not in response and '"overloaded"' not in response][:3]
+    assert release.ask("bank.account/new-1", "bank.GetBalance")["amount"] == "1"
+    Bank(release).transfer()

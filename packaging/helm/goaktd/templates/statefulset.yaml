@@ -8,6 +8,8 @@ spec:
   replicas: {{ int .Values.replicas }}
   # A pod that is not ready must not delay the start of the others. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
+  # This differs from the default, which adds `partition: 0` and so gives every recreated pod the new revision, even a faulty one.
+  updateStrategy: {type: RollingUpdate}
   # Gives the partitions of the registry time to settle before the next pod is replaced.
   minReadySeconds: 10
   selector:
