@@ -39,6 +39,14 @@ LeaseSurvey::Bid SplitBrainResolver::bid() const {
   return after(3 * interval_ + (store_decides_ ? interval_ / 4 : Duration()), Bid::smaller_side);
 }
 
+// The next round of heartbeats may bring the vote of a new arbiter only after this node has paused.
+void SplitBrainResolver::ask_arbiter() {
+  const Voter* const arbiter = voters_.find(store_.arbiter);
+  if (arbiter != nullptr && !arbiter->response.has_lease && state_ == ResolverState::active &&
+      bid() != LeaseSurvey::Bid::none)
+    request(*arbiter, false);
+}
+
 void SplitBrainResolver::request_etcd_lease() {
   // A node that has paused would get the lease when the side that has won no longer needs it.
   if (state_ != ResolverState::active && !has_lease_) return;

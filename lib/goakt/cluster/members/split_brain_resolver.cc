@@ -24,7 +24,7 @@ void readmit(Voter& voter, TimePoint now) {
   voter.standing = Voter::Standing::member;
   voter.is_returning = true;
   voter.contact = Voter::kNever;
-  voter.answered = now;
+  voter.known_since = voter.answered = now;
 }
 
 }  // namespace
@@ -91,6 +91,7 @@ void SplitBrainResolver::tick() {
   if (!begin_input()) return;
   if (now_ >= next_tick_) next_tick_ = TimePoint::max();
   admissions_.forget_old_questions(now_);
+  ask_arbiter();
   decide();
 }
 
@@ -562,6 +563,8 @@ void SplitBrainResolver::on_response(Voter& voter, const Heartbeat& message) {
     if (fence.process == voters_.self_key()) return;
   if (!message.name.empty()) admissions_.on_answer(voter, message, view_);
   if (message.request_sent < voter.contact) return;
+  // A heal delivers old responses. Their sender would begin to count as a member that is missing.
+  if (voter.is_returning && !voter.counts() && message.request_sent < voter.known_since) return;
   voter.contact = message.request_sent;
   voter.response = message;
 }

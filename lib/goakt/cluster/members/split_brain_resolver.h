@@ -205,6 +205,7 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   // -- Leases (split_brain_arbitration.cc)
 
   LeaseSurvey::Bid bid() const;
+  void ask_arbiter();
   void request_etcd_lease();
   // Returns until when this node holds the lease that decides a split.
   TimePoint end_of_lease() const;
