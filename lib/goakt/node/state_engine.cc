@@ -66,10 +66,12 @@ Result<std::shared_ptr<storage::Engine>> open_state_engine(const config::Setting
       .event_retention = settings.get(config::kStateEventRetention),
       .event_max_age = settings.get(config::kStateEventMaxAge)};
   const std::string& engine = settings.get(config::kStateEngine);
+  const auto accept = [known = std::move(known)](const std::string& id) {
+    return known->check(Uuid::parse(id).value_or(Uuid()));
+  };
   if (engine == "postgres")
     return storage::open_postgres(std::move(url), options,
-                                  settings.get(config::kStatePostgresSchema), log,
-                                  std::bind_front(&KnownStore::check, std::move(known)));
+                                  settings.get(config::kStatePostgresSchema), log, accept);
   return open_sqlite_file(sqlite_path(settings), options, log);
 }
 

@@ -13,7 +13,8 @@ namespace {
 
 class ServerEngine final : public Engine {
  public:
-  ServerEngine(std::shared_ptr<Store> store, const EngineOptions& options, std::shared_ptr<const SharedLeasePass> pass = {})
+  ServerEngine(std::shared_ptr<Store> store, const EngineOptions& options,
+               std::shared_ptr<const SharedLeasePass> pass = {})
       : store_(std::move(store)), options_(options), pass_(std::move(pass)) {}
 
   std::unique_ptr<Connection> connect(std::string_view system) override {
@@ -24,7 +25,7 @@ class ServerEngine final : public Engine {
     return
         [this, sessions = std::make_shared<SessionPool>(store_, limit)](std::string_view system) {
           Caller caller{std::string(system), /*is_subject_to_lease=*/!system.empty(), pass_};
-return std::make_unique<ServerConnection>(store_, sessions, std::move(caller), options_);
+          return std::make_unique<ServerConnection>(store_, sessions, std::move(caller), options_);
         };
   }
 
@@ -35,7 +36,8 @@ return std::make_unique<ServerConnection>(store_, sessions, std::move(caller), o
     return unmigrated ? ServerEngine(std::move(unmigrated), options_).connect({}) : nullptr;
   }
 
-  std::unique_ptr<LeaseConnection> connect_lease(std::string_view system, Duration timeout) override {
+  std::unique_ptr<LeaseConnection> connect_lease(std::string_view system,
+                                                 Duration timeout) override {
     return std::make_unique<ServerLease>(store_, system, timeout);
   }
 
@@ -59,10 +61,12 @@ std::shared_ptr<Engine> open_engine(std::shared_ptr<Store> store, const EngineOp
 
 std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
                                       const EngineOptions& options, std::string schema,
-                                      const Logger& log, std::function<Status(Uuid)> accept) {
+                                      const Logger& log,
+                                      std::function<Status(const std::string&)> accept) {
   const SqlSchema sql{postgres::sql_files()};
-  return postgres::open_engine(
-      std::make_shared<postgres::Store>(sql, std::move(url), std::move(schema), log, std::move(accept)), options);
+  return postgres::open_engine(std::make_shared<postgres::Store>(
+                                   sql, std::move(url), std::move(schema), log, std::move(accept)),
+                               options);
 }
 
 }  // namespace goakt::storage

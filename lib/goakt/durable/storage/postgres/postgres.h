@@ -3,7 +3,6 @@
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/base/uuid.h"
 #include "goakt/durable/storage/engine_options.h"
 
 #include <functional>
@@ -26,9 +25,9 @@ namespace goakt::storage {
 //
 // `accept`, if set, is called with the id of the store for each new connection, on any thread. A
 // store for which it returns an error is neither used nor migrated.
-GOAKT_API std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
-                                                const EngineOptions& options = {},
-                                                std::string schema = "goakt",
-                                                const Logger& log = {}, std::function<Status(Uuid)> accept = {});
+GOAKT_API std::shared_ptr<Engine> open_postgres(
+    std::function<Result<std::string>()> url, const EngineOptions& options = {},
+    std::string schema = "goakt", const Logger& log = {},
+    std::function<Status(const std::string&)> accept = {});
 
 }  // namespace goakt::storage

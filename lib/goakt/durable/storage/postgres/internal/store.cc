@@ -113,7 +113,7 @@ Status Store::prepare(Session& session, const Target& server, std::string_view s
         "the store has the id " + meta.store.to_string() + " instead of " + expected.to_string());
   };
   GOAKT_CHECK(is_expected(id()));
-  if (const Status accepted = accept_ ? accept_(meta.store) : Status(); !accepted)
+  if (const Status accepted = accept_ ? accept_(meta.store.to_string()) : Status(); !accepted)
     return session.failure(ErrorCode::state_unavailable, accepted.error().message());
   found_version_ = meta.schema_version;
   if (purpose == Purpose::check && meta.schema_version < migrator_.schema().version)

@@ -40,8 +40,12 @@ class Store {
   };
 
   Store(const SqlSchema& sql, std::function<Result<std::string>()> url, std::string schema,
-        const Logger& log, std::function<Status(Uuid)> accept = {})
-      : url_(std::move(url)), schema_(std::move(schema)), log_(log), accept_(std::move(accept)), migrator_(sql, log) {}
+        const Logger& log, std::function<Status(const std::string&)> accept = {})
+      : url_(std::move(url)),
+        schema_(std::move(schema)),
+        log_(log),
+        accept_(std::move(accept)),
+        migrator_(sql, log) {}
 
   // For `system`, see Engine::connect. Error: state_unavailable, with the reason for each host.
   Result<std::unique_ptr<Session>> open_session(std::string_view system, Purpose purpose,
@@ -91,8 +95,8 @@ class Store {
   const std::function<Result<std::string>()> url_;
   const std::string schema_;
   const Logger log_;
-  const std::function<Status(Uuid)> accept_;  // may be null
-  std::atomic<std::size_t> last_target_ = 0;  // that has worked
+  const std::function<Status(const std::string&)> accept_;  // may be null
+  std::atomic<std::size_t> last_target_ = 0;                // that has worked
   std::atomic<std::int64_t> found_version_ = 0;
   mutable Mutex mutex_;
   Uuid id_ GOAKT_GUARDED_BY(mutex_);

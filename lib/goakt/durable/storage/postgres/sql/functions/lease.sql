@@ -67,14 +67,16 @@ END $$ LANGUAGE plpgsql;
 
 -- The first statement locks the node's row even if it writes no new version.
 CREATE FUNCTION note_exchange(own lease_node, renews bool) RETURNS void AS $$ BEGIN
-  INSERT INTO lease_nodes AS node VALUES (own.*) ON CONFLICT (process) DO UPDATE
+  INSERT INTO lease_nodes AS node (process, name, address, datacenter, cluster) VALUES (own.*)
+  ON CONFLICT (process) DO UPDATE
     SET name = own.name, address = own.address, datacenter = own.datacenter, cluster = own.cluster
-    WHERE node IS DISTINCT FROM excluded;
+    WHERE (node.name, node.address, node.datacenter, node.cluster) <> (own.name, own.address, own.datacenter, own.cluster);
   UPDATE lease_exchanges SET serial = serial + 1, seen_at = now(), renewals = renewals + renews::int,
     renewed_at = CASE WHEN renews THEN now() ELSE renewed_at END
   WHERE process = own.process AND serial = (SELECT serial FROM last_exchange(own.process));
   IF NOT FOUND THEN
-    INSERT INTO lease_exchanges VALUES (own.process, 1, now(), renews::int, CASE WHEN renews THEN now() END);
+    INSERT INTO lease_exchanges (process, serial, seen_at, renewals, renewed_at)
+    VALUES (own.process, 1, now(), renews::int, CASE WHEN renews THEN now() END);
   END IF;
 END $$ LANGUAGE plpgsql;
 
