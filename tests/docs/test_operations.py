@@ -10,10 +10,11 @@ import re
 import pytest
 
 from support import build, runbook
-from support.certificates import issue_certificate, make_authority
 from support.node import run_goaktd
 
-PAGES = [*sorted(build.SOURCE.glob("docs/operations/*.md")), build.SOURCE / "docs/reference/limits.md"]
+# The page secure-cluster.md needs several machines, and has a test of its own.
+PAGES = [*sorted(page for page in build.SOURCE.glob("docs/operations/*.md") if page.name != "secure-cluster.md"),
+         build.SOURCE / "docs/reference/limits.md"]
 PROGRAMS = "goaktctl|goaktd|etcdctl|etcdutl|psql|pg_\\w+|sqlite3|curl|kubectl|helm|systemctl|journalctl|ssh|addr2line|apt|apt-get"
 # Commands that cannot run here, and why.
 NOT_RUN = {
@@ -96,9 +97,8 @@ def test_the_commands_succeed(folder, start):
 
 def test_the_configuration_of_the_checklist_is_valid(folder):
     (text,) = re.findall(r"```toml\n(.*?)```", (build.SOURCE / "docs/operations/production-checklist.md").read_text(encoding="utf-8"), re.S)
-    make_authority(folder)
-    issue_certificate(folder, "node")
-    (folder / "ca.pem").rename(folder / "nodes-ca.pem")
+    for command in ("tls init ca", "tls issue node --ca ca --role node"):
+        assert run_goaktd(*command.split(), cwd=folder).returncode == 0
     assert run_goaktd(f"--admin.token-file={folder}/tokens", "token", "new", "--role=admin", "--name=ann").returncode == 0
     file = folder / "goaktd.toml"
     file.write_text(text.replace("/etc/goaktd", str(folder)).replace('["shop"]', f'["{build.plugin("bank")}"]'), encoding="utf-8")

@@ -1,14 +1,18 @@
 """Tests what a node does when one of its tables is full, its memory is short or its threads are stuck (docs/reference/limits.md)."""
 import contextlib
+import json
 import resource
 import socket
 import sqlite3
+import subprocess
+import sys
 
 import pytest
 
 from support import build
 from support.admin import create_actor, get, metric, post, request, status_of
 from support.certificates import make_loopback_certificate, tls_flags
+from support.cgroups import memory_cgroup
 from support.cluster import PATIENT_MAP, Cluster, wait_for_members
 from support.findings import check_says, check_says_healthy, flattened
 from support.node import run_goaktd
@@ -112,6 +116,29 @@ def test_a_message_that_the_kind_does_not_handle_creates_neither_a_grain_nor_a_r
         assert reply_of(without_kind, "grains/neighbour.ledger/good", "google.protobuf.Int32Value", 0) == "1"
         with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=30)) as database:
             assert database.execute("SELECT id FROM actors").fetchall() == [("neighbour.ledger/good",)]
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(build.is_sanitized(), reason="a sanitizer needs more memory than the container has")
+def test_a_node_in_a_small_container_refuses_a_flood_of_new_grains_and_survives(folder):
+    def flood(names):
+        lines = (json.dumps({"to": f"grain/neighbour.ledger/{name}", "type": "google.protobuf.Int32Value", "message": 0}) for name in names)
+        return node.try_ctl("send", "-f", "-", stdin="\n".join(lines)).stdout
+
+    # This process takes a part of the container's memory, as one of `kubectl exec` does.
+    guest = [sys.executable, "-c", "import sys; kept = b'x' * (40 << 20); print(flush=True); sys.stdin.read()"]
+    # Without eviction, the memory fills up however slow the machine is.
+    cluster = Cluster(folder, 1, NEIGHBOURS, f"--state.sqlite.path={folder}/state.db", "--system.memory.evict-percent=0",
+                      "--system.dispatcher-workers=2", *PATIENT_MAP)
+    with memory_cgroup(96) as enter, cluster.start(0, preexec_fn=enter) as node:
+        node.ready()
+        with subprocess.Popen(guest, stdin=subprocess.PIPE, stdout=subprocess.PIPE, preexec_fn=enter) as other:
+            other.stdout.readline()
+            eventually("the node has noticed", lambda: 0 < metric(node, "goakt_memory_limit_bytes") < 56 << 20)
+            responses = "".join(flood(range(first, first + 2_000)) for first in range(0, 14_000, 2_000))
+            assert (node.process.poll(), other.poll()) == (None, None)
+            assert '"committed"' in responses and '"overloaded"' in responses
+        assert reply_of(node, "grains/neighbour.ledger/later", "google.protobuf.Int32Value", 0) == "1"
 
 
 @pytest.mark.slow
