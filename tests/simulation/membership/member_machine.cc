@@ -145,6 +145,11 @@ void MemberMachine::connection_lost(TimePoint now, const std::string& member) {
   execute_outputs();
 }
 
+void MemberMachine::declare_dead(TimePoint now, const std::string& member) {
+  memberlist_.declare_dead(now, member);
+  execute_outputs();
+}
+
 void MemberMachine::send_packet(TimePoint now, MachineId to, std::string_view bytes) {
   memberlist_.send_best_effort_to(now, endpoint_of(to), bytes);
   execute_outputs();

@@ -61,6 +61,7 @@ class MemberMachine final : public Machine {
   void leave(TimePoint now);
   void update(TimePoint now, std::string meta);
   void connection_lost(TimePoint now, const std::string& member);
+  void declare_dead(TimePoint now, const std::string& member);
   // Send application data.
   void send_packet(TimePoint now, MachineId to, std::string_view bytes);
   void send_reliably(TimePoint now, MachineId to, std::string bytes,

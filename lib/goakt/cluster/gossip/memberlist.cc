@@ -180,6 +180,14 @@ void Memberlist::connection_lost(TimePoint now, std::string_view member) {
   if (running_) crashes_.on_connection_lost(member);
 }
 
+void Memberlist::declare_dead(TimePoint now, const std::string& member) {
+  set_time(now);
+  const auto* known = membership_.table().find(member);
+  if (!running_ || known == nullptr || known->is_gone()) return;
+  membership_.dead(Dead{known->incarnation, member, context_.config.name});
+  packets_.gossip();
+}
+
 CallId Memberlist::join(TimePoint now, std::vector<Endpoint> addresses) {
   set_time(now);
   const auto call = context_.next_id();

@@ -60,6 +60,8 @@ class GOAKT_INTERNAL_API Memberlist {
   // A connection of the application to the member has ended, or could not be opened. If its process
   // has ended as well, this is noticed at once. False alarms do no harm.
   void connection_lost(TimePoint now, std::string_view member);
+  // The application knows that the member has failed. If it has not, it refutes that.
+  void declare_dead(TimePoint now, const std::string& member);
 
   // Runs all timers that are due, in order.
   void advance(TimePoint now);

@@ -64,6 +64,7 @@ void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint se
   renewals_.observe(view, std::min(elapsed, own_times_.interval() * 3 / 2));
   if (is_new_server || error_ || elapsed > times().lease) {
     renewals_.restart(times().lease);
+    returned_at_ = now;
     strangers_.clear();
     delay_smaller_side(times().lease);
   }
@@ -189,7 +190,8 @@ void LeasePolicy::enter(storage::LeaseChange& change) {
 }
 
 void LeasePolicy::remove_others(storage::LeaseChange& change) const {
-  if (now_ < facts_.arbiter_until)
+  // The network that has brought the database back may be about to bring the members back too.
+  if (now_ < facts_.arbiter_until && returned_at_ <= now_ - times().head_start())
     for (const ProcessKey process : cluster_.silent) unlist(change.record, process);
   if (cluster_.role < LeaseSurvey::Role::candidate) return;
   // Behind a firewall that rejects, each side has counted the other one out, and both renew. A side

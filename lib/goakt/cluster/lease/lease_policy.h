@@ -95,6 +95,8 @@ class LeasePolicy {
   LeaseFacts facts_;
   RenewalWatch renewals_;
   TimePoint new_server_at_ = TimePoint::min();
+  // When the database has last returned from an outage.
+  TimePoint returned_at_ = TimePoint::min();
   // Until then, only the larger side of a split bids.
   TimePoint smaller_side_from_ = TimePoint::min();
   // Since when listed processes have certainly been no members of this node's cluster.

@@ -17,6 +17,7 @@ LeaseSurvey SplitBrainResolver::survey(const LeaseFacts& facts) {
   const auto inside = strand_->enter();
   // A new mandate must not hide that the previous one has expired.
   begin_input();
+  if (!has_lease_) arbiter_since_ = now_;
   store_ = facts;
   if (begin_input()) decide();
   return current_survey();
@@ -45,6 +46,27 @@ void SplitBrainResolver::ask_arbiter() {
   if (arbiter != nullptr && !arbiter->response.has_lease && state_ == ResolverState::active &&
       bid() != LeaseSurvey::Bid::none)
     request(*arbiter, false);
+}
+
+bool SplitBrainResolver::is_missed_by_arbiter(const Voter& voter) const {
+  return store_decides_ && has_lease_ && voter.contact <= now_ - options_.timeout;
+}
+
+// Gossip needs up to a minute if few members are left to confirm its suspicions.
+void SplitBrainResolver::declare_lost_members() {
+  // A node that was frozen misses all others until it has sent a round of heartbeats.
+  if (!has_lease_ || now_ - arbiter_since_ < interval_) return;
+  for (const Voter& lost : voters_) {
+    if (!lost.is_member() || !lost.is_present() || !is_missed_by_arbiter(lost) ||
+        !is_silent(lost.key))
+      continue;
+    const auto confirms = [&](const Voter& witness) {
+      return is_missed_by_arbiter(witness) ||
+             std::ranges::count(witness.response.silent, lost.key) != 0;
+    };
+    if (voters_.all_members(confirms))
+      strand_->output(std::bind_front(transport_.declare_dead, lost.process));
+  }
 }
 
 void SplitBrainResolver::request_etcd_lease() {
@@ -118,6 +140,14 @@ bool SplitBrainResolver::may_found_cluster() {
            const Voter* const voter = voters_.find(process);
            return process == self || (voter != nullptr && voter->is_member());
          });
+}
+
+bool SplitBrainResolver::is_with_arbiter() const {
+  if (!has_current_record() || !store_.listed.contains(voters_.self_key())) return false;
+  const auto responds = responded_within(options_.timeout);
+  return voters_.wins(options_.strategy, has_lease_, [&](const Voter& voter) {
+    return voter.key == store_.arbiter && responds(voter);
+  });
 }
 
 bool SplitBrainResolver::awaits_arbiter() const {

@@ -92,6 +92,7 @@ void SplitBrainResolver::tick() {
   if (now_ >= next_tick_) next_tick_ = TimePoint::max();
   admissions_.forget_old_questions(now_);
   ask_arbiter();
+  declare_lost_members();
   decide();
 }
 
@@ -395,8 +396,7 @@ void SplitBrainResolver::try_to_activate() {
   if (!has_started_ || now_ < merging_until_) return;
   const auto responds = responded_within(options_.timeout);
   if (state_ == ResolverState::paused) {
-    // An arbiter is listed, so it has not been fenced.
-    if (is_whole() || (store_decides_ && has_lease_)) set_state(ResolverState::active);
+    if (is_whole() || is_with_arbiter()) set_state(ResolverState::active);
     return;
   }
   // A node without actors joins active members, and adopts their view.
@@ -473,7 +473,8 @@ void SplitBrainResolver::request(const Voter& voter, bool is_reliable,
     message.name_version = question->version;
   }
   for (const Voter& other : voters_)
-    if (other.is_member() && !other.is_present()) message.silent.push_back(other.key);
+    if (other.is_member() && (!other.is_present() || is_missed_by_arbiter(other)))
+      message.silent.push_back(other.key);
   send(voter.process, message);
 }
 

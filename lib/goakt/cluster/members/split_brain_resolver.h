@@ -76,6 +76,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
     // Opens and closes a connection, which is the heartbeat of a member that has no resolver. Also
     // gets the id of that member, which is the address of its map.
     std::function<void(const std::string& address, std::function<void()> on_connected)> connect;
+    // Lets gossip report the member as failed, without waiting for its own suspicion.
+    std::function<void(const MemberProcess&)> declare_dead = [](const MemberProcess&) {};
   };
 
   struct Actors {
@@ -206,6 +208,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
 
   LeaseSurvey::Bid bid() const;
   void ask_arbiter();
+  bool is_missed_by_arbiter(const Voter& voter) const;
+  void declare_lost_members();
   void request_etcd_lease();
   // Returns until when this node holds the lease that decides a split.
   TimePoint end_of_lease() const;
@@ -221,6 +225,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   bool is_excluded() const;
   // Returns true if this node is listed, and no other listed one can be active without it.
   bool may_found_cluster();
+  // Returns true if this node is listed, and is the arbiter or has its vote. It is not fenced then.
+  bool is_with_arbiter() const;
   // Returns true if no other side is known to have won.
   bool awaits_arbiter() const;
 
@@ -266,6 +272,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   bool has_repeated_ = false;
   NameAdmissions admissions_;
   LeaseFacts store_;
+  // When this node has last become the arbiter.
+  TimePoint arbiter_since_{};
   std::function<void()> request_survey_;
   LeaseSurvey reported_survey_;
   SplitBrainLease lease_;

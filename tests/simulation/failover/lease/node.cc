@@ -78,6 +78,9 @@ void Node::open_resolver() {
     gossip_.send_reliably(clock_.now(), machine_at(to.address), std::move(bytes), on_refused);
   };
   transport.join = [this](const std::string& to) { gossip_.join(clock_.now(), {machine_at(to)}); };
+  transport.declare_dead = [this](const cluster::MemberProcess& member) {
+    gossip_.declare_dead(clock_.now(), membership::name_of(machine_at(member.address)));
+  };
   resolver_.open(self_, std::move(transport));
   resolver_.on_tick_needed(
       [this](Duration delay) { executor_(delay, [this] { resolver_.tick(); }); });

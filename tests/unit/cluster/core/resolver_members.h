@@ -53,21 +53,22 @@ class Members {
     resolvers_.emplace_back(
         clock_, SplitBrainOptions{.strategy = strategy, .max_asked_names = kMaxAskedNames},
         has_etcd ? etcd_ : nullptr);
-    resolvers_[id].open(process(id),
-                        {[this, send](const auto& to, const auto& bytes) {
-                           if (!drops_packets) send(to, bytes, [] {});
-                         },
-                         [send](const auto& to, const auto& bytes, const auto& on_refused) {
-                           send(to.address, bytes, on_refused);
-                         },
-                         [this, id](const auto& to) {
-                           exchanges.insert({id, std::stoul(to)});
-                         },
-                         [this, id](const auto& address, const auto& on_connected) {
-                           const std::size_t to = std::stoul(address);
-                           if (!is_cut(id, to) && !killed.contains(to))
-                             in_flight_.push_back(on_connected);
-                         }});
+    resolvers_[id].open(
+        process(id),
+        {[this, send](const auto& to, const auto& bytes) {
+           if (!drops_packets) send(to, bytes, [] {});
+         },
+         [send](const auto& to, const auto& bytes, const auto& on_refused) {
+           send(to.address, bytes, on_refused);
+         },
+         [this, id](const auto& to) {
+           exchanges.insert({id, std::stoul(to)});
+         },
+         [this, id](const auto& address, const auto& on_connected) {
+           const std::size_t to = std::stoul(address);
+           if (!is_cut(id, to) && !killed.contains(to)) in_flight_.push_back(on_connected);
+         },
+         [this](const MemberProcess& member) { declared_dead.insert(std::stoul(member.id)); }});
     report({id}, others, Presence::present);
     resolvers_[id].start({.use_of =
                               [id](const std::string& name, Version version) {
@@ -167,6 +168,7 @@ class Members {
   // The members that have asked gossip for an exchange, each with its partner.
   std::set<std::pair<std::size_t, std::size_t>> exchanges;
   std::set<std::size_t> killed;
+  std::set<std::size_t> declared_dead;
   int ticks = 0;  // A member gets only those that it has asked for.
   bool drops_packets = false;
   // The cuts are firewalls that reject.

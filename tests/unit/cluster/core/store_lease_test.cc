@@ -141,6 +141,15 @@ TEST_CASE("store lease: one survivor of five continues, and a replacement joins 
   CHECK(cluster[4].status().downs == 0);
 }
 
+TEST_CASE("store lease: the arbiter tells gossip of the members that its whole side has lost") {
+  Anchored cluster(4);
+  cluster.without_database = {1, 2, 3};
+  cluster.cut({0, 1, 2}, {3});
+  cluster.cut({0}, {2});
+  cluster.after(7s);
+  CHECK(cluster.declared_dead == std::set<std::size_t>{3});
+}
+
 TEST_CASE("store lease: an outage changes nothing, and a split waits for its end") {
   Anchored cluster(3);
   cluster.without_database = {0, 1};
@@ -157,6 +166,18 @@ TEST_CASE("store lease: an outage changes nothing, and a split waits for its end
   cluster.without_database = {};
   CHECK(cluster.after(15s) == "dAA");
   CHECK(cluster[1].status().downs + cluster[2].status().downs == 0);
+}
+
+TEST_CASE("store lease: members that return just after the database keep their actors") {
+  Anchored cluster(3);
+  cluster.without_database = {0, 1, 2};
+  cluster.split({0}, {1, 2});
+  cluster.after(30s);
+  cluster.without_database = {};
+  CHECK(cluster.after(2s) == "PAA");
+  cluster.heal({0}, {1, 2});
+  CHECK(cluster.after(12s) == "AAA");
+  CHECK(cluster[0].status().downs == 0);
 }
 
 TEST_CASE("store lease: the serving cluster has time to reconnect after an outage") {

@@ -361,6 +361,15 @@ void MemberlistService::send_best_effort_to(const net::Endpoint& to, std::string
       {});
 }
 
+void MemberlistService::declare_dead(std::string member) {
+  impl_->call(
+      [member = std::move(member)](Memberlist& memberlist) {
+        memberlist.declare_dead(NetTransport::now(), member);
+        return CallId();
+      },
+      {});
+}
+
 void MemberlistService::ask(const net::Endpoint& to, std::string bytes, Duration timeout,
                             Done done) {
   impl_->call(

@@ -72,6 +72,7 @@ class GOAKT_INTERNAL_API MemberlistService {
   void send_best_effort_to(const net::Endpoint& to, std::string bytes);
   void ask(const net::Endpoint& to, std::string bytes, Duration timeout, Done done);
   void respond(StreamId stream, std::string bytes);
+  void declare_dead(std::string member);
   void mute(bool is_muted);
 
   // Calls net::try_connect on the service's thread, which busy actors cannot delay.

@@ -45,6 +45,10 @@ ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberP
       });
     });
   };
+  transport.declare_dead = [this](const MemberProcess& member) {
+    with_service(member.address,
+                 [&](auto& service, const auto&) { service.declare_dead(member.id); });
+  };
   resolver_->open(std::move(self), std::move(transport));
 }
 
