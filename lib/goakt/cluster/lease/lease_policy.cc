@@ -154,6 +154,7 @@ std::optional<storage::LeaseChange> LeasePolicy::next_change() {
     dismiss_arbiter(change);
     if (should_bid(change.record.arbiter)) {
       change.record.arbiter = self_;
+      if (cluster_.role != LeaseSurvey::Role::accepted) remove_absent(change);
       return seal(std::move(change));
     }
   } else {
@@ -204,6 +205,15 @@ void LeasePolicy::remove_others(storage::LeaseChange& change) const {
         rely_on_expiry(change, process, times().lease))
       unlist(change.record, process);
   }
+}
+
+// A restore may have undone the victory of processes that have lacked the database ever since. They
+// must lose their tickets before this node continues.
+void LeasePolicy::remove_absent(storage::LeaseChange& change) const {
+  for (const ProcessKey process : facts_.listed)
+    if (process != self_ && !cluster_.companions.contains(process) &&
+        rely_on_expiry(change, process, 2 * times().interval()))
+      unlist(change.record, process);
 }
 
 // The arbiter is dismissed when no member can be running on the strength of its votes.

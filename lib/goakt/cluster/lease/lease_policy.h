@@ -63,6 +63,7 @@ class LeasePolicy {
   storage::LeaseChange draft() const;
   void enter(storage::LeaseChange& change);
   void remove_others(storage::LeaseChange& change) const;
+  void remove_absent(storage::LeaseChange& change) const;
   void dismiss_arbiter(storage::LeaseChange& change) const;
   // If the result is true, the change fails should the process renew before it.
   bool rely_on_expiry(storage::LeaseChange& change, ProcessKey process, Duration silence) const;

@@ -133,6 +133,14 @@ bool SplitBrainResolver::is_excluded() const {
   });
 }
 
+// One of the two has been cut off from the database, and does not know that it has a successor.
+void SplitBrainResolver::meet_other_cluster(Voter& stranger) {
+  if (store_.deposed.contains(stranger.key))
+    stranger.standing = Voter::Standing::fenced;
+  else if (state_ == ResolverState::paused)
+    give_way();  // The processes that have fenced this node may have ended since.
+}
+
 bool SplitBrainResolver::may_found_cluster() {
   const ProcessKey self = voters_.self_key();
   if (!has_current_record() || !store_.listed.contains(self)) return false;

@@ -157,10 +157,8 @@ void SplitBrainResolver::on_message(std::string_view bytes) {
   }
   const bool is_new = voter->latest.sent == Voter::kNever;
   if (message->sent >= voter->latest.sent) take_state(*voter, *message);
-  // It has been cut off from the database, and does not know that its cluster has a successor.
-  if (is_new && store_decides_ && store_.deposed.contains(voter->key) &&
-      has_actors(message->state) && has_actors(state_))
-    voter->standing = Voter::Standing::fenced;
+  if (is_new && store_decides_ && has_actors(message->state) && has_actors(state_))
+    meet_other_cluster(*voter);
   if (message->is_response) {
     // Only the response to a later request proves that the process has outlived the refusal.
     if (voter->is_refused() && voter->has_resolver && message->request_sent > voter->refusal.time)
@@ -401,12 +399,7 @@ void SplitBrainResolver::try_to_activate() {
   }
   // A node without actors joins active members, and adopts their view.
   if (meets_active()) {
-    if (!has_common_view() || is_excluded()) return;
-    for (Voter& voter : voters_) {
-      if (responds(voter)) continue;
-      voter.contact = Voter::kNever;
-      if (voter.presence() == Presence::failed) voter.standing = Voter::Standing::gone;
-    }
+    if (is_excluded() || !voters_.adopt_view(responds) || !has_common_view()) return;
   } else if (store_decides_) {
     if (!may_found_cluster()) return;
   } else if (!is_whole()) {

@@ -210,6 +210,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   void ask_arbiter();
   bool is_missed_by_arbiter(const Voter& voter) const;
   void declare_lost_members();
+  // The first message of a process has arrived, and both it and this node have actors.
+  void meet_other_cluster(Voter& stranger);
   void request_etcd_lease();
   // Returns until when this node holds the lease that decides a split.
   TimePoint end_of_lease() const;

@@ -117,6 +117,21 @@ bool VoterTable::wins_against_refused(const SplitBrainStrategy& strategy) const 
       .wins(side);
 }
 
+bool VoterTable::adopt_view(const Filter& responds) {
+  const std::uint64_t digest = view(responds);
+  const auto agrees = [&](const Voter& voter) {
+    return !responds(voter) || voter.latest.state != ResolverState::active ||
+           voter.latest.view == digest;
+  };
+  if (!all_members(agrees)) return false;
+  for (Voter& voter : voters_) {
+    if (responds(voter)) continue;
+    voter.contact = Voter::kNever;
+    if (voter.presence() == Presence::failed) voter.standing = Voter::Standing::gone;
+  }
+  return true;
+}
+
 void VoterTable::agree(const SplitBrainStrategy& strategy) {
   agreed_ = current();
   const bool has_won = wins_against_refused(strategy);

@@ -118,6 +118,9 @@ class GOAKT_INTERNAL_API VoterTable {
   std::uint64_t view(const Filter& is_included) const;
   // Returns true if this node wins together with the members that are on its side and vote for it.
   bool wins(const SplitBrainStrategy& strategy, bool has_lease, const Filter& is_on_side) const;
+  // If the active members count exactly those that respond, stops counting the others and
+  // returns true. Other members are not asked, because they may be waiting to do the same.
+  bool adopt_view(const Filter& responds);
   // All members that count have the same view. Those that have refused connections are gone if
   // these members win against them. Invalidates pointers to entries.
   void agree(const SplitBrainStrategy& strategy);

@@ -11,7 +11,8 @@ using namespace std::chrono_literals;
 
 Cluster::Cluster(std::uint64_t seed)
     : world(seed),
-      log_([this](const std::string& text) { history_.push_back(world.time_text() + "  " + text); }),
+      log_(
+          [this](const std::string& text) { history_.push_back(world.time_text() + "  " + text); }),
       database_(world, log_),
       oracle_(world, database_) {
   world.cuts_hide_refusals = true;

@@ -79,6 +79,8 @@ class Cluster {
 
   Duration timeout() const { return options_.split_brain.timeout; }
 
+  Duration failover_time() const;
+
   bool chance(double probability) { return world.random().chance(probability); }
 
   Ids running() const;

@@ -79,8 +79,8 @@ void Oracle::check_pair(MachineId a, MachineId b) {
   const bool are_strangers = !is_anchored && one.options().group != other.options().group;
   if (!are_strangers && (one.actors() & other.actors()).none()) return;
   const bool both_work = one.is_working() && other.is_working();
-  if ((both_work || is_anchored || are_strangers) && database_.admits(one.pass()) &&
-      database_.admits(other.pass()))
+  if ((both_work || (is_anchored && !was_restored_) || are_strangers) &&
+      database_.admits(one.pass()) && database_.admits(other.pass()))
     throw Violation("one writer", "the database admits both of " + text_of({a, b}));
   if (are_strangers || !both_work) return;
   // A node trusts a new server only after a lease.

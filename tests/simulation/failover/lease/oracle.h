@@ -14,7 +14,8 @@ namespace sim::lease {
 // have and by the commits that the database would accept, and never asks a node who has won.
 //
 // - one writer: the database never admits two nodes that run the same actor, nor nodes of two
-//   clusters. If it decides the splits, that includes a paused or frozen node with open requests.
+//   clusters. If it decides the splits, that includes a paused or frozen node with open requests,
+//   unless a restore has listed that node again.
 // - once: no two nodes handle the messages of one actor. The exception is a cluster that has been
 //   succeeded, or whose victory a restore has undone, for as long as it lacks the database.
 // - expiry: no cluster takes the store from a running node that has renewed within the lease.
@@ -35,11 +36,11 @@ class Oracle {
   void forget_promises();
 
   // These last until the cluster has recovered. A firewall that rejects is a known limitation.
-  void on_restore() { may_have_successor_ = true; }
+  void on_restore() { may_have_successor_ = was_restored_ = true; }
 
   void on_rejecting_firewall() { has_firewall_ = true; }
 
-  void on_recovery() { may_have_successor_ = has_firewall_ = false; }
+  void on_recovery() { may_have_successor_ = was_restored_ = has_firewall_ = false; }
 
  private:
   void on_change(const storage::LeaseRecord& before);
@@ -57,6 +58,7 @@ class Oracle {
   // All clusters that have served the store.
   std::set<std::uint64_t> clusters_;
   bool may_have_successor_ = false;
+  bool was_restored_ = false;
   bool has_firewall_ = false;
 };
 

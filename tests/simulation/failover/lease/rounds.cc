@@ -16,6 +16,11 @@ constexpr Duration kFailoverTime = 120s;
 
 }  // namespace
 
+// The arbiter does not wait for gossip. Starting the actors takes a few attempts here.
+Duration Cluster::failover_time() const {
+  return is_anchored() ? timeout() * 3 / 2 + 6s : kFailoverTime;
+}
+
 void Cluster::run_round() {
   const std::size_t size = running().size();
   std::vector rounds{&Cluster::restart_all, &Cluster::lose_database, &Cluster::add_second_cluster,
@@ -43,7 +48,7 @@ void Cluster::lose_nodes() {
     dice == 0 ? stop(lost) : kill(lost);
     wait_for_progress(left, 2 * timeout());
   } else if (dice < 4) {
-    const Duration how_long = left.size() == 1 && lost.size() == 1 ? 6 * timeout() : kFailoverTime;
+    const Duration how_long = failover_time();
     const TimePoint end = world.now() + how_long;
     freeze(lost, how_long);
     wait_for_progress(left, how_long);
@@ -91,7 +96,8 @@ void Cluster::lose_database() {
     set_database_down(true);
     world.run_for(world.up_to(3 * timeout()));
     kill(lost);
-    return wait_until("progress", 2 * timeout(), std::bind_front(&Cluster::check_actors, this, left));
+    return wait_until("progress", 2 * timeout(),
+                      std::bind_front(&Cluster::check_actors, this, left));
   }
   oracle_.promise_commits(all);
   if (dice == 2)
@@ -194,8 +200,22 @@ void Cluster::split() {
   for (const MachineId id : losers) node(id).set_session(false);
   oracle_.promise_commits(winners);
   oracle_.promise_no_pause(winners);
-  wait_for_progress(winners, kFailoverTime);
+  wait_for_progress(winners, failover_time());
   world.run_for(world.up_to(4 * timeout()));
+  if (!is_anchored() || chance(0.3)) return;
+  oracle_.forget_promises();
+  if (chance(0.5)) {
+    // Their next processes know nothing of the fences.
+    kill(winners);
+    start(winners);
+  } else {
+    // The database forgets the victory, and only the losers reach it.
+    heal();
+    separate(winners, losers);
+    separate(winners, {kDatabase});
+    restore_database();
+  }
+  world.run_for(world.up_to(8 * timeout()));
 }
 
 // All nodes pause until the database returns. Then the larger side continues with its state.
@@ -206,7 +226,10 @@ void Cluster::split_without_database() {
   separate(winners, losers);
   oracle_.promise_state(running());
   world.run_for(timeout() + world.up_to(30s));
-  if (chance(0.2)) return heal();
+  if (chance(0.2)) {
+    heal();
+    return wait_until("progress", kFailoverTime, [this] { return check_actors(running()); });
+  }
   oracle_.forget_promises();
   if (winners.size() == losers.size() || chance(0.3)) {
     std::swap(winners, losers);
@@ -236,9 +259,8 @@ void Cluster::split_and_disturb_database() {
   }
   reconnect();
   slow_down_database(world.up_to(timeout() / 8));
-  wait_until("progress", kFailoverTime, [&] {
-    return check_serving(sides.first).empty() ? "" : check_serving(sides.second);
-  });
+  wait_until("progress", kFailoverTime,
+             [&] { return check_serving(sides.first).empty() ? "" : check_serving(sides.second); });
 }
 
 // Each side takes the other one for crashed. The database soon admits only one of them.
@@ -248,9 +270,8 @@ void Cluster::reject_connections() {
   log_("cuts refuse connections");
   world.cuts_refuse = true;
   separate(sides.first, sides.second);
-  wait_until("progress", kFailoverTime, [&] {
-    return check_serving(sides.first).empty() ? "" : check_serving(sides.second);
-  });
+  wait_until("progress", kFailoverTime,
+             [&] { return check_serving(sides.first).empty() ? "" : check_serving(sides.second); });
   world.run_for(2s + world.up_to(2 * timeout()));
 }
 
