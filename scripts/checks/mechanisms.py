@@ -39,7 +39,7 @@ RULES = [
     Rule(r"\b(?:sleep_for|sleep_until|usleep|nanosleep)\(", "wait for a Completion, or use a PollLoop if there is no signal",
          ("base/async/poll_loop.h",
           # Clocks, and waits that make virtual time pass.
-          "base/clock.", "testkit/cluster/process.cc", "actor/internal/system.cc", "node/cluster_services.cc",
+          "base/clock.", "testkit/cluster/process.cc", "actor/internal/system.cc", "node/internal/start_wait.h",
           # The delay before a retry.
           "actor/internal/shutdown.cc", "actor/internal/spawn.cc", "base/async/thread.cc",
           "durable/storage/sqlite/internal/database.cc", "server/admin/client/admin_client.cc",

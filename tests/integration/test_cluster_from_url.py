@@ -1,0 +1,36 @@
+"""Tests what operators see of a cluster that has only the URL of its database. The faults are in faults/test_store_lease.py."""
+from support.admin import metric, request
+from support.cluster import PATIENT_MAP, Cluster
+from support.postgres import Postgres, url_of
+from support.waiting import becomes, eventually
+
+
+def test_a_node_waits_for_a_working_url_and_then_joins(folder):
+    # Neither node has a durable kind.
+    cluster = Cluster(folder, 2, *PATIENT_MAP, "--shutdown.linger=0s")
+    cluster.seeds = []
+    secret = folder / "url"
+
+    def set_url(url):
+        (folder / "new").write_text(url)
+        (folder / "new").rename(secret)
+
+    with Postgres(folder) as database:
+        set_url(url_of(database, password="outdated"))
+        with (cluster.start(0, "--node.name=first", f"--database={database.url}") as first,
+              cluster.start(1, "--node.name=second", environment={"GOAKTD_STATE_POSTGRES_URL_FILE": str(secret)}) as second):
+            second.said("waiting for the store lease")
+            eventually("the check gives the reason", lambda: "password authentication failed" in second.try_ctl(
+                "cluster", "check", "--retries=0").stderr)
+            assert [request(second, "GET", probe)[0] for probe in ("/livez", "/readyz")] == [200, 503]
+
+            set_url(database.url)
+            cluster.settled()
+
+            def listed():
+                return request(first, "GET", "/v1/cluster")[1]["storeLease"]["members"]
+            becomes(listed, ["first", "second"])
+            becomes(lambda: metric(second, "goakt_store_lease_held"), 1)
+            assert "postgres" in second.ctl("cluster", "discovery")
+            second.stop()
+            becomes(listed, ["first"])
