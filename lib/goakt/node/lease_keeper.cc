@@ -38,6 +38,10 @@ cluster::ProcessKey process_key_of(const cluster::MemberInfo& member) {
   return cluster::MemberProcess{member.birthdate.time_since_epoch().count(), member.id}.key();
 }
 
+std::string own_datacenter(const config::Settings& settings) {
+  return settings.get(config::kDatacenterEnabled) ? settings.get(config::kDatacenterName) : "";
+}
+
 // The clock of the server measures this, so it may guide a search, but never grants the store.
 bool seems_to_run(const storage::LeaseRow& row, const storage::LeaseRecord& record) {
   return row.silence < std::max(record.duration, kMinExchangeTimeout) / 2;
@@ -84,8 +88,7 @@ void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership&
       self.key());
   cluster::StoreLeaseOptions options;
   options.node = {.process = self.key(), .name = members.name(), .address = self.address};
-  if (settings_.get(config::kDatacenterEnabled))
-    options.node.datacenter = settings_.get(config::kDatacenterName);
+  options.node.datacenter = own_datacenter(settings_);
   options.timeout = lease_timeout(settings_);
   options.predecessor = process_file_->predecessor();
   options.random_seed = Rng::entropy();
@@ -161,6 +164,7 @@ void LeaseKeeper::stop() {
 void LeaseKeeper::on_status(const cluster::LeaseStatus& status) {
   pass_->set(status.pass);
   const TimePoint now = SystemClock::instance().now();
+  const std::string datacenter = own_datacenter(settings_);
   discovery::NodeTable::Reading reading{.error = status.error};
   MutexLock lock(mutex_);
   const bool was_held = std::exchange(status_, status).is_held();
@@ -169,7 +173,9 @@ void LeaseKeeper::on_status(const cluster::LeaseStatus& status) {
     const cluster::ProcessKey process = row.node.process;
     const bool is_listed = status.record.find(process) != nullptr;
     if (!is_listed && !seems_to_run(row, status.record)) continue;
-    reading.addresses.push_back(row.node.address);
+    // Each datacenter is a cluster of its own.
+    if (datacenter.empty() || row.node.datacenter.empty() || row.node.datacenter == datacenter)
+      reading.addresses.push_back(row.node.address);
     if (!is_listed && status.error.empty())
       unlisted_since_[process] = earlier.contains(process) ? earlier.at(process) : now;
   }
