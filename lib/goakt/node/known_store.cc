@@ -60,13 +60,15 @@ void KnownStore::remember(Uuid store) {
   id_.set(store);
   if (read_store_id(file_) == store) return;
   std::filesystem::create_directories(file_.parent_path(), ignored);
-  if (const Status written = replace_file(file_, store.to_string() + "\n"); !written && relies_on_memory_)
+  if (const Status written = replace_file(file_, store.to_string() + "\n");
+      !written && relies_on_memory_)
     log_.warn("the node cannot remember its store; make data.dir writable, or set state.store-id",
               {{"store", store.to_string()}, {"error", written.error().message()}});
 }
 
 std::string describe_other_store(Uuid found, const std::string& known, const std::string& witness) {
-  return "the store has the id " + found.to_string() + " instead of " + known + ", which " + witness +
+  return "the store has the id " + found.to_string() + " instead of " + known + ", which " +
+         witness +
          " names; correct the settings state.*, or accept this store with --state.store-id=" +
          found.to_string();
 }

@@ -32,7 +32,7 @@ class KnownStore {
  private:
   const Logger log_;
   const bool relies_on_memory_;
-  const bool is_in_data_directory_;  // as state.db
+  const bool is_in_data_directory_;   // as state.db
   const std::filesystem::path file_;  // empty if the node keeps none
   Guarded<Uuid> id_;
 };

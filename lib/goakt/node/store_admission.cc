@@ -24,7 +24,9 @@ Result<std::string> note_store_in(cluster::Store& etcd, const std::string& id, b
   const auto create = [&](auto done) { etcd.create(key, id, Duration::zero(), std::move(done)); };
   GOAKT_TRY(cluster::StoreWrite write, block_on_call<cluster::StoreWrite>(create));
   if (!write.applied && replaces && write.entry.value != id) {
-    const auto replace = [&](auto done) { etcd.replace(key, id, write.entry.version, std::move(done)); };
+    const auto replace = [&](auto done) {
+      etcd.replace(key, id, write.entry.version, std::move(done));
+    };
     GOAKT_TRY(write, block_on_call<cluster::StoreWrite>(replace));
   }
   return write.applied ? id : write.entry.value;
@@ -50,7 +52,8 @@ Status StoreAdmission::admit(storage::Connection& connection) {
     if (proposed_.is_none() && refusal_.empty()) GOAKT_CHECK(propose(store, members.get()));
   }
   if (!refusal_.empty()) return fail(ErrorCode::state_unavailable, refusal_);
-  if (members) GOAKT_CHECK(is_admitted_ ? compare_with_members(proposed_, *members) : confirm(*members));
+  if (members)
+    GOAKT_CHECK(is_admitted_ ? compare_with_members(proposed_, *members) : confirm(*members));
   if (!std::exchange(is_admitted_, true)) known_->remember(proposed_);
   return {};
 }

@@ -56,15 +56,18 @@ class StoreAdmission {
   Status admit(storage::Connection& connection);
 
  private:
-  Status propose(const Result<Uuid>& store, const cluster::MemberList* members) GOAKT_REQUIRES(mutex_);
+  Status propose(const Result<Uuid>& store, const cluster::MemberList* members)
+      GOAKT_REQUIRES(mutex_);
   Status confirm(const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
-  Status compare_with_members(Uuid store, const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
+  Status compare_with_members(Uuid store, const cluster::MemberList& members)
+      GOAKT_REQUIRES(mutex_);
   Status compare_with_etcd(Uuid store) GOAKT_REQUIRES(mutex_);
   void remember_store_of(const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
   Status refuse(std::string reason) GOAKT_REQUIRES(mutex_);
   void set_proposed(Uuid store) GOAKT_REQUIRES(mutex_);
   // See MemberStates::announce.
-  std::vector<std::string> exchange_statuses(const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
+  std::vector<std::string> exchange_statuses(const cluster::MemberList& members)
+      GOAKT_REQUIRES(mutex_);
 
   const std::shared_ptr<KnownStore> known_;
   const bool is_member_;

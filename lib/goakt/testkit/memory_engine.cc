@@ -102,7 +102,8 @@ struct Tables {
 // Each call is a transaction, because it holds the mutex.
 class MemoryConnection final : public Connection {
  public:
-  MemoryConnection(std::shared_ptr<Tables> tables, bool is_tool, PassPtr pass) : db_(std::move(tables)), is_tool_(is_tool), pass_(std::move(pass)) {}
+  MemoryConnection(std::shared_ptr<Tables> tables, bool is_tool, PassPtr pass)
+      : db_(std::move(tables)), is_tool_(is_tool), pass_(std::move(pass)) {}
 
   Result<Responses> serve(const Requests& requests) override {
     GOAKT_CHECK(guard());
@@ -259,7 +260,10 @@ class MemoryConnection final : public Connection {
     return written;
   }
 
-  Result<Uuid> store_id() override { GOAKT_CHECK(guard()); return db_->store; }
+  Result<Uuid> store_id() override {
+    GOAKT_CHECK(guard());
+    return db_->store;
+  }
 
   Result<std::string> owner() override { return std::string(); }
 
@@ -549,7 +553,8 @@ class MemoryConnection final : public Connection {
 
 class MemoryEngine final : public Engine {
  public:
-  MemoryEngine(std::shared_ptr<Tables> tables, PassPtr pass) : tables_(std::move(tables)), pass_(std::move(pass)) {}
+  MemoryEngine(std::shared_ptr<Tables> tables, PassPtr pass)
+      : tables_(std::move(tables)), pass_(std::move(pass)) {}
 
   std::unique_ptr<Connection> connect(std::string_view system) override {
     return std::make_unique<MemoryConnection>(tables_, system.empty(), pass_);

@@ -111,6 +111,7 @@ class MemoryLease {
 class Engine;
 
 // Lets a test read the lease of an engine of open_memory(), or cause its faults.
-GOAKT_INTERNAL_API void visit_memory_lease(Engine& engine, const std::function<void(MemoryLease&)>& visitor);
+GOAKT_INTERNAL_API void visit_memory_lease(Engine& engine,
+                                           const std::function<void(MemoryLease&)>& visitor);
 
 }  // namespace goakt::storage

@@ -265,8 +265,8 @@ Result<Table> Session::receive(TimePoint deadline) {
   const ErrorCode code = classify(result.get());
   // The next connection may find a better server, but would not get the node a ticket.
   const bool lacks_lease = field_of(result.get(), PG_DIAG_SQLSTATE) == kLacksLease;
-  if ((code == ErrorCode::state_unavailable && !lacks_lease) || code == ErrorCode::state_outcome_unknown ||
-      !skip_to_end(deadline))
+  if ((code == ErrorCode::state_unavailable && !lacks_lease) ||
+      code == ErrorCode::state_outcome_unknown || !skip_to_end(deadline))
     return close(code, describe(result.get()));
   return failure(code, describe(result.get()));
 }
