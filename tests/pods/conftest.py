@@ -6,7 +6,7 @@ import pytest
 from pods.kubernetes import Kubernetes
 from pods.release import Release
 from support import build
-from support.postgres import Postgres
+from support.postgres import ChildPostgres
 
 
 @pytest.fixture
@@ -24,7 +24,7 @@ def kubernetes(folder, request):
 
 @pytest.fixture
 def database(folder, kubernetes):
-    with Postgres(folder, host=kubernetes.machine) as server:
+    with ChildPostgres(folder, host=kubernetes.machine) as server:
         yield server
 
 

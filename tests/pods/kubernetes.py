@@ -13,7 +13,7 @@ from support import build
 from support.api import Api
 from support.network import Namespace
 from support.node import Client
-from support.processes import LIBC, call
+from support.processes import LIBC, call, end_with_parent
 from support.server import Server, requires
 from support.waiting import DEADLINE
 
@@ -40,6 +40,7 @@ class Machine(Namespace):
         def join():
             with open(f"/proc/{pid}/ns/net", "rb") as namespace:
                 call(LIBC.setns, namespace.fileno(), 0)
+            end_with_parent(signal.SIGKILL)
         super().__init__(join)
 
 
@@ -86,7 +87,8 @@ class Kubernetes(Server):
         self.home.mkdir()
         self.environment = {"PATH": f"{build.goaktctl().parent}:{os.environ['PATH']}", "HOME": folder, "KUBECONFIG": self.home / "kubeconfig"}
         images = [build.built(f"images/{name}.tar") for name in ("sandbox", "application")]
-        super().__init__([HERE / "confined.sh", HERE / "kubernetes.sh", *images], folder / "kubernetes.log", cwd=self.home)
+        super().__init__([HERE / "confined.sh", HERE / "kubernetes.sh", *images], folder / "kubernetes.log", cwd=self.home,
+                         preexec_fn=lambda: end_with_parent(signal.SIGTERM))
 
     def __enter__(self):
         try:

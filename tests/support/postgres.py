@@ -16,13 +16,12 @@ import pytest
 
 from support.certificates import make_loopback_certificate
 from support.ports import free_ports
-from support.processes import LIBC, call
+from support.processes import end_with_parent
 from support.server import Server
 from support.waiting import DEADLINE, eventually
 
 USER = "goakt"
 PASSWORD = "hunter2-secret"
-PR_SET_PDEATHSIG = 1
 
 
 def find_programs():
@@ -174,7 +173,7 @@ class ChildPostgres(Postgres):
 
     def enter(self):
         super().enter()
-        call(LIBC.prctl, PR_SET_PDEATHSIG, signal.SIGQUIT, 0, 0, 0)
+        end_with_parent(signal.SIGQUIT)
 
 
 def main(folder):

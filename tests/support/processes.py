@@ -6,13 +6,18 @@ import pathlib
 import signal
 
 LIBC = ctypes.CDLL(None, use_errno=True)
-PR_SET_CHILD_SUBREAPER = 36
+PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
 
 
 def call(function, *arguments):
     """Calls a function of LIBC that returns 0 if it succeeds."""
     if function(*arguments) != 0:
         raise OSError(ctypes.get_errno(), f"{function.__name__}: {os.strerror(ctypes.get_errno())}")
+
+
+def end_with_parent(number):
+    """The calling process gets that signal when its parent ends, even if that is killed."""
+    call(LIBC.prctl, PR_SET_PDEATHSIG, number, 0, 0, 0)
 
 
 def children():
