@@ -29,7 +29,7 @@ def add(node, amount):
 def serving(node):
     """Yields the node and the id of its store."""
     with node:
-        eventually("the store", lambda: status_of(node, "/v1/state") == 200)
+        eventually("the store", lambda: request(node, "GET", "/v1/state")[0] == 200)
         eventually("the node is ready", lambda: status_of(node, "/readyz") == 200)
         yield node, request(node, "GET", "/v1/state")[1]["id"]
 
