@@ -38,7 +38,7 @@ cluster::ProcessKey process_key_of(const cluster::MemberInfo& member) {
   return cluster::MemberProcess{member.birthdate.time_since_epoch().count(), member.id}.key();
 }
 
-std::string own_datacenter(const config::Settings& settings) {
+std::string datacenter_of_lease(const config::Settings& settings) {
   return settings.get(config::kDatacenterEnabled) ? settings.get(config::kDatacenterName) : "";
 }
 
@@ -88,7 +88,7 @@ void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership&
       self.key());
   cluster::StoreLeaseOptions options;
   options.node = {.process = self.key(), .name = members.name(), .address = self.address};
-  options.node.datacenter = own_datacenter(settings_);
+  options.node.datacenter = datacenter_of_lease(settings_);
   options.timeout = lease_timeout(settings_);
   options.predecessor = process_file_->predecessor();
   options.random_seed = Rng::entropy();
@@ -164,7 +164,7 @@ void LeaseKeeper::stop() {
 void LeaseKeeper::on_status(const cluster::LeaseStatus& status) {
   pass_->set(status.pass);
   const TimePoint now = SystemClock::instance().now();
-  const std::string datacenter = own_datacenter(settings_);
+  const std::string datacenter = datacenter_of_lease(settings_);
   discovery::NodeTable::Reading reading{.error = status.error};
   MutexLock lock(mutex_);
   const bool was_held = std::exchange(status_, status).is_held();
