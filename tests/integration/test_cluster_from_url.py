@@ -7,7 +7,7 @@ from support.waiting import becomes, eventually
 
 def test_a_node_waits_for_a_working_url_and_then_joins(folder):
     # Neither node has a durable kind.
-    cluster = Cluster(folder, 2, *PATIENT_MAP, "--shutdown.linger=0s")
+    cluster = Cluster(folder, 2, *PATIENT_MAP, "--shutdown.linger=1ms")
     cluster.seeds = []
     secret = folder / "url"
 
