@@ -47,7 +47,7 @@ class Machine(Namespace):
 class Pod(Client):
     """A pod as it was when it was listed. Requests go through the socket of its node, which costs far less than `kubectl exec`."""
 
-    def __init__(self, document, folder):
+    def __init__(self, document, home):
         status = document["status"]
         self.name, self.uid, self.address = document["metadata"]["name"], document["metadata"]["uid"], status.get("podIP")
         container = status.get("containerStatuses", [{}])[0]
@@ -55,7 +55,7 @@ class Pod(Client):
         self.is_ready = container.get("ready", False) and "deletionTimestamp" not in document["metadata"]
         # How its node has last ended, or None.
         self.end = container.get("state", {}).get("terminated") or container.get("lastState", {}).get("terminated")
-        self.home = folder
+        self.home = home
 
     @functools.cached_property
     def pid(self):
@@ -125,7 +125,7 @@ class Kubernetes(Server):
     def pods(self):
         """Returns the pods of StatefulSets, in the order of their names."""
         self.keep_logs()
-        return [Pod(each, self.folder) for each in self.get("pods?labelSelector=apps.kubernetes.io/pod-index")["items"]]
+        return [Pod(each, self.home) for each in self.get("pods?labelSelector=apps.kubernetes.io/pod-index")["items"]]
 
     def keep_logs(self):
         """The kubelet removes the logs of a deleted pod."""

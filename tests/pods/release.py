@@ -1,6 +1,7 @@
 """A release of the Helm chart in real pods."""
 import base64
 import functools
+import http.client
 import json
 import ssl
 
@@ -49,7 +50,7 @@ class Release:
             try:
                 with self.kubernetes.machine.entered():
                     response = self.service.ask(grain, message_type, key and {"Idempotency-Key": key}, **message)
-            except OSError as error:
+            except (OSError, http.client.HTTPException) as error:
                 raise AssertionError(error) from error
             assert response.status == 200, response.body
             return response.json()["message"]
