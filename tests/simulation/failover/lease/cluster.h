@@ -46,6 +46,7 @@ class Cluster {
   void succeed_cluster(const Ids& first, const Ids& second);
   void hiccup();
   void split();
+  void forget_victory();
   void split_without_database();
   void split_and_disturb_database();
   void reject_connections();

@@ -26,6 +26,10 @@ void Oracle::promise_no_pause(const Ids& ids) {
   unpaused_.insert(ids.begin(), ids.end());
 }
 
+void Oracle::promise_no_work(const Ids& ids) {
+  idle_.insert(ids.begin(), ids.end());
+}
+
 void Oracle::promise_exclusion(const Ids& ids) {
   excluded_.insert(ids.begin(), ids.end());
 }
@@ -34,6 +38,7 @@ void Oracle::forget_promises() {
   passes_.clear();
   downs_.clear();
   unpaused_.clear();
+  idle_.clear();
   excluded_.clear();
 }
 
@@ -67,6 +72,8 @@ void Oracle::check_promises(MachineId id) {
     throw Violation("state", std::to_string(id) + " has stopped its actors");
   if (unpaused_.contains(id) && !node.is_working())
     throw Violation("no pause", std::to_string(id) + " has paused");
+  if (idle_.contains(id) && node.is_working())
+    throw Violation("no work", std::to_string(id) + " continues");
   if (excluded_.contains(id) && (database_.admits(node.pass()) ||
                                  (node.options().setup == Setup::anchored && node.is_working())))
     throw Violation("exclusion", std::to_string(id) + " serves");

@@ -31,6 +31,8 @@ class Oracle {
   void promise_state(const Ids& ids);
   // The nodes do not even pause.
   void promise_no_pause(const Ids& ids);
+  // The actors of the nodes handle no messages.
+  void promise_no_work(const Ids& ids);
   // The database never admits the nodes. If they are anchored, they run no actors either.
   void promise_exclusion(const Ids& ids);
   void forget_promises();
@@ -53,6 +55,7 @@ class Oracle {
   std::map<MachineId, storage::LeasePass> passes_;
   std::map<MachineId, int> downs_;
   std::set<MachineId> unpaused_;
+  std::set<MachineId> idle_;
   std::set<MachineId> excluded_;
   std::map<cluster::ProcessKey, TimePoint> renewals_;
   // All clusters that have served the store.

@@ -29,9 +29,9 @@ void Cluster::run_round() {
     rounds.insert(rounds.end(), {&Cluster::lose_nodes, &Cluster::lose_nodes, &Cluster::split});
   if (size > 1 && is_anchored())
     rounds.insert(rounds.end(),
-                  {&Cluster::hiccup, &Cluster::split_without_database, &Cluster::reject_connections,
-                   &Cluster::split_and_disturb_database, &Cluster::split_and_disturb_database,
-                   &Cluster::disturb, &Cluster::disturb});
+                  {&Cluster::hiccup, &Cluster::forget_victory, &Cluster::split_without_database,
+                   &Cluster::reject_connections, &Cluster::split_and_disturb_database,
+                   &Cluster::split_and_disturb_database, &Cluster::disturb, &Cluster::disturb});
   world.run_for(world.up_to(1s));
   (this->*rounds[world.random().below(rounds.size())])();
 }
@@ -46,6 +46,11 @@ void Cluster::lose_nodes() {
   const auto dice = world.random().below(6);
   if (dice < 2) {
     dice == 0 ? stop(lost) : kill(lost);
+    // A majority with a resolver does not wait until they have expired.
+    if (left.size() > lost.size() && options_.setup != Setup::etcd)
+      wait_until("progress", timeout(), [this] {
+        return database_.record().members.size() > running().size() ? "they are listed" : "";
+      });
     wait_for_progress(left, 2 * timeout());
   } else if (dice < 4) {
     const Duration how_long = failover_time();
@@ -202,20 +207,33 @@ void Cluster::split() {
   oracle_.promise_no_pause(winners);
   wait_for_progress(winners, failover_time());
   world.run_for(world.up_to(4 * timeout()));
-  if (!is_anchored() || chance(0.3)) return;
-  oracle_.forget_promises();
-  if (chance(0.5)) {
-    // Their next processes know nothing of the fences.
+}
+
+// The losers of a split still have their actors when the winners or the database forget the fences.
+void Cluster::forget_victory() {
+  const auto [losers, winners] = choose_sides();
+  separate(losers, {kDatabase});
+  separate(winners, losers);
+  wait_for_progress(winners, failover_time());
+  const auto dice = world.random().below(3);
+  if (dice == 0) {
     kill(winners);
     start(winners);
-  } else {
-    // The database forgets the victory, and only the losers reach it.
-    heal();
-    separate(winners, losers);
-    separate(winners, {kDatabase});
-    restore_database();
+    return world.run_for(world.up_to(5 * timeout()));
   }
-  world.run_for(world.up_to(8 * timeout()));
+  heal();
+  separate(winners, losers);
+  separate(winners, {kDatabase});
+  restore_database();
+  if (dice == 1) return world.run_for(8 * timeout());
+  // The winners reach the new server later than the losers, but within the lease.
+  oracle_.promise_state(winners);
+  oracle_.promise_no_work(losers);
+  world.run_for(timeout() / 2);
+  heal();
+  separate(winners, losers);
+  wait_for_progress(winners, failover_time());
+  oracle_.forget_promises();
 }
 
 // All nodes pause until the database returns. Then the larger side continues with its state.
@@ -237,8 +255,14 @@ void Cluster::split_without_database() {
   }
   oracle_.promise_commits(winners);
   oracle_.promise_state(winners);
-  if (chance(0.5)) database_.fail_over();
   set_database_down(false);
+  if (chance(0.5)) {
+    database_.fail_over();
+  } else if (winners.size() > losers.size()) {
+    // It takes one exchange and one round of heartbeats.
+    world.run_for(1200ms + timeout() / 4);
+    oracle_.promise_no_pause(winners);
+  }
   wait_for_progress(winners, kFailoverTime);
 }
 
@@ -263,15 +287,21 @@ void Cluster::split_and_disturb_database() {
              [&] { return check_serving(sides.first).empty() ? "" : check_serving(sides.second); });
 }
 
-// Each side takes the other one for crashed. The database soon admits only one of them.
+// Each side takes the others for crashed. The database soon admits only one, even if none of them
+// is a majority.
 void Cluster::reject_connections() {
-  const auto sides = choose_sides();
+  const auto [one, other] = choose_sides();
+  std::vector<Ids> sides{one, other};
+  if (one.size() > 1 && chance(0.5))
+    sides = {{one.front()}, Ids(one.begin() + 1, one.end()), other};
   oracle_.on_rejecting_firewall();
   log_("cuts refuse connections");
   world.cuts_refuse = true;
-  separate(sides.first, sides.second);
-  wait_until("progress", kFailoverTime,
-             [&] { return check_serving(sides.first).empty() ? "" : check_serving(sides.second); });
+  for (std::size_t i = 0; i < sides.size(); ++i) separate(sides[i], sides[(i + 1) % sides.size()]);
+  wait_until("progress", kFailoverTime, [&] {
+    const auto serves = [this](const Ids& side) { return check_serving(side).empty(); };
+    return std::ranges::any_of(sides, serves) ? "" : "no side serves alone";
+  });
   world.run_for(2s + world.up_to(2 * timeout()));
 }
 
