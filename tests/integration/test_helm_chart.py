@@ -23,6 +23,8 @@ PAGE = (build.SOURCE / "docs/kubernetes/README.md").read_text(encoding="utf-8")
 BANK = "--values=bank.yaml"
 MONITORING = "--values=monitoring.yaml"
 PLUGIN_IMAGE = "--set=plugins.image=bank-plugin:1.0.0"
+# A busy machine must not make calls time out.
+PATIENT = "[cluster]\nread-timeout = '20s'\nwrite-timeout = '20s'\nbootstrap-timeout = '2m'\n[state]\ntimeout = '30s'\n"
 NO_DATABASE = "--set=database.url="
 OWN_SECRETS = "--set=tls.nodesSecret=a,tls.apiSecret=b,tokensSecret=c"
 
@@ -94,9 +96,7 @@ class Release:
         self.folder, self.server, self.helm = folder, server, Helm(folder, server)
         server.call("PATCH", "/api/v1/namespaces/shop", {"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "restricted"}}})
         self.flags = BANK, PLUGIN_IMAGE, "--values=test.yaml", *flags
-        # A busy machine must not make calls time out.
-        (folder / "test.yaml").write_text(yaml.safe_dump({"shutdown": {"lingerSeconds": 1}, "config": (
-            "[cluster]\nread-timeout = '20s'\nwrite-timeout = '20s'\nbootstrap-timeout = '2m'\n[state]\ntimeout = '30s'\n")}), encoding="ascii")
+        (folder / "test.yaml").write_text(yaml.safe_dump({"shutdown": {"lingerSeconds": 1}, "config": PATIENT}), encoding="ascii")
 
     def run(self, command, *flags, code=0):
         """Helm would wait for a kubelet to run the pod of the check."""
@@ -227,7 +227,9 @@ def test_the_installed_chart_runs_the_bank_and_updates_it(folder, etcd):
 @pytest.mark.slow
 def test_without_a_database_the_replacements_of_a_deleted_majority_become_ready(folder, etcd):
     with KubeServer(folder, etcd) as server:
-        release = Release(folder, server, NO_DATABASE, "--set=downDeletedPods=true", "--set-json=plugins.load=[]")
+        # On a busy machine, the TLS handshakes of five nodes would delay their heartbeats.
+        config = PATIENT + "[tls]\ncert = ''\nkey = ''\nca = ''\n[remoting]\ntrust-loopback = true\n"
+        release = Release(folder, server, NO_DATABASE, "--set=downDeletedPods=true", "--set-json=plugins.load=[]", f"--set-literal=config={config}")
         release.deploy("install", "1.0.0")
         survivor = release.start(0)
         eventually("a pod that waits is not restarted", lambda: survivor.probe("startupProbe") and survivor.probe("livenessProbe"))

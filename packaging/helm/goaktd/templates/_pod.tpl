@@ -2,7 +2,7 @@
 
 {{/*
 The configuration files are annotations, which the downward API mounts. As part of the pod template, they last exactly as long as
-their revision, so an old pod that is replaced during a failed upgrade gets the old files. A ConfigMap would have changed or gone.
+their revision, so a pod of the old revision that starts during a failed upgrade gets the old files. A ConfigMap would have changed or gone.
 */}}
 {{- define "goaktd.podAnnotations" }}
 {{- $files := dict "goaktd/chart-config" (include "goaktd.config" .) "goaktd/values-config" .Values.config }}
