@@ -72,7 +72,7 @@ def measure_calls(_stack, options):
 
 def measure_membership(stack, _options):
     def count():
-        return int(cluster.database.sql(r"SELECT sum(calls) FROM pg_stat_statements WHERE query ~ '^SELECT.*\.exchange_lease\('")), time.monotonic()
+        return int(cluster.database.sql(r"SELECT sum(calls) FROM pg_stat_statements WHERE query ~ '\.exchange_lease\('")), time.monotonic()
 
     cluster = stack.enter_context(AnchoredCluster(series.folder_on_disk(stack), settings=["shared_preload_libraries=pg_stat_statements"]))
     cluster.database.sql("CREATE EXTENSION pg_stat_statements")

@@ -88,10 +88,11 @@ GOALS = {
     "relocate-crash": Goal(2),
     "relocate-crash-100k": Goal(10),
     "relocate-lost": Goal(7.5),
-    # The seconds that the store lease adds to a failover with keep-majority.
+    # The seconds beyond those that the loss of one of three nodes takes with keep-majority.
     **{f"failover.{fault}.{loss}.added": Goal(2) for fault in ("kill", "freeze", "power-off") for loss in ("1-of-3", "1-of-2", "2-of-3")},
     "failover.reminders.all": Goal(21),
-    "membership.requests": Goal(1),
+    # One, and a request that falls on the edge of the measured time.
+    "membership.requests": Goal(1.04),
     "drain": Goal(30),
     "gossip-idle": Goal(5),
     "map-get": Goal(1.5, "olric"),
