@@ -195,13 +195,18 @@ Status Process::join() {
   const Executor executor = std::bind_front(&Process::post, this);
   post_repeatedly(executor, kGossipInterval, [this] { update_members(); });
   start_lease();
+  // A poll causes an event, so a start that polled after each event would let no time pass.
+  const auto lease_status = [this, polled = TimePoint::min()]() mutable {
+    const TimePoint now = site_.world.clock().now();
+    return std::exchange(polled, now) == now ? lease_->status() : poll_lease();
+  };
   GOAKT_CHECK(services_->open({.members = members_,
                                .client = client_,
                                .store = site_.servers.connect_store(to_registry_),
                                .session_ttl = settings_.get(config::kClusterEtcdTtl),
                                .control = executor,
                                .bulk = executor,
-                               .store_lease = [this] { return poll_lease(); }}));
+                               .store_lease = lease_status}));
   services_->start_placement();
   return {};
 }
