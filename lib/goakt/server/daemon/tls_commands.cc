@@ -73,7 +73,9 @@ Result<CertificateRequest> certificate_request(const fs::path& directory, const 
         !(is_word_with(".:", host) && std::ranges::count(host, ':') > 1))
       return invalid("--host: \"" + host + "\" is neither a host name nor an IP address");
   std::error_code ignored;
-  if (fs::equivalent(directory, line.authority, ignored))
+  // The keys must not travel to the holder, and their certificates must not be overwritten.
+  if (fs::exists(authority_files(directory / tls_directory::kNodeAuthority).key, ignored) ||
+      fs::exists(authority_files(directory / tls_directory::kClientAuthority).key, ignored))
     return invalid(directory.string() + " has the keys of the authorities; use another directory");
   const std::string holder =
       (fs::absolute(directory, ignored) / "").lexically_normal().parent_path().filename();
