@@ -52,7 +52,7 @@ Status KnownStore::check(Uuid store) const {
 void KnownStore::remember(Uuid store) {
   if (file_.empty() || (!relies_on_memory_ && store != id())) return;
   std::error_code ignored;  // replace_file() reports a directory that is missing.
-  // No setting can miss this store, and whoever deletes its file wants to begin anew.
+  // A store inside data.dir cannot be confused with another, and deleting it means a new start.
   if (is_in_data_directory_) {
     std::filesystem::remove(file_, ignored);
     return;

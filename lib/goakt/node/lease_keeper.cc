@@ -128,7 +128,8 @@ Status LeaseKeeper::join(cluster::Membership& members, const KeepWaiting& keep_w
 
 std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const {
   const cluster::LeaseStatus lease = status();
-  if (lease.is_held() || lease.state == cluster::LeaseState::foreign) return lease.reason();
+  if (lease.is_held()) return {};
+  if (lease.state == cluster::LeaseState::foreign) return lease.reason();
   const auto present = members.present();
   // Members that remember this address find it without the database, and then need its map.
   if (!lease.error.empty() || lease.state == cluster::LeaseState::unknown)

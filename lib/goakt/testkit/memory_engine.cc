@@ -563,14 +563,12 @@ class MemoryEngine final : public Engine {
   Result<std::unique_ptr<Connection>> check(std::string_view) override { return connect({}); }
 
   std::unique_ptr<LeaseConnection> connect_lease(std::string_view, Duration) override {
-    return lease().connect();
+    return tables_->lease->connect();
   }
 
   std::shared_ptr<Engine> for_member(const PassPtr& pass) override {
     return std::make_shared<MemoryEngine>(tables_, pass);
   }
-
-  MemoryLeaseServer& lease() { return *tables_->lease; }
 
  private:
   const std::shared_ptr<Tables> tables_;
@@ -583,10 +581,6 @@ std::shared_ptr<Engine> open_memory(std::shared_ptr<const Clock> clock,
                                     const EngineOptions& options) {
   const std::shared_ptr<Tables> tables(new Tables{std::move(clock), options});
   return std::make_shared<MemoryEngine>(tables, nullptr);
-}
-
-void visit_memory_lease(Engine& engine, const std::function<void(MemoryLease&)>& visitor) {
-  dynamic_cast<MemoryEngine&>(engine).lease().visit(visitor);
 }
 
 }  // namespace goakt::storage

@@ -1,14 +1,12 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/durable/storage/lease/lease_connection.h"
 #include "goakt/durable/storage/lease/lease_pass.h"
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 
@@ -20,7 +18,6 @@ class MemoryLease {
  public:
   // See LeaseConnection::exchange.
   Result<LeaseView> exchange(const LeaseRequest& request, TimePoint now) {
-    GOAKT_CHECK(availability());
     if (request.change && holds(*request.change)) record_ = request.change->record;
     Row& own = rows_[request.node.process];
     own.node = request.node;
@@ -41,7 +38,6 @@ class MemoryLease {
 
   // Fails unless the store admits a request of an actor system. One without a cluster has no pass.
   Status guard(const std::optional<LeasePass>& pass, TimePoint now) const {
-    GOAKT_CHECK(availability());
     const auto any_member = [&](const auto& predicate) {
       return std::any_of(record_.members.begin(), record_.members.end(), predicate);
     };
@@ -62,9 +58,6 @@ class MemoryLease {
 
   // -- Faults
 
-  // Begins or ends an outage.
-  void set_available(bool is_available) { is_available_ = is_available; }
-
   // A restart, or a failover that loses nothing.
   void fail_over() { ++server_; }
 
@@ -83,11 +76,6 @@ class MemoryLease {
     std::optional<TimePoint> renewed;
   };
 
-  Status availability() const {
-    if (is_available_) return {};
-    return fail(ErrorCode::state_unavailable, "the database is down");
-  }
-
   bool holds(const LeaseChange& change) const {
     for (const LeaseChange::Counter& counter : change.unrenewed) {
       const auto row = rows_.find(counter.process);
@@ -105,13 +93,6 @@ class MemoryLease {
   LeaseRecord record_;
   std::map<std::uint64_t, Row> rows_;
   std::uint64_t server_ = 1;
-  bool is_available_ = true;
 };
-
-class Engine;
-
-// Lets a test read the lease of an engine of open_memory(), or cause its faults.
-GOAKT_INTERNAL_API void visit_memory_lease(Engine& engine,
-                                           const std::function<void(MemoryLease&)>& visitor);
 
 }  // namespace goakt::storage

@@ -115,11 +115,12 @@ void Client::finish(Batch batch, TimePoint began) {
   if (!recorders.empty()) watchers_.on_commit(recorders);
   // Afterwards, so that the next batch has the requests that these results cause. During an outage,
   // the connection rests first.
-  MutexLock returning(mutex_);
-  pacing_.on_return(began);
+  {
+    MutexLock lock(mutex_);
+    pacing_.on_return(began);
+  }
   if (!was_served) return host_.timers(Batcher::kRetryDelay, [this] { free_connection(); });
-  ++free_connections_;
-  dispatch(host_.clock.now());
+  free_connection();
   if (has_retries)
     host_.timers(Batcher::kRetryDelay, [this] {
       MutexLock lock(mutex_);

@@ -54,7 +54,7 @@ Result<std::unique_ptr<discovery::PeerFinder>> find_peers(
   options.self = describe_self(settings, host);
   GOAKT_TRY(options.providers, make_providers(settings, adapters, options.self, lease));
   options.startup_window = settings.get(config::kClusterBootstrapTimeout);
-  // Such a node never gives up and continues alone.
+  // The lease decides when such a node may begin a cluster, so its search has no time limit.
   if (lease != nullptr && lease->governs_start()) options.startup_window = kLongestTimespan;
   options.log = log.named("discovery");
   options.on_found = [&membership](const auto& addresses) { membership.set_seeds(addresses); };

@@ -3,7 +3,6 @@
 #include "goakt/base/mutex.h"
 #include "goakt/testkit/memory_lease.h"
 
-#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -23,11 +22,6 @@ class MemoryLeaseServer : public std::enable_shared_from_this<MemoryLeaseServer>
     const auto presented = pass != nullptr ? std::optional(pass->get()) : std::nullopt;
     MutexLock lock(mutex_);
     return lease_.guard(presented, now());
-  }
-
-  void visit(const std::function<void(MemoryLease&)>& visitor) {
-    MutexLock lock(mutex_);
-    visitor(lease_);
   }
 
  private:

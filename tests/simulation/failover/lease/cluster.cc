@@ -110,7 +110,8 @@ Ids Cluster::add_machines(std::size_t count) {
   Ids ids;
   while (ids.size() < count) {
     // No clock is slow, because a timer must not fire early.
-    const MachineId id = world.add(factory, world.up_to(3h), 1 + 0.0002 * world.random().uniform());
+    const double rate = 1 + 0.0002 * world.random().uniform();
+    const MachineId id = world.add(factory, world.up_to(3h), rate);
     machines_[id] = options_;
     ids.push_back(id);
     for (MachineId lost = 1; lost < id; ++lost)
