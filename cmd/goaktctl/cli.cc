@@ -128,7 +128,7 @@ class CommandLine {
       return session.usage(chosen->get_name() + " requires a subcommand",
                            "see: goaktctl " + path_of(chosen) + "--help");
     }
-    if (const auto exit = session.prepare()) return *exit;
+    if (const auto exit = session.prepare(leaf->second->parsed_uses().sends_requests)) return *exit;
     if (const auto exit = apply_node_flag(*leaf->second, session)) return *exit;
     const GivenNames given = given_names(*chosen, *leaf->second);
     if (const auto exit = refuse_unused_flags(*leaf->second, given, session)) return *exit;

@@ -61,6 +61,12 @@ Uses Command::uses() const {
           .reads_contexts = noun == "context"};
 }
 
+Uses Command::parsed_uses() const {
+  Uses adjusted = uses();
+  if (adjust) adjust(adjusted);
+  return adjusted;
+}
+
 std::string Command::path() const {
   std::string path(noun);
   return verb.empty() ? path : path.append(" ").append(verb);

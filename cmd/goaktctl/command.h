@@ -71,6 +71,8 @@ struct Command {
   std::string path() const;  // "schedule list"
   // What the command may do, as its other members declare it.
   Uses uses() const;
+  // What it does with the flags that were parsed.
+  Uses parsed_uses() const;
 };
 
 // Each function is defined in the file of that name in commands/.

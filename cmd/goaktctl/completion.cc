@@ -69,7 +69,7 @@ constexpr Source kGrainKinds{"@kind", "/v1/kinds?type=grain", "from"};
 class CandidateFetcher {
  public:
   explicit CandidateFetcher(const GivenFlags& given) : session_(with_quiet(given)) {
-    ready_ = !session_.prepare().has_value();
+    ready_ = !session_.prepare(/*sends_requests=*/true).has_value();
   }
 
   const ContextFile& contexts() const { return session_.contexts(); }

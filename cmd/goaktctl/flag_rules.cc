@@ -91,8 +91,7 @@ Refusal check_format(const Uses& uses, const GivenNames& given, Session& session
 }
 
 Refusal check_uses(const Command& command, const GivenNames& given, Session& session) {
-  Uses uses = command.uses();
-  if (command.adjust) command.adjust(uses);
+  const Uses uses = command.parsed_uses();
   if (uses.shows_settings) return std::nullopt;
   if (const std::string name = first_given(uses.unused_flags, given); !name.empty())
     return no_effect(name, command, true);

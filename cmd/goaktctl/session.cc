@@ -65,10 +65,10 @@ std::optional<TerminalSize> terminal_size() {
   return TerminalSize{size.ws_col, std::max<std::size_t>(size.ws_row, 4)};
 }
 
-std::optional<int> Session::prepare() {
+std::optional<int> Session::prepare(bool sends_requests) {
   if (const auto exit = prepare_contexts()) return exit;
   if (const auto exit = prepare_printer()) return exit;
-  return prepare_client();
+  return sends_requests ? prepare_client() : std::nullopt;
 }
 
 std::optional<int> Session::prepare_contexts() {

@@ -23,7 +23,8 @@ class Session {
   explicit Session(GivenFlags given) : given_(std::move(given)) {}
 
   // Reads contexts and environment variables, validates the global flags and creates the client.
-  std::optional<int> prepare();
+  // A command that sends no request gets none, so that it can repair the settings of the client.
+  std::optional<int> prepare(bool sends_requests);
 
   // The functions below require that prepare() has succeeded.
   goakt::admin::Client& client() { return *client_; }
