@@ -19,7 +19,7 @@ from faults.durable_checker import violations
 from faults.runs import RECOVERY, keeping_evidence
 from support.admin import create_actor, request
 from support.anchored import AnchoredCluster, wait_until_united
-from support.cluster import PATIENT_MAP
+from support.cluster import PATIENT_MAP, wait_for_partitions
 from support.history import overlap
 from support.ledger import Ledger, Outcome, activate, ask_tally
 from support.network import Host
@@ -221,6 +221,24 @@ def test_members_that_lack_only_the_database_keep_their_actors(cluster, count):
         bank.wait_until_served_by(*nodes[count:])
     witnesses.check(undisturbed=nodes)
     assert [node.name for node in nodes if node.lines(PAUSED)] == []
+
+
+@pytest.mark.whole
+def test_a_node_that_restarts_without_the_database_rejoins_and_serves_its_part_of_the_map(cluster):
+    *others, crashed = nodes = cluster.form(3)
+    witnesses = Witnesses(cluster, nodes)
+    with busy_bank(cluster, nodes):
+        cluster.database.stop()
+        crashed.kill()
+        witnesses.check(undisturbed=others)
+        # It has no seeds, but the others remember its address.
+        restarted = cluster.start(host=crashed.host)
+        restarted.said("goaktd ready")
+        wait_for_partitions(*others, restarted)
+        for number, node in enumerate([*others, restarted] * 10):
+            create_actor(node, {"name": f"new-{number}", "kind": "faults.witness", "dependencies": [{"type": "faults.Origin", "text": "-"}]})
+        cluster.database.start()
+    witnesses.check(undisturbed=others)
 
 
 @pytest.mark.whole
