@@ -2,6 +2,7 @@
 from support.admin import metric, request
 from support.cluster import PATIENT_MAP, Cluster
 from support.postgres import Postgres, url_of
+from support.postgres_proxy import PostgresProxy
 from support.waiting import becomes, eventually
 
 
@@ -34,3 +35,17 @@ def test_a_node_waits_for_a_working_url_and_then_joins(folder):
             assert "postgres" in second.ctl("cluster", "discovery")
             second.stop()
             becomes(listed, ["first"])
+
+
+def test_a_login_may_take_longer_than_the_timeout_of_the_store_lease(folder):
+    cluster = Cluster(folder, 2, *PATIENT_MAP, "--shutdown.linger=1ms")
+    cluster.seeds = []
+    # The timeout is 4 seconds. If load makes one step miss it, the node tries again.
+    with Postgres(folder) as database, PostgresProxy(database, delays=[0.9] * 5) as distant:
+        with cluster.start(0, f"--database={database.url}") as creator:
+            creator.said("goaktd ready")
+            creator.stop()
+        # The other connections give up early, so that they do not delay the start.
+        with cluster.start(1, f"--database={distant.url}", "--state.timeout=1s") as node:
+            node.said("this node holds the store lease")
+            node.kill()

@@ -2,6 +2,7 @@
 import contextlib
 import socket
 import threading
+import time
 
 from support.postgres import url_of
 
@@ -22,7 +23,9 @@ def shut_down(*connections):
 
 
 class PostgresProxy:
-    def __init__(self, database):
+    def __init__(self, database, delays=()):
+        """`delays` are the seconds by which the first responses of each connection are late."""
+        self.delays = delays
         self.server = database.address, database.port
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.endpoint = f"127.0.0.1:{self.listener.getsockname()[1]}"
@@ -99,8 +102,10 @@ class PostgresProxy:
             server.shutdown(socket.SHUT_WR)
 
     def forward_responses(self, server, client, loses):
-        discarded = b""
+        discarded, delays = b"", list(self.delays)
         for chunk in chunks(server):
+            if delays:
+                time.sleep(delays.pop(0))
             self.is_open.wait()
             if not loses.is_set():
                 client.sendall(chunk)

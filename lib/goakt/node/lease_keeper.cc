@@ -23,7 +23,7 @@ namespace goakt::node {
 
 namespace {
 
-// An exchange may have to connect first, and to try several hosts.
+// It applies to each round trip of an exchange. During a login, the hosts of the URL share it.
 constexpr Duration kMinExchangeTimeout = std::chrono::seconds(4);
 
 // Unless the lease decides splits, a long one would only delay the restart of a crashed cluster.

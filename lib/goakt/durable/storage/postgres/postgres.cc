@@ -31,7 +31,7 @@ class ServerEngine final : public Engine {
 
   Result<std::unique_ptr<Connection>> check(std::string_view system) override {
     const TimePoint deadline = time_after(SystemClock::instance().now(), options_.timeout);
-    GOAKT_CHECK(store_->open_session(system, Store::Purpose::check, deadline));
+    GOAKT_CHECK(store_->open_session(system, Store::Purpose::check, TimeLimit::until(deadline)));
     auto unmigrated = store_->without_migration();
     return unmigrated ? ServerEngine(std::move(unmigrated), options_).connect({}) : nullptr;
   }

@@ -145,8 +145,8 @@ class ServerConnection::Exchange {
 
   Result<Responses> run(TimePoint deadline) && {
     if (statements_.empty()) return {};
-    auto results =
-        connection_.sessions_->execute_all(connection_.caller_, std::move(statements_), deadline);
+    auto results = connection_.sessions_->execute_all(connection_.caller_, std::move(statements_),
+                                                      TimeLimit::until(deadline));
     for (std::size_t i = 0; i < results.size(); ++i) {
       if (!results[i]) return after_failure(std::move(results[i]).error());
       GOAKT_CHECK((this->*readers_[i])(*results[i]));

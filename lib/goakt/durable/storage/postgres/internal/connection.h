@@ -109,7 +109,7 @@ class ServerConnection final : public Connection {
   std::vector<Result<Table>> execute_all(TimePoint end, Statements... statements) {
     std::vector<Statement> all;
     (all.push_back(std::move(statements)), ...);
-    return sessions_->execute_all(caller_, std::move(all), end);
+    return sessions_->execute_all(caller_, std::move(all), TimeLimit::until(end));
   }
 
   template <class... Parameters>

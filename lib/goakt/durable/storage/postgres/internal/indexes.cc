@@ -66,7 +66,8 @@ Result<IndexPage> ServerConnection::query(const IndexQuery& query) {
 Result<std::vector<IndexPage>> ServerConnection::query_some(std::span<const IndexQuery> queries) {
   std::vector<Statement> statements;
   for (const IndexQuery& one : queries) statements.push_back(statement_of(one, options_.timeout));
-  auto results = sessions_->execute_all(caller_, std::move(statements), deadline());
+  auto results =
+      sessions_->execute_all(caller_, std::move(statements), TimeLimit::until(deadline()));
   if (!results.front()) return unexpected(std::move(results.front()).error());
   std::vector<IndexPage> pages;
   for (std::size_t i = 0; i < results.size() && results[i]; ++i)

@@ -136,14 +136,14 @@ Result<Session::Handle> Session::start(const Target& target, TimePoint deadline)
   return started->wait();
 }
 
-Result<std::unique_ptr<Session>> Session::open(const Target& target, TimePoint deadline) {
-  Result<Handle> handle = start(target, deadline);
+Result<std::unique_ptr<Session>> Session::open(const Target& target, TimeLimit limit) {
+  Result<Handle> handle = start(target, limit.deadline());
   if (!handle) return unexpected(std::move(handle.error()).while_doing(name_of(target)));
   std::unique_ptr<Session> session(new Session(std::move(*handle), name_of(target)));
   PGconn* const connection = session->handle_.get();
   auto step = PQstatus(connection) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
   while (step == PGRES_POLLING_READING || step == PGRES_POLLING_WRITING) {
-    if (!session->wait_for(step == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline))
+    if (!session->wait_for(step == PGRES_POLLING_READING ? POLLIN : POLLOUT, limit.deadline()))
       return session->failure(ErrorCode::state_unavailable, kNoResponse);
     step = PQconnectPoll(connection);
   }

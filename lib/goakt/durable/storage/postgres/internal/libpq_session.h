@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/durable/storage/postgres/internal/targets.h"
+#include "goakt/durable/storage/postgres/internal/time_limit.h"
 #include "goakt/durable/storage/postgres/internal/values.h"
 
 #include <cstdint>
@@ -36,7 +37,7 @@ struct Statement {
 class Session {
  public:
   // Error: state_unavailable.
-  static Result<std::unique_ptr<Session>> open(const Target& target, TimePoint deadline);
+  static Result<std::unique_ptr<Session>> open(const Target& target, TimeLimit limit);
 
   // Runs the statements in one round trip, and returns a result for each. A write is committed
   // before the next statement begins, whereas consecutive reads share a transaction. The statements

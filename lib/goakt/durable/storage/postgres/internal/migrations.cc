@@ -121,7 +121,7 @@ Status migrate(Target server, std::string_view schema, Migrator& migrator) {
   server.try_emplace("keepalives_idle", "10");
   server.try_emplace("keepalives_interval", "5");
   server.try_emplace("tcp_user_timeout", "60000");
-  GOAKT_TRY(auto session, Session::open(server, SystemClock::instance().now() + kConnectTimeout));
+  GOAKT_TRY(auto session, Session::open(server, TimeLimit::for_each_step(kConnectTimeout)));
   Status migrated = MigrationTransaction(std::move(session), schema, migrator).run();
   // Each attempt delays the requests for the table that it waits for.
   if (!migrated && is_lock_timeout(migrated.error())) migrator.pause(kPauseForOlderNodes);

@@ -1,7 +1,5 @@
 #include "goakt/durable/storage/postgres/internal/server_lease.h"
 
-#include "goakt/base/checked_time.h"
-
 #include <algorithm>
 #include <chrono>
 
@@ -80,8 +78,7 @@ Result<LeaseView> ServerLease::exchange(const LeaseRequest& request) {
                        {lease_node(request.node), boolean(request.renews), boolean(request.leaves),
                         in_milliseconds(kLeaseRowRetention), boolean(request.change.has_value()),
                         lease_condition(change), lease_record(change.record)}};
-  auto results =
-      sessions_.execute_all(caller_, {call}, time_after(SystemClock::instance().now(), timeout_));
+  auto results = sessions_.execute_all(caller_, {call}, TimeLimit::for_each_step(timeout_));
   GOAKT_TRY(const Table rows, std::move(results.front()));
   if (rows.rows() == 0)
     return fail(ErrorCode::state_outcome_unknown, "PostgreSQL has returned no store lease");

@@ -23,18 +23,18 @@ void SessionPool::detach() {
 
 std::vector<Result<Table>> SessionPool::execute_all(const Caller& caller,
                                                     std::vector<Statement> statements,
-                                                    TimePoint deadline) {
+                                                    TimeLimit limit) {
   const auto first_write = static_cast<std::size_t>(
       std::ranges::find(statements, Access::write, &Statement::access) - statements.begin());
   const bool writes = first_write < statements.size();
   std::vector<Result<Table>> results;
-  Result<SessionPtr> session = acquire(caller.system, writes, deadline);
+  Result<SessionPtr> session = acquire(caller.system, writes, limit);
   if (!session) {
     while (results.size() < statements.size())
       results.emplace_back(unexpected(session.error().clone()));
     return results;
   }
-  results = run(**session, caller, std::move(statements), deadline);
+  results = run(**session, caller, std::move(statements), limit.deadline());
   MutexLock lock(mutex_);
   if (!results.back() && is_unknown_statement(results.back().error())) may_prepare_ = false;
   if (writes && !results[first_write] && (*session)->is_overdue())
@@ -55,7 +55,8 @@ std::vector<Result<Table>> SessionPool::run(Session& session, const Caller& call
 }
 
 Result<SessionPool::SessionPtr> SessionPool::acquire(std::string_view system, bool writes,
-                                                     TimePoint deadline) {
+                                                     TimeLimit limit) {
+  const TimePoint deadline = limit.deadline();
   MutexLock lock(mutex_);
   while (true) {
     std::erase_if(overdue_, [](const Overdue& late) { return !late.session->is_overdue(); });
@@ -73,7 +74,7 @@ Result<SessionPool::SessionPtr> SessionPool::acquire(std::string_view system, bo
 
     if (inspects) is_inspecting_ = true;
     lock.unlock();
-    const Status ready = open_and_inspect(session, system, deadline);
+    const Status ready = open_and_inspect(session, system, limit);
     lock.lock();
     if (inspects) is_inspecting_ = false;
     given_back_.notify_all();
@@ -114,9 +115,9 @@ void SessionPool::give_back(SessionPtr session) {
 }
 
 Status SessionPool::open_and_inspect(SessionPtr& session, std::string_view system,
-                                     TimePoint deadline) {
+                                     TimeLimit limit) {
   if (!session) {
-    GOAKT_TRY(session, store_->open_session(system, Store::Purpose::requests, deadline));
+    GOAKT_TRY(session, store_->open_session(system, Store::Purpose::requests, limit));
   }
   MutexLock lock(mutex_);
   Array labels(Type::text);
@@ -126,7 +127,7 @@ Status SessionPool::open_and_inspect(SessionPtr& session, std::string_view syste
   const Statement inspection{Access::read,
                              "SELECT * FROM {schema}.inspect_sessions($1, $2)",
                              {std::move(labels).finish()}};
-  auto results = run(*session, Caller{std::string(system)}, {inspection}, deadline);
+  auto results = run(*session, Caller{std::string(system)}, {inspection}, limit.deadline());
   GOAKT_TRY(const Table rows, std::move(results.front()));
 
   lock.lock();

@@ -35,7 +35,7 @@ class SessionPool {
   // in_schema(), and get the caller as their first parameter. Writes are refused while an overdue
   // one waits for the standby, because they would only join it.
   std::vector<Result<Table>> execute_all(const Caller& caller, std::vector<Statement> statements,
-                                         TimePoint deadline);
+                                         TimeLimit limit);
 
  private:
   using SessionPtr = std::unique_ptr<Session>;
@@ -45,8 +45,8 @@ class SessionPool {
     bool awaits_standby = false;
   };
 
-  Result<SessionPtr> acquire(std::string_view system, bool writes, TimePoint deadline);
-  Status open_and_inspect(SessionPtr& session, std::string_view system, TimePoint deadline);
+  Result<SessionPtr> acquire(std::string_view system, bool writes, TimeLimit limit);
+  Status open_and_inspect(SessionPtr& session, std::string_view system, TimeLimit limit);
   std::vector<Result<Table>> run(Session& session, const Caller& caller,
                                  std::vector<Statement> statements, TimePoint deadline) const;
   SessionPtr take_place() GOAKT_REQUIRES(mutex_);

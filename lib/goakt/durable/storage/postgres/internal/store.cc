@@ -50,21 +50,23 @@ Result<Table> Store::execute(Session& session, std::string_view statement,
 }
 
 Result<std::unique_ptr<Session>> Store::open_session(std::string_view system, Purpose purpose,
-                                                     TimePoint deadline) {
+                                                     TimeLimit limit) {
   GOAKT_CHECK(check_schema_name(schema_));
   const Result<std::string> url = url_();
   if (!url) return fail(ErrorCode::state_unavailable, url.error().message());
   GOAKT_TRY(const auto targets, parse_targets(*url));
   const std::size_t first = last_target_;
+  const TimePoint deadline = limit.deadline();
   std::string reasons;
   for (std::size_t tried = 0; tried < targets.size(); ++tried) {
     const std::size_t index = (first + tried) % targets.size();
     // A host that hangs leaves time for the others.
     const TimePoint now = SystemClock::instance().now();
     const Duration share = (deadline - now) / static_cast<Duration::rep>(targets.size() - tried);
-    auto session = Session::open(targets[index], now + share);
+    const TimeLimit host_limit = limit.for_one_of(targets.size(), share);
+    auto session = Session::open(targets[index], host_limit);
     if (session)
-      if (Status prepared = prepare(**session, targets[index], system, purpose, now + share);
+      if (Status prepared = prepare(**session, targets[index], system, purpose, host_limit);
           !prepared)
         session = unexpected(std::move(prepared).error());
     if (session) {
@@ -85,17 +87,16 @@ Status Store::await_migration(const Target& server, TimePoint deadline) {
 }
 
 // Only the first store may be created. A later one would replace a store that is missing.
-Result<Store::Meta> Store::find_or_create(Session& session, const Target& server,
-                                          TimePoint deadline) {
+Result<Store::Meta> Store::find_or_create(Session& session, const Target& server, TimeLimit limit) {
   if (id().is_none()) {
-    GOAKT_TRY(const Table found,
-              session.execute(named_read("setup.describe_server").sql.c_str(), {}, deadline));
+    GOAKT_TRY(const Table found, session.execute(named_read("setup.describe_server").sql.c_str(),
+                                                 {}, limit.deadline()));
     if (found.number(0, 0) == 0)
       return session.failure(ErrorCode::state_unavailable, "version 15 or later is required");
-    if (found.number(0, 1) == 0) GOAKT_CHECK(await_migration(server, deadline));
+    if (found.number(0, 1) == 0) GOAKT_CHECK(await_migration(server, limit.deadline()));
   }
   const Statement reads[] = {named_read("setup.wait_for_meta"), named_read("setup.read_meta")};
-  std::vector<Result<Table>> results = session.execute_all(reads, deadline);
+  std::vector<Result<Table>> results = session.execute_all(reads, limit.deadline());
   GOAKT_TRY(const Table row, std::move(results.back()));
   if (row.rows() != 1)
     return session.failure(ErrorCode::state_unavailable,
@@ -104,8 +105,8 @@ Result<Store::Meta> Store::find_or_create(Session& session, const Target& server
 }
 
 Status Store::prepare(Session& session, const Target& server, std::string_view system,
-                      Purpose purpose, TimePoint deadline) {
-  GOAKT_TRY(const Meta meta, find_or_create(session, server, deadline));
+                      Purpose purpose, TimeLimit limit) {
+  GOAKT_TRY(const Meta meta, find_or_create(session, server, limit));
   const auto is_expected = [&](Uuid expected) -> Status {
     if (expected.is_none() || expected == meta.store) return {};
     return session.failure(
@@ -117,12 +118,12 @@ Status Store::prepare(Session& session, const Target& server, std::string_view s
     return session.failure(ErrorCode::state_unavailable, accepted.error().message());
   found_version_ = meta.schema_version;
   if (purpose == Purpose::check && meta.schema_version < migrator_.schema().version)
-    GOAKT_CHECK(
-        session.execute(named_read("setup.check_right_to_migrate").sql.c_str(), {}, deadline));
+    GOAKT_CHECK(session.execute(named_read("setup.check_right_to_migrate").sql.c_str(), {},
+                                limit.deadline()));
   if (meta.schema_version == 1 && purpose == Purpose::check) {
     // Only this schema version has another signature.
     const Parameter expected[] = {text(meta.store.to_string())};
-    GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1::uuid)", expected, deadline));
+    GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1::uuid)", expected, limit.deadline()));
     return {};
   }
   // The store of another system is not migrated either. Its own `guard` says what is wrong.
@@ -131,16 +132,16 @@ Status Store::prepare(Session& session, const Target& server, std::string_view s
   if (purpose == Purpose::check || is_foreign)
     schema_version = std::min(schema_version, meta.schema_version);
   else if (meta.schema_version < schema_version)
-    GOAKT_CHECK(await_migration(server, deadline));
+    GOAKT_CHECK(await_migration(server, limit.deadline()));
   if (meta.system.empty() && purpose == Purpose::check) system = {};
   if (meta.system.empty() && !system.empty()) {
     const Parameter claim[] = {caller_of(meta.store, {}, schema_version), text(system)};
-    GOAKT_CHECK(execute(session, "SELECT {schema}.claim_store($1, $2)", claim, deadline));
+    GOAKT_CHECK(execute(session, "SELECT {schema}.claim_store($1, $2)", claim, limit.deadline()));
   }
   const Parameter own[] = {caller_of(meta.store, system, schema_version)};
   const char* const admission =
       schema_version < 6 ? "SELECT {schema}.guard($1)" : "SELECT {schema}.guard_session($1)";
-  GOAKT_CHECK(execute(session, admission, own, deadline));
+  GOAKT_CHECK(execute(session, admission, own, limit.deadline()));
   MutexLock lock(mutex_);
   if (id_.is_none()) id_ = meta.store;
   return is_expected(id_);

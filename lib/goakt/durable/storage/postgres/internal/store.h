@@ -49,7 +49,7 @@ class Store {
 
   // For `system`, see Engine::connect. Error: state_unavailable, with the reason for each host.
   Result<std::unique_ptr<Session>> open_session(std::string_view system, Purpose purpose,
-                                                TimePoint deadline);
+                                                TimeLimit limit);
 
   // Runs a statement with the placeholder of in_schema().
   Result<Table> execute(Session& session, std::string_view statement,
@@ -88,9 +88,9 @@ class Store {
 
   Statement named_read(std::string_view name) const;
   Status await_migration(const Target& server, TimePoint deadline);
-  Result<Meta> find_or_create(Session& session, const Target& server, TimePoint deadline);
+  Result<Meta> find_or_create(Session& session, const Target& server, TimeLimit limit);
   Status prepare(Session& session, const Target& server, std::string_view system, Purpose purpose,
-                 TimePoint deadline);
+                 TimeLimit limit);
 
   const std::function<Result<std::string>()> url_;
   const std::string schema_;
