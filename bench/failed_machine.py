@@ -71,17 +71,18 @@ def measure_calls(_stack, options):
 
 
 def measure_membership(stack, _options):
-    def count():
-        return int(cluster.database.sql(r"SELECT sum(calls) FROM pg_stat_statements WHERE query ~ '\.exchange_lease\('")), time.monotonic()
+    def last_requests():
+        """Returns the number and the time of each node's last request. Whole intervals lie between two such results."""
+        query = "SELECT json_agg(ARRAY[serial, extract(epoch FROM seen_at)] ORDER BY process) FROM goakt.lease_exchanges"
+        return json.loads(cluster.database.sql(query))
 
-    cluster = stack.enter_context(AnchoredCluster(series.folder_on_disk(stack), settings=["shared_preload_libraries=pg_stat_statements"]))
-    cluster.database.sql("CREATE EXTENSION pg_stat_statements")
-    nodes = cluster.form(3)
+    cluster = stack.enter_context(AnchoredCluster(series.folder_on_disk(stack)))
+    cluster.form(3)
     time.sleep(QUIET)
-    before, begin = count()
+    first = last_requests()
     time.sleep(IDLE)
-    after, end = count()
-    yield series.Series(series.OURS, "membership.requests", "per node and second", [(after - before) / (end - begin) / len(nodes)])
+    rates = [(after - before) / (end - begin) for (before, begin), (after, end) in zip(first, last_requests(), strict=True)]
+    yield series.Series(series.OURS, "membership.requests", "per node and second", rates)
 
 
 async def set_reminders(port, count, due):

@@ -91,8 +91,7 @@ GOALS = {
     # The seconds beyond those that the loss of one of three nodes takes with keep-majority.
     **{f"failover.{fault}.{loss}.added": Goal(2) for fault in ("kill", "freeze", "power-off") for loss in ("1-of-3", "1-of-2", "2-of-3")},
     "failover.reminders.all": Goal(21),
-    # One, and a request that falls on the edge of the measured time.
-    "membership.requests": Goal(1.04),
+    "membership.requests": Goal(1),
     "drain": Goal(30),
     "gossip-idle": Goal(5),
     "map-get": Goal(1.5, "olric"),
