@@ -244,6 +244,47 @@ TEST_CASE("the view from before a member was fenced is not the one after its ret
   CHECK(view_with_term(0) != view_with_term(1));
 }
 
+TEST_CASE("a node stops counting silent members only if the active ones have done so") {
+  VoterTable table(Members::process(0));
+  for (const std::size_t id : Ids{1, 2, 3, 4}) table.add(Members::process(id), {})->contact = {};
+  Voter& active = *table.find(Members::process(1).key());
+  Voter& down = *table.find(Members::process(2).key());
+  Voter& silent = *table.find(Members::process(3).key());
+  Voter& failed = *table.find(Members::process(4).key());
+  active.latest.state = silent.latest.state = ResolverState::active;
+  down.latest.state = ResolverState::down;
+  failed.reported = Presence::failed;
+  failed.reported_birthdate = failed.process.birthdate;
+  const auto responds = [&](const Voter& voter) { return &voter == &active || &voter == &down; };
+
+  active.latest.view = down.latest.view = table.view([](const Voter&) { return true; });
+  CHECK_FALSE(table.adopt_view(responds));
+  CHECK(silent.counts());
+  CHECK(failed.counts());
+
+  active.latest.view = table.view(responds);
+  CHECK(table.adopt_view(responds));
+  CHECK(active.counts());
+  CHECK(down.counts());
+  CHECK_FALSE(silent.counts());
+  CHECK(silent.is_member());
+  CHECK_FALSE(failed.is_member());
+}
+
+TEST_CASE("a node stops counting the members that have ended during its absence") {
+  Members members(5);
+  members.split({0}, {1, 2, 3, 4});
+  CHECK(members.run_for(30s) == "daaaa");
+  members.killed = {2, 3, 4};
+  for (const std::size_t id : members.killed) members[id].close();
+  members.report({1}, {2, 3, 4}, Presence::failed);
+  members.run_for(5s);
+  members.cuts.erase({0, 1});
+  members.report({0}, {1}, Presence::present);
+  CHECK(members.run_for(30s) == "aalll");
+  CHECK(members[0].is_settled());
+}
+
 TEST_CASE("a node that cannot join does not keep members from continuing") {
   Members members(3);
   members.split({0}, {1, 2});

@@ -209,6 +209,25 @@ TEST_CASE("store lease: an arbiter that is lost during a split is replaced") {
   CHECK(cluster[1].status().downs == 0);
 }
 
+TEST_CASE("store lease: a lost arbiter has no successor while its votes may last") {
+  Anchored cluster(3);
+  const ProcessKey first = Members::process(0).key();
+  cluster.isolate({2}, {0, 1});
+  cluster.after(3s);
+  REQUIRE(cluster.database.record().arbiter == first);
+  cluster.isolate({0}, {1});
+  SUBCASE("in its own cluster") {}
+  SUBCASE("in a new cluster") {
+    cluster.without_database.insert(1);
+    cluster.start({});
+  }
+  // A mandate and a vote last for 4 seconds each, which is longer than the lease.
+  cluster.after(8s);
+  CHECK(cluster.database.record().arbiter == first);
+  cluster.after(3s);
+  CHECK(cluster.database.record().arbiter != first);
+}
+
 TEST_CASE("store lease: the losers of a split take the store if the winners are lost") {
   Anchored cluster(5);
   cluster.split({0, 1}, {2, 3, 4});
@@ -235,7 +254,12 @@ TEST_CASE("store lease: one side remains behind a firewall that rejects") {
   cluster.cuts_refuse = true;
   cluster.split({0}, {1, 2});
   SUBCASE("the majority") {
-    CHECK(cluster.after(4s) == "dAA");
+    CHECK(cluster.after(2s) == "dAA");
+  }
+  SUBCASE("any one, after the time in which a majority would have acted") {
+    cluster.split({1}, {2});
+    CHECK(cluster.after(5s) == "AAA");
+    CHECK(std::set<std::string>{"Add", "dAd", "ddA"}.contains(cluster.after(4s)));
   }
   SUBCASE("the only one that reaches the database") {
     cluster.without_database = {1, 2};
