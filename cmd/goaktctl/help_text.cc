@@ -61,7 +61,6 @@ const char* value_word(const Flag& flag) {
   if (std::holds_alternative<std::int64_t*>(flag.target)) return " N";
   if (std::holds_alternative<std::chrono::milliseconds*>(flag.target)) return " DURATION";
   if (flag.completes == "@file") return " FILE";
-  if (flag.completes == "@directory") return " DIR";
   return " TEXT";
 }
 

@@ -96,8 +96,7 @@ class GOAKT_INTERNAL_API ClusterServices {
     // See cluster::RegistryOptions.
     std::function<void(const cluster::ActorRecord&, Callback<cluster::Takeovers>)> take_over = {};
     // Set in each mode if the state database has a lease. It must not report the lease as held
-    // before the
-    // requests of the node carry its pass.
+    // before the requests of the node carry its pass.
     std::function<cluster::LeaseStatus()> store_lease = {};
   };
 
