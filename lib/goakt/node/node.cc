@@ -542,6 +542,7 @@ Status Node::stop() {
   errors::add(stopped, services_->stop());
   if (datacenters_) datacenters_->stop();
   if (peer_finder_) peer_finder_->stop();
+  if (lease_) lease_->expect_removal();
   // Same order as GoAkt: the node stays a member until its actors have stopped.
   if (membership_) membership_->leave(kLeaveTimeout);
   if (lease_) lease_->stop();
