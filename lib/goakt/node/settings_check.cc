@@ -5,6 +5,7 @@
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
+#include "goakt/config/store_lease.h"
 #include "goakt/net/http/client/address.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/peer_tls.h"
@@ -16,6 +17,7 @@
 #include <chrono>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unistd.h>
@@ -34,6 +36,17 @@ config::TextKey key_of(net::TlsProblem::Source source) {
   if (source == net::TlsProblem::Source::authorities) return config::kTlsCa;
   if (source == net::TlsProblem::Source::guest_authorities) return config::kTlsClientCa;
   return config::kTlsCert;
+}
+
+std::optional<config::Diagnostic> find_untrusted_certificate(const config::Settings& settings) {
+  net::TlsOptions options = tls_options(settings);
+  options.guest_authorities.clear();
+  const auto reason = net::TlsContext::trust_problem(options);
+  if (!reason) return std::nullopt;
+  return settings.diagnostic(config::kTlsCert,
+                             options.certificate +
+                                 ": the certificate is not signed by an authority in " +
+                                 options.authorities + " (" + *reason + "); other nodes reject it");
 }
 
 // The key that should be changed if the description of the node is too long.
@@ -72,6 +85,10 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
       if (::access(settings.text(key).c_str(), R_OK) == 0)
         findings.push_back(settings.diagnostic(key, problem.file + ": " + problem.reason));
     }
+    // Such a node could take the store, and would then lock out all proper ones.
+    if (config::does_database_list_members(settings))
+      if (auto untrusted = find_untrusted_certificate(settings))
+        findings.push_back(*std::move(untrusted));
   }
   if (settings.get(config::kClusterEnabled)) {
     const Status carried = cluster::check_node(describe_node(
@@ -95,16 +112,12 @@ std::vector<config::Diagnostic> find_warnings(const config::Settings& settings) 
   std::vector<config::Diagnostic> warnings;
   if (!config::is_remoting_enabled(settings) || settings.get(config::kTlsCert).empty())
     return warnings;
-  net::TlsOptions options = tls_options(settings);
+  const net::TlsOptions options = tls_options(settings);
   for (const net::TlsProblem& problem : net::TlsContext::server_warnings(options))
     warnings.push_back(
         settings.diagnostic(key_of(problem.source), problem.file + ": " + problem.reason));
-  options.guest_authorities.clear();
-  if (const auto reason = net::TlsContext::trust_problem(options))
-    warnings.push_back(settings.diagnostic(
-        config::kTlsCert, options.certificate +
-                              ": the certificate is not signed by an authority in " +
-                              options.authorities + " (" + *reason + "); other nodes reject it"));
+  if (auto untrusted = find_untrusted_certificate(settings))
+    warnings.push_back(*std::move(untrusted));
   return warnings;
 }
 

@@ -189,6 +189,11 @@ Status write_certificate(const CertificateFiles& files, const CertificateRequest
       return unsuitable_file(
           files.certificate,
           "belongs to " + name + ", not to " + request.common_name + "; use another directory");
+  if (holder.certificate && authority.key &&
+      X509_verify(holder.certificate.get(), authority.key.get()) != 1)
+    return unsuitable_file(files.certificate, "was issued by another authority than " +
+                                                  issuer.certificate.string() +
+                                                  "; use another directory");
   if (!holder.key) {
     holder.key.reset(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
     GOAKT_CHECK(write_pem(files.key, 0600, [key = holder.key.get()](BIO* out) {

@@ -77,6 +77,10 @@ Result<CertificateRequest> certificate_request(const fs::path& directory, const 
   if (fs::exists(authority_files(directory / tls_directory::kNodeAuthority).key, ignored) ||
       fs::exists(authority_files(directory / tls_directory::kClientAuthority).key, ignored))
     return invalid(directory.string() + " has the keys of the authorities; use another directory");
+  // These are replaced whatever they contain, so a link could destroy any file.
+  for (const char* copy : {tls_directory::kNodeAuthority, tls_directory::kClientAuthority})
+    if (fs::is_symlink(directory / copy, ignored))
+      return invalid((directory / copy).string() + " is a symbolic link; remove it");
   const std::string holder =
       (fs::absolute(directory, ignored) / "").lexically_normal().parent_path().filename();
   if (!is_word_with("._@-", holder) || holder.size() > kMaxHolderLength)
