@@ -24,7 +24,7 @@ std::string with_location(std::string message, const config::Settings& settings)
 std::string_view usual_hint(int exit) {
   switch (exit) {
     case kOsRefusal:
-      return "choose another address, or remove the setting: goaktd then picks a free one";
+      return "set another address, or stop the program that uses this one";
     case kNoDataDirectory:
       return "make it writable for the user that runs goaktd, or choose another directory";
     case kIo:
