@@ -68,7 +68,7 @@ def test_a_configured_port_in_use_is_refused(folder):
         result = run_goaktd("-c", str(path), f"--admin.socket={folder}/admin.sock", cwd=folder)
     assert result.returncode == 71
     assert f"node.toml:2:1: admin.listen: cannot listen on 127.0.0.1:{port}" in result.stderr
-    assert "hint: choose another address" in result.stderr
+    assert "hint: set another address" in result.stderr
 
 
 def start_at_terminal(folder):
