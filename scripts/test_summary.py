@@ -15,7 +15,8 @@ EXCERPT_LINES = 15
 # For each report, a pattern of the reasons for which its tests may be skipped. Any other skip is a failure.
 EXPECTED_SKIPS = {
     "asan-processes": "[Ss]anitizer",
-    # Most containers and hosted runners cannot run a kubelet.
+    # Most containers and hosted runners cannot run a kubelet, or create a cgroup of version 1.
+    "release-processes": "cgroup",
     "pods": "pods cannot run on this machine",
     # The tests do not install systemd on a system that runs without it.
     **dict.fromkeys(("slow-programs", "asan-programs", "gcc-programs"), "there is no systemd-analyze"),

@@ -118,8 +118,7 @@ def test_a_message_that_the_kind_does_not_handle_creates_neither_a_grain_nor_a_r
             assert database.execute("SELECT id FROM actors").fetchall() == [("neighbour.ledger/good",)]
 
 
-@pytest.mark.slow
-@pytest.mark.skipif(build.is_sanitized(), reason="a sanitizer needs more memory than the container has")
+@pytest.mark.release
 def test_a_node_in_a_small_container_refuses_a_flood_of_new_grains_and_survives(folder):
     def flood(names):
         lines = (json.dumps({"to": f"grain/neighbour.ledger/{name}", "type": "google.protobuf.Int32Value", "message": 0}) for name in names)

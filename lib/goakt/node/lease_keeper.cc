@@ -183,7 +183,8 @@ void LeaseKeeper::on_status(const cluster::LeaseStatus& status) {
   }
   lock.unlock();
   table_->set(std::move(reading));
-  if (status.is_held() == was_held || is_leaving_ || status.state == cluster::LeaseState::left) return;
+  if (status.is_held() == was_held || is_leaving_ || status.state == cluster::LeaseState::left)
+    return;
   if (was_held) {
     log_.error("this node has lost the store lease", {{"reason", status.reason()}});
     add_event_("store-lease.lost", "", status.reason());

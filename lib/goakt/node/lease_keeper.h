@@ -58,6 +58,7 @@ class GOAKT_INTERNAL_API LeaseKeeper {
   // Calls Membership::join. If governs_start(), it first waits without a limit until the node has
   // met the cluster that serves the store, or may begin one.
   [[nodiscard]] Status join(cluster::Membership& members, const KeepWaiting& keep_waiting);
+
   // Call it before the node leaves its cluster. The other members may then remove it from the
   // record sooner than stop() does, which is no loss.
   void expect_removal() { is_leaving_ = true; }
