@@ -2,7 +2,7 @@
 
 Measures what a hostile workload does to a bystander in the same cluster of three nodes, first alone and then while a node is
 killed. On request, it also measures the time until the last error after a freeze and a power-off. Prints Markdown tables, which
-docs/benchmarks.md explains. Requires root, PostgreSQL, and a build with the plugins of the tests. All cases take about eight minutes.
+bench/README.md explains. Requires root, PostgreSQL, and a build with the plugins of the tests. All cases take about eight minutes.
 
 The exit code is 0 if the guarantee has held, 1 if it has not, and 2 if a case could not be measured.
 """

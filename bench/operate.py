@@ -1,4 +1,4 @@
-"""The measurements of bench/operate.sh, one function each, against the goals of docs/benchmarks.md."""
+"""The measurements of bench/operate.sh, one function each, against the goals of bench/README.md."""
 
 import os
 import re
@@ -13,7 +13,7 @@ import threading
 import time
 
 bin_folder, quick = os.path.abspath(sys.argv[1]), "--quick" in sys.argv
-page = "docs/benchmarks.md"
+page = "bench/README.md"
 tells_per_round = 1_000_000
 rows = []
 folder = tempfile.mkdtemp(prefix="goakt-operate-")

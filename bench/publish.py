@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Generates docs/images/benchmarks.svg and the tables of docs/benchmarks.md and bench/goals.md from bench/published.json.
+"""Generates docs/images/benchmarks.svg and the tables of docs/benchmarks.md, bench/README.md and bench/goals.md from bench/published.json.
 
-    bench/publish.py           writes the three files
+    bench/publish.py           writes the four files
     bench/publish.py RUN       first copies the figures of that JSON file into bench/published.json, where all others remain
     bench/publish.py --check   exits with 1 if one of them is stale
 """
@@ -18,6 +18,7 @@ from series import OURS, write
 
 ROOT = Path(__file__).resolve().parent.parent
 DATA, PAGE, GOALS, CHART = "bench/published.json", "docs/benchmarks.md", "bench/goals.md", "docs/images/benchmarks.svg"
+DETAILS = "bench/README.md"
 
 PROGRAMS = {OURS: OURS, "goakt": "GoAkt", "olric": "Olric", "proto.actor": "Proto.Actor", "caf": "CAF", "erlang": "Erlang",
             "pekko": "Pekko", "restate": "Restate", "workerd": "workerd", "sql": "hand-written SQL"}
@@ -39,6 +40,57 @@ OPERATIONS = {
 APPLICATIONS = ("counter", "saga", "application", "add.", "calls.")
 STORES = {"": "PostgreSQL", "-4ms": "PostgreSQL, 4 ms away", "-sqlite": "SQLite"}
 CALL_COUNTS = {"round-trips": "Round trips in sequence", "requests": "Requests", "commits": "Commits", "wal": "WAL"}
+# The labels on the page for users. A figure without one gets that of its workload and its suffix, or else keeps its name.
+TITLES = {
+    "application.max": "Calls of 64 callers",
+    "application.p50": "Median latency",
+    "application.p99": "99th percentile of the latency",
+    "application.cpu": "CPU time of a call",
+    "application.transactions": "Database transactions for each call of 64 callers",
+    "application.memory": "Memory of all nodes",
+    "calls.counter": "A change of an active counter",
+    "calls.first": "The first call to a new counter",
+    "calls.add": "Adding to the tutorial's cart",
+    "calls.send": "A durable message within a node",
+    "calls.step": "One step of a saga",
+    "calls.saga": "A saga of three steps",
+    "add.cpu": "Database CPU time of adding to a cart",
+    "add.wal": "WAL of adding to a cart",
+    "counter": "Counter calls over 64 connections",
+    "counter.one": "Counter calls over one connection",
+    "saga": "Sagas over 64 connections",
+    "saga.one": "Sagas over one connection",
+    "tell-1-1": "Tells from one thread to one actor",
+    "tell-2-1": "Tells from two threads to one actor",
+    "tell-2-2": "Tells from two threads to two actors",
+    "tell-fan": "Tells from two threads to 256 actors",
+    "ask": "Local ask",
+    "ping-pong": "Round trip between two actors",
+    "spawn-1m": "Local spawns",
+    "spawn-1m.rss": "Memory of an idle actor",
+    "remote-ask": "Remote ask from a thread",
+    "remote-ask-actor": "Remote ask from an actor",
+    "remote-ask-256": "Remote asks from 256 actors",
+    "remote-tell": "Remote tells",
+    "cluster-lookup": "Lookups of cached names",
+    "cluster-lookup.first": "Lookups of new names",
+    "cluster-spawn": "Spawns in a cluster by 64 callers",
+    "cluster-spawn.one": "Spawns in a cluster by one caller",
+    "cluster-tell": "Remote tells by name",
+    "grain-activate": "Grain activations by 64 callers",
+    "grain-activate.one": "Grain activations by one caller",
+    "grain-ask": "Ask to a local grain",
+    "grain-tell": "Tells to a local grain",
+    "map-get": "Reads of the map",
+    "map-put": "Writes to the map",
+    "map-put.rss": "Memory of an entry of the map",
+    "relocate-leave": "Relocation of 10,000 actors after a shutdown",
+    "stream-sum": "Stream from a source to a sink",
+    "stream-map-filter": "Stream with a map and a filter",
+    "stream-async": "Stream between two actors",
+    "stream-sink-ref": "Stream between two nodes",
+}
+SUFFIXES = {"p50": "median", "p99": "99th percentile", "cpu": "CPU time of each", "pipelined": "pipelined", "first": "until the first runs"}
 NO_FIGURES = "The published run has no such figures."
 PANELS = {
     "counter": ("Durable counter, 64 callers", "calls/s"),
@@ -108,6 +160,18 @@ def label(series):
     return f"`{series['name']}`" + ("" if unit in ("ns", "ms", "s", "B") else f", {unit.replace('B/', 'per ')}")
 
 
+def plain_label(series):
+    name = series["name"]
+    workload, _, suffix = name.rpartition(".")
+    if name in TITLES:
+        text = TITLES[name]
+    elif workload in TITLES and suffix in SUFFIXES:
+        text = f"{TITLES[workload]}, {SUFFIXES[suffix]}"
+    else:
+        return label(series)
+    return text + (", per second" if is_rate(series) else "")
+
+
 def setup(rows):
     """Returns the programs with their versions, and a sentence about the machine and the repetitions."""
     series = [s for row in rows for s in row.values()]
@@ -130,22 +194,19 @@ def spread(series):
     return f"{quantity(series, 'min')} – {quantity(series, 'max')}" if series["reps"] > 1 else "one value"
 
 
-def table(figures, cell):
-    lines = []
-    for row in figures.values():
-        cells = (next((cell(row[OURS], row[p]) for p in column if p in row), "–") for column in [(OURS,), *COLUMNS.values()])
-        lines.append([label(row[OURS]), *cells])
-    return markdown(["Workload", OURS, *COLUMNS], lines)
-
-
 def results(figures):
-    medians = table(figures, lambda ours, s: quantity(s) + ("" if s is ours else f" ({comparison(ours, s)})"))
-    ranges = table(figures, lambda _, s: spread(s))
-    return "\n\n".join([
-        medians,
-        "Each cell is a median. The ratio says how many times better goakt-cpp is, and is bold above 1. A dagger (†) means that the\n"
-        "ranges of the two programs overlap. The `map` rows compare with Olric, the distributed map that GoAkt uses.",
-        "<details>\n<summary>Ranges: the lowest and the highest repetition</summary>", ranges, "</details>"])
+    def cell(row, column):
+        return next((f"{quantity(row[p])} ({comparison(row[OURS], row[p])})" for p in column if p in row), "–")
+
+    return markdown(["Workload", OURS, *COLUMNS],
+                    [[plain_label(row[OURS]), quantity(row[OURS]), *(cell(row, column) for column in COLUMNS.values())]
+                     for name, row in figures.items() if not name.endswith(".p50")])
+
+
+def ranges(figures):
+    return markdown(["Figure", OURS, "Other systems"],
+                    [[label(row[OURS]), spread(row[OURS]), "; ".join(f"{PROGRAMS[p]} {spread(s)}" for p, s in row.items() if p != OURS)]
+                     for row in figures.values()])
 
 
 def runs(figures):
@@ -164,24 +225,20 @@ def runs(figures):
     return "\n".join([*lines, "\nThe versions are:\n", *(f"- {version}" for version in versions)])
 
 
-def with_range(series):
-    return f"{quantity(series)} ({spread(series)})"
-
-
 def rivals(figures, workload):
     lines = []
     for suffix, connections in (".one", "1"), ("", "64"):
         for variant, store in reversed(STORES.items()):
             name = workload + variant + suffix
             for program, rate in figures.get(name, {}).items():
-                lines.append([f"{OURS} on {store}" if program == OURS else PROGRAMS[program], connections, with_range(rate),
-                              "" if program == OURS else comparison(figures[name][OURS], rate), with_range(figures[f"{name}.cpu"][program])])
-    return markdown([f"`{workload}`", "Connections", "Calls per second", "Ratio", "CPU time of a call"], lines)
+                lines.append([f"{OURS} on {store}" if program == OURS else PROGRAMS[program], connections, quantity(rate),
+                              "" if program == OURS else comparison(figures[name][OURS], rate), quantity(figures[f"{name}.cpu"][program])])
+    return markdown([workload.capitalize(), "Connections", "Calls per second", "Ratio", "CPU time of a call"], lines)
 
 
 def beside(figures, workload, peer):
     return markdown(["Figure", OURS, PROGRAMS[peer], "Ratio"],
-                    [[label(row[OURS]), with_range(row[OURS]), with_range(row[peer]), comparison(row[OURS], row[peer])]
+                    [[plain_label(row[OURS]), quantity(row[OURS]), quantity(row[peer]), comparison(row[OURS], row[peer])]
                      for name, row in figures.items() if name.startswith(f"{workload}.")])
 
 
@@ -191,7 +248,7 @@ def calls(figures):
 
     names = dict.fromkeys(name.rpartition(".")[0] for name in figures if name.startswith("calls."))
     return markdown(["Call", *CALL_COUNTS.values()],
-                    [[f"`{name}`", *(cell(figures[f"{name}.{count}"][OURS]) for count in CALL_COUNTS)] for name in names])
+                    [[TITLES.get(name, f"`{name}`"), *(cell(figures[f"{name}.{count}"][OURS]) for count in CALL_COUNTS)] for name in names])
 
 
 def slower(figures):
@@ -200,7 +257,7 @@ def slower(figures):
         ours = row[OURS]
         better = [f"{quantity(s)} in {PROGRAMS[p]} ({comparison(ours, s)})" for p, s in row.items() if ratio(ours, s) < 1]
         if better:
-            lines.append(f"- {label(ours)}: {quantity(ours)}, against {' and '.join(better)}.")
+            lines.append(f"- {plain_label(ours)}: {quantity(ours)}, against {' and '.join(better)}.")
     return "\n".join(lines) or "No other system has a better median in these workloads."
 
 
@@ -291,7 +348,8 @@ def main():
     operations = {name: row for name, row in compared.items() if not name.startswith(APPLICATIONS)}
     files = {PAGE: page(PAGE, counter=rivals(figures, "counter"), saga=rivals(figures, "saga"), application=beside(compared, "application", "pekko"),
                         calls=calls(figures), add=beside(compared, "add", "sql"), results=results(operations), slower=slower(compared),
-                        alone=without_peer(figures, anchors), counts=counts(figures), runs=runs(figures)),
+                        runs=runs(figures)),
+             DETAILS: page(DETAILS, counts=counts(figures), ranges=ranges(compared), alone=without_peer(figures, anchors)),
              GOALS: page(GOALS, goals=goals(data)), CHART: chart(compared)}
     for name, text in files.items():
         path = ROOT / name
