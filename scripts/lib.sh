@@ -23,6 +23,16 @@ fail() {
   exit 1
 }
 
+# Runs a command with its output in the file $log, and shows the end of that if it fails.
+quietly() {
+  "$@" >"$log" 2>&1 || {
+    tail -40 "$log"
+    fail "failed: $*"
+  }
+}
+
+project_version() { sed -n 's/^project(goakt VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt; }
+
 # The packages of the named sections of packaging/debian-packages.
 packages_of() {
   local column=1
