@@ -26,7 +26,8 @@ ctest --test-dir build --output-on-failure
 
 goaktd tls init ca
 goaktd tls issue node --ca ca --role node --host node.example
-goaktd -c goaktd.toml --api.listen= --admin.listen 127.0.0.1:4683 --admin.tls.cert node/tls.crt --admin.tls.key node/tls.key &
+goaktd -c goaktd.toml --api.listen= --admin.listen 127.0.0.1:4683 --admin.names node.example \
+  --admin.tls.cert node/tls.crt --admin.tls.key node/tls.key &
 goaktctl --endpoint unix:///run/goaktd/admin.sock wait endpoint --for ready --wait-timeout 1m
 goaktctl ask greeter/ada --type hello.Greet --json '{}' | grep 'Welcome, ada!'
 
