@@ -10,6 +10,7 @@ import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 
 import yaml
 
@@ -18,6 +19,7 @@ from files import ROOT, finish, read
 from headers import FOLDER, read_groups
 
 RECORDS = "tests/compatibility"
+PUBLIC_PROTOS = FOLDER + "durable/*/*.proto"
 
 
 def below(pattern):
@@ -168,7 +170,7 @@ def store(engine, sql):
 def surfaces():
     api, storage = FOLDER + "server/api/", FOLDER + "durable/storage/"
     return {
-        "cpp": [*cpp_api(public_headers()), *fields("".join(below(FOLDER + "durable/*/*.proto")))],
+        "cpp": [*cpp_api(public_headers()), *fields("".join(below(PUBLIC_PROTOS)))],
         "admin-api": http_api(yaml.load(read("docs/openapi.yaml"), yaml.CSafeLoader)),
         "application-api": application_api(read(api + "openapi.cc") + read(api + "query_operation.cc"),
                                            read("docs/applications/http-api.md")),
@@ -209,10 +211,37 @@ def check(root, record, lines, guides, fix):
     return []
 
 
+def plugin_headers_digest():
+    """Returns the build id of the headers that plugins compile, without the part that depends on the compiler."""
+    files = [*(pathlib.Path(ROOT, FOLDER, name) for name in read_groups()["plugins"]), *sorted(pathlib.Path(ROOT).glob(PUBLIC_PROTOS))]
+    with tempfile.TemporaryDirectory() as folder:
+        pathlib.Path(folder, "headers").write_text("".join(f"{file}\n" for file in files), encoding="utf-8")
+        subprocess.run(["cmake", "-DHEADERS=headers", "-DCOMPILER=g++", "-DOUTPUT=id", "-P", f"{ROOT}/cmake/build-id.cmake"],
+                       cwd=folder, check=True)
+        return re.search(r'"(\w+)"', pathlib.Path(folder, "id").read_text(encoding="utf-8"))[1]
+
+
+def check_plugins(root, record, version, digest, fix):
+    """A patch release must load the plugins of its minor release, so it must have the digest that was recorded for that."""
+    path = pathlib.Path(root, record)
+    minor, _, patch = version.rpartition(".")
+    recorded_minor, recorded_digest = path.read_text(encoding="utf-8").split()
+    if patch != "0" and (recorded_minor, recorded_digest) != (minor, digest):
+        return [f"{record}: {version} would refuse the plugins of {minor}.0, because a header that they compile has changed. "
+                "Undo the change, or make a minor release."]
+    if recorded_minor != minor and not fix:
+        return [f"{record}: {version} is not recorded; run scripts/checks/compatibility.py --fix"]
+    if recorded_minor != minor:
+        path.write_text(f"{minor} {digest}\n", encoding="utf-8")
+    return []
+
+
 def main():
+    fix = "--fix" in sys.argv
+    version = re.search(r"project\(goakt VERSION (\S+)", read("CMakeLists.txt"))[1]
     guides = "\n".join(below("docs/releases/migrating-from-*.md"))
-    finish([problem for name, lines in surfaces().items()
-            for problem in check(ROOT, f"{RECORDS}/{name}.txt", lines, guides, fix="--fix" in sys.argv)])
+    problems = [problem for name, lines in surfaces().items() for problem in check(ROOT, f"{RECORDS}/{name}.txt", lines, guides, fix)]
+    finish(problems + check_plugins(ROOT, f"{RECORDS}/plugins.txt", version, plugin_headers_digest(), fix))
 
 
 if __name__ == "__main__":

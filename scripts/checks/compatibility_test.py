@@ -9,6 +9,26 @@ import compatibility
 from declarations import declarations
 
 
+class TestPlugins:
+    @pytest.fixture(autouse=True)
+    def make_record(self, tmp_path):
+        self.record = tmp_path / "plugins.txt"
+        self.record.write_text("3.0 released\n")
+
+    def check(self, version, digest, fix=False):
+        return compatibility.check_plugins(self.record.parent, self.record.name, version, digest, fix)
+
+    def test_headers_may_change_after_a_release_but_not_in_its_patch_releases(self):
+        assert self.check("3.0.0", "changed", fix=True) == []
+        assert "would refuse the plugins of 3.0.0" in self.check("3.0.1", "changed", fix=True)[0]
+        assert self.check("3.0.1", "released") == []
+
+    def test_a_minor_release_must_be_recorded(self):
+        assert "--fix" in self.check("3.1.0", "changed")[0]
+        assert self.check("3.1.0", "changed", fix=True) == []
+        assert self.check("3.1.1", "changed") == []
+
+
 class TestRecords:
     @pytest.fixture(autouse=True)
     def make_record(self, tmp_path):
