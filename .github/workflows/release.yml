@@ -30,7 +30,8 @@ jobs:
       - name: Make and try the files
         run: |
           source scripts/lib.sh
-          packages package-test
+          packages build package-test
+          /usr/bin/python3 scripts/checks/compatibility.py --release
           scripts/test-packages
       - uses: actions/upload-artifact@v4
         with:

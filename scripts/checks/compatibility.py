@@ -2,7 +2,7 @@
 """Compares the interfaces that docs/reference/compatibility.md promises with their records in tests/compatibility.
 
 A record has one line for each thing on which a user can depend. `--fix` adds new lines. A line that no longer holds is a break, and
-fails the check until a migration guide quotes it.
+fails the check until a migration guide quotes it. `--release` also requires that the headers of plugins are recorded.
 """
 
 import json
@@ -221,19 +221,15 @@ def plugin_headers_digest():
         return re.search(r'"(\w+)"', pathlib.Path(folder, "id").read_text(encoding="utf-8"))[1]
 
 
-def check_plugins(root, record, version, digest, fix):
-    """A patch release must load the plugins of its minor release, so it must have the digest that was recorded for that."""
-    path = pathlib.Path(root, record)
+def check_plugins(root, record, version, digest, is_release):
+    """All releases of a minor version load the same plugins, so they have one digest. Work on the next minor version may differ."""
     minor, _, patch = version.rpartition(".")
-    recorded_minor, recorded_digest = path.read_text(encoding="utf-8").split()
-    if patch != "0" and (recorded_minor, recorded_digest) != (minor, digest):
+    if pathlib.Path(root, record).read_text(encoding="utf-8").split() == [minor, digest]:
+        return []
+    if patch != "0":
         return [f"{record}: {version} would refuse the plugins of {minor}.0, because a header that they compile has changed. "
                 "Undo the change, or make a minor release."]
-    if recorded_minor != minor and not fix:
-        return [f"{record}: {version} is not recorded; run scripts/checks/compatibility.py --fix"]
-    if recorded_minor != minor:
-        path.write_text(f"{minor} {digest}\n", encoding="utf-8")
-    return []
+    return [f'{record}: to release {version}, write "{minor} {digest}" into this file'] if is_release else []
 
 
 def main():
@@ -241,7 +237,7 @@ def main():
     version = re.search(r"project\(goakt VERSION (\S+)", read("CMakeLists.txt"))[1]
     guides = "\n".join(below("docs/releases/migrating-from-*.md"))
     problems = [problem for name, lines in surfaces().items() for problem in check(ROOT, f"{RECORDS}/{name}.txt", lines, guides, fix)]
-    finish(problems + check_plugins(ROOT, f"{RECORDS}/plugins.txt", version, plugin_headers_digest(), fix))
+    finish(problems + check_plugins(ROOT, f"{RECORDS}/plugins.txt", version, plugin_headers_digest(), "--release" in sys.argv))
 
 
 if __name__ == "__main__":

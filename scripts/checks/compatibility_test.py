@@ -15,18 +15,18 @@ class TestPlugins:
         self.record = tmp_path / "plugins.txt"
         self.record.write_text("3.0 released\n")
 
-    def check(self, version, digest, fix=False):
-        return compatibility.check_plugins(self.record.parent, self.record.name, version, digest, fix)
+    def check(self, version, digest, is_release=False):
+        return compatibility.check_plugins(self.record.parent, self.record.name, version, digest, is_release)
 
     def test_headers_may_change_after_a_release_but_not_in_its_patch_releases(self):
-        assert self.check("3.0.0", "changed", fix=True) == []
-        assert "would refuse the plugins of 3.0.0" in self.check("3.0.1", "changed", fix=True)[0]
+        assert self.check("3.0.0", "changed") == []
+        assert "would refuse the plugins of 3.0.0" in self.check("3.0.1", "changed")[0]
         assert self.check("3.0.1", "released") == []
 
     def test_a_minor_release_must_be_recorded(self):
-        assert "--fix" in self.check("3.1.0", "changed")[0]
-        assert self.check("3.1.0", "changed", fix=True) == []
-        assert self.check("3.1.1", "changed") == []
+        assert self.check("3.0.0", "released", is_release=True) == []
+        assert '"3.0 changed"' in self.check("3.0.0", "changed", is_release=True)[0]
+        assert '"3.1 released"' in self.check("3.1.0", "released", is_release=True)[0]
 
 
 class TestRecords:
