@@ -31,6 +31,15 @@ endif()
 
 find_package(Threads REQUIRED)
 find_package(tl-expected CONFIG REQUIRED)
+# Since version 22, protobuf needs Abseil, and only its own CMake package says so. Debian's 3.21 has no such package.
+set(GOAKT_PROTOBUF_SEARCH CONFIG)
+find_package(Protobuf CONFIG QUIET)
+if(NOT Protobuf_FOUND)
+  set(GOAKT_PROTOBUF_SEARCH MODULE)
+  find_package(Protobuf 3.21 MODULE REQUIRED)
+endif()
+# Files that share a precompiled header need the same macros, whether or not they link protobuf.
+add_compile_definitions($<TARGET_PROPERTY:protobuf::libprotobuf,INTERFACE_COMPILE_DEFINITIONS>)
 
 add_subdirectory(lib/goakt)
 include(goakt-adapters)

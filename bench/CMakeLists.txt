@@ -11,7 +11,6 @@ add_custom_target(goakt_bench_revision
   BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/git_revision.h
   COMMENT "" VERBATIM)
 
-find_package(Protobuf REQUIRED)
 find_package(zstd CONFIG REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS harness/*.cc anchors/*.cc counts/*.cc local/*.cc net/*.cc gossip/*.cc)
 add_executable(goakt_bench ${sources})

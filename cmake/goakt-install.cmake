@@ -24,7 +24,7 @@ if(NOT BUILD_SHARED_LIBS)
     string(REGEX REPLACE "::.*" "" package ${target})
     string(REGEX REPLACE "^SQLite$" "SQLite3" package ${package})  # has the target SQLite::SQLite3
     # A plain name is a library of the linker's own path.
-    if(target MATCHES "::" AND NOT package MATCHES "^(PkgConfig|Threads|tl)$")
+    if(target MATCHES "::" AND NOT package MATCHES "^(PkgConfig|protobuf|Threads|tl)$")
       list(APPEND GOAKT_STATIC_PACKAGES ${package})
     endif()
   endforeach()

@@ -13,7 +13,6 @@ set(GOAKT_PRECOMPILED_HEADERS <goakt/goakt.h> <google/protobuf/wrappers.pb.h>
 # of all of these. PROTO_PATH is what protoc calls --proto_path.
 function(goakt_protobuf target)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PROTO_PATH")
-  find_package(Protobuf REQUIRED)
   set(roots "")
   foreach(root IN LISTS arg_PROTO_PATH ITEMS ${CMAKE_CURRENT_SOURCE_DIR})
     cmake_path(ABSOLUTE_PATH root BASE_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} NORMALIZE)

@@ -62,6 +62,9 @@ endfunction()
 # Compiles the code that protoc generates for the target as one file. CMake's unity build cannot do
 # that, because each of these sources defines two static variables with the same names.
 function(goakt_protobuf_unity target)
+  if(Protobuf_VERSION VERSION_GREATER_EQUAL 3.22)  # These names change from version to version.
+    return()
+  endif()
   get_target_property(sources ${target} SOURCES)
   list(FILTER sources INCLUDE REGEX "[.]pb[.]cc$")
   add_custom_target(${target}_protobuf DEPENDS ${sources})  # or protoc would wait for what the target links
@@ -143,7 +146,6 @@ endfunction()
 # Generates the code of a .proto file of lib/ whose classes libgoakt exports, and sets `out` to its
 # header. A source beside the file includes the .pb.cc.
 function(goakt_public_protobuf out name)
-  find_package(Protobuf REQUIRED)
   set(folder ${PROJECT_BINARY_DIR}/include)
   file(MAKE_DIRECTORY ${folder})
   cmake_path(REMOVE_EXTENSION name OUTPUT_VARIABLE stem)

@@ -5,7 +5,7 @@
 #   SLOW             takes long, or needs root: runs in the part `slow-programs` (label `slow`)
 #   PEERS            needs a peer that is written in Go: runs in the part `peers` (label `peers`)
 #   LONG             runs only in `scripts/test full` (label `long`)
-#   TIMEOUT seconds  default: 300; five times as long with a sanitizer
+#   TIMEOUT seconds  default: 300; five times as long with a sanitizer or an emulator
 include_guard(GLOBAL)
 
 find_package(doctest CONFIG QUIET)
@@ -45,7 +45,7 @@ function(goakt_command_test)
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 300)
   endif()
-  if(GOAKT_SANITIZE)  # Tests take up to ten times as long, and the limit is only for those that hang.
+  if(GOAKT_SANITIZE OR CMAKE_CROSSCOMPILING)  # Tests take up to ten times as long, and the limit is only for those that hang.
     math(EXPR arg_TIMEOUT "5 * ${arg_TIMEOUT}")
   endif()
   set(environment

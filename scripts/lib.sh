@@ -84,8 +84,8 @@ check_other_system() {
     [[ $wanted == *" $package "* ]] || continue
     is_present "$kind" "$name" || missing+=("    the $kind $name (in Debian: $package)")
   done < <(grep '^[^#]' packaging/package-probes)
-  if version=$(protoc --version 2>/dev/null) && [[ $version != *' 3.21.'* ]]; then
-    missing+=("    protobuf 3.21, the only version that is known to work (this system has ${version##* })")
+  if version=$(protoc --version 2>/dev/null) && [[ $version =~ \ 3\.(1?[0-9]|20)\. ]]; then
+    missing+=("    protobuf 3.21 or newer (this system has ${version##* })")
   fi
   [ ${#missing[@]} -eq 0 ] ||
     fail "the scripts install packages only on Debian 12 and 13, and this system lacks:" "${missing[@]}" \

@@ -19,7 +19,7 @@ EXPECTED_SKIPS = {
     "release-processes": "cgroup",
     "pods": "pods cannot run on this machine",
     # The tests do not install systemd on a system that runs without it.
-    **dict.fromkeys(("slow-programs", "asan-programs", "gcc-programs"), "there is no systemd-analyze"),
+    **dict.fromkeys(("slow-programs", "asan-programs", "current-programs"), "there is no systemd-analyze"),
 }
 
 

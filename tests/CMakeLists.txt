@@ -2,7 +2,6 @@
 # Python, and pytest runs them (conftest.py).
 find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
-find_package(Protobuf REQUIRED)
 find_package(Python3 COMPONENTS Interpreter REQUIRED)
 
 goakt_add_subdirectories(unit golden stress fuzz simulation interop install)

@@ -15,7 +15,7 @@ double pb_encode(std::uint64_t divisor) {
   const auto start = Clock::now();
   for (std::uint64_t i = 0; i < count; ++i) {
     out.clear();
-    message.AppendToString(&out);
+    static_cast<void>(message.AppendToString(&out));
     keep(out.data());
   }
   return seconds_since(start) * 1e9 / static_cast<double>(count);
@@ -29,7 +29,7 @@ double pb_decode(std::uint64_t divisor) {
   const auto start = Clock::now();
   for (std::uint64_t i = 0; i < count; ++i) {
     RemoteMessage message;
-    message.ParseFromString(bytes);
+    static_cast<void>(message.ParseFromString(bytes));
     keep(&message);
   }
   return seconds_since(start) * 1e9 / static_cast<double>(count);
@@ -43,9 +43,9 @@ double pb_batch(std::uint64_t divisor) {
   const auto start = Clock::now();
   for (std::uint64_t i = 0; i < batches; ++i) {
     out.clear();
-    sent.AppendToString(&out);
+    static_cast<void>(sent.AppendToString(&out));
     RemoteTellRequest request;
-    request.ParseFromString(out);
+    static_cast<void>(request.ParseFromString(out));
     keep(&request);
   }
   return static_cast<double>(batches * kBatch) / seconds_since(start) / 1e6;

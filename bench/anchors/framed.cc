@@ -93,12 +93,12 @@ double tcp_framed_pb(std::uint64_t divisor) {
     RemoteTellRequest request;
     fill(request, records, kBatch);
     const std::size_t size = request.ByteSizeLong();
-    request.SerializeToArray(to, static_cast<int>(size));
+    static_cast<void>(request.SerializeToArray(to, static_cast<int>(size)));
     return to + size;
   };
   const auto decode = [](std::string_view body) {
     RemoteTellRequest request;
-    request.ParseFromArray(body.data(), static_cast<int>(body.size()));
+    static_cast<void>(request.ParseFromArray(body.data(), static_cast<int>(body.size())));
     return static_cast<std::uint64_t>(request.remote_messages_size());
   };
   return framed(2'000 / divisor, encode, decode);

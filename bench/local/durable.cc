@@ -161,7 +161,7 @@ class BareWriter {
       : connection_(engine.connect()) {
     BytesValue value;
     value.set_value(std::string(kStateBytes, 'x'));
-    const storage::Value stored{value.GetTypeName(), value.SerializeAsString()};
+    const storage::Value stored{std::string(value.GetTypeName()), value.SerializeAsString()};
     std::vector<std::string> ids;
     for (std::size_t i = 0; i < count; ++i)
       ids.push_back(std::string(Writer::kind) + "/" + name_of(first + i));

@@ -1,2 +1,1 @@
-find_package(Protobuf REQUIRED)
 goakt_add_plugin(NAME orders SOURCES plugin.cc LINK protobuf::libprotobuf)

@@ -4,10 +4,13 @@ find_package(fmt CONFIG REQUIRED)
 find_package(nlohmann_json 3.11 CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(PkgConfig REQUIRED)
-find_package(Protobuf REQUIRED)
 find_package(ZLIB REQUIRED)
 find_library(GOAKT_RE2 re2 REQUIRED)
-pkg_check_modules(cpp-httplib REQUIRED IMPORTED_TARGET GLOBAL cpp-httplib)
+find_package(httplib CONFIG QUIET)
+if(NOT httplib_FOUND)  # Debian has no CMake package for it.
+  pkg_check_modules(cpp-httplib REQUIRED IMPORTED_TARGET GLOBAL cpp-httplib)
+  add_library(httplib::httplib ALIAS PkgConfig::cpp-httplib)
+endif()
 
 # Each folder uses only those before it (docs/layers.txt).
 set(runtime base config net actor durable stream remote cluster plugin node)

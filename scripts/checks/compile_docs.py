@@ -52,10 +52,11 @@ def write_sources(folder):
         (folder / f"{name}.proto").write_text(proto + "option optimize_for = CODE_SIZE;\n", encoding="utf-8")
     if protos:
         subprocess.run(["protoc", "--cpp_out=.", *(f"{name}.proto" for name in protos)], cwd=folder, check=True)
-    # All files of protoc define the same two static names, which the first header uses too.
+    # All files of protoc define the same static names, which the first header uses too.
+    statics = "schemas", "file_default_instances", "file_message_globals", "_static_init2_"
     (folder / "messages.cc").write_text("#include <google/protobuf/generated_message_reflection.h>\n" + "".join(
-        f'#define schemas {name}_schemas\n#define file_default_instances {name}_instances\n#include "{name}.pb.cc"\n'
-        "#undef schemas\n#undef file_default_instances\n" for name in protos), encoding="utf-8")
+        "".join(f"#undef {static}\n#define {static} {name}_{static}\n" for static in statics) + f'#include "{name}.pb.cc"\n'
+        for name in protos), encoding="utf-8")
     (folder / "pages.h").write_text("\n".join([f"#define DOCUMENTED_CLASSES {', '.join(classes)}", *includes, *bodies]), encoding="utf-8")
 
 

@@ -74,9 +74,10 @@ def test_another_distribution_is_told_all_that_it_lacks(system, os_release, scri
     assert ("clang-format" in output) == (script == "test")
 
 
-def test_a_protobuf_that_is_not_known_to_work_is_named(system):
-    system.program("protoc", "echo libprotoc 35.1")
-    assert "protobuf 3.21, the only version that is known to work (this system has 35.1)" in system.refusal(FEDORA, "demo")
+@pytest.mark.parametrize("version, is_too_old", [("3.6.1", True), ("3.20.3", True), ("3.21.12", False), ("35.1", False)])
+def test_a_protobuf_that_is_too_old_is_named(system, version, is_too_old):
+    system.program("protoc", f"echo libprotoc {version}")
+    assert (f"protobuf 3.21 or newer (this system has {version})" in system.refusal(FEDORA, "demo")) == is_too_old
 
 
 @BOTH_SCRIPTS

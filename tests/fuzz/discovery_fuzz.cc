@@ -4,9 +4,8 @@
 #include "discovery/mdns/internal/mdns_service.h"
 #include "discovery/selfmanaged/internal/broadcast_message.h"
 #include "goakt/remote/wire/nats_message.h"
+#include "goakt/remote/wire/protobuf_compat.h"
 #include "tests/fuzz/driver.h"
-
-#include <google/protobuf/stubs/logging.h>
 
 #include <cstdint>
 #include <cstdlib>
@@ -26,8 +25,7 @@ void require(bool condition) {
 }  // namespace
 
 int test_input(const std::uint8_t* data, std::size_t size) {
-  static const auto silence = google::protobuf::SetLogHandler(nullptr);
-  static_cast<void>(silence);
+  goakt::protobuf_compat::silence_log();
   static const MdnsService service({.system = "my-app", .address = "10.0.0.1:3322"},
                                    {.instance = "goakt-node", .ipv6 = true});
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);

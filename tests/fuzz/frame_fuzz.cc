@@ -6,10 +6,9 @@
 #include "goakt/remote/wire/durations.h"
 #include "goakt/remote/wire/frame.h"
 #include "goakt/remote/wire/payload.h"
+#include "goakt/remote/wire/protobuf_compat.h"
 #include "goakt/remote/wire/remote_error.h"
 #include "tests/fuzz/driver.h"
-
-#include <google/protobuf/stubs/logging.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -113,8 +112,7 @@ void check_stream(std::string_view bytes) {
 }  // namespace
 
 int test_input(const std::uint8_t* data, std::size_t size) {
-  static const auto silence = google::protobuf::SetLogHandler(nullptr);
-  static_cast<void>(silence);
+  goakt::protobuf_compat::silence_log();
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   check_stream(bytes);
   check_frame(bytes, FrameKind::request);

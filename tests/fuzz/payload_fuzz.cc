@@ -1,10 +1,10 @@
 // Decodes payloads of all layouts. Every decoded message can be encoded, and the result decodes to
 // the same message.
 
+#include "goakt/remote/wire/protobuf_compat.h"
 #include "goakt/remote/wire/serializers.h"
 #include "tests/fuzz/driver.h"
 
-#include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/wrappers.pb.h>
 
 #include <cstdint>
@@ -68,8 +68,7 @@ bool is_empty_answer(const Incoming& incoming) {
 }  // namespace
 
 int test_input(const std::uint8_t* data, std::size_t size) {
-  static const auto silence = google::protobuf::SetLogHandler(nullptr);
-  static_cast<void>(silence);
+  goakt::protobuf_compat::silence_log();
   static const Serializers serializers = all();
   static const auto& known = message_type<google::protobuf::StringValue>();
   static_cast<void>(known);

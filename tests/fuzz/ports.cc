@@ -4,6 +4,7 @@
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"
 #include "goakt/plugin/plugin.h"
+#include "goakt/remote/wire/protobuf_compat.h"
 #include "goakt/server/admin/service.h"
 #include "goakt/server/api/service.h"
 #include "goakt/server/common/auth/tokens.h"
@@ -15,7 +16,6 @@
 #include <google/protobuf/any.pb.h>
 #include <google/protobuf/field_mask.pb.h>
 #include <google/protobuf/struct.pb.h>
-#include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/type.pb.h>
 #include <google/protobuf/wrappers.pb.h>
 
@@ -75,7 +75,7 @@ struct NodeFolder {
 class ServedNode {
  public:
   ServedNode() {
-    pb::SetLogHandler(nullptr);  // as in goaktd
+    goakt::protobuf_compat::silence_log();  // as in goaktd
     goakt::Kinds kinds;
     goakt::Plugin plugin(kinds, "fuzz");
     plugin.actor<Mirror>("echo");

@@ -3,9 +3,8 @@
 #include "goakt/cluster/crdt/core/messages.h"
 #include "goakt/cluster/crdt/core/replicator.h"
 #include "goakt/cluster/crdt/core/snapshot.h"
+#include "goakt/remote/wire/protobuf_compat.h"
 #include "tests/fuzz/driver.h"
-
-#include <google/protobuf/stubs/logging.h>
 
 #include <cstdint>
 #include <iterator>
@@ -26,7 +25,7 @@ int test_input(const std::uint8_t* bytes, std::size_t size) {
                                               &internalpb::CRDTReadRequest::default_instance(),
                                               &internalpb::CRDTReadResponse::default_instance()};
   const std::unique_ptr<Replicator::Message> message(types[bytes[0] % std::size(types)]->New());
-  const google::protobuf::LogSilencer silence;
+  goakt::protobuf_compat::silence_log();
   if (!message->ParseFromArray(bytes + 1, static_cast<int>(size - 1))) return 0;
 
   FakeClock clock;

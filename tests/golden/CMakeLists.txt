@@ -1,7 +1,7 @@
 # Tests with vectors that were recorded from Go nodes; see golden.h.
 goakt_test_program(NAME test_golden SOURCES *.cc
                    LINK adapters node nlohmann_json::nlohmann_json protobuf::libprotobuf
-                        PkgConfig::cpp-httplib OpenSSL::SSL)
+                        httplib::httplib OpenSSL::SSL)
 file(GLOB protocols CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.cc)
 list(TRANSFORM protocols REPLACE "_.*" "")
 list(REMOVE_DUPLICATES protocols)

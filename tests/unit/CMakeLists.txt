@@ -32,7 +32,7 @@ if(GOAKT_JEMALLOC AND NOT GOAKT_SANITIZE)
 endif()
 
 unit_tests(test_unit_tools FOLDERS bench goaktctl SOURCES ${harness}
-           LINK ctl nlohmann_json::nlohmann_json PkgConfig::cpp-httplib)
+           LINK ctl nlohmann_json::nlohmann_json httplib::httplib)
 
 unit_tests(test_unit_actor CONCURRENT FOLDERS actor LINK testkit)
 # g++ 12 gives coroutines of two files the same internal names.
@@ -56,7 +56,7 @@ unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster/core remote/reliable clu
 set_tests_properties(unit.cluster.core unit.remote.reliable PROPERTIES LABELS unit)  # These start no threads.
 
 unit_tests(test_unit_server CONCURRENT FOLDERS net/http server/admin server/api server/daemon SOURCES net/raw_socket.cc
-           LINK adapters server testkit admin_client PkgConfig::cpp-httplib OpenSSL::SSL)
+           LINK adapters server testkit admin_client httplib::httplib OpenSSL::SSL)
 
 # The longest tests start first, so that none of them runs alone at the end.
 set_tests_properties(unit.durable unit.testkit unit.remote unit.cluster.core PROPERTIES COST 100)

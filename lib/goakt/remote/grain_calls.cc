@@ -144,7 +144,7 @@ void request_activation(Client& client, const Address& grain, const std::string&
                         const ActivationCause& cause, Duration timeout,
                         std::function<void(Status)> done) {
   internalpb::RemoteActivateGrainRequest request;
-  request.mutable_grain()->ParseFromString(record);
+  static_cast<void>(request.mutable_grain()->ParseFromString(record));
   request.set_only_here(!wire::is_go_grain(grain));
   if (request.only_here())
     request.set_message_type(client.serializers().payload_name(cause.message_type));

@@ -32,8 +32,8 @@ void Responder::abort() {
   if (auto writer = std::exchange(writer_, nullptr)) writer->abort();
 }
 
-void Handlers::set(std::string type_name, Handler handler) {
-  by_type_.insert_or_assign(std::move(type_name), std::move(handler));
+void Handlers::set(std::string_view type_name, Handler handler) {
+  by_type_.insert_or_assign(std::string(type_name), std::move(handler));
 }
 
 const Handler* Handlers::find(std::string_view type_name) const {

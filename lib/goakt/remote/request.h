@@ -86,7 +86,7 @@ class GOAKT_INTERNAL_API Handlers {
  public:
   // Replaces an earlier handler of the type. A feature replaces the handler that reports it as
   // unsupported in this way.
-  void set(std::string type_name, Handler handler);
+  void set(std::string_view type_name, Handler handler);
   // Returns null if there is no handler for the type.
   const Handler* find(std::string_view type_name) const;
 

@@ -55,7 +55,8 @@ Node::Node(World& world, MachineId id, std::vector<MachineId> peers, std::string
       wakeup_(clock_.now()) {}
 
 void Node::send(MachineId to, const Message& message, const std::string& ask) {
-  world_.send(id_, to, message.GetTypeName() + ' ' + ask + ' ' + message.SerializeAsString());
+  world_.send(id_, to,
+              std::string(message.GetTypeName()) + ' ' + ask + ' ' + message.SerializeAsString());
 }
 
 void Node::publish(const Message& message) {
@@ -73,7 +74,7 @@ void Node::packet_received(TimePoint, MachineId from, std::string_view bytes) {
   const std::string ask = next_word();
   const std::unique_ptr<Message> message(
       pb::MessageFactory::generated_factory()->GetPrototype(type)->New());
-  message->ParseFromString(std::string(bytes));
+  static_cast<void>(message->ParseFromString(std::string(bytes)));
   receive(from, *message, ask);
 }
 

@@ -135,7 +135,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
 
   void handle_notice(const goakt::DeliveryFailed& notice, ReceiveContext& ctx) {
     Number original;
-    original.ParseFromString(notice.message().value());
+    static_cast<void>(original.ParseFromString(notice.message().value()));
     const Letter& failed = ledger_.letter(original.value());
     ledger_.require(notice.receiver() == id_of(failed.to), "attempts",
                     "a notice has the wrong receiver of letter", original.value());
@@ -148,7 +148,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
 
   goakt::Task<> handle_failure(const goakt::ActivityFailed& failed, ReceiveContext& ctx) {
     Number letter;
-    failed.request().UnpackTo(&letter);
+    static_cast<void>(failed.request().UnpackTo(&letter));
     ledger_.require(failed.id() == ledger_.letter(letter.value()).activity_id, "activities",
                     "a failure precedes the first attempt of letter", letter.value());
     ledger_.on_handler(letter.value(), ctx.request_id(), /*is_failure=*/true);

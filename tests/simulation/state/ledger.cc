@@ -458,7 +458,7 @@ Id Ledger::letter_in(const db::MessageRow& row) const {
     return failed.ParseFromString(message.bytes) ? number_in({{}, failed.request().value()}) : 0;
   goakt::DeliveryFailed notice;
   if (message.type != notice.GetTypeName()) return number_in(message);
-  notice.ParseFromString(message.bytes);
+  static_cast<void>(notice.ParseFromString(message.bytes));
   return letter(number_in({{}, notice.message().value()})).notice;
 }
 

@@ -462,7 +462,7 @@ TEST_CASE("the digest of a message does not depend on the order of its maps") {
 
 TEST_CASE("a key that release 2.0 has stored for an Any still matches") {
   google::protobuf::Any any;
-  any.PackFrom(Int64Value());
+  CHECK(any.PackFrom(Int64Value()));
   any.set_value("\x08\x01\x08\x02");
   const std::uint64_t old = stable_hash("google.protobuf.Any " + any.SerializeAsString());
   const internal::RequestDigest digest = *internal::digest_of_keyed(with_key("k", any));

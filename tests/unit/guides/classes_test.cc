@@ -93,7 +93,11 @@ class Site {
                          ->get_actor(grain.to_string());
     REQUIRE((row && *row));
     const auto state = Message::parse((*row)->state.type, (*row)->state.bytes);
-    return static_cast<const Proto*>(state->value())->ShortDebugString();
+    google::protobuf::TextFormat::Printer printer;
+    printer.SetSingleLineMode(true);
+    std::string text;
+    REQUIRE(printer.PrintToString(*static_cast<const Proto*>(state->value()), &text));
+    return text.substr(0, text.find_last_not_of(' ') + 1);
   }
 
   goakt::TestCluster cluster;

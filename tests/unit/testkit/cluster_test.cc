@@ -472,7 +472,7 @@ class SeatPlan final : public goakt::Durable<Text> {
 
   Result<Text> upgrade(std::string_view, std::string_view bytes) override {
     Number old;
-    old.ParseFromString(std::string(bytes));
+    CHECK(old.ParseFromString(std::string(bytes)));
     return text(std::string(static_cast<std::size_t>(old.value()), 'x'));
   }
 };

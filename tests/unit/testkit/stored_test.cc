@@ -36,7 +36,7 @@ class Sum final : public Durable<Int64Value> {
 
   Result<Int64Value> upgrade(std::string_view, std::string_view bytes) override {
     StringValue old;
-    old.ParseFromString(std::string(bytes));
+    CHECK(old.ParseFromString(std::string(bytes)));
     return number(std::stoll(old.value()));
   }
 };

@@ -46,7 +46,7 @@ bool has_any(const google::protobuf::Message& message) {
 // Anys, so this function stops after `levels`.
 void repack_anys(google::protobuf::Message& message, int levels) {
   if (levels == 0) return;
-  if (auto* const any = google::protobuf::DynamicCastToGenerated<google::protobuf::Any>(&message)) {
+  if (auto* const any = dynamic_cast<google::protobuf::Any*>(&message)) {
     const auto content = new_content_of(*any);
     if (!content || !content->ParsePartialFromString(any->value())) return;
     std::string().swap(*any->mutable_value());  // Otherwise each level would keep a copy.
@@ -82,7 +82,7 @@ std::string deterministic_bytes(const google::protobuf::Message& message) {
     google::protobuf::io::StringOutputStream stream(&bytes);
     google::protobuf::io::CodedOutputStream coded(&stream);
     coded.SetSerializationDeterministic(true);
-    message.SerializePartialToCodedStream(&coded);
+    static_cast<void>(message.SerializePartialToCodedStream(&coded));
   }
   return bytes;
 }

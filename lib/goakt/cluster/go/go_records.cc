@@ -161,7 +161,7 @@ coro::Task<Status> mark_go_singleton(Store& store, Address actor, std::string sp
   internalpb::Actor record;
   if (!stored || !record.ParseFromString(stored->value) || record.address() != actor.text())
     co_return Status();
-  record.mutable_singleton()->ParseFromString(spec);
+  static_cast<void>(record.mutable_singleton()->ParseFromString(spec));
   GOAKT_CO_CHECK(co_await store.put(key, record.SerializeAsString(), unchanged(*stored)));
   co_return Status();
 }

@@ -15,7 +15,7 @@ coro::Task<Status> spawn_on_go_node(wire::RpcClient& peers, NodeAddress node, st
                                     bool may_run_elsewhere, Duration timeout) {
   coro::Strand& strand = coro::Strand::current();
   internalpb::Actor actor;
-  actor.ParseFromString(record);
+  static_cast<void>(actor.ParseFromString(record));
   if (actor.has_singleton() && may_run_elsewhere) {
     // GoAkt passes a singleton on to the oldest member, which may lack the kind, and 4.2.13 allows
     // one of each kind. Then it is better to have an ordinary actor than none.

@@ -20,7 +20,7 @@ std::optional<GrainRecord> GrainRecord::decode(const std::string& bytes) {
 
 std::string GrainRecord::released(const std::string& bytes) {
   internalpb::Grain grain;
-  grain.ParseFromString(bytes);
+  static_cast<void>(grain.ParseFromString(bytes));
   grain.set_is_released(true);
   return grain.SerializeAsString();
 }

@@ -118,7 +118,7 @@ void ActorRecord::keep_unknown_fields(const ActorRecord& former) {
 std::string ActorRecord::encode() const {
   if (is_grain()) return encode_grain(*this);
   internalpb::Actor record;
-  record.ParseFromString(options);
+  static_cast<void>(record.ParseFromString(options));
   // GoAkt stops an actor without a strategy after two minutes without messages.
   if (!record.has_passivation_strategy())
     record.mutable_passivation_strategy()->mutable_long_lived();

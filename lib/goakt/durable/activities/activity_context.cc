@@ -59,7 +59,7 @@ bool is_accepted_error(const Error& error) {
 
 ActivityAccepted internal::acceptance_in(const Error& error) {
   ActivityAccepted notice;
-  notice.ParseFromString(std::string(find_mark(error, kAcceptedMark)->hint()));
+  static_cast<void>(notice.ParseFromString(std::string(find_mark(error, kAcceptedMark)->hint())));
   return notice;
 }
 

@@ -118,7 +118,7 @@ struct GrainActivities::Entry {
     notice.set_kind(stored.kind());
     notice.set_id(stored.id());
     *notice.mutable_request() = stored.request();
-    return {notice.GetTypeName(), notice.SerializeAsString()};
+    return {std::string(notice.GetTypeName()), notice.SerializeAsString()};
   }
 
   std::string reminder;

@@ -31,28 +31,29 @@ Result<const FieldDescriptor*> field_named(const google::protobuf::Descriptor& t
                                            const std::string& name) {
   if (const FieldDescriptor* const field = type.FindFieldByName(name)) return field;
   std::vector<std::string> known;
-  for (int i = 0; i < type.field_count(); ++i) known.push_back(type.field(i)->name());
+  for (int i = 0; i < type.field_count(); ++i) known.emplace_back(type.field(i)->name());
   const std::string similar = nearest(name, known);
   return fail(ErrorCode::invalid_argument,
-              type.full_name() + " has no field \"" + name + "\"" +
+              std::string(type.full_name()) + " has no field \"" + name + "\"" +
                   (similar.empty() ? "" : "; did you mean \"" + similar + "\"?"));
 }
 
 Result<FieldIndex> resolve_index(const google::protobuf::Descriptor& root, std::string_view path) {
   const auto invalid = [](std::string why) { return fail(ErrorCode::invalid_argument, why); };
   FieldIndex index{std::string(path), {}};
-  std::string definition = std::to_string(kIndexEncoding) + " " + root.full_name();
+  std::string definition = std::to_string(kIndexEncoding) + " " + std::string(root.full_name());
   const google::protobuf::Descriptor* parent = &root;
   for (std::size_t begin = 0; begin <= path.size();) {
     const std::size_t end = std::min(path.find('.', begin), path.size());
-    if (parent == nullptr) return invalid(index.fields.back()->name() + " is not a message");
+    if (parent == nullptr)
+      return invalid(std::string(index.fields.back()->name()) + " is not a message");
     GOAKT_TRY(const FieldDescriptor* const field,
               field_named(*parent, std::string(path.substr(begin, end - begin))));
-    if (field->is_map()) return invalid(field->name() + " is a map");
-    index.json_path += (begin == 0 ? "" : ".") + field->json_name();
+    if (field->is_map()) return invalid(std::string(field->name()) + " is a map");
+    index.json_path += (begin == 0 ? "" : ".") + std::string(field->json_name());
     index.fields.push_back(field);
     index.is_repeated |= field->is_repeated();
-    definition += " " + std::to_string(field->number()) + field->type_name() +
+    definition += " " + std::to_string(field->number()) + std::string(field->type_name()) +
                   (field->is_repeated() ? "*" : "") + (field->has_presence() ? "?" : "");
     parent = field->message_type();
     begin = end + 1;

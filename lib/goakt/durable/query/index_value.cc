@@ -164,7 +164,7 @@ std::string enumerators_of(const google::protobuf::EnumDescriptor& type) {
   constexpr int kListed = 12;
   std::string names;
   for (int i = 0; i < std::min(type.value_count(), kListed); ++i)
-    names += (i == 0 ? "" : ", ") + type.value(i)->name();
+    names += (i == 0 ? "" : ", ") + std::string(type.value(i)->name());
   return type.value_count() > kListed ? names + ", ..." : names;
 }
 

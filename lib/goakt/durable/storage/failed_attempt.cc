@@ -24,8 +24,9 @@ Effect notice_to_sender(std::string_view id, const DueMessage& message, MessageB
   notice.mutable_message()->set_value(std::move(body.message.bytes));
   notice.set_error(short_utf8(error.message()));
   notice.set_error_type(short_utf8(error.type_name()));
-  MessageBody reply{
-      {notice.GetTypeName(), notice.SerializeAsString()}, std::string(id), std::move(body.context)};
+  MessageBody reply{{std::string(notice.GetTypeName()), notice.SerializeAsString()},
+                    std::string(id),
+                    std::move(body.context)};
   reply.http_request_id = body.http_request_id;
   reply.nonce = derived_nonce(message_id(id, message),
                               "failure " + std::to_string(message.attempts), reply.message);

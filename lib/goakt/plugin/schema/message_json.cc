@@ -7,9 +7,9 @@
 #include "goakt/plugin/kinds.h"
 #include "goakt/plugin/schema/internal/json_mapping.h"
 #include "goakt/plugin/schema/internal/validation.h"
+#include "goakt/remote/wire/protobuf_compat.h"
 
 #include <google/protobuf/descriptor.h>
-#include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/message.h>
 #include <google/protobuf/text_format.h>
@@ -25,14 +25,13 @@ namespace goakt::schema {
 
 namespace {
 
-class FirstError final : public google::protobuf::io::ErrorCollector {
+class FirstError final : public protobuf_compat::TextErrorCollector {
  public:
-  void AddError(int line, google::protobuf::io::ColumnNumber column,
-                const std::string& what) override {
+  void RecordError(int line, int column, std::string_view what) override {
     if (!text_.empty()) return;
     constexpr std::size_t kMaxError = 250;  // The error quotes a token of any length.
     text_ = "line " + std::to_string(line + 1) + ", column " + std::to_string(column + 1) + ": " +
-            what.substr(0, kMaxError);
+            std::string(what.substr(0, kMaxError));
   }
 
   const std::string& text() const { return text_; }
@@ -90,7 +89,7 @@ Status check_text_limits(const google::protobuf::Descriptor& type, std::string_v
     const std::string& token = tokens.current().text;
     if ((token == "}" || token == ">") && depth > 0) --depth;
     if ((token == "{" || token == "<") && (++depth > kMaxMessageDepth || ++messages > max_messages))
-      return fail(ErrorCode::invalid_message, "not a valid " + type.full_name() +
+      return fail(ErrorCode::invalid_message, "not a valid " + std::string(type.full_name()) +
                                                   ": the text format is limited to " +
                                                   std::to_string(max_messages) + " messages in " +
                                                   std::to_string(kMaxMessageDepth) + " levels");
@@ -242,7 +241,7 @@ Result<std::string> print_json_request(const google::protobuf::Message& request)
                            request.SerializePartialAsString(), Defaults::omitted);
   if (json) return *std::move(json);
   return fail(ErrorCode::invalid_argument,
-              "the " + request.GetTypeName() + " of the request has no JSON form");
+              "the " + std::string(request.GetTypeName()) + " of the request has no JSON form");
 }
 
 Status parse_json_response(std::string_view json, google::protobuf::Message& reply) {
@@ -253,7 +252,8 @@ Status parse_json_response(std::string_view json, google::protobuf::Message& rep
   const auto bytes =
       json_to_wire(compiled_in_types(), *reply.GetDescriptor(), json, JsonSource::service);
   if (!bytes) return invalid(bytes.error().message());
-  if (!reply.ParseFromString(*bytes)) return invalid("not a valid " + reply.GetTypeName());
+  if (!reply.ParseFromString(*bytes))
+    return invalid("not a valid " + std::string(reply.GetTypeName()));
   return {};
 }
 
@@ -261,7 +261,7 @@ Status parse_json_event(std::string_view json, google::protobuf::Message& event)
   GOAKT_TRY(const std::string bytes,
             json_to_wire(compiled_in_types(), *event.GetDescriptor(), json, JsonSource::service));
   if (event.ParseFromString(bytes)) return {};
-  return fail(ErrorCode::invalid_message, "not a valid " + event.GetTypeName());
+  return fail(ErrorCode::invalid_message, "not a valid " + std::string(event.GetTypeName()));
 }
 
 std::string raw_json(const Message& message) {

@@ -36,9 +36,9 @@ void for_each_message(const FileDescriptor& file, const Take& take) {
 }
 
 std::string type_of(const FieldDescriptor& field) {
-  if (field.message_type() != nullptr) return field.message_type()->full_name();
-  if (field.enum_type() != nullptr) return field.enum_type()->full_name();
-  return field.type_name();
+  if (field.message_type() != nullptr) return std::string(field.message_type()->full_name());
+  if (field.enum_type() != nullptr) return std::string(field.enum_type()->full_name());
+  return std::string(field.type_name());
 }
 
 }  // namespace
@@ -96,7 +96,8 @@ std::vector<MessageTypeName> MessageTypes::names(std::string_view prefix) const 
     const auto* file = DescriptorPool::generated_pool()->FindFileByName(name);
     if (file == nullptr) continue;
     for_each_message(*file, [&](const Descriptor& type) {
-      if (type.full_name().starts_with(prefix)) names.push_back({type.full_name(), ""});
+      if (type.full_name().starts_with(prefix))
+        names.push_back({std::string(type.full_name()), ""});
     });
   }
   for (const auto& [name, from] : impl_->from)
@@ -115,7 +116,7 @@ std::optional<MessageShape> MessageTypes::describe(std::string_view name) const 
   if (const auto it = impl_->from.find(name); it != impl_->from.end()) shape.from = it->second;
   for (int i = 0; i < type.field_count(); ++i) {
     const FieldDescriptor& field = *type.field(i);
-    shape.fields.push_back({field.json_name(), type_of(field), field.is_repeated()});
+    shape.fields.push_back({std::string(field.json_name()), type_of(field), field.is_repeated()});
   }
   const auto example = make(type);
   fill_example(*example);

@@ -123,10 +123,11 @@ Status OpenFrame::close(std::uint32_t max_frame_size) {
 
 Status append_frame(Buffer& out, const google::protobuf::MessageLite& body,
                     const Metadata* metadata, std::uint32_t max_frame_size) {
-  const std::string name = body.GetTypeName();
+  const auto name = body.GetTypeName();
   const std::size_t size = body.ByteSizeLong();
   if (size > static_cast<std::size_t>(std::numeric_limits<std::int32_t>::max()))
-    return fail(ErrorCode::invalid_message, "invalid message: " + name + " is larger than 2 GiB");
+    return fail(ErrorCode::invalid_message,
+                "invalid message: " + std::string(name) + " is larger than 2 GiB");
   const std::size_t before = out.size();
   auto frame = metadata == nullptr ? Result<OpenFrame>(OpenFrame(out, name))
                                    : OpenFrame::with_metadata(out, name, *metadata);
@@ -139,7 +140,8 @@ Status append_frame(Buffer& out, const google::protobuf::MessageLite& body,
                                                 " bytes is larger than the limit of " +
                                                 std::to_string(max_frame_size));
   }
-  body.SerializeWithCachedSizesToArray(reinterpret_cast<std::uint8_t*>(out.extend(size)));
+  static_cast<void>(
+      body.SerializeWithCachedSizesToArray(reinterpret_cast<std::uint8_t*>(out.extend(size))));
   return frame->close(max_frame_size);
 }
 

@@ -112,8 +112,10 @@ Encoded<std::uint64_t> HandOverGrains::encode(const HostPort&) const {
 Encoded<std::vector<NotRelocated>> Relocate::encode(const HostPort&) const {
   internalpb::RelocateBatchRequest query;
   query.set_departed_node(departed);
-  for (const std::string& record : actors) query.add_actors()->ParseFromString(record);
-  for (const std::string& record : grains) query.add_grains()->ParseFromString(record);
+  for (const std::string& record : actors)
+    static_cast<void>(query.add_actors()->ParseFromString(record));
+  for (const std::string& record : grains)
+    static_cast<void>(query.add_grains()->ParseFromString(record));
   auto exchange =
       expect<Response, internalpb::RelocateBatchResponse>(std::move(query), [](const auto& answer) {
         Response failures;
@@ -129,7 +131,7 @@ Encoded<std::vector<Status>> TakeOver::encode(const HostPort&) const {
   query.set_departed_node(source);
   for (const Actor& actor : actors) {
     internalpb::MovingActor& moving = *query.add_moving();
-    moving.mutable_record()->ParseFromString(actor.record);
+    static_cast<void>(moving.mutable_record()->ParseFromString(actor.record));
     moving.set_store(actor.store);
     moving.set_version(actor.version);
     moving.set_is_foreign(is_foreign);
@@ -143,7 +145,7 @@ Encoded<std::vector<Status>> TakeOver::encode(const HostPort&) const {
 
 Encoded<void> SpawnFromRecord::encode(const HostPort& node) const {
   internalpb::Actor actor;
-  actor.ParseFromString(record);
+  static_cast<void>(actor.ParseFromString(record));
   internalpb::RemoteSpawnRequest query;
   query.set_host(node.host);
   query.set_port(node.port);
@@ -201,7 +203,7 @@ Encoded<bool> AnnounceEvents::encode(const HostPort&) const {
 
 Encoded<void> ReportSingletons::encode(const HostPort&) const {
   goaktd::v1::SingletonReport query;
-  query.ParseFromString(report);
+  static_cast<void>(query.ParseFromString(report));
   return expect<goaktd::v1::SingletonReportResponse>(std::move(query));
 }
 

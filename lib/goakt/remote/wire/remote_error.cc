@@ -1,8 +1,7 @@
 #include "goakt/remote/wire/remote_error.h"
 
 #include "goakt/remote/wire/frame.h"
-
-#include <google/protobuf/stubs/common.h>
+#include "goakt/remote/wire/protobuf_compat.h"
 
 #include <algorithm>
 #include <array>
@@ -97,9 +96,7 @@ Error from_text(const std::string& text) {
 // Replaces the non-ASCII bytes of a text that is not valid UTF-8. Texts may quote what a peer has
 // sent, and a peer closes the connection if it receives invalid UTF-8.
 std::string as_utf8(std::string text) {
-  if (google::protobuf::internal::IsStructurallyValidUTF8(text.data(),
-                                                          static_cast<int>(text.size())))
-    return text;
+  if (protobuf_compat::is_utf8(text)) return text;
   std::replace_if(
       text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) >= 0x80; }, '?');
   return text;

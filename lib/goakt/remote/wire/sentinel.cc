@@ -117,7 +117,7 @@ std::optional<Sentinel> parse_response(std::string_view bytes) {
 
 OutgoingPayload with_prefix(std::string_view prefix, const google::protobuf::MessageLite& body) {
   std::string bytes(prefix);
-  body.AppendToString(&bytes);
+  static_cast<void>(body.AppendToString(&bytes));
   return OutgoingPayload::raw(std::move(bytes));
 }
 

@@ -61,7 +61,7 @@ Json json_constant(std::string_view text) {
 }
 
 Json JsonSchemas::of(const google::protobuf::Descriptor& type) {
-  const std::string& name = type.full_name();
+  const std::string name(type.full_name());
   for (const auto& [special, form] : kSpecialForms)
     if (name == special) return json_constant(form);
   if (type.file()->name() == "google/protobuf/wrappers.proto") return of_value(*type.field(0));
@@ -74,10 +74,11 @@ Json JsonSchemas::of(const google::protobuf::Descriptor& type) {
       Json property = of_field(field);
       add_description(property, schema::comment_of(field));
       if (const auto* group = field.real_containing_oneof())
-        add_description(property, "At most one field of the group " + group->name() + " is set.");
+        add_description(
+            property, "At most one field of the group " + std::string(group->name()) + " is set.");
       if (field.options().deprecated()) property.set("deprecated", true);
-      properties.set(field.json_name(), std::move(property));
-      if (field.is_required()) required.push_back(field.json_name());
+      properties.set(std::string(field.json_name()), std::move(property));
+      if (field.is_required()) required.push_back(std::string(field.json_name()));
     }
     entry->second.set("type", "object").set("properties", std::move(properties));
     // It is the default, but not for the generators of Go and Java.
@@ -91,15 +92,16 @@ Json JsonSchemas::of(const google::protobuf::Descriptor& type) {
 Json JsonSchemas::of_enum(const google::protobuf::EnumDescriptor& type) {
   if (type.full_name() == "google.protobuf.NullValue") return Json::object();
   Json names;
-  for (int i = 0; i < type.value_count(); ++i) names.push_back(type.value(i)->name());
+  for (int i = 0; i < type.value_count(); ++i) names.push_back(std::string(type.value(i)->name()));
   Json constants = Json().set("type", "string").set("enum", std::move(names));
   add_description(constants, schema::comment_of(type));
   add_description(constants, enumerators_of(type));
-  components_[type.full_name()] = std::move(constants);
+  components_[std::string(type.full_name())] = std::move(constants);
   // With a reference to the component, generated clients would refuse a new enumerator.
   return Json()
       .set("type", "string")
-      .set("description", "A value of " + type.full_name() + ", or one that was added later.");
+      .set("description",
+           "A value of " + std::string(type.full_name()) + ", or one that was added later.");
 }
 
 Json JsonSchemas::of_parameter(const FieldDescriptor& field) {
@@ -109,7 +111,7 @@ Json JsonSchemas::of_parameter(const FieldDescriptor& field) {
     return json_constant(R"({"type": "string", "description": "Base64."})");
   const auto* const enumeration = field.enum_type();
   if (enumeration != nullptr && components_.contains(enumeration->full_name()))
-    return schema_reference(enumeration->full_name());
+    return schema_reference(std::string(enumeration->full_name()));
   return value;
 }
 

@@ -14,6 +14,7 @@
 #include "goakt/node/telemetry/audit_log.h"
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/remote/wire/protobuf_compat.h"
 #include "goakt/server/admin/service.h"
 #include "goakt/server/admin/settings_check.h"
 #include "goakt/server/api/service.h"
@@ -33,8 +34,6 @@
 #include "goakt/server/daemon/signals.h"
 #include "goakt/server/daemon/tls_commands.h"
 #include "goakt/server/daemon/token_commands.h"
-
-#include <google/protobuf/stubs/logging.h>
 
 #include <algorithm>
 #include <atomic>
@@ -351,7 +350,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   handle_fatal_signals(log->format, settings.get(config::kLogFile));
   // libprotobuf prints a line for each string that is not valid UTF-8, which a peer could use to
   // flood standard error. The callers of its parsers report errors themselves, at a limited rate.
-  google::protobuf::SetLogHandler(nullptr);
+  protobuf_compat::silence_log();
   const auto data = make_data_directory(settings);
   if (!data) return report_error(kNoDataDirectory, data.error(), &settings);
   const ServiceManager manager;

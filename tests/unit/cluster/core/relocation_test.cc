@@ -364,7 +364,7 @@ TEST_CASE("a singleton goes to the oldest member that can run it") {
   cluster.add("batch", kGone, "gpu");
   internalpb::Actor singleton;
   for (StoreEntry& entry : cluster.records) {
-    singleton.ParseFromString(entry.value);
+    CHECK(singleton.ParseFromString(entry.value));
     singleton.mutable_singleton();
     entry.value = singleton.SerializeAsString();
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/internal/cell/spin.h"
 #include "goakt/actor/message/envelope.h"
 
 #include <atomic>
@@ -49,9 +50,7 @@ class Inbox {
                               std::memory_order_relaxed);
         return (word & kIdle) != 0 ? Push::activated : Push::queued;
       }
-#if defined(__x86_64__)
-      __builtin_ia32_pause();
-#endif
+      spin_pause();
     }
   }
 
@@ -77,13 +76,9 @@ class Inbox {
   }
 
   // Unsynchronized reads that avoid attempts which would fail.
-  bool seems_idle() const {
-    return (word_.load(std::memory_order_relaxed) & kIdle) != 0;
-  }
+  bool seems_idle() const { return (word_.load(std::memory_order_relaxed) & kIdle) != 0; }
 
-  bool seems_empty() const {
-    return pointer(word_.load(std::memory_order_relaxed)) == nullptr;
-  }
+  bool seems_empty() const { return pointer(word_.load(std::memory_order_relaxed)) == nullptr; }
 
   // Makes an idle actor active. If the result is true, the caller must run or schedule the actor.
   bool try_activate(std::uint32_t generation) {
@@ -117,9 +112,7 @@ class Inbox {
   static constexpr std::uint64_t kClosed = 2;
   static constexpr std::uint64_t kPointerMask = 0x0000'ffff'ffff'ffc0;
 
-  static std::uint64_t gen_bits(std::uint32_t generation) {
-    return (generation & 0xf) << 2;
-  }
+  static std::uint64_t gen_bits(std::uint32_t generation) { return (generation & 0xf) << 2; }
 
   static Envelope* pointer(std::uint64_t word) {
     return reinterpret_cast<Envelope*>(word & kPointerMask);

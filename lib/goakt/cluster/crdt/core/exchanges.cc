@@ -22,9 +22,7 @@ constexpr int kDatacenterRounds = 4;
 }  // namespace
 
 void Replicator::answered(std::uint64_t ask, const Message* reply) {
-  const auto* response =
-      reply ? google::protobuf::DynamicCastToGenerated<internalpb::CRDTReadResponse>(reply)
-            : nullptr;
+  const auto* response = dynamic_cast<const internalpb::CRDTReadResponse*>(reply);
   const bool is_merged = response != nullptr && apply_response(store_, *response).has_value();
   if (const auto found = sync_asks_.extract(ask))
     sync_answered(found.mapped(), is_merged ? response : nullptr);

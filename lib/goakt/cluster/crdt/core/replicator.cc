@@ -132,22 +132,22 @@ void Replicator::publish(const std::string& key) {
 }
 
 Replicator::Received Replicator::receive(const std::string& sender, const Message& message) {
-  using google::protobuf::DynamicCastToGenerated;
   Status status;
-  if (const auto* delta = DynamicCastToGenerated<internalpb::CRDTDelta>(&message))
+  if (const auto* delta = dynamic_cast<const internalpb::CRDTDelta*>(&message))
     note(receive_delta(*delta), status);
-  else if (const auto* tombstone = DynamicCastToGenerated<internalpb::CRDTTombstone>(&message))
+  else if (const auto* tombstone = dynamic_cast<const internalpb::CRDTTombstone*>(&message))
     note(apply_tombstone(store_, *tombstone), status);
-  else if (const auto* digest = DynamicCastToGenerated<internalpb::CRDTDigest>(&message))
+  else if (const auto* digest = dynamic_cast<const internalpb::CRDTDigest*>(&message))
     status = answer_digest(sender, *digest);
-  else if (const auto* state = DynamicCastToGenerated<internalpb::CRDTFullState>(&message))
+  else if (const auto* state = dynamic_cast<const internalpb::CRDTFullState*>(&message))
     status = receive_state(sender, *state);
-  else if (const auto* batch = DynamicCastToGenerated<internalpb::CRDTDeltaBatch>(&message))
+  else if (const auto* batch = dynamic_cast<const internalpb::CRDTDeltaBatch*>(&message))
     status = receive_batch(*batch);
-  else if (const auto* request = DynamicCastToGenerated<internalpb::CRDTReadRequest>(&message))
+  else if (const auto* request = dynamic_cast<const internalpb::CRDTReadRequest*>(&message))
     return answer_read(request->key());
   else
-    status = fail(ErrorCode::unhandled, "the replicator does not handle " + message.GetTypeName());
+    status = fail(ErrorCode::unhandled,
+                  "the replicator does not handle " + std::string(message.GetTypeName()));
   return {.status = std::move(status)};
 }
 

@@ -38,7 +38,7 @@ std::optional<std::string> Record::drain_reason() const {
 
 std::string Record::encode() const {
   internalpb::DataCenterRecord message;
-  message.ParseFromString(unknown_fields);
+  static_cast<void>(message.ParseFromString(unknown_fields));
   message.set_id(id);
   internalpb::DataCenter& place = *message.mutable_data_center();
   place.set_name(datacenter.name);

@@ -1,6 +1,7 @@
 #include "goakt/plugin/schema/internal/descriptor_sets.h"
 
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/remote/wire/protobuf_compat.h"
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/descriptor.pb.h>
@@ -36,11 +37,11 @@ tl::unexpected<Error> invalid_set(const std::string& set, const std::string& why
 }
 
 // Keeps the first error that protobuf reports while it builds a file.
-class ErrorCollector final : public DescriptorPool::ErrorCollector {
+class ErrorCollector final : public protobuf_compat::DescriptorErrorCollector {
  public:
-  void AddError(const std::string&, const std::string& element, const google::protobuf::Message*,
-                ErrorLocation, const std::string& message) override {
-    if (text_.empty()) text_ = element.empty() ? message : element + ": " + message;
+  void RecordError(std::string_view, std::string_view element, const google::protobuf::Message*,
+                   ErrorLocation, std::string_view message) override {
+    if (text_.empty()) text_.append(element).append(element.empty() ? "" : ": ").append(message);
   }
 
   const std::string& text() const { return text_; }
@@ -244,7 +245,7 @@ class PoolBuilder {
     for (const std::string& name : symbols_of(entry.proto)) {
       const auto* known = below_.FindFileContainingSymbol(name);
       if (known == nullptr) continue;
-      return invalid_set(entry.from, name + " is already defined by " + known->name(),
+      return invalid_set(entry.from, name + " is already defined by " + std::string(known->name()),
                          "remove it from the set: known types need no descriptor set");
     }
     return {};

@@ -37,7 +37,7 @@ void set_default(google::protobuf::Message& message, const FieldDescriptor* fiel
       reflection.SetEnum(&message, field, field->default_value_enum());
       break;
     case FieldDescriptor::CPPTYPE_STRING:
-      reflection.SetString(&message, field, field->default_value_string());
+      reflection.SetString(&message, field, std::string(field->default_value_string()));
       break;
     case FieldDescriptor::CPPTYPE_MESSAGE:
       reflection.MutableMessage(&message, field);

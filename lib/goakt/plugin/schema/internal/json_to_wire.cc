@@ -3,6 +3,7 @@
 #include "goakt/plugin/schema/internal/json_mapping.h"
 #include "goakt/plugin/schema/internal/well_known_types.h"
 #include "goakt/plugin/schema/internal/wire_type.h"
+#include "goakt/remote/wire/protobuf_compat.h"
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/descriptor.pb.h>
@@ -99,7 +100,7 @@ std::optional<std::int32_t> enum_of_json(const FieldDescriptor& field, const Jso
   if (const auto* named = json.is_string() ? find_enumerator(type, json.text(), source) : nullptr)
     return named->number();
   const auto number = integer_of_json<std::int32_t>(json);
-  const bool is_open = field.file()->syntax() == google::protobuf::FileDescriptor::SYNTAX_PROTO3;
+  const bool is_open = protobuf_compat::is_open_enum(field);
   return number && (is_open || type.FindValueByNumber(*number) != nullptr) ? number : std::nullopt;
 }
 
@@ -266,17 +267,19 @@ class WireWriter {
       if (is_in_any && key == "@type") continue;
       const FieldDescriptor* const found = index.find(key);
       if (found == nullptr && source_ == JsonSource::service) continue;
-      if (found == nullptr) return refuse(type.full_name() + " has no such field") || in(key);
+      if (found == nullptr)
+        return refuse(std::string(type.full_name()) + " has no such field") || in(key);
       if (is_absent(*found, json)) continue;
       const auto* const oneof = found->containing_oneof();
       const auto [entry, is_new] =
           present.emplace(oneof != nullptr ? oneof->field(0) : found, found);
-      if (!is_new) return refuse(entry->second->json_name() + " is already set") || in(key);
+      if (!is_new)
+        return refuse(std::string(entry->second->json_name()) + " is already set") || in(key);
       if (!field(*found, json)) return in(key);
     }
     for (const FieldDescriptor* wanted : index.required())
       if (!present.contains(wanted))
-        return refuse("the field is required") || in(wanted->json_name());
+        return refuse("the field is required") || in(std::string(wanted->json_name()));
     return true;
   }
 
@@ -331,8 +334,9 @@ class WireWriter {
     const auto bits = wire_bits(field, json, source_);
     if (!bits) {
       const auto* const named = field.enum_type();
-      return expected("a value of " + (named != nullptr ? named->full_name() : field.type_name()),
-                      json);
+      return expected(
+          "a value of " + std::string(named != nullptr ? named->full_name() : field.type_name()),
+          json);
     }
     const auto wire_type = wire_type_of(field);
     put_tag(field.number(), wire_type);
@@ -371,7 +375,8 @@ class WireWriter {
           (content == nullptr || type->full_name() != "google.protobuf.Empty"))
         return fields(*type, json, true);
       if (json.members().size() != (content != nullptr ? 2U : 1U))
-        return refuse("an Any with a " + type->full_name() + " has only @type and value");
+        return refuse("an Any with a " + std::string(type->full_name()) +
+                      " has only @type and value");
       return content == nullptr || message(*type, *content) || in("value");
     });
   }
@@ -473,7 +478,8 @@ class WireWriter {
 Result<std::string> json_to_wire(const MessageTypes& types, const Descriptor& type,
                                  std::string_view json, JsonSource source) {
   const auto invalid = [&type](const std::string& why) {
-    return fail(ErrorCode::invalid_message, "not a valid " + type.full_name() + ": " + why);
+    return fail(ErrorCode::invalid_message,
+                "not a valid " + std::string(type.full_name()) + ": " + why);
   };
   constexpr std::size_t kMaxSyntaxError = 250;
   const auto document = Json::parse(json);

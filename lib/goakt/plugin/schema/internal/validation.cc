@@ -3,8 +3,7 @@
 #include "goakt/plugin/schema/internal/json_mapping.h"
 #include "goakt/plugin/schema/internal/well_known_types.h"
 #include "goakt/plugin/schema/internal/wire_reader.h"
-
-#include <google/protobuf/stubs/common.h>
+#include "goakt/remote/wire/protobuf_compat.h"
 
 #include <algorithm>
 #include <bit>
@@ -109,9 +108,7 @@ class Validator {
     if (field.message_type() != nullptr)
       return message(*field.message_type(), record.bytes, depth + 1);
     if (field.cpp_type() != FieldDescriptor::CPPTYPE_STRING) return scalar(record);
-    if (field.type() == FieldDescriptor::TYPE_STRING &&
-        !google::protobuf::internal::IsStructurallyValidUTF8(record.bytes.data(),
-                                                             static_cast<int>(record.bytes.size())))
+    if (field.type() == FieldDescriptor::TYPE_STRING && !protobuf_compat::is_utf8(record.bytes))
       return refuse(field, "is not UTF-8");
     return count(kObjectSize + record.bytes.size());
   }
@@ -134,7 +131,7 @@ class Validator {
 
   template <class Named>
   static Status refuse(const Named& part, const std::string& mistake) {
-    return fail(ErrorCode::invalid_message, part.full_name() + " " + mistake);
+    return fail(ErrorCode::invalid_message, std::string(part.full_name()) + " " + mistake);
   }
 
   const MessageTypes& types_;
@@ -149,7 +146,7 @@ Result<std::size_t> validate_wire(const MessageTypes& types, const Descriptor& t
   Validator validator(types, max_size);
   if (const Status valid = validator.message(type, bytes, 0); !valid)
     return fail(ErrorCode::invalid_message,
-                "not a valid " + type.full_name() + ": " + valid.error().message());
+                "not a valid " + std::string(type.full_name()) + ": " + valid.error().message());
   return validator.size();
 }
 

@@ -3,10 +3,10 @@
 #include "goakt/plugin/schema/internal/json_mapping.h"
 #include "goakt/plugin/schema/internal/well_known_types.h"
 #include "goakt/plugin/schema/internal/wire_reader.h"
+#include "goakt/remote/wire/protobuf_compat.h"
 
 #include <climits>
 #include <google/protobuf/descriptor.h>
-#include <google/protobuf/stubs/common.h>
 #include <google/protobuf/util/time_util.h>
 
 #include <algorithm>
@@ -156,7 +156,7 @@ class JsonPrinter {
   // Each member and item is followed by a comma, and put_end() removes the last one.
   bool fields(const Descriptor& type, WireRecords records) {
     const auto member = [&](const FieldDescriptor& one, WireRecords own) {
-      return (one.is_extension() ? put_string('[' + one.full_name() + ']')
+      return (one.is_extension() ? put_string('[' + std::string(one.full_name()) + ']')
                                  : put_string(one.json_name())) &&
              put(":") && field(one, own) && put(",");
     };
@@ -319,9 +319,7 @@ class JsonPrinter {
   bool put_string(std::string_view text) {
     const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
     if (std::ranges::all_of(text, is_plain)) return put("\"") && put(text) && put("\"");
-    return google::protobuf::internal::IsStructurallyValidUTF8(text.data(),
-                                                               static_cast<int>(text.size())) &&
-           put(Json(text).dump());
+    return protobuf_compat::is_utf8(text) && put(Json(text).dump());
   }
 
   bool put(std::string_view text) {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <google/protobuf/stubs/common.h>
+#include "goakt/remote/wire/protobuf_compat.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -36,8 +36,7 @@ inline bool is_ascii(CharBlock block) {
     block |= load_block(last);
   }
   if (is_ascii(block)) return true;
-  return google::protobuf::internal::IsStructurallyValidUTF8(text.data(),
-                                                             static_cast<int>(text.size()));
+  return protobuf_compat::is_utf8(text);
 }
 
 }  // namespace goakt::wire::internal

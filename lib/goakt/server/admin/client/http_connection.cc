@@ -37,17 +37,35 @@ std::unique_ptr<httplib::ClientImpl> make_httplib_client(const http::Address& ad
   return client;
 }
 
+// The next three are templates because cpp-httplib has changed these parts of its interface, and
+// has no version that the preprocessor can compare.
+void send_targets_unchanged(auto& client) {
+  if constexpr (requires { client.set_path_encode(false); })
+    client.set_path_encode(false);
+  else
+    client.set_url_encode(false);
+}
+
+// Returns the result of OpenSSL's verification of the server's certificate.
+long verification_of(const auto* tls_client, const auto& result) {
+  if constexpr (requires { result.ssl_backend_error(); })
+    return static_cast<long>(result.ssl_backend_error());
+  else
+    return tls_client ? tls_client->get_openssl_verify_result() : X509_V_OK;
+}
+
+template <class HttplibError>
+bool is_for_another_name(HttplibError error) {
+  if constexpr (requires { HttplibError::SSLServerHostnameVerification; })
+    return error == HttplibError::SSLServerHostnameVerification;
+  return false;
+}
+
 }  // namespace
 
 struct HttpConnection::Impl {
   Impl(const http::Address& address, const http::Tls& tls)
       : client(make_httplib_client(address, tls)) {}
-
-  // The result of OpenSSL's verification of the server's certificate.
-  long verification() const {
-    const auto* const tls = dynamic_cast<const httplib::SSLClient*>(client.get());
-    return tls ? tls->get_openssl_verify_result() : X509_V_OK;
-  }
 
   std::unique_ptr<httplib::ClientImpl> client;
 };
@@ -151,6 +169,7 @@ tl::unexpected<Error> failure(const http::Address& address, httplib::Error error
               address.to_string() + ": the server has rejected the client certificate")
             .with_hint("use --cert and --key of a client that the server accepts"));
   }
+  if (is_for_another_name(error)) return untrusted(address, X509_V_OK);
   switch (error) {
     case httplib::Error::Connection:
       if (is_socket_forbidden(address)) {
@@ -189,8 +208,7 @@ HttpConnection::HttpConnection(http::Address address, http::Timeouts timeouts, c
   client.set_keep_alive(true);
   // Headers and body are written separately, which takes 40 ms with Nagle's algorithm.
   client.set_tcp_nodelay(!address_.is_unix());
-  // Targets are encoded already.
-  client.set_url_encode(false);
+  send_targets_unchanged(client);  // They are encoded already.
   client.set_connection_timeout(timeouts_.connect);
   client.set_write_timeout(timeouts_.request);
 }
@@ -263,7 +281,8 @@ Result<http::Response> HttpConnection::run(const http::Request& request,
   // cpp-httplib does not distinguish a timeout from a failed read.
   const bool nothing_received = !receive || response.status == 0;
   const bool timed_out = timeout.cancel() || (nothing_received && took >= timeouts_.request);
-  return failure(address_, result.error(), impl_->verification(), timed_out);
+  const auto* const tls_client = dynamic_cast<const httplib::SSLClient*>(impl_->client.get());
+  return failure(address_, result.error(), verification_of(tls_client, result), timed_out);
 }
 
 }  // namespace goakt::admin

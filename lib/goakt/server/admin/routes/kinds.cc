@@ -33,7 +33,7 @@ Json index_json(const IndexedField& index) {
   const auto* const message = field.message_type();
   Json json;
   json.set("field", index.path);
-  json.set("type", message != nullptr ? std::string(message->full_name()) : field.type_name());
+  json.set("type", std::string(message != nullptr ? message->full_name() : field.type_name()));
   if (const auto* const type = field.enum_type()) {
     std::vector<std::string> values;
     for (int i = 0; i < type->value_count(); ++i) values.emplace_back(type->value(i)->name());

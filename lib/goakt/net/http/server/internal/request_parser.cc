@@ -63,6 +63,11 @@ class RequestParser::Assembler final : public beast_http::basic_parser<true> {
     fields += '\n';
   }
 
+  // Newer versions of Beast report trailers here. In older ones, this overrides nothing.
+  void on_trailer_field_impl(beast_http::field field, View name, View value, ErrorCode& error) {
+    on_field_impl(field, name, value, error);
+  }
+
   // Beast applies its limit only to the part of the head that has not been parsed yet.
   void count_head(std::size_t size, ErrorCode& error) {
     if (size > head_left_) error = beast_http::error::header_limit;
