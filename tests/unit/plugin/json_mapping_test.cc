@@ -129,7 +129,7 @@ TEST_CASE("valid messages are read and printed as by protobuf's own converter") 
            R"({"d":"NaN","f":"-Infinity","isOn":false,"i32":0,"text":"","colour":9,"left":0})"s,
            R"({"d":1e300,"f":3e38,"next":{"d":"100000","next":{}},"list":[1,-1,0]})"s,
            R"({"masks":{"-1":"aB.c,d"},"next":null,"list":null,"left":null,"right":1})"s,
-           R"({"any":[{},{"colour":"BLUE","@type":"type.googleapis.com/t.New"}]})"s,
+           R"({"any":[{"colour":"BLUE","@type":"type.googleapis.com/t.New"}]})"s,
            any_of("Timestamp", R"("1969-12-31T23:00:00.25+01:00")"),
            any_of("Duration", R"("-0.000000500s")"),
            any_of("Struct", R"({"@type":[null,1.5,"x",true,{"":{}},[]]})"),
@@ -152,6 +152,11 @@ TEST_CASE("valid messages are read and printed as by protobuf's own converter") 
     REQUIRE(google::protobuf::util::MessageToJsonString(*theirs, &ours).ok());
     CHECK(normalized(ours) == expected);
   }
+}
+
+// Current versions of protobuf's converter refuse it, so it cannot be among the cases above.
+TEST_CASE("an empty Any is an empty object") {
+  CHECK(round_trip("t.New", R"({"any":[{}]})") == R"({"any":[{}]})");
 }
 
 TEST_CASE("invalid values are refused with their path") {

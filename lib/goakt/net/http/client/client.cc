@@ -208,9 +208,7 @@ Result<Response> Client::stream(const Request& request, const Receiver& receive)
   // does not affect an open one.
   call.use_addresses({});
   const CURLcode code = multi_->run(call);
-  const bool needs_lookup =
-      code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_RESOLVE_PROXY;
-  if (!needs_lookup || call.was_sent()) return call.finish(code);
+  if (!call.lacks_addresses() || call.was_sent()) return call.finish(code);
   const auto found = net::resolve_host(call.peer().host, call.peer().port);
   if (!found)
     return unexpected(

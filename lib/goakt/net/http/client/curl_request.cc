@@ -77,7 +77,8 @@ curl_socket_t open_private_socket(void*, curlsocktype, curl_sockaddr* address) {
   return ::socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
-int refuse_own_lookup(void*, void*, void*) {
+int refuse_own_lookup(void*, void*, void* lacks_addresses) {
+  *static_cast<bool*>(lacks_addresses) = true;
   return 1;
 }
 
@@ -176,6 +177,8 @@ void CurlRequest::use_addresses(std::span<const net::Endpoint> addresses) {
   append(addresses_, (list.empty() ? "-" : "+") + join_host_port(peer_.host, peer_.port) + list);
   set(CURLOPT_RESOLVE, addresses_.get());
   set(CURLOPT_RESOLVER_START_FUNCTION, &refuse_own_lookup);
+  set(CURLOPT_RESOLVER_START_DATA, &lacks_addresses_);
+  lacks_addresses_ = false;
 }
 
 bool CurlRequest::on_header(std::string_view line) {
@@ -208,7 +211,7 @@ bool CurlRequest::refuse(std::string why) {
 
 std::string CurlRequest::describe(CURLcode code) const {
   if (is_refused()) return refusal_;
-  if (code == CURLE_ABORTED_BY_CALLBACK)  // before_sending
+  if (code == CURLE_ABORTED_BY_CALLBACK && was_sent())  // before_sending
     return "the connection has ended without a response";
   long tunnel = 0;
   curl_easy_getinfo(handle(), CURLINFO_HTTP_CONNECTCODE, &tunnel);

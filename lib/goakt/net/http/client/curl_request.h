@@ -48,8 +48,11 @@ class CurlRequest {
   const HostPort& peer() const { return peer_; }
 
   // Gives libcurl the addresses of the peer, if that has a name. Without any, the request can only
-  // reuse a connection, and otherwise ends with CURLE_COULDNT_RESOLVE_HOST.
+  // reuse a connection, and otherwise fails.
   void use_addresses(std::span<const net::Endpoint> addresses);
+
+  // Returns true if it has failed for that reason. The CURLcode depends on libcurl's version.
+  bool lacks_addresses() const { return lacks_addresses_; }
 
   // Returns true if the server may have received the request.
   bool was_sent() const { return was_sent_; }
@@ -98,6 +101,7 @@ class CurlRequest {
   bool is_proxied_ = false;
   std::string request_body_;
 
+  bool lacks_addresses_ = false;
   bool was_sent_ = false;
   std::size_t header_bytes_ = 0;
   std::string refusal_;
