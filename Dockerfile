@@ -15,7 +15,7 @@ COPY --from=build /source/build/release/packages/*.deb /tmp/packages/
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates \
        /tmp/packages/libgoakt3_*.deb /tmp/packages/goaktd_*.deb /tmp/packages/goaktctl_*.deb \
-    && rm -rf /tmp/packages /var/lib/apt/lists/* \
+    && apt-get clean && rm -rf /tmp/packages /var/lib/apt/lists/* \
     && install -d -o 10001 -g 10001 -m 750 /run/goaktd /var/lib/goaktd
 # A number, so that Kubernetes can see that it is not root. Everything else may be read-only.
 USER 10001:10001
