@@ -107,7 +107,7 @@ class Fields {
       ++at_;
       return true;
     }
-    if (size() > 1 && at_[1] >= 0) {
+    if (size() > 1 && static_cast<unsigned char>(at_[1]) < 0x80) {
       out = (out & 0x7f) | static_cast<std::uint64_t>(at_[1]) << 7;
       at_ += 2;
       return true;
