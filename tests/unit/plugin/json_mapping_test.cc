@@ -7,6 +7,8 @@
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/text_format.h>
 #include <google/protobuf/util/json_util.h>
+#include <google/protobuf/util/type_resolver.h>
+#include <google/protobuf/util/type_resolver_util.h>
 
 #include <ctime>
 #include <memory>
@@ -122,6 +124,11 @@ std::string any_of(const std::string& type, const std::string& value) {
 }  // namespace
 
 TEST_CASE("valid messages are read and printed as by protobuf's own converter") {
+  // Without a resolver, current versions find only compiled types in an Any.
+  namespace util = google::protobuf::util;
+  const std::unique_ptr<util::TypeResolver> resolver(util::NewTypeResolverForDescriptorPool(
+      "type.googleapis.com", types().find("t.New")->file()->pool()));
+  const std::string url = "type.googleapis.com/t.New";
   for (const std::string& json : {
            R"({"d":0.1,"f":0.1,"i32":-2147483648,"i64":"-9223372036854775808","u32":4294967295})"s,
            R"({"u64":18446744073709551615,"s32":-2147483648,"s64":-5,"x32":"7","x64":1e3})"s,
@@ -129,7 +136,7 @@ TEST_CASE("valid messages are read and printed as by protobuf's own converter") 
            R"({"d":"NaN","f":"-Infinity","isOn":false,"i32":0,"text":"","colour":9,"left":0})"s,
            R"({"d":1e300,"f":3e38,"next":{"d":"100000","next":{}},"list":[1,-1,0]})"s,
            R"({"masks":{"-1":"aB.c,d"},"next":null,"list":null,"left":null,"right":1})"s,
-           R"({"any":[{"colour":"BLUE","@type":"type.googleapis.com/t.New"}]})"s,
+           R"({"any":[{},{"colour":"BLUE","@type":"type.googleapis.com/t.New"}]})"s,
            any_of("Timestamp", R"("1969-12-31T23:00:00.25+01:00")"),
            any_of("Duration", R"("-0.000000500s")"),
            any_of("Struct", R"({"@type":[null,1.5,"x",true,{"":{}},[]]})"),
@@ -139,9 +146,12 @@ TEST_CASE("valid messages are read and printed as by protobuf's own converter") 
        }) {
     CAPTURE(json);
     const auto theirs = types().make(*types().find("t.New"));
-    REQUIRE(google::protobuf::util::JsonStringToMessage(json, theirs.get()).ok());
+    std::string bytes;
+    REQUIRE(util::JsonToBinaryString(resolver.get(), url, json, &bytes).ok());
+    REQUIRE(theirs->ParseFromString(bytes));
     std::string expected;
-    REQUIRE(google::protobuf::util::MessageToJsonString(*theirs, &expected).ok());
+    REQUIRE(
+        util::BinaryToJsonString(resolver.get(), url, theirs->SerializeAsString(), &expected).ok());
     expected = normalized(expected);
     CHECK(normalized(printed("t.New", theirs->SerializeAsString())) == expected);
 
@@ -149,14 +159,9 @@ TEST_CASE("valid messages are read and printed as by protobuf's own converter") 
     REQUIRE(message);
     REQUIRE(theirs->ParseFromString(message->as<UnknownMessage>()->bytes));
     std::string ours;
-    REQUIRE(google::protobuf::util::MessageToJsonString(*theirs, &ours).ok());
+    REQUIRE(util::BinaryToJsonString(resolver.get(), url, theirs->SerializeAsString(), &ours).ok());
     CHECK(normalized(ours) == expected);
   }
-}
-
-// Current versions of protobuf's converter refuse it, so it cannot be among the cases above.
-TEST_CASE("an empty Any is an empty object") {
-  CHECK(round_trip("t.New", R"({"any":[{}]})") == R"({"any":[{}]})");
 }
 
 TEST_CASE("invalid values are refused with their path") {
