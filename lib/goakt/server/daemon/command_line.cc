@@ -25,6 +25,8 @@ namespace {
 constexpr const char* kFolder = "/etc/goaktd";
 constexpr int kAdminPort = 4258;
 constexpr int kDevSeeds = 3;
+// GoAkt's default is among the ephemeral ports, which Linux may give to any outgoing connection.
+constexpr int kDevRemotingPort = 3321;
 
 std::string value_placeholder(const config::Key& key) {
   switch (key.type) {
@@ -48,9 +50,9 @@ std::string value_placeholder(const config::Key& key) {
   }
 }
 
-// Returns the default port of a key, shifted for node N of --dev.
-std::int64_t dev_port(config::NumberKey key, int number) {
-  return config::Settings().get(key) + 100 * number;
+// Returns a port, shifted for node N of --dev.
+std::string dev_port(std::int64_t port, int number) {
+  return std::to_string(port + 100 * number);
 }
 
 std::filesystem::path dev_directory(const std::string& name) {
@@ -64,9 +66,10 @@ std::filesystem::path dev_directory(const std::string& name) {
 void add_dev_cluster(int number, CommandLine& line) {
   line.presets.emplace_back("state.sqlite.path", dev_directory("dev") / "state.db");
   line.presets.emplace_back("remoting.trust-loopback", "true");
-  for (const auto port :
-       {config::kRemotingPort, config::kClusterDiscoveryPort, config::kClusterPeersPort})
-    line.presets.emplace_back(port.name(), std::to_string(dev_port(port, number)));
+  const config::Settings defaults;
+  for (const auto port : {config::kClusterDiscoveryPort, config::kClusterPeersPort})
+    line.presets.emplace_back(port.name(), dev_port(defaults.get(port), number));
+  line.presets.emplace_back("remoting.port", dev_port(kDevRemotingPort, number));
   line.presets.emplace_back("remoting.bind", "127.0.0.1");
   const auto has_flag = [&line](std::string_view name) {
     return std::ranges::any_of(line.flags, [name](const auto& flag) { return flag.first == name; });
@@ -78,7 +81,7 @@ void add_dev_cluster(int number, CommandLine& line) {
   for (int member = 1; member <= kDevSeeds; ++member)
     line.presets.emplace_back(
         "discovery.static.hosts",
-        "127.0.0.1:" + std::to_string(dev_port(config::kClusterDiscoveryPort, member)));
+        "127.0.0.1:" + dev_port(defaults.get(config::kClusterDiscoveryPort), member));
 }
 
 // Adds the settings of --dev N: a name, addresses and directories that no other node on this
@@ -89,7 +92,7 @@ void add_dev_node(int number, CommandLine& line) {
   line.is_dev = true;
   line.presets = {
       {"node.name", "n" + std::to_string(number)},
-      {"admin.listen", "127.0.0.1:" + std::to_string(kAdminPort + 100 * number)},
+      {"admin.listen", "127.0.0.1:" + dev_port(kAdminPort, number)},
       {"admin.socket", folder / ("admin-" + name + ".sock")},
       {"data.dir", dev_directory(name)},
       {"state.store-id", "any"},  // The directory outlasts the databases of experiments.
@@ -311,7 +314,7 @@ CommandLine parse_words(std::vector<std::string> words, const config::KeyTable& 
   app.add_flag("--config-permissive", line.permissive,
                "report unknown settings in files as warnings");
   app.add_option("--dev", dev,
-                 "run as node N of several on this machine: adds 100 N to the default ports")
+                 "run as node N of several on this machine: its admin port is 4258 + 100 N")
       ->option_text("N")
       ->check(CLI::Range(1, 99));
   app.add_flag("--dry-run", dry_run,

@@ -60,7 +60,7 @@ TEST_CASE("cluster members on one machine have different ports, and the first th
   CHECK(value_of(second, "cluster.enabled") == "true");
   CHECK(value_of(second, "cluster.discovery-port") == "3522");
   CHECK(value_of(second, "cluster.peers-port") == "3520");
-  CHECK(value_of(second, "remoting.port") == "50252");
+  CHECK(value_of(second, "remoting.port") == "3521");
   CHECK(value_of(second, "discovery.static.hosts") ==
         "127.0.0.1:3422,127.0.0.1:3522,127.0.0.1:3622");
   const CommandLine own =
