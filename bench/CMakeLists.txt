@@ -30,7 +30,7 @@ target_include_directories(goakt_bench PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_CUR
 # The runtime comes from libgoakt.so, as for users, and the allocator is that of goaktd.
 target_link_libraries(goakt_bench PRIVATE goakt::adapters goakt::goakt nlohmann_json::nlohmann_json
                                           protobuf::libprotobuf zstd::libzstd_shared fmt::fmt
-                                          SQLite::SQLite3 PostgreSQL::PostgreSQL
+                                          ${GOAKT_SQLITE} PostgreSQL::PostgreSQL
                                           Threads::Threads goakt_jemalloc)
 goakt_protobuf(goakt_bench anchors/records.proto)
 

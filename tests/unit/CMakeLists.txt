@@ -42,7 +42,7 @@ set_source_files_properties(actor/coroutine_codegen_test.cc PROPERTIES SKIP_UNIT
 unit_tests(test_unit_actor_memory FOLDERS actor/memory LINK node)
 
 unit_tests(test_unit_durable CONCURRENT FOLDERS durable SOURCES ../interop/server_process.cc
-           LINK testkit SQLite::SQLite3 PostgreSQL::PostgreSQL)
+           LINK testkit ${GOAKT_SQLITE} PostgreSQL::PostgreSQL)
 goakt_protobuf(test_unit_durable durable/queries.proto PROTO_PATH durable)
 
 unit_tests(test_unit_stream CONCURRENT FOLDERS stream cluster/crdt LINK testkit)
