@@ -106,12 +106,12 @@ bool Transfer::on_body(std::string_view data) {
 Error Transfer::error_of(CURLcode code) const {
   const std::string detail = describe(code);
   if (is_refused()) return {ErrorCode::invalid_response, detail};
+  if (lacks_addresses()) return {ErrorCode::unreachable, detail};
   switch (code) {
     case CURLE_PEER_FAILED_VERIFICATION:
     case CURLE_SSL_CACERT_BADFILE:
       return {ErrorCode::unreachable,
               "the certificate of the server is not trusted (see http-client.ca): " + detail};
-    case CURLE_COULDNT_RESOLVE_HOST:
     case CURLE_COULDNT_CONNECT:
     case CURLE_OPERATION_TIMEDOUT:
     case CURLE_SSL_CONNECT_ERROR:
