@@ -392,7 +392,8 @@ Status Membership::Impl::join(Duration timeout) {
   TimePoint report_at = SystemClock::instance().now() + kSlowStartReports.after(report);
   while (!is_ready() && SystemClock::instance().now() < deadline) {
     if (SystemClock::instance().now() >= report_at) {
-      options_.log.warn("waiting for other members",
+      options_.log.warn(present_.size() < options_.quorum ? "waiting for other members"
+                                                          : "waiting for the seeds to respond",
                         {{"present", present_.size()}, {"quorum", options_.quorum}});
       report_at = SystemClock::instance().now() + kSlowStartReports.after(++report);
     }

@@ -93,7 +93,7 @@ constexpr std::string_view severity_word(Severity severity) {
   X(messages_delayed, "messages-delayed", warning, "goaktctl state messages shows the receivers")  \
   X(projection_stopped, "projection-stopped", warning,                                             \
     "fix the cause, and the projection resumes; or skip the event: goaktctl projection skip NAME " \
-    "POSITION")                                                                                    \
+    "CURSOR")                                                                                      \
   X(retention_blocked, "retention-blocked", warning,                                               \
     "let the projection catch up; if it was removed for good: goaktctl projection drop NAME")      \
   X(old_snapshot, "old-snapshot", warning,                                                         \
