@@ -68,6 +68,8 @@ class Members:
         # Guards the members and the links.
         self.lock = threading.RLock()
         self.members = []
+        # No node was running at some moment since the run last reset this.
+        self.has_stopped_fully = False
 
     def supervise(self):
         """Gives each member a running node, as far as the events allow."""
@@ -160,6 +162,8 @@ class Deployment(Members, contextlib.ExitStack):
                 member.node.send(number)
             for member in members:
                 member.node.process.wait(RECOVERY)
+            if not any(member.is_running() for member in self.members):
+                self.has_stopped_fully = True
             yield
         self.supervise()
 

@@ -81,7 +81,9 @@ class Run:
         return len(self.events) == 1
 
     def excused(self, effect):
-        return excused(effect, self.cluster.registry, *self.events)
+        """Two events amount to a full restart if one stops the last node that the other has left running."""
+        implied = ["full-restart"] if self.cluster.has_stopped_fully else []
+        return excused(effect, self.cluster.registry, *self.events, *implied)
 
     def keeps_memory(self, feature):
         """A second event can keep a shutdown from moving its actors."""
@@ -116,7 +118,7 @@ class Run:
     def undergo(self, event, member):
         """The event lasts until the features work in spite of it, or until `cluster check` must have noticed that they do not."""
         say(f"{event.name} ({member.name})")
-        self.events, self.is_disturbed = (event.name,), True
+        self.begin(event)
         waiting = self.excused(Effect.WAITS)
         with event.happening(self, self.cluster, member):
             begin = time.monotonic()
@@ -134,12 +136,16 @@ class Run:
             with event.happening(self, self.cluster, member):
                 time.sleep(length)
 
-        self.events, self.is_disturbed = tuple(event.name for event in events), True
+        self.begin(*events)
         with concurrent.futures.ThreadPoolExecutor() as pool:
             for task in [pool.submit(happen, event, chance.choice(self.cluster.members[:len(NAMES)]), chance.uniform(0, 4), chance.uniform(4, 15))
                          for event in events]:
                 task.result()
         self.recover()
+
+    def begin(self, *events):
+        self.events, self.is_disturbed = tuple(event.name for event in events), True
+        self.cluster.has_stopped_fully = False
 
     def recover(self):
         self.is_disturbed = False
