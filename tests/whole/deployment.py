@@ -68,7 +68,7 @@ class Members:
         # Guards the members and the links.
         self.lock = threading.RLock()
         self.members = []
-        # No node was running at some moment since the run last reset this.
+        # All nodes were down or stopping at one moment since the run last reset this.
         self.has_stopped_fully = False
 
     def supervise(self):
@@ -158,12 +158,12 @@ class Deployment(Members, contextlib.ExitStack):
     def down(self, number, *members):
         """Ends the nodes with a signal, and starts them again after the block."""
         with self.troubled(*members, holds=1):
+            if all(member.holds for member in self.members):
+                self.has_stopped_fully = True
             for member in members:
                 member.node.send(number)
             for member in members:
                 member.node.process.wait(RECOVERY)
-            if not any(member.is_running() for member in self.members):
-                self.has_stopped_fully = True
             yield
         self.supervise()
 
