@@ -67,7 +67,10 @@ coro::Task<> LinkMonitor::run() {
     rounds_chosen_ = reasons.empty() ? 0 : rounds_chosen_ + 1;
     if (rounds_chosen_ >= kRoundsToIsolate) isolate(reasons, peers());
     end_isolation_if_last();
-    for (const std::string& address : contacts_)
+    // The discovery may no longer list an awaited seed, so only this would notice its end.
+    std::set<std::string> addresses = contacts_;
+    for (const auto& [address, awaited] : running_seeds_) addresses.insert(address);
+    for (const std::string& address : addresses)
       if (rejoining_.insert(address).second) strand_->start(rejoin(address));
   }
 }

@@ -344,6 +344,18 @@ TEST_CASE("a new node that finds only an isolated member begins no cluster") {
   CHECK(network['d'].status == LinkStatus());
 }
 
+TEST_CASE("a new node does not keep waiting for a seed that has ended while it was joining") {
+  Network network(2);
+  network['b'].is_member = false;
+  network['a'].is_muted = true;  // It responds to the check, but no longer gossips.
+  REQUIRE(network.join('b', 'a') != "");
+  network.run_for(3 * kLinkInterval);
+  CHECK(network['b'].status.awaited != "");
+  network.cut("a", "b");
+  network.run_for(kLinkInterval + kLinkRequestTimeout);
+  CHECK(network['b'].status == LinkStatus());
+}
+
 TEST_CASE("isolated nodes recover when all other members have ended") {
   Network network(5);
   network.close("abc", "de", {kMap});
