@@ -18,4 +18,4 @@ jobs:
     uses: ./.github/workflows/test.yml
     with:
       command: .ci/run
-      timeout-minutes: 60
+      timeout-minutes: 90

@@ -16,7 +16,7 @@ jobs:
     uses: ./.github/workflows/test.yml
     with:
       command: scripts/test full
-      timeout-minutes: 240
+      timeout-minutes: 360
   debian-13:
     uses: ./.github/workflows/test.yml
     with:
