@@ -59,10 +59,9 @@ start_postgres() {
   database=(--database "host='$work/postgres' port=${PGPORT:-5432} user=bank dbname=postgres")
 }
 
-# The default ports of remoting are among those that the kernel gives to outgoing connections, so they may be in use.
 start() {
   TMPDIR=$work "$build/bin/goaktd" --dev "$1" --cluster --system.name=bank --shutdown.drain=false --admin.socket="$work/$1.sock" \
-    --remoting.port=$((5052 + 100 * $1)) --plugins.load="$build/plugins/bank.so" "${database[@]}" --log.level=warn \
+    --plugins.load="$build/plugins/bank.so" "${database[@]}" --log.level=warn \
     --admin.token-file="$work/tokens" --api.listen="$(api_address "$1")" >>"$work/node-$1.log" 2>&1 &
   nodes[$1]=$!
 }

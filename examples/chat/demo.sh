@@ -30,7 +30,7 @@ alan=$(sign alan lobby)
 
 for n in 1 2 3; do
   TMPDIR=$work "$build/bin/goaktd" --dev $n --cluster --system.name=chat --admin.socket="$work/$n.sock" \
-    --remoting.port=$((5052 + 100 * n)) --plugin="$build/plugins/chat.so" --state.sqlite.path="$work/chat.db" \
+    --plugin="$build/plugins/chat.so" --state.sqlite.path="$work/chat.db" \
     --api.listen=127.0.0.1:$((4281 + 100 * n)) --api.jwt.issuer=chat-demo --api.jwt.audience=chat \
     --api.jwt.jwks="$work/jwks.json" --log.level=warn >"$work/node-$n.log" 2>&1 &
   processes+=($!)
