@@ -46,7 +46,8 @@ EXCUSES = (
            "A node that reaches etcd keeps its actors, although the other nodes cannot call them.", ("etcd",)),
     Excuse(Effect.WAITS, ("majority-lost",), FEATURES, "One node of three lacks the quorum of two.", ("map", "etcd")),
     Excuse(Effect.ENDS, FULL_STOPS, (*SPAWNED, "EAGER_GRAIN"),
-           "The map is in the memory of the nodes, so it forgets the spawned actors and eager grains. "
+           "The map is in the memory of the nodes, so it forgets the spawned actors and eager grains, "
+           "also if two events together stop all nodes. "
            "[Start them with the node](../operations/running-a-node.md#actors-that-start-with-the-node).", ("anchored", "map")),
     Excuse(Effect.ENDS, ("majority-replaced",), (*SPAWNED, "EAGER_GRAIN"),
            "Only if the third node fails or stops as well, so that no copy of the map remains.", ("anchored",),
