@@ -205,8 +205,21 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
       for (Message& message : messages) forward(actor, std::move(message), true);
       on_held(-std::ssize(messages));
       if (end_holding(actor)) return;
+      // Further messages have arrived, and the receiver may have ended before them.
+      if (needs_confirmation(actor) && !locator_->is_confirmed()) return search_after(actor);
     }
     on_found(actor);
+  }
+
+  void search_after(const Receiver& former) {
+    MutexLock lock(mutex_);
+    note_receiver(former);
+    lock.unlock();
+    search();
+  }
+
+  bool needs_confirmation(const Receiver& actor) const {
+    return is_of_forwarder() && !actor.is_local();
   }
 
   // Returns false while messages wait, because later ones must not overtake them.
@@ -227,7 +240,7 @@ class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, R
     if (state_ == State::holding) return {};
     Receiver actor = cached(last_receiver_);
     if (!actor || could_overtake(actor)) return {};
-    if (!is_of_forwarder() || actor.is_local()) return actor;
+    if (!needs_confirmation(actor)) return actor;
     return actor == last_receiver_ && locator_->is_confirmed() ? actor : Receiver();
   }
 
