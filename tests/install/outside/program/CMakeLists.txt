@@ -8,12 +8,14 @@ find_package(goakt 3 REQUIRED)
 file(GLOB_RECURSE headers RELATIVE ${CMAKE_PREFIX_PATH}/include ${CMAKE_PREFIX_PATH}/include/*.h)
 list(TRANSFORM headers REPLACE "(.+)" "#include <\\1>\n")
 string(JOIN "" headers ${headers})
-file(WRITE ${CMAKE_BINARY_DIR}/all_headers.cc "${headers}")
+file(WRITE ${CMAKE_BINARY_DIR}/all_headers.cc "${headers}int main() {}\n")
 set_source_files_properties(${CMAKE_BINARY_DIR}/all_headers.cc PROPERTIES
                             COMPILE_OPTIONS "-O0;-fkeep-inline-functions")
-
-add_executable(outside outside.cc ${CMAKE_BINARY_DIR}/all_headers.cc)
+add_executable(all_headers ${CMAKE_BINARY_DIR}/all_headers.cc)
 # (protobuf: its own inline functions are kept too)
+target_link_libraries(all_headers PRIVATE goakt::goakt goakt::testkit protobuf::libprotobuf)
+
+add_executable(outside outside.cc)
 target_link_libraries(outside PRIVATE goakt::goakt protobuf::libprotobuf)
 
 add_executable(member member.cc)
