@@ -171,8 +171,9 @@ class GOAKT_INTERNAL_API LinkMonitor {
   int rounds_chosen_ = 0;
   // Empty unless this node is isolated.
   std::string isolation_;
-  // The addresses through which an isolated node tries to rejoin, and those with a running attempt.
+  // The addresses through which an isolated node tries to rejoin.
   std::set<std::string> contacts_;
+  // The contacts and awaited seeds with a running attempt to join.
   std::set<std::string> rejoining_;
   // The running checks, by id. The attempts to join several seeds share them.
   std::map<std::string, coro::Waiters<BrokenLinks>> checks_;
