@@ -129,8 +129,8 @@ def test_a_start_that_waits_for_members_can_be_stopped(folder):
     with cluster.start(0) as node:
         assert "refused" in node.said("cannot join, trying again")[0]["error"], "why a seed does not respond"
         assert node.lines("joined") == [], "joined without another node"  # The node itself is one of the seeds.
-        assert [(line["present"], line["quorum"]) for line in node.said("waiting for other members")[:1]] == [(1, 2)], \
-            "what it waits for"
+        line = node.said("waiting for other members")[0]
+        assert (line["present"], line["quorum"]) == (1, 2) and "1 present, 2 required" in line["awaited"]
         node.stop()
         node.said("goaktd stopped before it was ready")
 

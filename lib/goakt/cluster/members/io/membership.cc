@@ -194,6 +194,8 @@ class Membership::Impl {
   // Returns why this node can neither join the cluster that it has found nor begin one, or an empty
   // text.
   std::string find_obstacle() const GOAKT_REQUIRES(mutex_);
+  // Returns what a starting node waits for, for its log and its health check.
+  std::string describe_wait() const GOAKT_REQUIRES(mutex_);
   bool has_running_peer() const GOAKT_REQUIRES(mutex_);
   void on_request(const gossip::UserRequest& request);
 
@@ -352,6 +354,15 @@ std::string Membership::Impl::find_obstacle() const {
   return has_searched_ || has_running_peer() ? std::string() : link_status_.awaited;
 }
 
+std::string Membership::Impl::describe_wait() const {
+  if (const std::string obstacle = find_obstacle(); !obstacle.empty())
+    return "working links to all members: " + obstacle;
+  if (present_.size() >= options_.quorum) return "the responses of its seeds";
+  return "other members: " + std::to_string(present_.size()) + " present, " +
+         std::to_string(options_.quorum) + " required" +
+         (has_searched_ ? "" : "; the search for them continues");
+}
+
 bool Membership::Impl::has_running_peer() const {
   // A member that uses a store has ended its own search.
   return std::ranges::any_of(find_peers(),
@@ -392,19 +403,14 @@ Status Membership::Impl::join(Duration timeout) {
   TimePoint report_at = SystemClock::instance().now() + kSlowStartReports.after(report);
   while (!is_ready() && SystemClock::instance().now() < deadline) {
     if (SystemClock::instance().now() >= report_at) {
-      options_.log.warn(present_.size() < options_.quorum ? "waiting for other members"
-                                                          : "waiting for the seeds to respond",
-                        {{"present", present_.size()}, {"quorum", options_.quorum}});
+      options_.log.warn("waiting for other members", {{"present", present_.size()},
+                                                      {"quorum", options_.quorum},
+                                                      {"awaited", describe_wait()}});
       report_at = SystemClock::instance().now() + kSlowStartReports.after(++report);
     }
     changed_.wait_for(lock, kCancelPollInterval, is_ready);
     if (!options_.keep_waiting) continue;
-    std::string awaited = "other members: " + std::to_string(present_.size()) + " present, " +
-                          std::to_string(options_.quorum) + " required";
-    if (!has_searched_) awaited += "; the search for them continues";
-    if (present_.size() >= options_.quorum) awaited = "the responses of its seeds";
-    if (const std::string obstacle = find_obstacle(); !obstacle.empty())
-      awaited = "working links to all members: " + obstacle;
+    std::string awaited = describe_wait();
     lock.unlock();
     if (!options_.keep_waiting(std::move(awaited))) {
       leave(kLeaveTimeout);
