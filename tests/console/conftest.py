@@ -1,12 +1,11 @@
 """The fixtures of the tests of the web console."""
-import hashlib
-
 import pytest
 
 from support import build
 from support.browser import Browser
 from support.console import ADMIN_TOKEN, TOKEN
 from support.ports import free_ports
+from support.tokens import token_file_flag
 
 
 @pytest.fixture
@@ -24,9 +23,5 @@ def port():
 @pytest.fixture
 def flags(folder):
     """The flags of nodes with the bank, the demo kinds and the tokens of an operator and an admin."""
-    tokens = folder / "tokens"
-    tokens.touch(mode=0o600)
-    tokens.write_text("".join(f"{holder}:{hashlib.sha256(token.encode()).hexdigest()}\n"
-                              for holder, token in (("operator:ada", TOKEN), ("admin:grace", ADMIN_TOKEN))))
-    return (f"--admin.token-file={tokens}", f"--plugin={build.plugin('bank')}", f"--state.sqlite.path={folder}/bank.db",
-            "--demo.kinds=true")
+    tokens = token_file_flag(folder / "tokens", {"operator:ada": TOKEN, "admin:grace": ADMIN_TOKEN})
+    return (tokens, f"--plugin={build.plugin('bank')}", f"--state.sqlite.path={folder}/bank.db", "--demo.kinds=true")

@@ -1,6 +1,5 @@
 """Tests goakt::Client, and what the holder of a certificate of tls.client-ca can do. client_program/main.cc has the commands."""
 import contextlib
-import hashlib
 import json
 import os
 import select
@@ -18,6 +17,7 @@ from support.certificates import issue_certificate, make_certificate, tls_flags
 from support.cluster import PATIENT_MAP, Cluster, wait_for_members
 from support.frames import field, frame
 from support.node import Node, run_goaktd
+from support.tokens import token_file_flag
 from support.waiting import DEADLINE, eventually
 
 FLAGS = (f"--plugin={build.plugin('grain_plugin')}", "--demo.kinds=true")
@@ -48,9 +48,8 @@ def make_certificates(folder):
 
 @pytest.mark.slow(minutes=0.5)
 def test_a_client_calls_a_cluster_through_any_node_while_one_is_replaced(folder):
-    (folder / "tokens").write_text("".join(f"{role}:my-{role}:{hashlib.sha256(f'secret-{role}'.encode()).hexdigest()}\n"
-                                           for role in ("viewer", "operator")))
-    cluster = Cluster(folder, 2, *FLAGS, *PATIENT_MAP, *make_certificates(folder), f"--admin.token-file={folder}/tokens")
+    tokens = token_file_flag(folder / "tokens", {f"{role}:my-{role}": f"secret-{role}" for role in ("viewer", "operator")})
+    cluster = Cluster(folder, 2, *FLAGS, *PATIENT_MAP, *make_certificates(folder), tokens)
     cluster.seeds = cluster.gossip[:1]
     ids, places = [cluster.id(0), cluster.id(1)], [f"127.0.0.1:{port}" for port in cluster.remoting]
     with cluster.start(0) as first, first.ready() and cluster.start(1) as second, client_of(places, folder) as run:

@@ -1,6 +1,5 @@
 """Two datacenters with stores of their own call each other's grains and actors."""
 import contextlib
-import hashlib
 import json
 
 from support.admin import create_actor
@@ -8,6 +7,7 @@ from support.api import Api
 from support.cluster import PATIENT_MAP
 from support.datacenters import LONG_LEASES, EtcdPlane, Site, wait_for
 from support.ports import free_ports
+from support.tokens import token_file_flag
 from support.waiting import eventually
 
 ROLES = {"shop": "caller", "other": "caller", "clerk": "caller=ledger"}  # Each name is also the token.
@@ -80,14 +80,12 @@ def check_nothing_reads_the_local_store(node, api):
 
 
 def test_an_address_names_the_datacenter_of_a_grain_or_an_actor(folder):
-    tokens = folder / "tokens"
-    tokens.touch(mode=0o600)
-    tokens.write_text("".join(f"{role}:{name}:{hashlib.sha256(name.encode()).hexdigest()}\n" for name, role in ROLES.items()))
+    tokens = token_file_flag(folder / "tokens", {f"{role}:{name}": name for name, role in ROLES.items()})
     with EtcdPlane(folder) as plane, contextlib.ExitStack() as stack:
         def start(name):
             (port,) = free_ports(1)
             site = Site(folder, stack, plane, name, 1, *LONG_LEASES, *PATIENT_MAP, f"--api.listen=127.0.0.1:{port}",
-                        f"--admin.token-file={tokens}", f"--state.sqlite.path={folder}/{name}.db", plugin="api_plugin")
+                        tokens, f"--state.sqlite.path={folder}/{name}.db", plugin="api_plugin")
             return site.start(0), Api(port, "shop")
 
         (fra, fra_api), (nyc, nyc_api) = start("fra"), start("nyc")

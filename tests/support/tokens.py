@@ -1,4 +1,4 @@
-"""An issuer of JSON Web Tokens for end users and operators. PyJWT makes them, so they share no code with the node."""
+"""Token files, and an issuer of JSON Web Tokens for end users and operators. PyJWT makes them, so they share no code with the node."""
 import hashlib
 import http.server
 import json
@@ -39,12 +39,16 @@ class Key:
                           present({"kid": self.kid, **(header or {})}))
 
 
+def token_file_flag(file, tokens):
+    """Writes a token file, and returns the flag that names it. `tokens` maps each ROLE:NAME to its token."""
+    file.touch(mode=0o600)
+    file.write_text("".join(f"{holder}:{hashlib.sha256(token.encode()).hexdigest()}\n" for holder, token in tokens.items()), encoding="ascii")
+    return f"--admin.token-file={file}"
+
+
 def service_flag(folder):
     """Returns the flag with which a node accepts SERVICE_TOKEN."""
-    file = folder / "service.tokens"
-    file.write_text(f"caller:service:{hashlib.sha256(SERVICE_TOKEN.encode()).hexdigest()}\n", encoding="ascii")
-    file.chmod(0o600)
-    return f"--admin.token-file={file}"
+    return token_file_flag(folder / "service.tokens", {"caller:service": SERVICE_TOKEN})
 
 
 def issuer_flags(jwks):
