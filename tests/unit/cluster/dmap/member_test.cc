@@ -349,4 +349,20 @@ TEST_CASE("a member forgets former members, however many come and go") {
   CHECK(missing(cluster, kFirst, 5) == 0);
 }
 
+TEST_CASE("the coordinator pauses between two tables, even if one takes longer than the interval") {
+  Config config;
+  config.push_interval = 1s;
+  MapCluster cluster(config);
+  cluster.add(kFirst);
+  cluster.add(kSecond);
+  cluster.advance(3s);
+  int tables = 0;
+  cluster.on_request = [&](const Arguments& arguments) {
+    if (arguments[0] == "goaktd.report") cluster.clock().advance(2s);
+    if (arguments[0] == "internal.node.updaterouting") ++tables;
+  };
+  cluster.advance(3s);
+  CHECK(tables == 3);
+}
+
 }  // namespace dmap_member_test

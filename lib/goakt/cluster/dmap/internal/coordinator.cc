@@ -87,7 +87,11 @@ Task<> Coordinator::run() {
   while (!causes_.empty()) {
     Cause cause = std::move(causes_.front());
     causes_.pop_front();
-    if (core_.is_coordinator() && core_.has_quorum()) co_await distribute(std::move(cause));
+    if (!core_.is_coordinator() || !core_.has_quorum()) continue;
+    next_push_ = TimePoint::max();
+    co_await distribute(std::move(cause));
+    // The interval begins only now, or a slow coordinator would have no time left for requests.
+    next_push_ = std::min(next_push_, core_.clock.now() + core_.config.push_interval);
   }
   is_running_ = false;
 }
@@ -194,7 +198,6 @@ bool Coordinator::is_former(const FormerHolder& holder) const {
 }
 
 Task<> Coordinator::distribute(Cause cause) {
-  next_push_ = core_.clock.now() + core_.config.push_interval;
   co_await ask_members();
   if (!core_.is_coordinator()) co_return;
   // Only GoAkt's nodes need an epoch for each change.
