@@ -365,4 +365,25 @@ TEST_CASE("the coordinator pauses between two tables, even if one takes longer t
   CHECK(tables == 3);
 }
 
+TEST_CASE("a short interval between tables does not interrupt a handover") {
+  Config config;
+  config.push_interval = 1s;
+  MapCluster cluster(config);
+  const auto second = MemberRecord::make(kSecond, INT64_MAX / 2, "{}");
+  cluster.add(kFirst);
+  cluster.add(second);
+  cluster.advance(3s);
+  int tables = 0;
+  cluster.on_request = [&](const Arguments& arguments) {
+    if (arguments[0] == "internal.node.updaterouting") ++tables;
+  };
+  // This member never acknowledges the table.
+  const auto silent = MemberRecord::make("127.0.0.2:1", INT64_MAX / 2 + 1, "{}");
+  cluster.member(kFirst).set_members({second, silent});
+  cluster.advance(15s);
+  CHECK(tables == 1);
+  cluster.advance(15s);
+  CHECK(tables == 2);
+}
+
 }  // namespace dmap_member_test

@@ -73,8 +73,12 @@ void Coordinator::tick() {
 
 TimePoint Coordinator::next_tick() const {
   if (is_running_ || !core_.is_coordinator()) return TimePoint::max();
-  if (!has_go_members_ || !epoch_.is_open) return next_push_;
-  return std::max<TimePoint>(next_push_, epoch_.since + kEpochLimit);
+  if (!epoch_.is_open) return std::min(next_push_, last_push_ + core_.config.push_interval);
+  // Even an unchanged table makes the members begin their handover again, so a short interval
+  // would keep the epoch from ever ending.
+  const TimePoint due =
+      std::min(next_push_, last_push_ + std::max(core_.config.push_interval, kEpochLimit));
+  return has_go_members_ ? std::max<TimePoint>(due, epoch_.since + kEpochLimit) : due;
 }
 
 void Coordinator::resign() {
@@ -90,8 +94,7 @@ Task<> Coordinator::run() {
     if (!core_.is_coordinator() || !core_.has_quorum()) continue;
     next_push_ = TimePoint::max();
     co_await distribute(std::move(cause));
-    // The interval begins only now, or a slow coordinator would have no time left for requests.
-    next_push_ = std::min(next_push_, core_.clock.now() + core_.config.push_interval);
+    last_push_ = core_.clock.now();
   }
   is_running_ = false;
 }

@@ -116,6 +116,9 @@ class Coordinator {
   Epoch epoch_;
   // Grows with each epoch. GoAkt 4.6 takes 0 for a member that has no generations.
   std::uint64_t generation_ = 1;
+  // The interval begins at the end of a push, so that a slow coordinator has time for requests.
+  TimePoint last_push_{};
+  // Set if a member needs a table before the interval ends.
   TimePoint next_push_{};
 };
 
