@@ -11,7 +11,8 @@ namespace goakt::dmap::internal {
 
 namespace {
 
-// While an epoch is open, the table is not computed again, which would interrupt it.
+// An open epoch gets this long without a periodic table, because even an unchanged table makes the
+// members begin their handover again.
 constexpr Duration kEpochLimit = std::chrono::seconds(15);
 // Time for all members to report what they have. Some may still have another coordinator.
 constexpr Duration kReportTime = std::chrono::seconds(3);
@@ -74,8 +75,6 @@ void Coordinator::tick() {
 TimePoint Coordinator::next_tick() const {
   if (is_running_ || !core_.is_coordinator()) return TimePoint::max();
   if (!epoch_.is_open) return std::min(next_push_, last_push_ + core_.config.push_interval);
-  // Even an unchanged table makes the members begin their handover again, so a short interval
-  // would keep the epoch from ever ending.
   const TimePoint due =
       std::min(next_push_, last_push_ + std::max(core_.config.push_interval, kEpochLimit));
   return has_go_members_ ? std::max<TimePoint>(due, epoch_.since + kEpochLimit) : due;
@@ -239,10 +238,11 @@ Task<> Coordinator::distribute(Cause cause) {
 
 Task<> Coordinator::inform(MemberRecord member, std::shared_ptr<const std::string> request,
                            std::uint64_t push) {
+  const std::uint64_t generation = generation_;
   while (push == pushes_ && core_.is_coordinator() && core_.is_alive(member)) {
     const auto reply = co_await core_.call(member.name, *request, core_.config.move_timeout);
-    // The table may have arrived after the next one and replaced it.
-    if (push != pushes_)
+    // The table may have arrived after that of a later epoch and replaced it.
+    if (generation != generation_)
       next_push_ = std::min(next_push_, core_.clock.now() + core_.config.balance_interval);
     if (reply && reply->kind == Reply::Kind::bulk) {
       const auto report = LeftOverReport::decode(reply->text);

@@ -118,7 +118,7 @@ class Coordinator {
   std::uint64_t generation_ = 1;
   // The interval begins at the end of a push, so that a slow coordinator has time for requests.
   TimePoint last_push_{};
-  // Set if a member needs a table before the interval ends.
+  // TimePoint::max() unless a member needs a table before the interval ends.
   TimePoint next_push_{};
 };
 
