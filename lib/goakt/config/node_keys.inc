@@ -170,7 +170,8 @@ GOAKT_KEY(kClusterBootstrapTimeout, "cluster.bootstrap-timeout", duration, .defa
           .doc = "timeout for joining the cluster")
 GOAKT_KEY(kClusterStateSyncInterval, "cluster.state-sync-interval", duration, .default_value = "1m",
           .cluster_only = true,
-          .doc = "interval at which the leader resends the partition table of the distributed map")
+          .doc = "interval at which the leader resends the partition table "
+                 "(at least 15s in a handover)")
 GOAKT_KEY(kClusterRoles, "cluster.roles", list, .cluster_only = true,
           .doc = "roles of this node; actors may require one for their placement")
 GOAKT_KEY(kClusterAppVersion, "cluster.app-version", text, .cluster_only = true,
