@@ -65,6 +65,8 @@ if is_for_tests:
     sys.exit()
 with tempfile.TemporaryDirectory() as temporary:
     write_sources(pathlib.Path(temporary))
-    done = subprocess.run([*command, "-isystem", temporary, "-fsyntax-only", "-x", "c++", f"{temporary}/pages.h"])
+    # Beside the file that includes them, the headers of protoc would not count as system headers, and would cause warnings.
+    with open(f"{temporary}/pages.h", "rb") as blocks:
+        done = subprocess.run([*command, "-isystem", temporary, "-fsyntax-only", "-x", "c++", "-"], stdin=blocks)
 print(f"{len(bodies)} blocks {'compile' if done.returncode == 0 else 'DO NOT COMPILE'}")
 sys.exit(done.returncode)
