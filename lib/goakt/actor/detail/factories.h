@@ -131,9 +131,10 @@ struct ActorSpec {
   std::shared_ptr<const Arrival> arrival{};
 };
 
-// Returns a spec without the object and its factory.
+// Returns a spec without the object and its factory. The return type is deduced so that the
+// assertion is checked at the call: after an error in the caller, GCC 16 would not get to it.
 template <class A>
-ActorSpec spec_of_class() {
+auto spec_of_class() {
   static_assert(std::is_base_of_v<Actor, A>, "an actor must derive from goakt::Actor");
   check_actor_members<A>();
   ActorSpec spec;
