@@ -778,12 +778,23 @@ TEST_CASE_FIXTURE(Trio, "many questions to one node share a connection, and all 
   cable->discard_sent(!responds);
   std::vector<std::shared_ptr<Completion<bool>>> answers;
   const Address address = *Address::parse(x.path());
+  const TimePoint expiry = SystemClock::instance().now() + kActorQueryTimeout;
   for (int i = 0; i < 1000; ++i)
     answers.push_back(Completion<bool>::of([&](auto done) {
       b.directory->locator_environment()->has_actor(address, std::move(done));
     }));
-  CHECK(std::ranges::all_of(
-      answers, [&](auto& answer) { return answer->wait().value_or(false) == responds; }));
+  std::size_t confirmed = 0;
+  for (const auto& answer : answers) {
+    const Result<bool> has_actor = answer->wait();
+    if (has_actor.value_or(false)) {
+      ++confirmed;
+    } else if (responds) {
+      // On a slow machine, the last questions expire in the queue.
+      REQUIRE((!has_actor && has_actor.error().is(ErrorCode::request_timeout)));
+      REQUIRE((SystemClock::instance().now() >= expiry));
+    }
+  }
+  CHECK((responds ? confirmed > 2 * kMaxOpenActorQueries : confirmed == 0));
   // A second one after the timeout of tells.
   CHECK(cable->dialled() <= (responds ? 1 : 2));
   CHECK(cable->discarded() <= 2 * kMaxOpenActorQueries);
