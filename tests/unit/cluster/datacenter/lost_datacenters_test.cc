@@ -133,6 +133,10 @@ TEST_CASE_FIXTURE(Sites, "a failure ends everywhere with a return, or when it is
     CHECK(execute(forget, plane));
     server.remove("nyc");
   }
+  SUBCASE("forgotten after the server has removed the record without an event") {
+    server.records.erase("nyc");
+    CHECK(execute(forget, plane));
+  }
   SUBCASE("returned") {
     start("nyc");
     run(1min);

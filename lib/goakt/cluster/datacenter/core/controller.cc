@@ -97,11 +97,9 @@ std::optional<Request> Controller::request_to_forget(const std::string& id) cons
   for (Record& record : lost_.failed()) {
     if (record.id != id) continue;
     record.state = State::inactive;
-    // NATS may keep a record whose lease has ended.
     const View::Entry* const expired = view_.find(id);
-    if (expired == nullptr) return Request{Request::Kind::create, std::move(record)};
-    record.version = expired->record.version;
-    return Request{Request::Kind::replace, std::move(record)};
+    record.version = expired != nullptr ? expired->record.version : 0;
+    return Request{Request::Kind::replace_or_create, std::move(record)};
   }
   return std::nullopt;
 }

@@ -11,6 +11,16 @@ Response response_of(Result<controlplane::Record> written) {
   return std::vector{*std::move(written)};
 }
 
+Result<controlplane::Record> replace_or_create(const controlplane::Record& record,
+                                               controlplane::ControlPlane& plane) {
+  // With version 0, register_record() would replace any record.
+  if (record.version != 0) {
+    auto replaced = plane.register_record(record);
+    if (replaced || !replaced.error().is(ErrorCode::datacenter_record_conflict)) return replaced;
+  }
+  return plane.create(record);
+}
+
 }  // namespace
 
 Response execute(const Request& request, controlplane::ControlPlane& plane) {
@@ -22,6 +32,8 @@ Response execute(const Request& request, controlplane::ControlPlane& plane) {
       return response_of(plane.create(record));
     case Request::Kind::replace:
       return response_of(plane.register_record(record));
+    case Request::Kind::replace_or_create:
+      return response_of(replace_or_create(record, plane));
     case Request::Kind::heartbeat:
       return response_of(plane.heartbeat(record.id, record.version));
     case Request::Kind::set_state:

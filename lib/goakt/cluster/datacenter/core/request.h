@@ -11,7 +11,16 @@ namespace goakt::datacenter {
 
 // A call of the control plane, as a value.
 struct Request {
-  enum class Kind : std::uint8_t { list, create, replace, heartbeat, set_state, deregister };
+  enum class Kind : std::uint8_t {
+    list,
+    create,
+    replace,
+    // For a record whose lease has ended, which NATS may keep, or remove at any time unannounced.
+    replace_or_create,
+    heartbeat,
+    set_state,
+    deregister,
+  };
 
   Kind kind = Kind::list;
   // What is written, with the version that it replaces.
