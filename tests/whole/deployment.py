@@ -124,6 +124,8 @@ class Deployment(Members, contextlib.ExitStack):
         self.database_lock = threading.Lock()
         self.members = [Member(name, host) for name, host in zip(NAMES, self.hosts)]
         self.broken_links = []
+        # The processes that down() has signalled, each with the signal.
+        self.signalled = set()
         self.supervise()
 
     def start(self, member):
@@ -160,8 +162,12 @@ class Deployment(Members, contextlib.ExitStack):
         with self.troubled(*members, holds=1):
             if all(member.holds for member in self.members):
                 self.has_stopped_fully = True
-            for member in members:
-                member.node.send(number)
+            with self.lock:
+                for member in members:
+                    # If two events stop a node, a second SIGTERM would abort its orderly shutdown.
+                    if (member.node.process, number) not in self.signalled:
+                        self.signalled.add((member.node.process, number))
+                        member.node.send(number)
             for member in members:
                 member.node.process.wait(RECOVERY)
             yield
