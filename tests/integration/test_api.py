@@ -451,9 +451,11 @@ def test_openapi_describes_the_kinds(folder):
         assert len({operation["operationId"] for _, _, operation in operations}) == len(operations)
         for path, method, operation in operations:
             body = {"type": "api.Add"} if "/ask/" not in path else {}
+            is_deferred = path == "/v1/grains/till/{name}/ask/api.Add"  # Its reply needs a later message.
             response = api.request(method.upper(), path.format(kind="tally", name="a"), body if method == "post" else None,
-                                   {"Accept": "application/json"})
+                                   {"Accept": "application/json", **({"Request-Timeout": "100"} if is_deferred else {})})
             assert str(response.status) in operation["responses"] and b'"not-found"' not in response.body, path
+            assert (response.status == 504) == is_deferred, path
 
         typed = document["paths"]["/v1/grains/ledger/{name}/ask/api.Add"]["post"]
         assert [part["content"]["application/json"]["schema"]["$ref"] for part in (typed["requestBody"], typed["responses"]["200"])] == [

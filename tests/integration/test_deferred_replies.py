@@ -6,7 +6,7 @@ import sqlite3
 
 from support import build
 from support.admin import metric
-from support.api import Api, response_on
+from support.api import REQUEST_TIMEOUT_MS, Api, response_on
 from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster
 from support.ports import free_ports
 from support.waiting import becomes, eventually
@@ -19,7 +19,7 @@ def stored_keys(folder):
         return database.execute("SELECT count(*) FROM replies").fetchone()[0]
 
 
-def begin_add(api, key, amount=5, timeout_ms=60_000):
+def begin_add(api, key, amount=5, timeout_ms=REQUEST_TIMEOUT_MS):
     """Returns the connection of the call."""
     return api.send("POST", f"{TILL}/ask/api.Add", {"amount": amount}, {"Idempotency-Key": key, "Request-Timeout": str(timeout_ms)})
 

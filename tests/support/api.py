@@ -7,6 +7,9 @@ import urllib.parse
 
 from support.waiting import DEADLINE
 
+# Shorter than the timeout of the socket, so that the status 504 does not race with it.
+REQUEST_TIMEOUT_MS = 1000 * (DEADLINE - 10)
+
 
 @dataclasses.dataclass
 class Response:
@@ -39,7 +42,7 @@ class Api:
 
     def send(self, method, path, body=None, headers=None):
         """Returns the connection, without waiting for the response. A body that is not bytes is sent as JSON."""
-        usual = {"Content-Type": "application/json", "Request-Timeout": "60000"}
+        usual = {"Content-Type": "application/json", "Request-Timeout": str(REQUEST_TIMEOUT_MS)}
         if self.token:
             usual["Authorization"] = f"Bearer {self.token}"
         connection = self.connect()
