@@ -189,11 +189,13 @@ class FixedMembers final : public MemberList {
 
 struct Member {
   Member(const std::shared_ptr<remote::Cable>& cable, const std::shared_ptr<Store>& store,
-         Clock& clock, const std::vector<NodeMeta>& members, std::uint16_t port)
+         Clock& clock, const std::vector<NodeMeta>& members, std::uint16_t port,
+         std::shared_ptr<Clock> system_clock)
       : meta(meta_of(port)) {
     SystemOptions options;
     options.port = port;
     options.workers = 2;
+    options.clock = std::move(system_clock);
     options.ask_timeout = kLong;
     system = RemoteAccess::create_system("sys", std::move(options), {.directory = directory})
                  .value_or(nullptr);
@@ -307,7 +309,9 @@ struct Member {
 
 // Three members. The ledger "x" begins on the first one.
 struct Trio {
-  Trio() { members = {a.meta, b.meta, c.meta}; }
+  explicit Trio(std::shared_ptr<Clock> of_systems = nullptr) : system_clock(std::move(of_systems)) {
+    members = {a.meta, b.meta, c.meta};
+  }
 
   ~Trio() {
     for (Member* member : {&a, &b, &c}) {
@@ -360,13 +364,14 @@ struct Trio {
         [&] { return a.script.handled + b.script.handled + c.script.handled >= number; }));
   }
 
+  const std::shared_ptr<Clock> system_clock;  // null for the real one
   FakeClock clock;
   std::shared_ptr<MemoryStore> store = std::make_shared<MemoryStore>(clock);
   std::shared_ptr<remote::Cable> cable = std::make_shared<remote::Cable>();
   std::vector<NodeMeta> members;
-  Member a{cable, store, clock, members, 4101};
-  Member b{cable, store, clock, members, 4102};
-  Member c{cable, store, clock, members, 4103};
+  Member a{cable, store, clock, members, 4101, system_clock};
+  Member b{cable, store, clock, members, 4102, system_clock};
+  Member c{cable, store, clock, members, 4103, system_clock};
   Pid x = a.spawn("x");
   std::int64_t sent = 0;
 };
@@ -769,35 +774,26 @@ TEST_CASE_FIXTURE(Trio,
   CHECK((!reply && reply.error().is(ErrorCode::actor_not_found)));
 }
 
-TEST_CASE_FIXTURE(Trio, "many questions to one node share a connection, and all of them end") {
+TEST_CASE("many questions to one node share a connection, and all of them end") {
   bool responds = true;
   SUBCASE("the node responds") {}
   SUBCASE("it does not") {
     responds = false;
   }
-  cable->discard_sent(!responds);
+  // While the clock stands still, no question expires, however slow the machine is.
+  Trio trio(responds ? std::make_shared<FakeClock>() : nullptr);
+  trio.cable->discard_sent(!responds);
   std::vector<std::shared_ptr<Completion<bool>>> answers;
-  const Address address = *Address::parse(x.path());
-  const TimePoint expiry = SystemClock::instance().now() + kActorQueryTimeout;
+  const Address address = *Address::parse(trio.x.path());
   for (int i = 0; i < 1000; ++i)
     answers.push_back(Completion<bool>::of([&](auto done) {
-      b.directory->locator_environment()->has_actor(address, std::move(done));
+      trio.b.directory->locator_environment()->has_actor(address, std::move(done));
     }));
-  std::size_t confirmed = 0;
-  for (const auto& answer : answers) {
-    const Result<bool> has_actor = answer->wait();
-    if (has_actor.value_or(false)) {
-      ++confirmed;
-    } else if (responds) {
-      // On a slow machine, the last questions expire in the queue.
-      REQUIRE((!has_actor && has_actor.error().is(ErrorCode::request_timeout)));
-      REQUIRE((SystemClock::instance().now() >= expiry));
-    }
-  }
-  CHECK((responds ? confirmed > 2 * kMaxOpenActorQueries : confirmed == 0));
+  CHECK(std::ranges::all_of(
+      answers, [&](auto& answer) { return answer->wait().value_or(false) == responds; }));
   // A second one after the timeout of tells.
-  CHECK(cable->dialled() <= (responds ? 1 : 2));
-  CHECK(cable->discarded() <= 2 * kMaxOpenActorQueries);
+  CHECK(trio.cable->dialled() <= (responds ? 1 : 2));
+  CHECK(trio.cable->discarded() <= 2 * kMaxOpenActorQueries);
 }
 
 TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles no message") {
