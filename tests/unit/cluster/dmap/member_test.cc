@@ -349,23 +349,7 @@ TEST_CASE("a member forgets former members, however many come and go") {
   CHECK(missing(cluster, kFirst, 5) == 0);
 }
 
-TEST_CASE("the coordinator pauses between two tables, even if one takes longer than the interval") {
-  Config config;
-  config.push_interval = 1s;
-  MapCluster cluster(config);
-  cluster.add(kFirst);
-  cluster.add(kSecond);
-  cluster.advance(3s);
-  int tables = 0;
-  cluster.on_request = [&](const Arguments& arguments) {
-    if (arguments[0] == "goaktd.report") cluster.clock().advance(2s);
-    if (arguments[0] == "internal.node.updaterouting") ++tables;
-  };
-  cluster.advance(3s);
-  CHECK(tables == 3);
-}
-
-TEST_CASE("a short interval between tables does not interrupt a handover") {
+TEST_CASE("a short interval between tables leaves time for other work") {
   Config config;
   config.push_interval = 1s;
   MapCluster cluster(config);
@@ -374,16 +358,25 @@ TEST_CASE("a short interval between tables does not interrupt a handover") {
   cluster.add(second);
   cluster.advance(3s);
   int tables = 0;
+  Duration report_time{};
   cluster.on_request = [&](const Arguments& arguments) {
+    if (arguments[0] == "goaktd.report") cluster.clock().advance(report_time);
     if (arguments[0] == "internal.node.updaterouting") ++tables;
   };
-  // This member never acknowledges the table.
-  const auto silent = MemberRecord::make("127.0.0.2:1", INT64_MAX / 2 + 1, "{}");
-  cluster.member(kFirst).set_members({second, silent});
-  cluster.advance(15s);
-  CHECK(tables == 1);
-  cluster.advance(15s);
-  CHECK(tables == 2);
+  SUBCASE("the coordinator pauses even if a table takes longer than the interval") {
+    report_time = 2s;
+    cluster.advance(3s);
+    CHECK(tables == 3);
+  }
+  SUBCASE("a handover is not interrupted") {
+    // This member never acknowledges the table.
+    const auto silent = MemberRecord::make("127.0.0.2:1", INT64_MAX / 2 + 1, "{}");
+    cluster.member(kFirst).set_members({second, silent});
+    cluster.advance(15s);
+    CHECK(tables == 1);
+    cluster.advance(15s);
+    CHECK(tables == 2);
+  }
 }
 
 }  // namespace dmap_member_test
