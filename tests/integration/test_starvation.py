@@ -12,7 +12,7 @@ import pytest
 from support import build
 from support.actors import actors_of
 from support.admin import create_actor, get, metric, post
-from support.api import Api
+from support.api import REQUEST_TIMEOUT_MS, Api
 from support.cluster import PATIENT_MAP, Cluster, events, three_nodes, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE
 from support.ports import free_ports
@@ -115,7 +115,7 @@ def test_a_node_whose_workers_are_all_blocked_keeps_its_membership_and_lease_and
         """Unlike metric(), it does not wait until the node is ready."""
         return float(re.search(rf"^{re.escape(name)} (.+)$", get(node, "/metrics")[1], re.MULTILINE)[1])
 
-    def ask(name, timeout="60000"):
+    def ask(name, timeout=REQUEST_TIMEOUT_MS):
         return api.post(f"/v1/actors/{name}/ask/google.protobuf.StringValue", "hello", {"Request-Timeout": timeout})
 
     def settled_ask(name):
