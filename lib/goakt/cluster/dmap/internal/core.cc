@@ -134,7 +134,7 @@ void Core::promote(std::size_t partition) {
 }
 
 // A table that equals the current one must not be skipped. This member may have missed another in
-// between, with which an earlier owner has accepted writes, so it has to collect its entries again.
+// between, so it collects the entries again from the earlier owners that the table lists.
 void Core::install(RoutingTable routing_table, std::uint64_t table_signature) {
   const auto previous =
       std::exchange(table, std::make_shared<const RoutingTable>(std::move(routing_table)));
