@@ -142,6 +142,14 @@ TEST_CASE_FIXTURE(Sites, "a failure ends everywhere with a return, or when it is
     run(1min);
     CHECK_FALSE(execute(forget, plane));
   }
+  SUBCASE("returned after the server has removed the record") {
+    server.remove("nyc");
+    run(1s);
+    const Request without_version = nodes.at("fra").request_to_forget("nyc").value();
+    start("nyc");
+    run(1min);
+    CHECK_FALSE(execute(without_version, plane));
+  }
   for (const Duration time : {0s, 120s}) {
     run(time);
     CHECK(failed_for("ams") + failed_for("fra") == "");
