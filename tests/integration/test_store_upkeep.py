@@ -51,14 +51,15 @@ def test_an_erasure_leaves_nothing_in_the_files_of_sqlite(folder):
 
 def test_sequences_that_are_behind_strand_nothing_silently(folder):
     with Postgres(folder) as database:
-        flags = (f"--plugin={build.plugin('durable_plugin')}", "--state.engine=postgres", f"--state.postgres.url={database.url}", LONG_TIMEOUT)
-        with Node(folder / "first", *flags) as node:
+        flags = (f"--plugin={build.plugin('durable_plugin')}", "--state.engine=postgres", f"--state.postgres.url={database.url}")
+        with Node(folder / "first", *flags, LONG_TIMEOUT) as node:
             node.ready().ctl("ask", f"{KIND}/b", "--type", "durable.Add", "--json", '{"amount": 1}')
             database.sql("UPDATE goakt.actors SET fronts = '(1,500,-infinity,500,,)'")
             node.ctl("ask", f"{KIND}/a", "--type", "durable.Transfer", "--json", '{"to": "b", "amount": 2}')
             becomes(lambda: request(node, "GET", f"/v1/state/actors/{KIND}%2Fb")[1]["state"]["value"], 3)
         database.sql("UPDATE goakt.feed_progress SET next_serial = 500")
-        with Node(folder / "second", *flags) as node:
+        # The finding appears when the requests have failed for state.timeout, which must end before the deadline of the wait.
+        with Node(folder / "second", *flags, "--state.timeout=10s") as node:
             check_says(node.ready(), {"state-store": "the sequences of the store are behind"})
 
 
