@@ -8,7 +8,7 @@ import shutil
 import pytest
 
 from support import build
-from support.api import Api
+from support.api import REQUEST_TIMEOUT_MS, Api
 from support.clients import SOURCES, installed, output_of
 from support.node import Node, run_goaktd
 from support.ports import free_ports
@@ -79,7 +79,7 @@ def test_clients_of_an_earlier_version_call_query_and_read_events(folder, tmp_pa
     api = Api(*free_ports(1), token)
     plugins = [f"--plugin={build.plugin(name)}" for name in ("api_plugin", "bank")]
     with Node(folder, *plugins, f"--api.listen=127.0.0.1:{api.port}", tokens,
-              f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", "--system.ask-timeout=60s") as node:
+              f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", f"--system.ask-timeout={REQUEST_TIMEOUT_MS}ms") as node:
         node.ready()
         for name, difference in (("wanted", {}), *enumerate(OTHER_PARCELS)):
             assert api.ask(f"parcel/{name}", "api.Parcel", **{**PARCEL, **difference}).status == 204

@@ -152,6 +152,7 @@ def test_bad_input(folder):
         assert "nested deeper than" in nested.json()["detail"]
         assert api.get(path).headers["Allow"] == "POST"
         assert add(api, "tally/a") == 0
+        assert add(api, "tally/a", headers={"Request-Timeout": "60000"}) == 0, "the maximum timeout is accepted"
         node.stop()
 
 

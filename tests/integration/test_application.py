@@ -7,7 +7,7 @@ import pytest
 
 from support import build
 from support.admin import create_actor, get, metric, status_of
-from support.api import Api
+from support.api import REQUEST_TIMEOUT_MS, Api
 from support.cluster import PATIENT_MAP, Cluster
 from support.collector import Collector
 from support.findings import check_says
@@ -17,7 +17,7 @@ from support.ports import free_ports
 from support.waiting import becomes, eventually
 
 PLUGIN = f"--plugin={build.plugin('application_plugin')}"
-PATIENT = "--system.ask-timeout=60s", "--state.timeout=60s", "--plugins.stop-timeout=60s"
+PATIENT = f"--system.ask-timeout={REQUEST_TIMEOUT_MS}ms", "--state.timeout=60s", "--plugins.stop-timeout=60s"
 TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
 CALLER = "00f067aa0ba902b7"
 SAMPLED = {"traceparent": f"00-{TRACE}-{CALLER}-01"}

@@ -8,7 +8,7 @@ import pytest
 
 from support import build
 from support.admin import request
-from support.api import Api, grain_path
+from support.api import REQUEST_TIMEOUT_MS, Api, grain_path
 from support.cluster import PATIENT_MAP, Cluster, members, wait_for_members, wait_for_partitions
 from support.findings import check_says, findings
 from support.ports import free_ports
@@ -48,7 +48,7 @@ class Member:
         return status, document.get("code")
 
     def operator_asks(self, grain, message_type, **message):
-        body = {"type": f"shop.{message_type}", "message": message, "timeoutMs": 60_000}
+        body = {"type": f"shop.{message_type}", "message": message, "timeoutMs": REQUEST_TIMEOUT_MS}
         status, document = converted(lambda headers: request(self.node, "POST", f"{grain_path(grain)}/ask", body, headers=headers))
         assert status == 200, document
         return document["message"]

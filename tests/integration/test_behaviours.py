@@ -12,6 +12,7 @@ import re
 import pytest
 
 from support.admin import create_actor, request
+from support.api import REQUEST_TIMEOUT_MS
 from support.cluster import wait_for_members
 from support.datacenters import LONG_LEASES, EtcdPlane, Site, wait_for
 from support.node import Node
@@ -92,7 +93,7 @@ class Place:
         call = {"verb": verb, "target": target, "message": {"action": action, **fields}, "timeoutMs": timeout}
         caller = caller or self.spawn(self.caller, "caller")
         answer = api(self.caller, "POST", f"/v1/actors/{caller}/ask",
-                     {"type": "behaviours.Call", "message": call, "meta": meta or {}, "timeoutMs": 2 * LONG_MS})
+                     {"type": "behaviours.Call", "message": call, "meta": meta or {}, "timeoutMs": REQUEST_TIMEOUT_MS})
         # The rows name only the fields of the outcome that are not empty.
         return {field: value for field, value in answer["reply"].items() if value} if "reply" in answer else answer
 

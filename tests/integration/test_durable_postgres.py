@@ -14,6 +14,7 @@ import pytest
 
 from faults.durable_checker import violations
 from support.admin import UnixConnection, get, metric, request, status_of
+from support.api import REQUEST_TIMEOUT_MS
 from support.certificates import make_loopback_certificate
 from support.cluster import PATIENT_MAP, Cluster, three_nodes
 from support.findings import check_says, check_says_healthy
@@ -59,7 +60,7 @@ class Bank(Ledger):
             connection.request("POST", "/v1/messages", "".join(json.dumps({"to": "teller", **message(one)}) + "\n" for one in transfers),
                                {"Content-Type": "application/x-ndjson"})
             assert connection.getresponse().read().count(b'"accepted"') == count
-        assert request(node, "POST", "/v1/actors/teller/ask", {**message(None), "timeoutMs": 1000 * DEADLINE})[0] == 200
+        assert request(node, "POST", "/v1/actors/teller/ask", {**message(None), "timeoutMs": REQUEST_TIMEOUT_MS})[0] == 200
         return {transfer.id for transfer in transfers}
 
     def wait_until_unavailable(self, node, reason=""):

@@ -5,6 +5,7 @@ import json
 import jsonschema
 
 from support import build
+from support.api import REQUEST_TIMEOUT_MS
 from support.cluster import PATIENT_MAP, Cluster, members, rows
 from support.columns import column_paths
 from support.waiting import eventually
@@ -18,7 +19,7 @@ def document(node, *words):
 
 
 def add(node, grain, *flags):
-    return document(node, "ask", grain, "--type", "grains.Add", "--json", '{"amount": 1}', "--ask-timeout", "60s",
+    return document(node, "ask", grain, "--type", "grains.Add", "--json", '{"amount": 1}', "--ask-timeout", f"{REQUEST_TIMEOUT_MS}ms",
                     *flags)["message"]["value"]
 
 

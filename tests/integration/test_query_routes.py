@@ -7,7 +7,7 @@ import pytest
 
 from support import build
 from support.admin import admin_openapi, metric, request
-from support.api import Api, response_on
+from support.api import REQUEST_TIMEOUT_MS, Api, response_on
 from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.postgres import Postgres
@@ -63,7 +63,7 @@ def serving(folder, *flags, token=""):
         token, flags = SERVICE_TOKEN, (*flags, service_flag(folder))
     (port,) = free_ports(1)
     with Node(folder, f"--plugin={build.plugin('api_plugin')}", f"--api.listen=127.0.0.1:{port}", f"--state.sqlite.path={folder}/state.db",
-              "--state.timeout=60s", "--system.ask-timeout=60s", *flags) as node:
+              "--state.timeout=60s", f"--system.ask-timeout={REQUEST_TIMEOUT_MS}ms", *flags) as node:
         node.ready()
         api = Api(port, token)
         for name, parcel in PARCELS.items():

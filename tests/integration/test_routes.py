@@ -7,6 +7,7 @@ import pytest
 
 from support import build
 from support.admin import admin_of, metric, post
+from support.api import REQUEST_TIMEOUT_MS
 from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster, rows, three_nodes, wait_for_members
 from support.go_peers import report, string
 from support.waiting import eventually
@@ -30,7 +31,7 @@ def spawn(node, name, kind="main.echo"):
 
 
 def call(nodes, number, command):
-    reply = nodes[number].ctl("ask", f"caller{number}", "--string", command, "--ask-timeout", "60s", "-o", "json")
+    reply = nodes[number].ctl("ask", f"caller{number}", "--string", command, "--ask-timeout", f"{REQUEST_TIMEOUT_MS}ms", "-o", "json")
     return json.loads(reply)["message"]
 
 
@@ -59,7 +60,7 @@ def test_a_node_with_an_outdated_address_reaches_the_new_actor(folder):
             return name
 
         def ask_in_batch(name):
-            line = {"to": name, "type": "google.protobuf.StringValue", "message": "hi", "ask": 60_000}
+            line = {"to": name, "type": "google.protobuf.StringValue", "message": "hi", "ask": REQUEST_TIMEOUT_MS}
             return post(nodes[2], "/v1/messages", line)[1].get("message")
 
         assert {"ask": call(nodes, 2, f"ask {replaced('a')}"),

@@ -7,7 +7,7 @@ import sqlite3
 
 from support import build
 from support.admin import metric, request
-from support.api import Api, response_on
+from support.api import REQUEST_TIMEOUT_MS, Api, response_on
 from support.node import Node
 from support.ports import free_ports
 from support.tokens import SERVICE_TOKEN, service_flag
@@ -28,7 +28,7 @@ def serving(folder, *flags):
     (port,) = free_ports(1)
     set_key(folder, KEY)
     with Node(folder, f"--plugin={build.plugin('api_plugin')}", f"--api.listen=127.0.0.1:{port}", f"--state.sqlite.path={folder}/state.db",
-              "--api.loopback-role=none", service_flag(folder), "--system.ask-timeout=60s", "--state.timeout=60s", *flags,
+              "--api.loopback-role=none", service_flag(folder), f"--system.ask-timeout={REQUEST_TIMEOUT_MS}ms", "--state.timeout=60s", *flags,
               environment={"GOAKTD_HOOK_SECRET_FILE": str(folder / "secret")}) as node:
         yield node.ready(), Api(port), Api(port, SERVICE_TOKEN)
 

@@ -9,6 +9,7 @@ import pytest
 from support import build
 from support.actors import actors_of
 from support.admin import metric
+from support.api import REQUEST_TIMEOUT_MS
 from support.certificates import make_certificate, tls_flags
 from support.cluster import NO_DRAIN, PATIENT_MAP, events, members, wait_for_markers
 from support.findings import check_says, check_says_healthy, findings
@@ -184,7 +185,7 @@ def test_actors_of_a_go_node_continue_on_both_kinds_of_nodes(folder):
         names = [f"a{i}" for i in range(8)]
         for name in names:
             go.asks("spawn", name, event="spawned")
-        node.ctl("wait", "cluster", "--for", "settled", "--stable", "1s", "--wait-timeout", "60s")
+        node.ctl("wait", "cluster", "--for", "settled", "--stable", "1s", "--wait-timeout", f"{REQUEST_TIMEOUT_MS}ms")
         go.asks("leave", "all")
 
         def places():

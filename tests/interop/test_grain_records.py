@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from support.api import REQUEST_TIMEOUT_MS
 from support.cluster import PATIENT_MAP, Cluster, members, rows
 from support.go_peers import GO_REPLICAS, GoMember
 from support.ports import free_ports
@@ -18,7 +19,7 @@ def test_the_grains_of_a_go_member_are_listed_from_their_records(folder):
         node.ready()
         go = stack.enter_context(GoMember(f"127.0.0.1:{cluster.gossip[0]}", free_ports(1)[0]))
         eventually("both have joined", lambda: len(members(node)) == 2)
-        node.ctl("wait", "cluster", "--for", "settled", "--stable", "1s", "--wait-timeout", "60s")
+        node.ctl("wait", "cluster", "--for", "settled", "--stable", "1s", "--wait-timeout", f"{REQUEST_TIMEOUT_MS}ms")
         go_id = next(iter(set(members(node)) - {cluster.id(0)}))
         for name in "abc":
             eventually(lambda name=name: go.asks("grain", name, "hi"))

@@ -8,6 +8,7 @@ import itertools
 import pytest
 
 from support import build
+from support.api import REQUEST_TIMEOUT_MS
 from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, members, wait_for_members
 from support.go_peers import GO_REPLICAS, GoMember, Peer, report, string
 from support.node import Node
@@ -67,7 +68,7 @@ def cluster_of(folder, *kinds):
         ours = [node for node in nodes if isinstance(node, Cpp)]
         for node in ours:
             eventually("all have joined", lambda node=node: len(members(node)) == len(nodes))
-        ours[0].ctl("wait", "cluster", "--for", "settled", "--stable", "1s", "--wait-timeout", "60s")
+        ours[0].ctl("wait", "cluster", "--for", "settled", "--stable", "1s", "--wait-timeout", f"{REQUEST_TIMEOUT_MS}ms")
         for node in ours:
             node.ctl("spawn", node.caller, "--kind", "interop.caller", "--placement", "local")
         yield nodes

@@ -8,6 +8,7 @@ import subprocess
 import pytest
 
 from support import build
+from support.api import REQUEST_TIMEOUT_MS
 from support.node import Node
 
 pytestmark = pytest.mark.release
@@ -33,7 +34,7 @@ def listing(node):
 def test_a_million_actors_are_listed_in_bounded_memory(folder):
     with Node(folder, "--demo.kinds=true", "--system.passivation-timeout=1h") as node:
         def document(*words):
-            return json.JSONDecoder().raw_decode(node.ctl(*words, "-o", "json", "--timeout", "60s"))[0]
+            return json.JSONDecoder().raw_decode(node.ctl(*words, "-o", "json", "--timeout", f"{REQUEST_TIMEOUT_MS}ms"))[0]
 
         node.ready().ctl("spawn", "one", "--kind", "demo.tree", "--long-lived")
         subprocess.run([build.goaktctl(), "ask", "one", "--int", str(COUNT), "--ask-timeout", "5m"], env=node.environment, check=True)

@@ -6,6 +6,7 @@ import urllib.error
 import urllib.request
 
 from support import build
+from support.api import REQUEST_TIMEOUT_MS
 from support.node import Node
 from support.ports import free_ports, listens
 from support.server import Server
@@ -42,7 +43,7 @@ class Shop:
     def request(self, path, body=None, token=None):
         """Returns the document of the response, or the status of an error. The default token is a service's, and "" sends none."""
         token = self.service if token is None else token
-        headers = {"Request-Timeout": str(1000 * DEADLINE), **({"Authorization": f"Bearer {token}"} if token else {})}
+        headers = {"Request-Timeout": str(REQUEST_TIMEOUT_MS), **({"Authorization": f"Bearer {token}"} if token else {})}
         request = urllib.request.Request(f"http://127.0.0.1:{self.port}/v1/grains/{path}", body, headers)
         try:
             with urllib.request.urlopen(request, timeout=DEADLINE) as response:

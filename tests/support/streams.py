@@ -5,8 +5,9 @@ import os
 
 from support import build
 from support.admin import create_actor, post
+from support.api import REQUEST_TIMEOUT_MS
 from support.node import Node
-from support.waiting import DEADLINE, eventually
+from support.waiting import eventually
 
 # GOAKT_STREAM_ELEMENTS=1000000 gives the tests of long streams their full size.
 LONG = int(os.environ.get("GOAKT_STREAM_ELEMENTS", 10_000))
@@ -22,7 +23,7 @@ class Streamer:
         create_actor(node, {"name": name, "kind": "interop.streamer", "placement": "local"})
 
     def order(self, *words):
-        body = {"type": "google.protobuf.StringValue", "message": " ".join(map(str, words)), "timeoutMs": DEADLINE * 1000}
+        body = {"type": "google.protobuf.StringValue", "message": " ".join(map(str, words)), "timeoutMs": REQUEST_TIMEOUT_MS}
         status, reply = post(self.node, f"/v1/actors/{self.name}/ask", body)
         assert status == 200, reply
         return reply["message"]

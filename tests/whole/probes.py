@@ -29,7 +29,7 @@ class NoProgress(Exception):
 
 def ask_prober(member, message_type, **message):
     status, document = request(member.node, "POST", f"/v1/grains/whole.prober/{member.name}-{member.process_id()}/ask",
-                               {"type": message_type, "message": message, "timeoutMs": 1000 * TIMEOUT}, TIMEOUT)
+                               {"type": message_type, "message": message, "timeoutMs": 1000 * TIMEOUT}, TIMEOUT + 1)
     if status != 200:
         raise NoProgress(f"{status} {document['detail'] if document else ''}")
     return document["message"]
