@@ -25,8 +25,7 @@ def peer_program(name, variable):
         return os.environ[variable]
     program = build.folder.parent / "peers" / name
     if not program.exists():
-        part = "newer-goakt" if name.startswith("newer-") else "peers"
-        pytest.skip(f"{name} has not been built (scripts/test {part}, which needs Go)")
+        pytest.skip(f"{name} has not been built (scripts/test peers, which needs Go)")
     return program
 
 
@@ -34,8 +33,7 @@ class Peer:
     """The Go node. A thread reads its events."""
 
     def __init__(self, *flags, environment=None, **process):
-        name = "newer-goakt-peer" if parts.current == "newer-goakt" else "goakt-peer"
-        self.process = subprocess.Popen([peer_program(name, "GOAKT_PEER"), *flags], stdin=subprocess.PIPE,
+        self.process = subprocess.Popen([peer_program("goakt-peer", "GOAKT_PEER"), *flags], stdin=subprocess.PIPE,
                                         stdout=subprocess.PIPE, text=True, env={**os.environ, **(environment or {})}, **process)
         self.events = queue.Queue()
         self.thread = threading.Thread(target=self.read)
