@@ -7,7 +7,7 @@ from support import build
 SOURCES = ("lib/**/*.h", "lib/**/*.cc", "cmd/**/*.h", "cmd/**/*.cc", "ui/src/**/*.ts*", "packaging/**/*", "examples/**/*.sh",
            "examples/**/*.md", "starter/**/*.md", "docs/**/*.md", "docs/openapi.yaml", "README.md")
 # They describe other releases, or are generated.
-OTHERS = ("docs/releases/1.", "docs/releases/migrating-", "docs/reference/goaktctl.md")
+OTHERS = ("docs/releases/migrating-", "docs/reference/goaktctl.md")
 # Words that follow the name of the program in sentences, and in lists of programs.
 PROSE = {"and", "cannot", "exits", "if", "itself", "libgoakt", "only", "processes", "reference", "uses"}
 MENTION = re.compile(r"""(?<![\w.-])goaktctl ([a-z][a-z-]*)(?: ([a-z][a-z-]*))?(.*?)(?=$|[`"';|&),]|\. | #|goaktctl )""")
