@@ -1,4 +1,4 @@
-"""The measurements of bench/operate.sh, one function each, against the goals of bench/README.md."""
+"""The measurements of bench/operate.sh, one function each."""
 
 import os
 import re
@@ -48,15 +48,14 @@ def spread(samples):
     return f"p50 {share(samples, .5):.1f} ms, p99 {share(samples, .99):.1f} ms"
 
 
-def say(what, figure, goal="", met=None):
-    verdict = "" if met is None else "met" if met else "missed"
-    rows.append((what, figure, goal or "–", verdict or "–"))
-    print(f"{what:<58} {figure:<44} {goal:<14} {verdict}", flush=True)
+def say(what, figure):
+    rows.append((what, figure))
+    print(f"{what:<58} {figure}", flush=True)
 
 
 def write_rows():
     """Into the page, between its two marks."""
-    lines = ["| what | figure | goal | result |", "|---|---|---|---|"]
+    lines = ["| Measurement | Result |", "|---|---|"]
     lines += ["| " + " | ".join(row) + " |" for row in rows]
     with open(page, encoding="utf-8") as file:
         text = file.read()
@@ -78,7 +77,7 @@ def one_command():
     for _ in range(10):
         timed("get", "one")
     times = [timed("get", "one")[0] for _ in range(200)]
-    say("goaktctl get, start to exit", spread(times), "p50 ≤ 15 ms", share(times, .5) <= 15)
+    say("goaktctl get, start to exit", spread(times))
 
 
 def throughput(seconds):
@@ -96,14 +95,14 @@ def tree():
     ctl("spawn", "sink", "--kind", "demo.counter", "--long-lived", "-q")
     grow("big", 100_000)
     times = [timed("tree", "--depth", "2")[0] for _ in range(50)]
-    say("tree of 100,000 actors, depth 2", spread(times), "≤ 200 ms", share(times, .99) <= 200)
+    say("tree of 100,000 actors, depth 2", spread(times))
     kept, seconds, over = [], 2 if quick else 4, threading.Event()
 
     def look():
         while not over.wait(1):
             timed("tree", "--depth", "2")
 
-    # In pairs, and the middle of many: alone, one run differs from the next by more than the goal.
+    # Single runs differ by more than the effect, so the result is the median of many pairs.
     for _ in range(4 if quick else 16):
         alone = throughput(seconds)
         over.clear()
@@ -114,7 +113,7 @@ def tree():
         looker.join()
     low, middle, high = statistics.quantiles(kept, n=4)
     say("loss of messages told, tree each second",
-        f"{1 - middle:.1%} (half of the pairs {1 - high:.1%} to {1 - low:.1%})", "≤ 5 %", middle >= .95)
+        f"{1 - middle:.1%} (half of the pairs {1 - high:.1%} to {1 - low:.1%})")
 
 
 def long_list():
@@ -122,7 +121,7 @@ def long_list():
     grow("huge", count)
     took, megabytes = timed("ls", "huge", "--all", "-o", "ndjson")
     say(f"list of {count:,} actors as ndjson",
-        f"{took / 1000:.1f} s, goaktctl {megabytes:.0f} MiB", "< 64 MiB", megabytes < 64)
+        f"{took / 1000:.1f} s, goaktctl {megabytes:.0f} MiB")
 
 
 def request(path, keep):
@@ -151,8 +150,7 @@ def looked_at():
     links = [request("/v1/events?follow=true&since=1s", True) for _ in range(16)]
     links += [request("/v1/version", True) for _ in range(100)]
     times = samples()
-    say("the same beside 16 event streams and 100 idle clients", spread(times), "p99 ≤ 50 ms",
-        share(times, .99) <= 50)
+    say("the same beside 16 event streams and 100 idle clients", spread(times))
     for link in links:
         link.close()
 

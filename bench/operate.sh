@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What operating a node costs: how fast goaktctl is, and how much of it the node's messages feel.
-# Uses the release build (or the folder given) and prints a table with goals; --write puts it into
+# Uses the release build (or the folder given) and prints a table; --write puts it into
 # bench/README.md. Some three minutes on an idle machine; other work on it makes the figures
 # worthless.
 #

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Generates docs/images/benchmarks.svg and the tables of docs/benchmarks.md, bench/README.md and bench/goals.md from bench/published.json.
+"""Generates docs/images/benchmarks.svg and the tables of docs/benchmarks.md, bench/results.md and bench/README.md from bench/published.json.
 
     bench/publish.py           writes the four files
     bench/publish.py RUN       first copies the figures of that JSON file into bench/published.json, where all others remain
@@ -13,17 +13,26 @@ import textwrap
 from html import escape
 from pathlib import Path
 
-from goals import is_rate, judge, ratio
 from series import OURS, write
 
 ROOT = Path(__file__).resolve().parent.parent
-DATA, PAGE, GOALS, CHART = "bench/published.json", "docs/benchmarks.md", "bench/goals.md", "docs/images/benchmarks.svg"
-DETAILS = "bench/README.md"
+DATA, CHART = "bench/published.json", "docs/images/benchmarks.svg"
+PAGE, RESULTS, README = "docs/benchmarks.md", "bench/results.md", "bench/README.md"
 
 PROGRAMS = {OURS: OURS, "goakt": "GoAkt", "olric": "Olric", "proto.actor": "Proto.Actor", "caf": "CAF", "erlang": "Erlang",
             "pekko": "Pekko", "restate": "Restate", "workerd": "workerd", "sql": "hand-written SQL"}
-COLUMNS = {"GoAkt or Olric": ("goakt", "olric"), "Proto.Actor": ("proto.actor",), "CAF": ("caf",), "Erlang": ("erlang",),
-           "Pekko": ("pekko",)}
+# The rows of the three tables of PAGE. RESULTS has all figures.
+DURABLE_ROWS = ("counter.one", "counter", "saga.one", "saga")
+APPLICATION_ROWS = ("application.p50", "application.max")
+RUNTIME_ROWS = ("tell-fan", "remote-tell", "remote-ask-actor", "spawn-1m.rss")
+# In these workloads or figures, the named programs measure an operation of another kind, so no ratio is printed.
+# peers/README.md gives the reasons.
+NOT_COMPARABLE = {
+    "ask": PROGRAMS, "grain-ask": PROGRAMS, "remote-ask": ["erlang"], "grain-tell": ["goakt"], "grain-activate": ["pekko"],
+    "cluster-lookup": ["goakt"], "cluster-spawn": ["goakt"], "cluster-tell": ["goakt"],
+    "stream-sum": ["goakt"], "stream-map-filter": ["goakt"], "stream-async": ["goakt"],
+    "spawn-1m.rss": ["pekko"], "application.memory": ["pekko"], "counter-4ms": PROGRAMS, "saga-4ms": PROGRAMS,
+}
 ROW_ORDER = ("tell", "ask", "ping", "spawn", "remote", "cluster", "grain", "map", "relocate", "stream")  # Other workloads follow.
 ANCHORS = ("tcp_pp", "tcp_pp_same", "tcp_pp_cross", "http-nginx")  # These are published beside the figures that no peer has.
 COUNTS = ("allocations", "round-trips", "system-calls", "socket-calls", "context-switches")
@@ -38,12 +47,13 @@ OPERATIONS = {
 }
 # The figures with these prefixes have tables of their own.
 APPLICATIONS = ("counter", "saga", "application", "add.", "calls.")
-STORES = {"": "PostgreSQL", "-4ms": "PostgreSQL, 4 ms away", "-sqlite": "SQLite"}
+# The databases of the counter and the saga, by the suffix of the workload.
+DATABASES = {"": "PostgreSQL", "-4ms": "PostgreSQL 4\u00a0ms away", "-sqlite": "SQLite"}
 CALL_COUNTS = {"round-trips": "Round trips in sequence", "requests": "Requests", "commits": "Commits", "wal": "WAL"}
-# The labels on the page for users. A figure without one gets that of its workload and its suffix, or else keeps its name.
+# The labels of the rows. A figure without one gets that of its workload and its suffix, or else keeps its name.
 TITLES = {
-    "application.max": "Calls of 64 callers",
-    "application.p50": "Median latency",
+    "application.max": "Calls by 64 callers",
+    "application.p50": "Median latency at 400 calls per second",
     "application.p99": "99th percentile of the latency",
     "application.cpu": "CPU time of a call",
     "application.transactions": "Database transactions for each call of 64 callers",
@@ -56,10 +66,10 @@ TITLES = {
     "calls.saga": "A saga of three steps",
     "add.cpu": "Database CPU time of adding to a cart",
     "add.wal": "WAL of adding to a cart",
-    "counter": "Counter calls over 64 connections",
-    "counter.one": "Counter calls over one connection",
-    "saga": "Sagas over 64 connections",
-    "saga.one": "Sagas over one connection",
+    "counter": "Counter calls by 64 callers",
+    "counter.one": "Counter calls by one caller",
+    "saga": "Sagas by 64 callers",
+    "saga.one": "Sagas by one caller",
     "tell-1-1": "Tells from one thread to one actor",
     "tell-2-1": "Tells from two threads to one actor",
     "tell-2-2": "Tells from two threads to two actors",
@@ -72,8 +82,8 @@ TITLES = {
     "remote-ask-actor": "Remote ask from an actor",
     "remote-ask-256": "Remote asks from 256 actors",
     "remote-tell": "Remote tells",
-    "cluster-lookup": "Lookups of cached names",
-    "cluster-lookup.first": "Lookups of new names",
+    "cluster-lookup": "Repeated lookups of remote actors",
+    "cluster-lookup.first": "First lookups of remote actors",
     "cluster-spawn": "Spawns in a cluster by 64 callers",
     "cluster-spawn.one": "Spawns in a cluster by one caller",
     "cluster-tell": "Remote tells by name",
@@ -93,12 +103,12 @@ TITLES = {
 SUFFIXES = {"p50": "median", "p99": "99th percentile", "cpu": "CPU time of each", "pipelined": "pipelined", "first": "until the first runs"}
 NO_FIGURES = "The published run has no such figures."
 PANELS = {
+    "counter.one": ("Durable counter, one caller", "calls/s"),
     "counter": ("Durable counter, 64 callers", "calls/s"),
+    "tell-fan": ("Local tells to 256 actors", "messages/s"),
+    "saga.one": ("Saga of three steps, one caller", "sagas/s"),
     "saga": ("Saga of three steps, 64 callers", "sagas/s"),
-    "application.max": ("100,000 grains, 64 callers", "calls/s"),
-    "tell-1-1": ("Local tell", "messages/s"),
     "remote-ask-actor": ("Remote ask", "mean latency"),
-    "spawn-1m.rss": ("Memory", "per idle actor"),
 }
 # The chart has its own background, so it stays legible if the page and the browser use different colour schemes.
 STYLE = """
@@ -134,6 +144,22 @@ def arrange(data):
     return figures, [s for s in data if s["program"] == "anchor" and s["name"] in ANCHORS]
 
 
+def by_database(figures, name):
+    """Returns {suffix: series} for our figure and its variants on other databases."""
+    workload, dot, rest = name.partition(".")
+    return {suffix: figures[variant][OURS] for suffix in DATABASES if (variant := workload + suffix + dot + rest) in figures}
+
+
+def is_rate(series):
+    """Returns true if higher is better. All other figures are times, sizes, counts or traffic."""
+    return series["unit"].endswith("/s") and series["unit"] != "B/s"
+
+
+def ratio(ours, peer):
+    """Returns how many times better goakt-cpp is."""
+    return ours["median"] / peer["median"] if is_rate(ours) else peer["median"] / ours["median"]
+
+
 def digits(value):
     return f"{value:.{0 if value >= 99.95 else 1 if value >= 9.995 else 2}f}"
 
@@ -150,9 +176,11 @@ def quantity(series, key="median"):
 
 
 def comparison(ours, peer):
-    times = ratio(ours, peer)
-    text = f"**{digits(times)}×**" if times > 1 else f"{digits(times)}×"
-    return text + ("†" if ours["min"] <= peer["max"] and peer["min"] <= ours["max"] else "")
+    """Returns the ratio in parentheses, to follow the peer's figure, or nothing if the operations are not comparable."""
+    if any(peer["program"] in NOT_COMPARABLE.get(name, ()) for name in (ours["name"], ours["name"].partition(".")[0])):
+        return ""
+    overlaps = ours["min"] <= peer["max"] and peer["min"] <= ours["max"]
+    return f" ({digits(ratio(ours, peer))}×{'†' if overlaps else ''})"
 
 
 def label(series):
@@ -194,13 +222,17 @@ def spread(series):
     return f"{quantity(series, 'min')} – {quantity(series, 'max')}" if series["reps"] > 1 else "one value"
 
 
-def results(figures):
-    def cell(row, column):
-        return next((f"{quantity(row[p])} ({comparison(row[OURS], row[p])})" for p in column if p in row), "–")
+def results(figures, names):
+    """Returns a table with a row for each name, and a column for each database and each peer that these rows have."""
+    def cells(name):
+        row, ours = figures[name], by_database(figures, name)
+        return {"Workload": plain_label(row[OURS]),
+                **{f"{OURS} on {DATABASES[suffix]}" if len(ours) > 1 else OURS: quantity(s) for suffix, s in ours.items()},
+                **{PROGRAMS[p]: quantity(s) + comparison(row[OURS], s) for p, s in row.items() if p != OURS}}
 
-    return markdown(["Workload", OURS, *COLUMNS],
-                    [[plain_label(row[OURS]), quantity(row[OURS]), *(cell(row, column) for column in COLUMNS.values())]
-                     for name, row in figures.items() if not name.endswith(".p50")])
+    rows = [cells(name) for name in names if name in figures]
+    head = list(dict.fromkeys(column for row in rows for column in row))
+    return markdown(head, [[row.get(column, "–") for column in head] for row in rows])
 
 
 def ranges(figures):
@@ -215,31 +247,14 @@ def runs(figures):
     for name, row in figures.items():
         revisions.setdefault(row[OURS]["git"], {})[name] = row
     versions, machine = setup(figures.values())
-    lines = [f"All figures above belong to one revision. {machine}"]
+    lines = [f"All figures belong to one revision. {machine}"]
     if len(revisions) > 1:
-        lines = [f"**The figures above come from {len(revisions)} runs, of different revisions.** Each ratio compares figures of one run.\n"]
+        lines = [f"**The figures come from {len(revisions)} runs, of different revisions.** Each ratio compares figures of one run.\n"]
         for revision, rows in revisions.items():
             workloads = ", ".join(dict.fromkeys(f"`{name.split('.')[0]}`" for name in rows))
             lines.append(textwrap.fill(f"- Revision {revision}: {workloads}. {setup(rows.values())[1]}", 140, subsequent_indent="  ",
                                        break_on_hyphens=False))
     return "\n".join([*lines, "\nThe versions are:\n", *(f"- {version}" for version in versions)])
-
-
-def rivals(figures, workload):
-    lines = []
-    for suffix, connections in (".one", "1"), ("", "64"):
-        for variant, store in reversed(STORES.items()):
-            name = workload + variant + suffix
-            for program, rate in figures.get(name, {}).items():
-                lines.append([f"{OURS} on {store}" if program == OURS else PROGRAMS[program], connections, quantity(rate),
-                              "" if program == OURS else comparison(figures[name][OURS], rate), quantity(figures[f"{name}.cpu"][program])])
-    return markdown([workload.capitalize(), "Connections", "Calls per second", "Ratio", "CPU time of a call"], lines)
-
-
-def beside(figures, workload, peer):
-    return markdown(["Figure", OURS, PROGRAMS[peer], "Ratio"],
-                    [[plain_label(row[OURS]), quantity(row[OURS]), quantity(row[peer]), comparison(row[OURS], row[peer])]
-                     for name, row in figures.items() if name.startswith(f"{workload}.")])
 
 
 def calls(figures):
@@ -251,13 +266,15 @@ def calls(figures):
                     [[TITLES.get(name, f"`{name}`"), *(cell(figures[f"{name}.{count}"][OURS]) for count in CALL_COUNTS)] for name in names])
 
 
-def slower(figures):
+def slower(figures, names):
     lines = []
-    for row in figures.values():
-        ours = row[OURS]
-        better = [f"{quantity(s)} in {PROGRAMS[p]} ({comparison(ours, s)})" for p, s in row.items() if ratio(ours, s) < 1]
-        if better:
-            lines.append(f"- {plain_label(ours)}: {quantity(ours)}, against {' and '.join(better)}.")
+    for name in filter(figures.get, names):
+        row = figures[name]
+        for suffix, ours in by_database(figures, name).items():
+            better = [f"{quantity(s)} in {PROGRAMS[p]}{comparison(ours, s)}" for p, s in row.items() if p != OURS and ratio(ours, s) < 1]
+            database = f" on {DATABASES[suffix]}" if suffix else ""
+            if better:
+                lines.append(f"- {plain_label(row[OURS])}: {quantity(ours)}{database}, against {' and '.join(better)}.")
     return "\n".join(lines) or "No other system has a better median in these workloads."
 
 
@@ -275,22 +292,6 @@ def counts(figures):
                      for operation, timed in OPERATIONS.items() if f"{operation}.allocations" in figures])
 
 
-def goal_row(verdict):
-    series, goal = verdict.series, verdict.goal
-    operation, _, count = series["name"].rpartition(".")
-    name = f"`{OPERATIONS[operation]}`, {count.replace('-', ' ')}" if operation in OPERATIONS else label(series)
-    if verdict.reference:
-        reference = PROGRAMS.get(verdict.reference, f"`{verdict.reference}`")
-        wanted, reached = f"{goal.limit:.3g}× {reference}", f"{digits(verdict.reached)}×"
-    else:
-        wanted, reached = quantity({**series, "median": goal.limit}), quantity(series)
-    return [name, f"{verdict.bound} {wanted}", reached, "met" if verdict.is_met else "**missed**"]
-
-
-def goals(data):
-    return markdown(["Figure", "Goal", "Reached", "Result"], [goal_row(verdict) for verdict in judge(data)])
-
-
 def page(name, **sections):
     """Returns the text of a file, with new content between the marks of each section."""
     text = (ROOT / name).read_text("utf-8")
@@ -302,15 +303,22 @@ def page(name, **sections):
     return text
 
 
+def bars(figures, name):
+    """Returns {label: series} for one bar chart. Our figure with a distant database follows that with a local one."""
+    ours = by_database(figures, name)
+    distant = {"distant DB": ours["-4ms"]} if "-4ms" in ours else {}
+    return {OURS: ours[""], **distant, **{PROGRAMS[p]: s for p, s in figures[name].items() if p != OURS}}
+
+
 def panel(title, measure, row):
     """Yields the elements of one bar chart. Its axis is linear, from zero to the highest repetition."""
     zero, length, right = 74, 106, 232
     scale = length / max(s["max"] for s in row.values())
     yield f'<text class="title">{title}</text>'
     yield f'<text class="note" y="16">{measure} · {"higher" if is_rate(row[OURS]) else "lower"} is better</text>'
-    for n, (program, s) in enumerate(row.items()):
+    for n, (text, s) in enumerate(row.items()):
         y, low, high = 36 + 19 * n, zero + s["min"] * scale, zero + s["max"] * scale
-        yield (f'<g class="{"ours" if program == OURS else "peer"}"><text y="{y + 4}">{PROGRAMS[program]}</text>'
+        yield (f'<g class="{"ours" if s["program"] == OURS else "peer"}"><text y="{y + 4}">{text}</text>'
                f'<rect class="bar" x="{zero}" y="{y - 6.5}" width="{s["median"] * scale:.1f}" height="13"/>'
                f'<path class="range" d="M{low:.1f} {y - 2.5}v5m0-2.5H{high:.1f}m0-2.5v5" fill="none" opacity=".7"/>'
                f'<text class="end" x="{right}" y="{y + 4}">{quantity(s)}</text></g>')
@@ -321,11 +329,12 @@ def chart(figures):
     names, parts, top = [name for name in PANELS if name in figures], [], 32
     for line in (names[first:first + 3] for first in range(0, len(names), 3)):
         for n, name in enumerate(line):
-            parts += [f'<g transform="translate({20 + n * 264} {top})">', *panel(*PANELS[name], figures[name]), "</g>"]
-        top += 61 + 19 * max(len(figures[name]) for name in line)
+            parts += [f'<g transform="translate({20 + n * 264} {top})">', *panel(*PANELS[name], bars(figures, name)), "</g>"]
+        top += 61 + 19 * max(len(bars(figures, name)) for name in line)
     versions, machine = setup(figures[name] for name in names)
     footer = ["Bars show medians on linear axes from zero. Whiskers span the lowest and the highest repetition.",
-              *textwrap.wrap(f"{machine} Our durable grains are in PostgreSQL.", 135), *textwrap.wrap(" · ".join(versions), 135)]
+              "goakt-cpp commits to PostgreSQL on the same machine, or 4 ms away (distant DB). Restate and workerd write to their own disk.",
+              *textwrap.wrap(machine, 135), *textwrap.wrap(" · ".join(versions), 135)]
     parts += [f'<text class="note" x="20" y="{top - 6 + 15 * n}">{escape(line)}</text>' for n, line in enumerate(footer)]
     height = top - 5 + 15 * len(footer)
     return "\n".join([
@@ -342,15 +351,20 @@ def main():
             adopt(read(Path(run)))
         case _:
             sys.exit(__doc__)
-    data = read(ROOT / DATA)
-    figures, anchors = arrange(data)
+    figures, anchors = arrange(read(ROOT / DATA))
     compared = {name: row for name, row in figures.items() if len(row) > 1}
-    operations = {name: row for name, row in compared.items() if not name.startswith(APPLICATIONS)}
-    files = {PAGE: page(PAGE, counter=rivals(figures, "counter"), saga=rivals(figures, "saga"), application=beside(compared, "application", "pekko"),
-                        calls=calls(figures), add=beside(compared, "add", "sql"), results=results(operations), slower=slower(compared),
+    operations = [name for name in compared if not name.startswith(("map", *APPLICATIONS)) and not name.endswith(".p50")]
+
+    def table(*prefixes):
+        return results(figures, [name for name in compared if name.startswith(prefixes)])
+
+    files = {PAGE: page(PAGE, durable=results(figures, DURABLE_ROWS), application=results(figures, APPLICATION_ROWS),
+                        runtime=results(figures, RUNTIME_ROWS), slower=slower(figures, DURABLE_ROWS + APPLICATION_ROWS + RUNTIME_ROWS),
                         runs=runs(figures)),
-             DETAILS: page(DETAILS, counts=counts(figures), ranges=ranges(compared), alone=without_peer(figures, anchors)),
-             GOALS: page(GOALS, goals=goals(data)), CHART: chart(compared)}
+             RESULTS: page(RESULTS, durable=table("counter", "saga"), application=table("application"), calls=calls(figures), add=table("add."),
+                           operations=results(figures, operations), map=table("map"), slower=slower(figures, compared),
+                           ranges=ranges(compared), alone=without_peer(figures, anchors)),
+             README: page(README, counts=counts(figures)), CHART: chart(figures)}
     for name, text in files.items():
         path = ROOT / name
         if "--check" not in sys.argv:

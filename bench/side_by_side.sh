@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
 # Our benchmarks beside those of Restate, workerd, Pekko, GoAkt, Proto.Actor, CAF and Erlang. Installs and builds everything, then runs
 # every workload of goakt_bench in every program in turn, repetition by repetition. The whole applications follow, unless --only selects
-# workloads. Prints medians with their ranges, the ratios and the goals.
+# workloads. Prints medians with their ranges and ratios.
 #
 #   bench/side_by_side.sh [--build-only | --no-build] [--only=REGEX] [--reps=N] [--json=FILE] [--baseline=FILE] [--quick] [--force]
 #
 # It needs the machine for itself. GoAkt, Proto.Actor and the applications need the Go that bench/peers/go.mod names, or newer, and
 # Restate and workerd need Node.js 24, or micromamba to install it; without these they are skipped. The figures are written to
-# build/release/benchmarks.json by default. GOAKT_PEERS names another folder for the built peers. GOAKT_SOURCE names a checkout of
-# GoAkt after 4.4.3, which replaces the release and adds the workloads of reliable delivery.
+# build/release/benchmarks.json by default. GOAKT_PEERS names another folder for the built peers.
 source "$(dirname "$0")/../scripts/lib.sh"
 
 ours=build/release
@@ -42,8 +41,6 @@ build_all() {
     say "there is no Go on this machine (go.dev/dl)"
   elif ! (cd bench/peers && go build -mod=readonly -buildvcs=false -o "$peers/go/" ./goakt ./protoactor ./olric ./load ./delay); then
     say "the programs in Go do not build, see above"
-  elif [ -n "${GOAKT_SOURCE:-}" ]; then
-    build_goakt_from_source
   fi
 }
 
@@ -63,18 +60,9 @@ install_rivals() {
     @restatedev/restate-server@1.7.12 @restatedev/restate-sdk@1.17.2 workerd@1.20261117.1
 }
 
-build_goakt_from_source() {
-  cp bench/peers/go.{mod,sum} "$peers/"
-  go mod edit -replace "github.com/tochemey/goakt/v4=$(realpath "$GOAKT_SOURCE")" "$peers/go.mod"
-  (cd bench/peers && go build -modfile="$peers/go.mod" -mod=mod -tags reliable -buildvcs=false -o "$peers/go/" ./goakt)
-}
-
 # The upstream version of a Debian package, the version of a Go module, and that of Pekko.
 debian_version() { dpkg-query -W -f='${source:Upstream-Version}' "$1" | sed 's/+.*//'; }
 module_version() { awk -v module="$1" '$1 == module { print substr($2, 2) }' bench/peers/go.mod; }
-goakt_version() {
-  if [ -n "${GOAKT_SOURCE:-}" ]; then basename "$GOAKT_SOURCE"; else module_version github.com/tochemey/goakt/v4; fi
-}
 pekko_version() { sed -n 's|.*<pekko.version>\(.*\)</.*|\1|p' bench/peers/pekko/pom.xml; }
 
 workloads() {
@@ -86,7 +74,7 @@ workloads() {
     --peer="erlang@$(debian_version erlang-base):bench/peers/erlang/run $peers/erlang"
     --peer="pekko@$(pekko_version):bench/peers/pekko/call $port")
   if [ -x "$peers/go/goakt" ]; then
-    programs+=(--peer="goakt@$(goakt_version):$peers/go/goakt"
+    programs+=(--peer="goakt@$(module_version github.com/tochemey/goakt/v4):$peers/go/goakt"
       --peer="proto.actor@$(module_version github.com/asynkron/protoactor-go):$peers/go/protoactor"
       --peer="olric@$(module_version github.com/tochemey/olric):$peers/go/olric $ours/bin/goakt_bench")
   fi
@@ -115,6 +103,5 @@ if [ -z "$selects" ]; then
     [ ! -d "$peers/node_modules" ] || run_script rivals.py
   fi
 fi
-bench/goals.py "$json"
 say "done after $(clock $SECONDS)"
 exit $status

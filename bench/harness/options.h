@@ -12,7 +12,7 @@ struct Peer {
   std::vector<std::string> command;
 };
 
-// The workloads that docs/benchmarks.md publishes.
+// The workloads that bench/results.md publishes.
 inline constexpr const char* kPublishedWorkloads =
     "^((tell-(1-1|2-1|2-2|fan)|ask|ping-pong)(-node)?|spawn-1m|grain-(tell|ask|activate)|"
     "remote-(tell|ask|ask-actor|ask-256)|cluster-(spawn|lookup|tell)|map-(get|put)|relocate-leave|"

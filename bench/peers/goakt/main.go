@@ -135,9 +135,6 @@ func secondProcess(f *workload.Far, mode string) {
 	}
 }
 
-// Those of the build tag reliable.
-var newerWorkloads []workload.Workload
-
 func main() {
 	workload.Main(append([]workload.Workload{
 		{Name: "tell-1-1", Body: tell(1, 1)},
@@ -171,5 +168,5 @@ func main() {
 		{Name: "stream-map-filter", Body: streamMapFilter},
 		{Name: "stream-async", Body: streamAsync},
 		{Name: "stream-sink-ref", Body: streamSinkRef},
-	}, append(relocations(), newerWorkloads...)...), secondProcess)
+	}, relocations()...), secondProcess)
 }
