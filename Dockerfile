@@ -12,9 +12,12 @@ RUN GOAKT_NO_INSTALL=1 scripts/package
 
 FROM debian:12-slim
 COPY --from=build /source/build/release/packages/*.deb /tmp/packages/
+# The slim image configures dpkg to omit most of /usr/share/doc.
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates \
+       -o 'Dpkg::Options::=--path-include=/usr/share/doc/*/NOTICE' \
        /tmp/packages/libgoakt3_*.deb /tmp/packages/goaktd_*.deb /tmp/packages/goaktctl_*.deb \
+    && test -s /usr/share/doc/goaktd/NOTICE \
     && apt-get clean && rm -rf /tmp/packages /var/lib/apt/lists/* \
     && install -d -o 10001 -g 10001 -m 750 /run/goaktd /var/lib/goaktd
 # A number, so that Kubernetes can see that it is not root. Everything else may be read-only.

@@ -12,4 +12,8 @@ install(SCRIPT ${system}/install.cmake COMPONENT goaktd)
 install(FILES monitoring/alerts.yml monitoring/dashboard.json monitoring/prometheus.yml
         DESTINATION share/goaktd/monitoring COMPONENT goaktd)
 
+# This component is not a Debian package, because each package has its own copyright file and NOTICE.
+install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${PROJECT_SOURCE_DIR}/NOTICE
+        DESTINATION share/doc/goakt COMPONENT licenses)
+
 include(packages.cmake)

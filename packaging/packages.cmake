@@ -78,7 +78,7 @@ set(CPACK_DEBIAN_GOAKTD-DBG_PACKAGE_RECOMMENDS "goaktd (= ${version}), goaktctl 
 set(CPACK_DEBIAN_GOAKTD-DBG_PACKAGE_SHLIBDEPS OFF)  # symbol files have no dependencies
 
 foreach(component IN LISTS CPACK_COMPONENTS_ALL)
-  install(FILES debian/copyright DESTINATION share/doc/${component}
+  install(FILES debian/copyright ${PROJECT_SOURCE_DIR}/NOTICE DESTINATION share/doc/${component}
           COMPONENT ${component} EXCLUDE_FROM_ALL)
   install(FILES debian/changelog DESTINATION share/doc/${component} RENAME changelog.Debian
           COMPONENT ${component} EXCLUDE_FROM_ALL)

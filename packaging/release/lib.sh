@@ -7,10 +7,12 @@ trap 'rm -rf --one-file-system "$work"' EXIT
 log=$work/log
 cd "$work"
 
-# Prints our license, those of the named Debian packages, and those of the libraries that consist of headers.
+# Prints our license and NOTICE, the licenses of the named Debian packages, and those of the libraries that consist of headers.
 licenses() {
   local package
   cat "$top/packaging/debian/copyright"
+  printf '\n==== NOTICE\n\n'
+  cat "$top/NOTICE"
   for package in "$@" libcli11-dev libexpected-dev libxxhash-dev nlohmann-json3-dev; do
     dpkg-query -W -f '\n==== Debian source package ${source:Package} ${source:Version}\n\n' "$package"
     cat "/usr/share/doc/$package/copyright"

@@ -13,6 +13,9 @@ install -D goaktctl-*-"$(dpkg --print-architecture)" /alone/goaktctl
 prefix="/srv/any folder"
 mkdir "$prefix"
 tar -xf goakt-*.tar.gz --strip-components=1 -C "$prefix"
+for file in "$prefix/share/doc/goakt/NOTICE" "$prefix"/licenses/{goaktd,goaktctl}.txt goaktctl-*.licenses.txt; do
+  grep -q hashicorp/memberlist "$file" # Only the NOTICE has this address.
+done
 export PATH=$prefix/bin:$PATH CMAKE_PREFIX_PATH=$prefix
 install_packages 1
 LD_BIND_NOW=1 goaktd --version

@@ -20,7 +20,7 @@ prefix=$folder/prefix
 
 # What comes beside programs and library.
 for file in share/man/man1/goaktctl.1 share/man/man1/goaktctl-cluster.1 share/man/man1/goaktctl-send.1 \
-  share/man/man8/goaktd.8 \
+  share/man/man8/goaktd.8 share/doc/goakt/LICENSE share/doc/goakt/NOTICE \
   share/man/man5/goaktd.toml.5 share/zsh/site-functions/_goaktctl share/zsh/site-functions/_goaktd \
   share/fish/vendor_completions.d/goaktctl.fish share/fish/vendor_completions.d/goaktd.fish \
   share/goaktd/monitoring/alerts.yml share/goaktd/monitoring/dashboard.json \

@@ -4,6 +4,7 @@ import re
 import signal
 import ssl
 import subprocess
+import tarfile
 import urllib.error
 
 import pytest
@@ -74,6 +75,13 @@ def test_the_packaged_chart_has_the_alert_rules_of_the_debian_package(folder):
     assert rule["spec"] == yaml.safe_load((build.SOURCE / "packaging/monitoring/alerts.yml").read_text(encoding="utf-8"))
     assert rule["metadata"]["labels"]["release"] == "prometheus"
     assert not {"PrometheusRule", "PodMonitor"} & set(helm.render(BANK))
+
+
+def test_the_packaged_chart_has_the_license_and_the_notice(folder):
+    subprocess.run([build.SOURCE / "scripts/package-chart", folder], check=True, timeout=DEADLINE)
+    with tarfile.open(next(folder.glob("*.tgz"))) as chart:
+        for name in ("LICENSE", "NOTICE"):
+            assert chart.extractfile(f"goaktd/{name}").read() == (build.SOURCE / name).read_bytes()
 
 
 def test_a_changed_configuration_replaces_the_pods_but_scaling_does_not(folder):
