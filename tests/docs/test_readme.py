@@ -49,14 +49,14 @@ def run_every_command(page, *options):
 
 def with_any_figures(line):
     """The README shows the output of one run. In its tables, only zeros are the same in all runs."""
-    return line if line.startswith(("$", "    -", "{")) else re.sub(r"op-\S+|account-\d+|(?<=mbox ).*|\b[1-9][\w.]*", "...", line)
+    return line if line.startswith(("$", "    -", "{", '"')) else re.sub(r"op-\S+|account-\d+|(?<=mbox ).*|\b[1-9][\w.]*", "...", line)
 
 
 @pytest.mark.privileged
 @pytest.mark.slow
 def test_the_commands_of_the_readme_and_of_the_demo_work_on_the_cluster_of_the_demo(folder):
     readme = (build.SOURCE / "README.md").read_text(encoding="utf-8")
-    prose = re.sub(r"```(console|cpp|proto).*?```", "", readme, flags=re.S)
+    prose = re.sub(r"```(console|cpp|proto|text).*?```", "", readme, flags=re.S)
     assert re.findall(r"^(?:    |```)(\S*)", prose, re.M) == ["scripts/demo", "scripts/test"], "a command is outside the sessions"
     page = folder / "README.md"
     page.write_text(START_THE_DEMO.format(build=build.folder.resolve(), source=build.SOURCE)
