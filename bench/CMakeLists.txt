@@ -18,7 +18,7 @@ add_dependencies(goakt_bench goakt_bench_revision)
 if(NOT CMAKE_BUILD_TYPE STREQUAL Release)
   # Only `scripts/test counts` needs it.
   set_target_properties(goakt_bench PROPERTIES EXCLUDE_FROM_ALL ON)
-  target_precompile_headers(goakt_bench REUSE_FROM goakt_plugin_pch)
+  target_precompile_headers(goakt_bench REUSE_FROM goakt_runtime_pch)
 endif()
 # Each file outside the harness is a set of workloads with constants of its own.
 list(FILTER sources EXCLUDE REGEX "/harness/[^/]+$")

@@ -1,4 +1,4 @@
-# How everything of ours is compiled: language, output folders, cache, linker, sanitizers, warnings.
+# How everything of ours is compiled: language, output folders, linker, sanitizers, warnings.
 include_guard(GLOBAL)
 
 set(CMAKE_CXX_STANDARD 20)
@@ -8,10 +8,12 @@ set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 add_compile_options(-fno-semantic-interposition)
 add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsized-deallocation>)
+add_compile_options("$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")  # for ccache
 # Programs too, instead of -fPIE: files that share a precompiled header need the same options.
 add_compile_options(-fPIC)
 # g++ collects its garbage only above a gigabyte, which saves about a tenth of its time.
 add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1048576>)
+set(CMAKE_PCH_PROLOGUE "")  # or precompiled headers would be system headers, which cause no warnings
 set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)  # libgoakt links what its folders find
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
@@ -20,13 +22,6 @@ set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib)
 
 if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "" FORCE)
-endif()
-
-find_program(GOAKT_CCACHE ccache)
-if(GOAKT_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  # Without these options, ccache does not store files that use a precompiled header.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${GOAKT_CCACHE})
-  add_compile_options("$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
 endif()
 
 find_program(GOAKT_MOLD mold)
@@ -77,7 +72,9 @@ function(goakt_precompiled_header name)
   file(CONFIGURE OUTPUT ${name}.cc CONTENT "")
   add_library(${name} OBJECT ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
   goakt_warnings(${name})  # -Wpedantic changes macros
-  target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h ${ARGN})
+  # CMake would write the absolute path of a file into the header, which other clones could then not share.
+  target_precompile_headers(${name} PRIVATE <cmake/precompiled.h> ${ARGN})
+  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
 endfunction()
 
 # Sets up a target of ours: warnings, and the precompiled header goakt_pch or the one that is named.
@@ -86,6 +83,7 @@ function(goakt_compile target)
   list(GET header 0 header)
   goakt_warnings(${target})
   target_precompile_headers(${target} REUSE_FROM ${header})
+  target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
 endfunction()
 
 goakt_precompiled_header(goakt_pch)

@@ -87,7 +87,7 @@ function(goakt_add_plugin)
     goakt_protobuf(${arg_NAME} ${arg_PROTOS} PROTO_PATH ${arg_PROTO_PATH})
   endif()
   if(PROJECT_NAME STREQUAL "goakt")  # an example or a test of this project
-    goakt_compile(${arg_NAME} goakt_plugin_pch)
+    goakt_compile(${arg_NAME} goakt_runtime_pch)
     set_target_properties(${arg_NAME} PROPERTIES
                           LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/plugins)
   elseif(arg_PRECOMPILE)

@@ -5,6 +5,7 @@
 include_guard(GLOBAL)
 
 # goakt_component(NAME actor              the static library goakt_actor, of all sources below the folder
+#                 [PCH goakt_runtime_pch] the precompiled header, if the folder uses most of goakt.h
 #                 [EXCEPT nats ...]       subfolders that belong to another target
 #                 [UNITS "a|b" ...]       subfolders or modules that form a translation unit of their own
 #                 [DEPENDS base ...]      components
@@ -14,7 +15,7 @@ include_guard(GLOBAL)
 # In a unity build, the other sources are one translation unit. Each further unit instantiates the same
 # templates again, so UNITS is only for code that is linked alone or that takes more than a minute.
 function(goakt_component)
-  cmake_parse_arguments(arg "" "NAME" "EXCEPT;UNITS;DEPENDS;EXTERNAL;PUBLIC_EXTERNAL" ${ARGN})
+  cmake_parse_arguments(arg "" "NAME;PCH" "EXCEPT;UNITS;DEPENDS;EXTERNAL;PUBLIC_EXTERNAL" ${ARGN})
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "goakt_component(${arg_NAME}): what is ${arg_UNPARSED_ARGUMENTS}?")
   endif()
@@ -32,7 +33,7 @@ function(goakt_component)
 
   set(target goakt_${arg_NAME})
   add_library(${target} STATIC ${sources})
-  goakt_compile(${target})
+  goakt_compile(${target} ${arg_PCH})
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP GOAKT_EXTERNAL "${arg_EXTERNAL}"
                                              GOAKT_PUBLIC_EXTERNAL "${arg_PUBLIC_EXTERNAL}")
   list(TRANSFORM arg_DEPENDS PREPEND goakt_)

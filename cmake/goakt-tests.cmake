@@ -15,18 +15,26 @@ if(NOT doctest_FOUND)
   return()
 endif()
 
+# Most tests take longer to compile than to run, so the default run has only those of these programs
+# (label `quick`). The others run in the part `slow-programs`.
+set(GOAKT_QUICK_PROGRAMS "^test_(sim_.*|golden|unit_tools)$")
+add_custom_target(quick_programs)
+add_custom_target(test_programs)  # those of all tests that are not LONG
+
 add_library(goakt_test_options INTERFACE)
 target_link_libraries(goakt_test_options INTERFACE doctest::doctest)
 target_include_directories(goakt_test_options INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
-target_compile_definitions(goakt_test_options INTERFACE DOCTEST_CONFIG_SUPER_FAST_ASSERTS
-                           GOAKT_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+target_compile_definitions(goakt_test_options INTERFACE DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
 # Optimizing a test takes longer than running it.
 target_compile_options(goakt_test_options INTERFACE $<$<CONFIG:Debug>:-O0>)
 
 goakt_precompiled_header(goakt_test_pch ${GOAKT_PRECOMPILED_HEADERS})
 target_link_libraries(goakt_test_pch PRIVATE goakt_test_options goakt_base)
 
-add_library(goakt_test_main OBJECT tests/main.cc)
+add_library(goakt_test_main OBJECT tests/main.cc tests/paths.cc)
+cmake_path(GET PROJECT_BINARY_DIR PARENT_PATH builds)
+set_property(SOURCE tests/paths.cc PROPERTY COMPILE_DEFINITIONS
+             GOAKT_SOURCE_DIR="${PROJECT_SOURCE_DIR}" GOAKT_PEERS_DIR="${builds}/peers")
 target_link_libraries(goakt_test_main PRIVATE goakt_test_options)
 
 # goakt_command_test(NAME unit.docs COMMAND ... [options]): any command. Exit code 77 means skipped.
@@ -42,6 +50,14 @@ function(goakt_command_test)
       list(APPEND labels ${label})
     endif()
   endforeach()
+  list(GET arg_COMMAND 0 program)
+  if(program MATCHES "^test_" AND NOT arg_LONG)
+    add_dependencies(test_programs ${program})
+  endif()
+  if(program MATCHES "${GOAKT_QUICK_PROGRAMS}" AND NOT (arg_SLOW OR arg_PEERS OR arg_LONG))
+    list(APPEND labels quick)
+    add_dependencies(quick_programs ${program})
+  endif()
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 300)
   endif()
@@ -91,6 +107,7 @@ function(goakt_doctest)
   cmake_parse_arguments(arg "CONCURRENT;SLOW;PEERS;LONG" "NAME;PROGRAM;TIMEOUT;FILTER" "FILES" ${ARGN})
   list(TRANSFORM arg_FILES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ REGEX "^[^/]")
   list(JOIN arg_FILES "," files)
+  string(REPLACE "${PROJECT_SOURCE_DIR}/" "*" files "${files}")  # __FILE__ can be relative.
   list(FILTER ARGN INCLUDE REGEX "^(CONCURRENT|SLOW|PEERS|LONG)$")
   goakt_command_test(NAME ${arg_NAME} TIMEOUT ${arg_TIMEOUT} ${ARGN}
                      COMMAND ${arg_PROGRAM} --source-file=${files} ${arg_FILTER})

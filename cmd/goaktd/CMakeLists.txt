@@ -1,7 +1,7 @@
 # goakt::daemon, the library of run_node(): all that goaktd has beyond libgoakt.
 goakt_library(NAME daemon FILE goakt-daemon COMPONENTS server)
 target_sources(goakt_daemon_library PRIVATE run_node.cc demo_kinds.cc)
-goakt_compile(goakt_daemon_library)
+goakt_compile(goakt_daemon_library goakt_runtime_pch)
 target_link_libraries(goakt_daemon_library PRIVATE goakt::adapters PUBLIC goakt::goakt)
 target_link_options(goakt_daemon_library PRIVATE LINKER:--exclude-libs,ALL)
 if(BUILD_SHARED_LIBS)

@@ -1,5 +1,5 @@
 goakt_add_plugin(NAME trips SOURCES plugin.cc PROTOS trips.proto)
-# scripts/demo and the tests that need it build it by name.
+# scripts/demo-saga and the tests that need it build it by name.
 set_target_properties(trips PROPERTIES EXCLUDE_FROM_ALL ON)
 
 if(GOAKT_TESTS)

@@ -12,12 +12,13 @@ if(NOT httplib_FOUND)  # Debian has no CMake package for it.
   add_library(httplib::httplib ALIAS PkgConfig::cpp-httplib)
 endif()
 
+# For plugins, and for the folders that are built on actors.
+goakt_precompiled_header(goakt_runtime_pch ${GOAKT_PRECOMPILED_HEADERS})
+target_link_libraries(goakt_runtime_pch PRIVATE goakt_base)
+
 # Each folder uses only those before it (docs/layers.txt).
 set(runtime base config net actor durable stream remote cluster plugin node)
 goakt_add_subdirectories(${runtime} server testkit)
 
 goakt_library(NAME goakt FILE goakt COMPONENTS ${runtime})
 goakt_library_headers()
-
-goakt_precompiled_header(goakt_plugin_pch ${GOAKT_PRECOMPILED_HEADERS})
-target_link_libraries(goakt_plugin_pch PRIVATE goakt_base)

@@ -31,7 +31,7 @@ from files import LIBRARIES, ROOT, finish, project_files, read
 
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 # Flags that only slow this check down, or that are about a unity build.
-DROPPED = re.compile(r"-fsanitize=\S+|-O\S|-g\d?|-fno-omit-frame-pointer|-Wno-subobject-linkage|-Winvalid-pch|.*/ccache")
+DROPPED = re.compile(r"-fsanitize=\S+|-O\S|-g\d?|-fno-omit-frame-pointer|-Wno-subobject-linkage|-Winvalid-pch")
 # How many files share a precompiled header. Precompiling costs as much as compiling two files.
 MIN_BATCH, MAX_BATCH = 4, 20
 # A clone of main cannot tell which commits are new, so it checks those of this many seconds before HEAD.

@@ -1,5 +1,6 @@
 #include "tests/golden/golden.h"
 
+#include "tests/paths.h"
 #include "tests/skip.h"
 
 #include <atomic>
@@ -14,7 +15,7 @@ namespace {
 
 std::filesystem::path root() {
   const char* named = std::getenv("GOAKT_GOLDEN_DIR");
-  return named != nullptr && *named != '\0' ? named : GOAKT_SOURCE_DIR "/tests/golden";
+  return named != nullptr && *named != '\0' ? named : goakt::testing::source_path("tests/golden");
 }
 
 std::atomic<int> failures{0};
@@ -72,7 +73,7 @@ bool has_vectors(const std::filesystem::path& folder) {
 }  // namespace
 
 bool is_own_copy() {
-  return root() == GOAKT_SOURCE_DIR "/tests/golden";
+  return root() == goakt::testing::source_path("tests/golden");
 }
 
 std::vector<Json> load(const std::string& protocol, const std::string& file) {

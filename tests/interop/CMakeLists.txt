@@ -5,8 +5,6 @@ goakt_test_program(NAME test_interop
                    SOURCES ${sources}
                            ../unit/cluster/gossip/test_member.cc ../unit/cluster/core/store_contract.cc
                    LINK adapters node OpenSSL::SSL)
-cmake_path(GET PROJECT_BINARY_DIR PARENT_PATH builds)
-target_compile_definitions(test_interop PRIVATE GOAKT_PEERS_DIR="${builds}/peers")
 
 # Each file is a test, because it may enter a network namespace or be skipped: etcd/store_test.cc is
 # interop.etcd.store.

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "tests/paths.h"
 #include "tests/skip.h"
 
 #include <cstdlib>
@@ -12,7 +13,7 @@ namespace goakt::testing {
 // it has not been built. The environment variable may name another program.
 inline std::string go_peer(const std::string& name, const char* variable) {
   const char* named = std::getenv(variable);
-  const std::string path = named != nullptr ? named : GOAKT_PEERS_DIR "/" + name;
+  const std::string path = named != nullptr ? named : peer_path(name);
   if (!std::filesystem::exists(path))
     skip(name + " has not been built (scripts/test peers, which needs Go)");
   return path;

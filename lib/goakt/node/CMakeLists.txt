@@ -1,1 +1,1 @@
-goakt_component(NAME node DEPENDS plugin EXTERNAL protobuf::libprotobuf)
+goakt_component(NAME node PCH goakt_runtime_pch DEPENDS plugin EXTERNAL protobuf::libprotobuf)

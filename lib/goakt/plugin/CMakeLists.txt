@@ -1,1 +1,1 @@
-goakt_component(NAME plugin DEPENDS cluster EXTERNAL OpenSSL::Crypto protobuf::libprotobuf)
+goakt_component(NAME plugin PCH goakt_runtime_pch DEPENDS cluster EXTERNAL OpenSSL::Crypto protobuf::libprotobuf)

@@ -1,4 +1,4 @@
-goakt_component(NAME remote DEPENDS net stream EXTERNAL fmt::fmt nlohmann_json::nlohmann_json protobuf::libprotobuf)
+goakt_component(NAME remote PCH goakt_runtime_pch DEPENDS net stream EXTERNAL fmt::fmt nlohmann_json::nlohmann_json protobuf::libprotobuf)
 
 file(GLOB protos CONFIGURE_DEPENDS wire/internal/*.proto stream_refs/*.proto)
 goakt_protobuf(goakt_remote ${protos} PROTO_PATH wire stream_refs)

@@ -1,1 +1,1 @@
-goakt_component(NAME stream DEPENDS durable)
+goakt_component(NAME stream PCH goakt_runtime_pch DEPENDS durable)

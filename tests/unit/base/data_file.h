@@ -1,5 +1,7 @@
 #pragma once
 
+#include "tests/paths.h"
+
 #include <doctest/doctest.h>
 
 #include <fstream>
@@ -21,7 +23,7 @@ inline std::vector<std::string> split(std::string_view text, char separator) {
 
 // The lines of tests/unit/base/data/<name>, without empty ones and comments.
 inline std::vector<std::string> data_lines(const std::string& name) {
-  std::ifstream file(std::string(GOAKT_SOURCE_DIR "/tests/unit/base/data/") + name);
+  std::ifstream file(goakt::testing::source_path("tests/unit/base/data/") + name);
   REQUIRE_MESSAGE(file.is_open(), "cannot open " << name);
   std::vector<std::string> lines;
   for (std::string line; std::getline(file, line);)

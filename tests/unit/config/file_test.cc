@@ -6,6 +6,7 @@
 #include "goakt/config/reload.h"
 #include "goakt/config/remoting.h"
 #include "goakt/config/settings.h"
+#include "tests/paths.h"
 
 #include <doctest/doctest.h>
 
@@ -410,7 +411,7 @@ TEST_CASE("a reload does not send the password of another etcd to that of the st
 
 TEST_CASE("the reference and the packaged file are up to date") {
   const auto content = [](const std::string& path) {
-    std::ifstream in(std::string(GOAKT_SOURCE_DIR) + "/" + path, std::ios::binary);
+    std::ifstream in(goakt::testing::source_path(path), std::ios::binary);
     std::ostringstream out;
     out << in.rdbuf();
     return out.str();

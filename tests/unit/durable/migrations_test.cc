@@ -7,6 +7,7 @@
 #include "goakt/durable/storage/postgres/internal/store.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/repair.h"
+#include "tests/paths.h"
 #include "tests/unit/durable/stores.h"
 
 #include <doctest/doctest.h>
@@ -24,7 +25,7 @@ namespace engine_test {
 namespace {
 
 std::string script_of(const std::string& name) {
-  std::ifstream file(GOAKT_SOURCE_DIR "/tests/unit/durable/data/" + name);
+  std::ifstream file(goakt::testing::source_path("tests/unit/durable/data/") + name);
   return {std::istreambuf_iterator<char>(file), {}};
 }
 

@@ -3,6 +3,7 @@
 #include "goakt/base/random.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/sqlite/sqlite.h"
+#include "tests/paths.h"
 #include "tests/skip.h"
 
 #include <filesystem>
@@ -24,8 +25,8 @@ std::string content_of(const std::filesystem::path& path) {
 struct PostgresServer {
   PostgresServer() {
     const std::filesystem::path log = folder.path() / "python.log", ready = folder.path() / "port";
-    process.start({"env", "PYTHONPATH=" GOAKT_SOURCE_DIR "/tests", "/usr/bin/python3", "-B", "-m",
-                   "support.postgres", folder.path()},
+    process.start({"env", "PYTHONPATH=" + goakt::testing::source_path("tests"), "/usr/bin/python3",
+                   "-B", "-m", "support.postgres", folder.path()},
                   log);
     becomes_true(
         [&] { return exists(ready) || content_of(log).find("Error") != std::string::npos; });

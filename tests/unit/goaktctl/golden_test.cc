@@ -1,6 +1,7 @@
 #include "output/printer.h"
 #include "output/text.h"
 #include "output/yaml.h"
+#include "tests/paths.h"
 
 #include <doctest/doctest.h>
 
@@ -49,7 +50,7 @@ std::string pictures(const Schema& schema, std::span<const Json> things) {
 
 // GOAKT_UPDATE_GOLDEN=1 writes the files; review the changes with git diff.
 TEST_CASE("each type of object is printed as in its golden file, at every width") {
-  const std::filesystem::path folder = GOAKT_SOURCE_DIR "/tests/unit/goaktctl/golden";
+  const std::filesystem::path folder = goakt::testing::source_path("tests/unit/goaktctl/golden");
   const bool update = std::getenv("GOAKT_UPDATE_GOLDEN") != nullptr;
   const auto samples = Json::parse(read_file(folder / "samples.json"));
   REQUIRE(samples);
@@ -65,8 +66,9 @@ TEST_CASE("each type of object is printed as in its golden file, at every width"
 }
 
 TEST_CASE("every field of a table exists in the sample of its kind") {
-  const auto samples = Json::parse(read_file(
-      std::filesystem::path(GOAKT_SOURCE_DIR "/tests/unit/goaktctl/golden") / "samples.json"));
+  const auto samples = Json::parse(
+      read_file(std::filesystem::path(goakt::testing::source_path("tests/unit/goaktctl/golden")) /
+                "samples.json"));
   REQUIRE(samples);
   for (const Schema& schema : all_schemas()) {
     CAPTURE(schema.kind);

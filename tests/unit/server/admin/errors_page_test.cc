@@ -1,6 +1,7 @@
 #include "goakt/base/problem/ask_outcome.h"
 #include "goakt/base/problem/problem.h"
 #include "goakt/server/common/gateway/ask_problem.h"
+#include "tests/paths.h"
 #include "tests/unit/base/data_file.h"
 
 #include <doctest/doctest.h>
@@ -19,7 +20,7 @@ using Row = std::vector<std::string>;
 
 // Returns the rows of the page's tables that have this number of cells.
 std::vector<Row> rows_with(std::size_t cells) {
-  std::ifstream page(GOAKT_SOURCE_DIR "/docs/reference/errors.md");
+  std::ifstream page(goakt::testing::source_path("docs/reference/errors.md"));
   REQUIRE(page.is_open());
   std::vector<Row> rows;
   for (std::string line; std::getline(page, line);) {

@@ -1,5 +1,7 @@
 #include "goakt/server/common/jwt/key_set.h"
 
+#include "tests/paths.h"
+
 #include <doctest/doctest.h>
 
 #include <cstdint>
@@ -23,7 +25,7 @@ bool verifies(const std::string& key_set, const std::string& text) {
 
 // Returns the number of vectors. Those in `deviations` must have the opposite of their result.
 int run_wycheproof(const std::string& file, const std::set<std::uint64_t>& deviations) {
-  std::ifstream in(GOAKT_SOURCE_DIR "/tests/golden/wycheproof/" + file);
+  std::ifstream in(goakt::testing::source_path("tests/golden/wycheproof/") + file);
   int vectors = 0;
   for (std::string group; std::getline(in, group);) {
     const Json parsed = Json::parse(group).value_or(Json());
