@@ -174,6 +174,7 @@ def test_only_services_that_the_kind_admits_run_queries(folder):
         assert Api(admin_port, tokens["operator"]).get("/v1/state/actors?kind=parcel&where.owner=ann").status == 200
 
 
+@pytest.mark.slow
 def test_queries_that_wait_for_the_database_are_bounded_and_delay_no_calls(folder):
     with Postgres(folder) as database, serving(folder, "--state.engine=postgres", f"--state.postgres.url={database.url}") as (node, api):
         with database.holding("LOCK goakt.index_entries"):
@@ -185,6 +186,7 @@ def test_queries_that_wait_for_the_database_are_bounded_and_delay_no_calls(folde
         assert names(on_api(api, "stage=SENT")[1]) == FOUND["stage=SENT"]
 
 
+@pytest.mark.slow
 def test_a_page_reaches_the_database_while_many_counts_wait(folder):
     with Postgres(folder) as database, serving(folder, "--state.engine=postgres", f"--state.postgres.url={database.url}") as (_, api):
         def blocked():
@@ -192,7 +194,10 @@ def test_a_page_reaches_the_database_while_many_counts_wait(folder):
         with database.holding("LOCK goakt.index_entries"):
             waiting = [api.send("GET", "/v1/grains/parcel?stage=SENT&count") for _ in range(200)]
             eventually("a count waits for the lock", blocked)
-            waiting.append(api.send("GET", "/v1/grains/parcel?stage=SENT"))
-            # Counts use only one of the two connections.
-            eventually("the page waits for the lock, too", lambda: blocked() == 2)
+
+            # Counts use only one of the two connections. A page waits for half a second, so each attempt needs a new one.
+            def page_is_blocked():
+                waiting.append(api.send("GET", "/v1/grains/parcel?stage=SENT"))
+                return blocked() == 2
+            eventually("a page waits for the lock, too", page_is_blocked)
         assert {response_on(connection).status for connection in waiting} <= {200, 503}
