@@ -26,12 +26,11 @@ DEFINES = {"namespace", "class", "struct", "enum", "union", "extern"}
 
 
 def tokens_of(text):
-    tokens = []
+    tokens, line = [], 1
     for match in TOKEN.finditer(text):
-        if match.lastgroup in ("skip",):
-            continue
-        value = '""' if match.group("raw") or match.group("text") else match.group()
-        tokens.append((value, text.count("\n", 0, match.start()) + 1))
+        if match.lastgroup != "skip":
+            tokens.append(('""' if match.group("raw") or match.group("text") else match.group(), line))
+        line += match.group().count("\n")
     return tokens
 
 
