@@ -38,7 +38,7 @@ def pytest_itemcollected(item):
 
 def start_order(item):
     """The longest tests start first. The others are mixed, so that tests that compute overlap with those that wait."""
-    slow = item.get_closest_marker("slow")
+    slow = item.get_closest_marker("long") or item.get_closest_marker("slow")
     return -slow.kwargs.get("minutes", 0) if slow else 0, zlib.crc32(item.nodeid.encode())
 
 

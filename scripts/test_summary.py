@@ -14,21 +14,17 @@ from xml.etree import ElementTree
 EXCERPT_LINES = 15
 # For each report, a pattern of the reasons for which its tests may be skipped. Any other skip is a failure.
 EXPECTED_SKIPS = {
-    "asan-processes": "[Ss]anitizer",
+    **dict.fromkeys(("asan.pytest", "asan-clusters.pytest"), "[Ss]anitizer"),
     # Most containers and hosted runners cannot run a kubelet, or create a cgroup of version 1.
-    "release-processes": "cgroup",
-    "pods": "pods cannot run on this machine",
+    "release.pytest": "cgroup",
+    "pods.pytest": "pods cannot run on this machine",
     # The tests do not install systemd on a system that runs without it.
-    **dict.fromkeys(("slow-programs", "asan-programs", "current-programs"), "there is no systemd-analyze"),
+    **dict.fromkeys(("slow-programs.ctest", "asan.ctest", "current.ctest", "install.ctest"), "there is no systemd-analyze"),
 }
 
 
 def is_expected(report, reason):
     return report.stem in EXPECTED_SKIPS and re.search(EXPECTED_SKIPS[report.stem], reason)
-
-
-def belongs_to(report, part):
-    return report.stem == part or report.stem.startswith(f"{part}-")
 
 
 def outcome(case):
@@ -59,18 +55,14 @@ def line(counts):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", type=pathlib.Path)
-    parser.add_argument("--failed", nargs="*", default=[], metavar="PART",
-                        help="the parts that have failed; each has PART.log, and perhaps PART.xml or PART-*.xml")
-    parser.add_argument("--only", metavar="PART", help="ignores the reports of other parts")
-    for run in ("ci", "full"):
-        parser.add_argument(f"--left-of-{run}", nargs="*", default=[], metavar="PART", help="its parts that have not run")
+    parser.add_argument("parts", nargs="+", metavar="PART", help="each has PART.log, and perhaps PART.*.xml")
+    parser.add_argument("--failed", nargs="*", default=[], metavar="PART", help="the parts that have failed")
     options = parser.parse_args()
 
     total, table = collections.Counter(), []
     failures, skipped, explained_parts = [], collections.defaultdict(set), set()
-    for report in sorted(options.folder.glob("*.xml"), key=lambda path: path.stat().st_mtime):
-        if options.only and not belongs_to(report, options.only):
-            continue
+    reports = [(part, report) for part in options.parts for report in sorted(options.folder.glob(f"{part}.*.xml"))]
+    for part, report in reports:
         counts = collections.Counter()
         for case in ElementTree.parse(report).iter("testcase"):
             result, cause = outcome(case)
@@ -79,10 +71,10 @@ def main():
             counts[result] += 1
             if result == "failed":
                 failures.append((f"{case.get('name')} ({report.stem})", cause))
-                explained_parts.update(part for part in options.failed if belongs_to(report, part))
+                explained_parts.add(part)
             elif result == "skipped":
                 skipped[cause].add(case.get("name"))
-        table.append(f"    {report.stem:<20} {line(counts)}")
+        table.append(f"    {report.stem:<24} {line(counts)}")
         total += counts
     for part in options.failed:
         if part not in explained_parts:
@@ -92,9 +84,6 @@ def main():
     for reason, names in sorted(skipped.items()):
         print(f"skipped: {reason}", *sorted(names), sep="\n    ")
     print("reports:", *table, sep="\n")
-    for run, parts in (("ci", options.left_of_ci), ("full", options.left_of_full)):
-        if parts:
-            print(f"`scripts/test {run}` also runs:", *parts)
     for name, cause in failures:
         print(f"output of {name}:", *excerpt(cause), sep="\n    ")
     if failures:

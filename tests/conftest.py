@@ -1,4 +1,5 @@
 """The fixtures of the tests with real processes."""
+import os
 import pathlib
 import tempfile
 
@@ -16,8 +17,16 @@ def pytest_ignore_collect(collection_path, config):
     return None
 
 
+@pytest.fixture
+def cost(request):
+    """Reports the CPU time of the test and of its processes, which decides the part that it belongs to."""
+    before = sum(os.times()[:4])
+    yield
+    request.node.user_properties.append(("cpu_seconds", round(sum(os.times()[:4]) - before, 2)))
+
+
 @pytest.fixture(autouse=True)
-def folder(monkeypatch):
+def folder(cost, monkeypatch):
     """A folder for the files of the test. Afterwards, no process of the test runs, and none has reported to a sanitizer.
 
     The path of tmp_path would be too long for Unix sockets, which allow 108 bytes.

@@ -1,10 +1,7 @@
 """The end of the output of scripts/test says what has failed, and why."""
 import pathlib
-import re
 import subprocess
 import sys
-
-from support import parts
 
 SUMMARY = pathlib.Path(__file__).parent.parent / "test_summary.py"
 PASSED = '<testcase name="good"/>'
@@ -12,8 +9,8 @@ SKIPPED = '<testcase name="absent"><skipped type="pytest.skip" message="not with
 
 
 def summarize(folder, cases, *failed_parts):
-    (folder / "asan-processes.xml").write_text(f"<testsuite>{cases}</testsuite>")
-    result = subprocess.run([sys.executable, SUMMARY, folder, "--failed", *failed_parts], capture_output=True, text=True)
+    (folder / "asan.pytest.xml").write_text(f"<testsuite>{cases}</testsuite>")
+    result = subprocess.run([sys.executable, SUMMARY, folder, "asan", "--failed", *failed_parts], capture_output=True, text=True)
     return result.returncode, [row.strip() for row in result.stdout.splitlines()]
 
 
@@ -28,19 +25,12 @@ def test_an_unexpected_skip_is_a_failure(tmp_path):
     assert "skipped unexpectedly: no server" in rows
 
 
-def test_the_full_run_has_every_part_that_a_test_can_belong_to():
-    script = SUMMARY.with_name("test").read_text()
-    assert set(re.findall(r"--part=([\w-]+)", script)) == parts.ALL
-    listed = " ".join(re.findall(r"^(?:ci|full)=\((.*)\)", script, re.M)).split()
-    assert parts.ALL <= set(re.findall(r"^(?:build|test)_([\w-]+)\(\)", script, re.M)) <= set(listed)
-
-
 def test_the_summary_ends_with_each_failure_and_its_cause(tmp_path):
     (tmp_path / "programs.log").write_text("ld terminated with signal 6\n")
     failed = '<testcase name="bad"><failure>assert 1 == 2</failure></testcase>'
     status, rows = summarize(tmp_path, PASSED + SKIPPED + failed, "programs", "asan")
     assert status == 1
-    assert rows[-8:] == ["output of bad (asan-processes):", "assert 1 == 2",
+    assert rows[-8:] == ["output of bad (asan.pytest):", "assert 1 == 2",
                          "output of the part programs:", "ld terminated with signal 6",
-                         "FAILED:", "bad (asan-processes)", "the part programs",
+                         "FAILED:", "bad (asan.pytest)", "the part programs",
                          "1 passed, 2 failed, 1 skipped"]

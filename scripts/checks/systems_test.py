@@ -21,7 +21,8 @@ class System:
         self.folder = folder
         for name in "bin", "scripts", "packaging":
             (folder / name).mkdir()
-        for name in "scripts/demo", "scripts/test", "scripts/lib.sh", "packaging/debian-packages", "packaging/package-probes":
+        for name in ("scripts/demo", "scripts/test", "scripts/test-parts.txt", "scripts/lib.sh", "packaging/debian-packages",
+                     "packaging/package-probes"):
             shutil.copy(build.SOURCE / name, folder / name)
         self.edit("scripts/lib.sh", "/etc/os-release", str(folder / "os-release"))
         for name in "bash", "awk", "cat", "dirname", "env", "grep", "mkdir", "rm", "tr":

@@ -94,7 +94,7 @@ def test_the_files_have_cases_for_every_command():
     assert not problems, "\n".join(problems)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("path", TREE.commands)
 def test_common_exit_codes(folder, path):
     """Runs the first example of the command in situations that cause the common exit codes."""

@@ -95,7 +95,7 @@ def test_all_global_flags_are_covered():
     assert {flag.split("=")[0] for one, others in GLOBAL_FLAGS.items() for flag in (one, *others)} | OF_CONTEXTS == set(TREE.flags)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("path", TREE.commands)
 def test_each_flag_is_refused_or_has_an_effect(folder, server, path):
     command = TREE.commands[path]

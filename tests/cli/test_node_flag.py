@@ -29,7 +29,7 @@ def run(shell, call, node):
                           timeout=DEADLINE, check=False)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("state", ["unknown", "stopped"])
 def test_every_command_fails_for_a_node_that_is_not_there_or_refuses_the_flag(folder, state):
     """The endpoint is healthy, so a command that ignored the flag would succeed or fail for another reason."""

@@ -80,6 +80,7 @@ def test_each_recipe_has_a_provider():
     assert list(recipes()) == list(PROVIDERS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", PROVIDERS)
 def test_the_recipe_accepts_the_token_of_its_provider(folder, name):
     def response_to(**changes):

@@ -11,6 +11,8 @@ import sqlite3
 import ssl
 import threading
 
+import pytest
+
 from support import build
 from support.admin import create_actor, metric, request
 from support.api import Api, grain_path, response_on
@@ -297,6 +299,7 @@ def test_grain_send_succeeds_only_after_the_commit(folder):
         assert add(api, "ledger/kept") == 2
 
 
+@pytest.mark.slow
 def test_a_node_that_stops_leaves_no_outcome_unknown(folder):
     with two_nodes(folder) as ((staying, leaving), apis), concurrent.futures.ThreadPoolExecutor(2) as pool:
         grains = [f"ledger/{number}" for number in range(2)]

@@ -233,6 +233,7 @@ def test_spans_wait_for_a_collector_that_is_down_and_messages_keep_flowing(folde
         node.stop()
 
 
+@pytest.mark.slow
 def test_a_program_with_a_node_of_its_own_is_operated_like_goaktd(folder):
     ports = free_ports(2)
     with two_nodes(folder, "--quota.limit=3", first=[f"--quota.port={ports[0]}"], second=[f"--quota.port={ports[1]}"],

@@ -69,7 +69,7 @@ def check_clocks(cluster, hours):
             assert ask_while_relocated(nodes[2], name) == '"12"', name
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_clocks_can_be_an_hour_apart_with_etcd(folder, etcd):
     check_clocks(Cluster(folder, 3, *etcd.store_flags, SHORT_LEASE), (0, 1, -1))
 

@@ -68,7 +68,7 @@ def test_a_member_that_remoting_cannot_reach_fails_the_check(folder):
         assert f"{cluster.id(1)} does not respond to remoting" in first.ctl("cluster", "check", code=11)
 
 
-@pytest.mark.slow(minutes=0.5)
+@pytest.mark.long(minutes=0.5)
 def test_one_endpoint_reaches_all_nodes(folder):
     cluster = Cluster(folder, 3)
     ids = [cluster.id(number) for number in range(3)]
@@ -144,6 +144,7 @@ def test_trusted_members_change_each_other(folder):
         assert [(line["caller"], line["method"], line["status"]) for line in audited] == [("socket", "PATCH", 200)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("trusts", [("true", "true"), ("true", "false"), ("false", "false")], ids="-".join)
 def test_an_actor_is_changed_through_another_member(folder, trusts):
     """Only a member that trusts its peers runs the whole request. Any other gets a command of remoting."""

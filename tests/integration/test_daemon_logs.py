@@ -5,6 +5,8 @@ import os
 import signal
 import threading
 
+import pytest
+
 from support.admin import admin_of
 from support.node import Node
 from support.waiting import DEADLINE, becomes, eventually
@@ -75,6 +77,7 @@ def test_a_full_disk_loses_only_log_lines(folder):
         node.stop()
 
 
+@pytest.mark.slow
 def test_a_blocked_log_pipe_loses_only_log_lines(folder):
     reader, writer = os.pipe()
     fcntl.fcntl(reader, fcntl.F_SETPIPE_SZ, 4096)

@@ -85,6 +85,7 @@ def check_roles_and_audit(here, second, tokens, endpoint):
     assert [line["toDc"] for line in lines] == ["nyc", ""]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", PLANES)
 def test_one_endpoint_operates_another_datacenter_with_tls(folder, kind):
     certificate, key = make_loopback_certificate(folder, "node")

@@ -16,7 +16,7 @@ def mdns_node(folder, avahi, *flags):
     return one_node(folder, *mdns_flags(avahi), *flags, preexec_fn=avahi.local.enter)
 
 
-@pytest.mark.slow(minutes=3)
+@pytest.mark.long(minutes=3)
 def test_avahi_shares_its_port_with_three_nodes(folder):
     with Avahi(folder) as avahi:
         avahi.start(avahi.local)

@@ -214,6 +214,7 @@ def test_commands_reach_an_actor_whose_former_node_is_cached(folder):
         assert json.loads(third.ctl("get", "restart", "-o", "json"))["metrics"]["restarts"] == 1
 
 
+@pytest.mark.slow
 def test_an_actor_that_moves_is_never_reported_as_missing(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster) as nodes:
@@ -241,6 +242,7 @@ def test_an_actor_that_moves_is_never_reported_as_missing(folder):
         assert "not found" in nodes[0].ctl("get", "one/missing", code=3), "error for a missing child"
 
 
+@pytest.mark.slow
 def test_an_operator_takes_all_nodes_out_of_service_through_one_endpoint(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster) as (first, second, third):
@@ -374,6 +376,7 @@ def first_drained_to_third(folder, count):
         yield cluster, first, second, third
 
 
+@pytest.mark.slow
 def test_a_former_node_keeps_messages_until_their_actor_has_been_relocated(folder):
     with first_drained_to_third(folder, 2) as (cluster, first, second, third):
         first.ctl("stop", "n1", "-y")
@@ -400,6 +403,7 @@ def test_a_former_node_sends_no_message_to_a_process_that_has_just_been_killed(f
         eventually("all messages", lambda: second.ctl("ask", "n0", "--int", "0").strip() == '"1000"')
 
 
+@pytest.mark.slow
 def test_the_drain_of_a_signal_ends_at_its_timeout_or_with_a_second_signal(folder):
     cluster, _ = trio(folder, "--system.shutdown-timeout=1s")
     hasty = ["--shutdown.drain-timeout=200ms", "--shutdown.actor-grace=1h"]
@@ -432,6 +436,7 @@ def test_a_shutdown_says_how_many_actors_its_drain_has_left(folder):
         assert line["remaining"] == 100 - line["moved"] > 0
 
 
+@pytest.mark.slow
 def test_a_signal_does_not_wait_for_the_grace_period_of_other_operations(folder):
     cluster, ids = trio(folder, "--system.shutdown-timeout=1s", "--shutdown.actor-grace=100ms", "--shutdown.linger=1ms")
     with three_nodes(cluster, [], [], []) as (first, second, third):
@@ -472,6 +477,7 @@ def test_a_rebalance_spares_young_and_busy_actors(folder):
             assert outcomes(document(second, "placement", "rebalance", "-y", "--min-age", "1ms")) == {"idle": "moved"}
 
 
+@pytest.mark.slow
 def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
     cluster, ids = trio(folder)
     with cluster.start(0) as first:

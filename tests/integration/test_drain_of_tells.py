@@ -44,6 +44,7 @@ def all_arrive_in_order(node):
     eventually("all tells", lambda: count() == f'"{TELLS}"')
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sink_on", [1, 0], ids=["the receiver moves", "the sender moves"])
 def test_a_drain_succeeds_only_when_its_node_can_stop_without_losing_tells(folder, sink_on):
     with congested(folder, sink_on=sink_on) as (first, second, speed_up):

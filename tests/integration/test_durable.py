@@ -336,6 +336,7 @@ def test_a_malformed_connection_string_gets_the_reason_of_libpq_without_any_part
         assert reason in check.stderr and "hunter2" not in check.stdout + check.stderr, url
 
 
+@pytest.mark.slow
 def test_durable_messages_and_errors_reach_other_nodes(folder):
     make_certificate(folder, "nodes")
     cluster = cluster_of(folder, 3, *tls_flags(folder, "nodes", authority="nodes"), "--state.max-size=1KiB")
@@ -474,6 +475,7 @@ def test_a_member_with_another_database_loads_nothing_until_all_have_restarted(f
         assert ask(first, "a") == 0
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("database", ["state.db", "other.db"])
 def test_a_member_uses_no_database_until_the_others_have_reported_theirs(folder, network, database):
     hosts = network.hosts[:2]

@@ -111,6 +111,7 @@ def check_config(url, *flags):
     return run_goaktd(*node_flags(url), *flags, f"--state.timeout={DEADLINE // 2}s", "config", "check", "--connect")
 
 
+@pytest.mark.slow
 def test_while_the_database_is_down_asks_fail_and_tells_wait(folder, database, bank):
     with node_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
         bank.pay(node)
@@ -154,6 +155,7 @@ def test_no_tell_is_lost_while_the_table_is_locked(folder, database, bank):
         assert request(node, "GET", "/v1/deadletters")[1]["items"] == []
 
 
+@pytest.mark.slow
 def test_a_locked_row_stops_no_other_actor(folder, database, bank):
     """The statement timeout is shorter than the lock timeout, and the attempts together take longer than state.timeout."""
     with node_with("ab", folder, database.url, SHORT_TIMEOUT, "--state.connections=1") as node:
@@ -241,7 +243,7 @@ def is_active_on(node, account):
     return status == 200 and any(grain["id"] == f"{KIND}/{account}" for grain in page["items"])
 
 
-@pytest.mark.slow(minutes=0.5)
+@pytest.mark.long(minutes=0.5)
 def test_a_node_without_its_database_hands_its_grains_over_and_takes_them_again(folder, database, bank):
     cluster = Cluster(folder, 3, *PATIENT_MAP, "--state.timeout=3s")
     with PostgresProxy(database) as proxy, three_nodes(cluster, node_flags(proxy.url), *2 * [node_flags(database.url)]) as nodes:
@@ -366,6 +368,7 @@ def test_a_frozen_host_does_not_keep_the_only_connection_from_the_next_host(fold
             bank.audit(node, database)
 
 
+@pytest.mark.slow
 def test_transactions_can_be_pooled(folder, database, bank):
     with PgBouncer(folder, database) as pooler, node_with("ab", folder, pooler.url, LONG_TIMEOUT) as node, \
             concurrent.futures.ThreadPoolExecutor(4) as pool:
@@ -397,7 +400,7 @@ def test_an_owner_that_was_frozen_neither_replies_nor_writes_after_another_has_l
         bank.audit(second, database)
 
 
-@pytest.mark.slow(minutes=0.5)
+@pytest.mark.long(minutes=0.5)
 @pytest.mark.parametrize("source", ["passfile", "url"])
 def test_a_password_is_rotated_without_a_restart_and_never_shown(folder, bank, source):
     passfile, settings, rotated = folder / "pgpass", folder / "node.toml", "rotated-secret"
@@ -428,6 +431,7 @@ def test_a_password_is_rotated_without_a_restart_and_never_shown(folder, bank, s
     assert "state.postgres.url" in shown and PASSWORD not in shown and rotated not in shown
 
 
+@pytest.mark.slow
 def test_config_check_says_why_a_server_cannot_be_used(folder):
     def refuses(url, reason):
         result = check_config(url)
@@ -474,7 +478,7 @@ def test_a_publication_of_all_tables_stops_nothing(folder, database, bank):
 
 
 # The slow poll outlasts its timeout and the delay of the retry, which therefore skips its rows and succeeds.
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("fault", ["RAISE object_not_in_prerequisite_state", "PERFORM pg_sleep(3.5); RAISE 'late'"], ids=["error", "timeout"])
 def test_a_failing_poll_is_reported_and_stops_no_calls(folder, database, bank, fault):
     with member_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
@@ -559,6 +563,7 @@ def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, 
             check_says_healthy(node)
 
 
+@pytest.mark.slow
 def test_an_old_snapshot_makes_no_request_expensive(folder, database, bank):
     with node_with("ab", folder, database.url, LONG_TIMEOUT) as node:
         bank.pay(node)

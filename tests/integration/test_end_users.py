@@ -86,6 +86,7 @@ def check_the_reasons_for_tokens_of_other_purposes(port, key):
     assert Api(port).request("GET", "/v1/openapi.json", None, {"Authorization": f"bearer {harmless}"}).status == 200
 
 
+@pytest.mark.slow
 def test_tokens_of_each_algorithm_are_accepted_and_bad_ones_activate_nothing(folder):
     issuer = Issuer(folder)
     key, rsa, short, secret = issuer.key, Key("rsa", "RS256"), Key("short", "RS256", 1024), Key("secret", "HS256")

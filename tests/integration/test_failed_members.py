@@ -53,7 +53,7 @@ def check_commands_name_the_failed_member(node, name):
         assert json.loads(node.try_ctl(*words, "-o", "json").stdout)["missing"] == [{"node": name, "problem": "node-failed"}]
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("store", ["map", "etcd", "none"])
 def test_a_failed_member_outlasts_its_witnesses_until_it_is_forgotten(folder, store, request):
     flags = (*request.getfixturevalue("etcd").store_flags, SHORT_LEASE) if store == "etcd" else (f"--cluster.store={store}",)

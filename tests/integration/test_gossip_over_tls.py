@@ -24,6 +24,7 @@ def probes(node):
     return metric(node, "goakt_gossip_probes_total")
 
 
+@pytest.mark.long
 def test_idle_members_keep_their_connections(folder, network):
     with contextlib.ExitStack() as stack:
         node = start_nodes(stack, folder, network.hosts[:3])[0]

@@ -52,6 +52,7 @@ def test_a_rebalance_includes_grains_but_discards_no_state_without_consent(folde
             assert (header[-1], [line[-1] for line in lines]) == ("APP", ["1.0"] * 3)
 
 
+@pytest.mark.slow
 def test_a_new_member_gets_its_share_of_the_grains(folder):
     with Postgres(folder) as database:
         cluster = Cluster(folder, 2, *shop.node_flags(1, database), *PATIENT_MAP, "--cluster.grain-rebalance-delay=1s")

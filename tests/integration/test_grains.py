@@ -173,6 +173,7 @@ def test_a_frozen_owner_gives_up_its_grain(folder):
         eventually("the former activation ends", lambda: activations(nodes[2], "counter/1", "deactivated"))
 
 
+@pytest.mark.slow
 def test_an_eager_grain_without_a_node_is_a_finding_until_it_runs_or_is_deactivated(folder):
     cluster = Cluster(folder, 2, *FLAGS, "--shutdown.drain=false")
     with cluster.start(0) as first:
@@ -189,6 +190,7 @@ def test_an_eager_grain_without_a_node_is_a_finding_until_it_runs_or_is_deactiva
             becomes(lambda: [request(backend, "GET", f"/v1/grains/grains.eager/{name}")[0] for name in ("kept", "dropped")], [200, 404])
 
 
+@pytest.mark.slow
 def test_a_node_that_stops_fails_no_call(folder):
     cluster = Cluster(folder, 3, *FLAGS, "--shutdown.actor-grace=1m")
     with three_nodes(cluster, [], [BACKEND], [BACKEND]) as nodes:

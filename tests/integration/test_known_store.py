@@ -2,6 +2,8 @@
 import contextlib
 import re
 
+import pytest
+
 from support import build
 from support.admin import request, status_of
 from support.cluster import PATIENT_MAP, Cluster
@@ -63,6 +65,7 @@ def test_a_member_with_a_wrong_store_is_also_refused_when_it_starts_first(folder
             assert add(first, 1) == 101
 
 
+@pytest.mark.slow
 def test_an_operator_accepts_another_store_once(folder):
     with Postgres(folder) as database:
         def flags(schema):

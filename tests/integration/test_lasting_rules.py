@@ -56,6 +56,7 @@ def condition(node):
     return own["state"], own["weight"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("backup", ["file", "database"])
 def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
     flags = ("--state.engine=sqlite", f"--state.sqlite.path={folder}/state.db") if backup == "database" else ()

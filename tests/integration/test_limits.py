@@ -56,6 +56,7 @@ def port_of_new(node, grain):
     return int(reply_of(node, f"grains/{grain}", "grains.Add", {})["node"].split(":")[1])
 
 
+@pytest.mark.slow
 def test_a_full_map_refuses_new_names_until_actors_stop(folder):
     cluster = Cluster(folder, 2, "--cluster.partition-count=1", "--cluster.max-map-size=16KiB",
                       f"--plugin={build.plugin('grain_plugin')}", *PATIENT_MAP)

@@ -177,7 +177,7 @@ def test_a_node_with_other_partitions_does_not_start(folder):
             assert "cluster.partition-count: the other members have 271" in second.stderr()
 
 
-@pytest.mark.slow(minutes=0.5)
+@pytest.mark.long(minutes=0.5)
 def test_a_node_with_another_etcd_does_not_start(folder, etcd):
     with Etcd(folder, name="other") as other:
         cluster = Cluster(folder, 3, "--cluster.store=etcd")

@@ -16,6 +16,7 @@ from support.ports import free_ports
 from support.waiting import eventually
 
 
+@pytest.mark.slow
 def test_of_two_nodes_that_spawn_a_name_at_once_one_succeeds(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags)
     with cluster.start(0) as first, cluster.start(1) as second:
@@ -35,7 +36,7 @@ def test_of_two_nodes_that_spawn_a_name_at_once_one_succeeds(folder, etcd):
             first.ctl("spawn", "n" * 248, "--kind", "demo.counter", code=2), "long name"
 
 
-@pytest.mark.slow(minutes=0.5)
+@pytest.mark.long(minutes=0.5)
 def test_a_node_waits_for_etcd_when_it_starts(folder):
     etcd = Etcd(folder)
     cluster = Cluster(folder, 2, "--cluster.store=etcd")
@@ -80,6 +81,7 @@ def test_no_actor_is_lost_if_etcd_has_lost_its_data(folder, etcd):
         eventually("another name", lambda: spawned(second, "other"))
 
 
+@pytest.mark.slow
 def test_a_name_that_was_claimed_by_a_killed_node_becomes_free(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags, SHORT_LEASE, "--demo.kinds=true")
     with cluster.start(0, f"--plugin={build.plugin('cli_plugin')}") as first, cluster.start(1) as second:
@@ -182,6 +184,7 @@ def test_a_node_that_stops_frees_its_names_and_leaves(folder, etcd):
         assert etcd.actor_names() == ["sum"], "the relocatable actor waits for the next node"
 
 
+@pytest.mark.slow
 def test_new_actors_are_placed_on_nodes(folder, etcd):
     cluster = Cluster(folder, 3, *etcd.store_flags)
     ids = [cluster.id(number) for number in range(3)]

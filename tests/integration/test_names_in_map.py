@@ -127,6 +127,7 @@ def test_round_robin_spreads_each_kind_and_role_evenly(folder):
         assert places == {(kind, role): dict.fromkeys(ids[:2] if role == "web" else ids[1:], 2) for kind, role in groups}
 
 
+@pytest.mark.slow
 def test_of_two_nodes_that_spawn_a_name_at_once_one_succeeds(folder):
     cluster = Cluster(folder, 2)
     with cluster.start(0) as first, cluster.start(1) as second:
@@ -171,6 +172,7 @@ def test_names_survive_joins_and_leaves(folder):
         assert last.lines("the actor registry does not respond; actors wait until it does") == [], "the actors have not paused"
 
 
+@pytest.mark.slow
 def test_a_crash_frees_the_names_of_that_node_only(folder):
     cluster = Cluster(folder, 3)
     ids = [cluster.id(number) for number in range(3)]

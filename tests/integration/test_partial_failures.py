@@ -164,6 +164,7 @@ def test_the_leader_isolates_itself_if_it_receives_no_gossip(folder, network):
         members.assert_isolation(closed_port(leader, others, PORTS["gossip"]), 0, links(others, [leader], ["gossip"]))
 
 
+@pytest.mark.long
 def test_a_port_that_rejects_connections_is_not_taken_for_a_crash_with_tls(folder, network):
     leader, *others, _ = network.hosts
     make_certificate(folder, "nodes")

@@ -390,7 +390,7 @@ def test_no_actor_runs_twice_if_a_firewall_rejects_the_nodes_but_not_etcd(folder
         check_says_healthy(*nodes)
 
 
-@pytest.mark.slow(minutes=0.5)
+@pytest.mark.long(minutes=0.5)
 def test_a_second_node_with_the_same_address_does_not_start(folder, network):
     *hosts, store = network.hosts
     with Etcd(folder, host=store) as etcd:

@@ -7,6 +7,9 @@ import pytest
 from support import build
 from support.node import Node, run_goaktd
 
+# The plugins take long to compile, because they cannot use a precompiled header.
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def plain_build():

@@ -23,6 +23,7 @@ def both_ports(folder, *flags):
         yield node.ready(), Api(admin), Api(api)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role, status", [("none", 401), ("viewer", 403)])
 def test_a_request_is_refused_before_its_body_is_sent(folder, role, status):
     with both_ports(folder, f"--admin.loopback-role={role}", "--api.loopback-role=none") as (_, admin, api):
@@ -65,6 +66,7 @@ def test_a_node_with_end_users_cannot_trust_loopback(folder):
     assert refused.returncode == 78 and "api.loopback-role: must be none" in refused.stderr
 
 
+@pytest.mark.slow
 def test_strangers_cannot_fill_the_audit_log(folder):
     requests, audit = 3000, folder / "audit.log"
     with both_ports(folder, "--admin.loopback-role=none", f"--admin.audit-file={audit}") as (node, admin, _):

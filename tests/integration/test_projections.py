@@ -43,6 +43,7 @@ def wait_for_failure(node, position):
         failure := status(node).get("failure")) and position_of(failure["cursor"]) == position and failure)
 
 
+@pytest.mark.slow
 def test_a_projection_starts_by_itself_and_counts_each_event_once_across_a_drain_and_a_kill(folder, database_flags):
     with three_nodes(cluster_of(folder, 3, *database_flags)) as started:
         nodes, events = list(started), 0

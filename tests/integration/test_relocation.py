@@ -248,7 +248,7 @@ def test_lost_partitions_are_reported_and_their_singletons_return(folder):
         assert not set(others) <= set(running(leader)), "the loss is real"
 
 
-@pytest.mark.slow(minutes=0.5)
+@pytest.mark.long(minutes=0.5)
 def test_actors_return_after_a_shutdown_of_the_whole_cluster(folder, etcd):
     cluster = Cluster(folder, 3, *etcd.store_flags, "--shutdown.linger=1ms")
     names = []

@@ -63,6 +63,7 @@ def check_sync_with_a_frozen_member(cluster, nodes, replica):
     converge(nodes, {SYNCED: {"a", "b", "c"}})
 
 
+@pytest.mark.slow
 def test_members_converge_through_tls_and_a_late_one_gets_everything(folder):
     make_authority(folder)
     issue_certificate(folder, "node")

@@ -49,6 +49,7 @@ def test_a_name_can_be_spawned_asked_and_stopped_in_rounds_on_different_nodes(fo
                 nodes[stopper].ctl("ask", "x", "--string", "hi", code=3)
 
 
+@pytest.mark.slow
 def test_a_node_with_an_outdated_address_reaches_the_new_actor(folder):
     with callers(folder) as (cluster, nodes):
         def replaced(name):

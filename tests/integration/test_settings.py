@@ -327,7 +327,7 @@ def test_a_node_opens_the_configured_connections_to_a_busy_database(folder):
             eventually("ten connections", lambda: connections_after_more_load() >= 10)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_no_grain_is_rebalanced_before_the_delay(folder):
     with Postgres(folder) as database:
         cluster = Cluster(folder, 2, *shop.node_flags(1, database), *PATIENT_MAP, "--cluster.split-brain.strategy=off",
@@ -357,7 +357,7 @@ def test_the_losing_side_keeps_its_actors_until_the_split_is_stable(folder):
             holds_for(22, "the actors remain", lambda: not first.lines("this side of the split has lost; actors stop"))
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_changes_for_another_datacenter_wait_for_the_interval(folder):
     """Only the first batch and the first digest of each side can bring a value. By default, one arrives every five seconds."""
     def values_that_arrived():

@@ -4,6 +4,8 @@ import datetime
 import json
 import time
 
+import pytest
+
 from support.admin import create_actor, metric, post
 from support.cluster import Cluster, wait_for_members
 from support.waiting import eventually
@@ -11,6 +13,7 @@ from support.waiting import eventually
 SCHEDULES = 1000
 
 
+@pytest.mark.long
 def test_runs_that_are_due_together_fire_once_and_share_their_leases(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags)
     cluster.seeds = cluster.gossip[:1]

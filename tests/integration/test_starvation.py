@@ -108,7 +108,7 @@ def test_failover_moves_and_spawns_do_not_need_the_blocking_pool(folder):
 
 
 # On a busy machine, any member can be suspected for a moment, so only the run with the optimized build forbids that.
-@pytest.mark.slow(minutes=0.5)
+@pytest.mark.long(minutes=0.5)
 @pytest.mark.parametrize("is_strict", [False, pytest.param(True, marks=pytest.mark.release)])
 def test_a_node_whose_workers_are_all_blocked_keeps_its_membership_and_lease_and_serves_the_map_and_http(folder, is_strict):
     def value_of(node, name):

@@ -28,6 +28,7 @@ def store(folder):
         yield database
 
 
+@pytest.mark.slow
 def test_no_activation_can_move_its_fronts_past_a_retry_that_has_yet_to_commit(store):
     store.sql(ADD_DEAD_LETTER)
     with store.holding(RETRY), pytest.raises(AssertionError, match="lock timeout"):

@@ -3,6 +3,8 @@ import contextlib
 import json
 import sqlite3
 
+import pytest
+
 from support import build, projections
 from support.admin import metric, request
 from support.cluster import rows
@@ -49,6 +51,7 @@ def test_an_erasure_leaves_nothing_in_the_files_of_sqlite(folder):
         assert not is_in_files()
 
 
+@pytest.mark.slow
 def test_sequences_that_are_behind_strand_nothing_silently(folder):
     with Postgres(folder) as database:
         flags = (f"--plugin={build.plugin('durable_plugin')}", "--state.engine=postgres", f"--state.postgres.url={database.url}")
@@ -63,6 +66,7 @@ def test_sequences_that_are_behind_strand_nothing_silently(folder):
             check_says(node.ready(), {"state-store": "the sequences of the store are behind"})
 
 
+@pytest.mark.slow
 def test_an_unprivileged_role_finds_what_holds_an_old_snapshot(folder):
     with Postgres(folder, "max_prepared_transactions=1") as database:
         database.sql(f"CREATE ROLE app LOGIN PASSWORD '{PASSWORD}'", "CREATE SCHEMA goakt AUTHORIZATION app")

@@ -108,6 +108,7 @@ def test_an_actor_that_cannot_start_outlives_the_node_that_was_drained(folder):
         wait_until_running(first, ["plain"])
 
 
+@pytest.mark.slow
 def test_a_start_that_hangs_holds_back_no_other(folder):
     cluster = cluster_with_database(folder, NO_DRAIN)
     # Only the first node has the role, so it gets all actors of the third in one request, those that hang first.

@@ -49,6 +49,7 @@ def test_breaking_changes_are_refused_unless_they_are_declared(folder, engine):
         assert run_goaktd("config", "check", "--connect", CARELESS, *store).returncode == 0
 
 
+@pytest.mark.slow
 def test_a_node_that_started_without_its_database_serves_no_misread_state(folder):
     with (server := Postgres(folder)):
         fill(folder, flags_of(server))

@@ -3,7 +3,8 @@ import subprocess
 
 from support.waiting import DEADLINE
 
-NEW_KEY = ("-newkey", "rsa:2048", "-nodes")
+# An RSA key would take longer to generate than most tests take to run.
+NEW_KEY = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes")
 
 
 def openssl(*words, folder=None):
