@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/usr/bin/env bash
 # Runs a compiler for the presets, through ccache if that is installed.
 #
 # All clones share the cache, so no object may depend on the path of its clone (design record 066).
@@ -9,8 +9,16 @@ set -- "$@" -ffile-prefix-map="$source/="
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1
 command -v ccache >/dev/null || exec "$@"
 
-export CCACHE_BASEDIR="$source"
+export CCACHE_BASEDIR="$source" CCACHE_NOHASHDIR=true
 # Without these options, ccache does not store files that use a precompiled header.
 export CCACHE_SLOPPINESS=pch_defines,time_macros
-# clang records its working directory in precompiled headers. This name for it is the same in every clone.
-PWD=/proc/self/cwd exec ccache "$@"
+
+# A precompiled header of clang contains absolute paths, so each clone makes its own. ccache hashes the file
+# HEADER.sum in its place. That can be constant, because clang's preprocessor outputs the text of the header.
+export CCACHE_PCH_EXTSUM=true
+for word; do
+  case ${previous:-}:$word in -o:*.pch) echo clang >"$word.sum" && exec "$@" ;; esac
+  previous=$word
+done
+# ccache makes paths relative, but overlooks that of clang's header.
+exec ccache "${@#"$PWD"/}"

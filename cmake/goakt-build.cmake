@@ -8,7 +8,6 @@ set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 add_compile_options(-fno-semantic-interposition)
 add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsized-deallocation>)
-add_compile_options("$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")  # for ccache
 # Programs too, instead of -fPIE: files that share a precompiled header need the same options.
 add_compile_options(-fPIC)
 # g++ collects its garbage only above a gigabyte, which saves about a tenth of its time.
