@@ -2,8 +2,11 @@
 import contextlib
 import datetime
 import glob
+import pathlib
 import re
 import signal
+import subprocess
+import sys
 import time
 
 import pytest
@@ -23,11 +26,23 @@ pytestmark = [
 ]
 
 
-def shifted(hours):
+def faketime_without_timerfd(folder):
+    """Returns a copy of libfaketime that does not replace timerfd_settime.
+
+    The original shifts absolute times of the monotonic clock too, and has no option against that. Asio sets such a time for a
+    timer that is already due, so all timers of its reactor would stop.
+    """
+    copy = folder / "libfaketime.so"
+    if not copy.exists():
+        copy.write_bytes(pathlib.Path(FAKETIME).read_bytes().replace(b"timerfd_settime", b"timerfd_ignored"))
+    return copy
+
+
+def shifted(folder, hours):
     """Returns the environment of a process whose wall clock is wrong."""
     # libfaketime and jemalloc call each other while they initialize, and hang. The two other libraries take precedence over jemalloc.
-    return {"LD_PRELOAD": f"{FAKETIME} libstdc++.so.6 libc.so.6", "FAKETIME": f"{hours:+}h", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-            "FAKETIME_FORCE_MONOTONIC_FIX": "0"}
+    return {"LD_PRELOAD": f"{faketime_without_timerfd(folder)} libstdc++.so.6 libc.so.6", "FAKETIME": f"{hours:+}h",
+            "FAKETIME_DONT_FAKE_MONOTONIC": "1", "FAKETIME_FORCE_MONOTONIC_FIX": "0"}
 
 
 def check_clocks_warn(nodes):
@@ -46,7 +61,7 @@ def check_clocks(cluster, hours):
     with contextlib.ExitStack() as stack:
         nodes = []
         for number, shift in enumerate(hours):
-            node = stack.enter_context(cluster.start(number, environment=shifted(shift))).ready()
+            node = stack.enter_context(cluster.start(number, environment=shifted(cluster.folder, shift))).ready()
             nodes.append(node)
             born = wait_for_members(node, ids[:number + 1])[ids[number]]["birthdate"]
             assert round((datetime.datetime.fromisoformat(born).timestamp() - time.time()) / 3600) == shift, "the clock"
@@ -67,6 +82,20 @@ def check_clocks(cluster, hours):
         # Each of the two waits has added 1.
         for name in names[2]:
             assert ask_while_relocated(nodes[2], name) == '"12"', name
+
+
+# A clock that is behind delays the timer only if it is so by more than the uptime of the machine.
+@pytest.mark.parametrize("hours", [1, -100_000])
+def test_a_timer_that_is_due_fires_with_a_shifted_clock(folder, hours):
+    program = """
+import ctypes, select, time
+TFD_TIMER_ABSTIME = 1
+libc = ctypes.CDLL(None)
+timer = libc.timerfd_create(time.CLOCK_MONOTONIC, 0)
+assert libc.timerfd_settime(timer, TFD_TIMER_ABSTIME, (ctypes.c_long * 4)(0, 0, 0, 1), None) == 0, "the timer is refused"
+assert select.select([timer], [], [], 5)[0], "the timer does not fire"
+"""
+    subprocess.run([sys.executable, "-c", program], env=shifted(folder, hours), check=True)
 
 
 @pytest.mark.long
