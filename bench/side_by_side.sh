@@ -27,7 +27,7 @@ for option in "$@"; do
 done
 
 build_all() {
-  [ "${GOAKT_NO_INSTALL:-}" = 1 ] || packages build test peers
+  packages build test peers
   say "building (release)"
   build release goakt_bench caf_bench goaktd goaktctl api_plugin rivals_plugin shop
   install_rivals

@@ -1,7 +1,8 @@
 # Shared by scripts/test and scripts/demo; sourced, not run. Sets the working folder to the top of
 # the project.
 #
-#   packages build test       installs what Debian packages of these sections are missing; on other systems, only names them
+#   packages build test       installs what Debian packages of these sections are missing; on other systems, only names them;
+#                             does nothing with GOAKT_NO_INSTALL=1
 #   build PRESET TARGET...    configures and builds
 #   part NAME COMMAND...      runs a step, times it, remembers it for `summary`
 set -euo pipefail
@@ -94,6 +95,7 @@ check_other_system() {
 }
 
 packages() {
+  [ "${GOAKT_NO_INSTALL:-}" != 1 ] || return 0
   if ! grep -qsxE 'VERSION_CODENAME=(bookworm|trixie)' /etc/os-release; then
     check_other_system "$@"
     return

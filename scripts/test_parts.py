@@ -2,6 +2,7 @@
 """The costs of the parts of scripts/test (test-parts.txt), and their last results (build/reports/results.json)."""
 
 import argparse
+import collections
 import json
 import os
 import pathlib
@@ -10,6 +11,9 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
+from xml.etree import ElementTree
+
+from test_summary import outcome
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 REPORTS = ROOT / "build/reports"
@@ -28,6 +32,7 @@ class Part(NamedTuple):
     build: int
     run: int
     wait: int
+    base: str = "-"
 
 
 class Budget(NamedTuple):
@@ -48,7 +53,7 @@ BUDGETS = [
 def read_parts():
     lines = (ROOT / "scripts/test-parts.txt").read_text().splitlines()
     rows = (line.split() for line in lines if line and not line.startswith("#"))
-    return [Part(*row[:2], *(int(cost.lstrip("~")) for cost in row[2:5])) for row in rows]
+    return [Part(*row[:2], *(int(cost.lstrip("~")) for cost in row[2:5]), row[5]) for row in rows]
 
 
 def minutes_of(parts, compiles=True):
@@ -69,18 +74,23 @@ def exceeded_budgets(parts):
 def due_parts(parts, results, commit, minutes):
     """Returns the parts that have not passed at this commit, as many as fit, preferring those whose last pass is oldest.
 
-    The oldest is returned even if it does not fit, because it would otherwise never run.
+    The oldest is returned even if it does not fit, because it would otherwise never run. A part that has been tried
+    since its last pass counts from that attempt, so that it cannot keep the others from running.
     """
     def has_passed(part):
         last = results.get(part.name, {})
         return last.get("result") == "passed" and last["commit"] == commit and not commit.endswith("+")
 
     def urgency(part):  # CI runs the other selections anyway.
-        return results.get(part.name, {}).get("last_pass", 0), part.selection != "full"
+        return results.get(part.name, {}).get("time", 0), part.selection != "full"
+
+    def fits(some):
+        bases = [base._replace(run=0, wait=0) for base in parts if base not in some and any(part.base == base.name for part in some)]
+        return minutes_of(bases + some) <= minutes
 
     chosen = []
     for part in sorted(parts, key=urgency):
-        if not has_passed(part) and (not chosen or minutes_of([*chosen, part]) <= minutes):
+        if not has_passed(part) and (not chosen or fits([*chosen, part])):
             chosen.append(part)
     return [part for part in parts if part in chosen]
 
@@ -101,12 +111,19 @@ def read_results():
     return json.loads(RESULTS.read_text()) if RESULTS.exists() else {}
 
 
+def cases_of(name):
+    return [case for report in REPORTS.glob(f"{name}.*.xml") for case in ElementTree.parse(report).iter("testcase")]
+
+
 def record(options):
+    result = options.result
+    if result == "passed" and {outcome(case)[0] for case in cases_of(options.part)} == {"skipped"}:
+        result = "skipped"
+    run = {"commit": options.commit, "time": time.time()}
     results = read_results()
-    last = results.setdefault(options.part, {})
-    last.update(commit=options.commit, result=options.result)
-    if options.result == "passed":
-        last["last_pass"] = time.time()
+    results.setdefault(options.part, {}).update(run, result=result)
+    if result == "passed":
+        results[options.part]["last_pass"] = run
     draft = RESULTS.with_suffix(".new")
     draft.write_text(json.dumps(results, indent=2) + "\n")
     draft.replace(RESULTS)
@@ -118,30 +135,45 @@ def print_status(_):
     results = read_results()
     for part in read_parts():
         last = results.get(part.name, {})
-        last_pass = time.strftime("%Y-%m-%d %H:%M", time.localtime(last["last_pass"])) if "last_pass" in last else "never"
+        last_pass = time.strftime("%Y-%m-%d %H:%M", time.localtime(last["last_pass"]["time"])) if "last_pass" in last else "never"
         print(row(part.name, part.selection, last.get("commit", "-"), last.get("result", "not run"), last_pass))
 
 
+def print_last_pass(options):
+    print(read_results().get(options.part, {}).get("last_pass", {}).get("commit", "").removesuffix("+").removeprefix("unknown"))
+
+
 def print_due(options):
-    minutes = options.minutes / slowness() if options.minutes else float("inf")
-    print(*(part.name for part in due_parts(read_parts(), read_results(), options.commit, minutes)))
+    factor = slowness() if options.minutes else 1
+    parts = [part._replace(build=part.build * factor, run=part.run * factor) for part in read_parts()]
+    print(*(part.name for part in due_parts(parts, read_results(), options.commit, options.minutes or float("inf"))))
+
+
+def measured(part, step):
+    """Returns the elapsed seconds and the CPU seconds of the last build or test of a part, or None."""
+    path = REPORTS / f"{part.name}.{step}.time"
+    times = [float(word.replace(",", ".")) for word in path.read_text().split()] if path.exists() else None
+    return (times[0], sum(times[1:])) if times else None
 
 
 def print_costs(_):
-    def times(part, step):
-        elapsed, user, system = map(float, (REPORTS / f"{part.name}.{step}.time").read_text().replace(",", ".").split())
-        return elapsed, user + system
-
     factor = slowness()
-    print(f"This machine computes {factor:.2f} times as long as the reference machine. The recorded costs are in parentheses.")
+    print(f"This machine computes {factor:.2f} times as long as the reference machine, to which these costs are converted.\n"
+          "The recorded ones are in parentheses. BUILD is valid only after a run in a new clone with an empty compiler cache.")
     row = "{:<16}{:>14}{:>14}{:>14}".format
     print(row("PART", "BUILD", "RUN", "WAIT"))
-    results = read_results()
+    tests = collections.Counter()
     for part in read_parts():
-        if results.get(part.name, {}).get("result") == "passed":
-            (_, build), (elapsed, run) = times(part, "build"), times(part, "test")
+        if (building := measured(part, "build")) and (testing := measured(part, "test")):
+            (_, build), (elapsed, run) = building, testing
             print(row(part.name, f"{build / factor:.0f} ({part.build})", f"{run / factor:.0f} ({part.run})",
                       f"{max(0, elapsed - run / CORES):.0f} ({part.wait})"))
+        for case in cases_of(part.name):
+            for cost in case.iterfind("properties/property[@name='cpu_seconds']"):
+                tests[part.name, case.get("classname"), case.get("name").partition("[")[0]] += float(cost.get("value"))
+    print("\nThe most expensive tests with real processes, in CPU seconds:")
+    for (name, module, function), seconds in tests.most_common(20):
+        print(f"{name:<16}{seconds / factor:>5.0f}  {module}.{function}")
 
 
 def check(_):
@@ -162,6 +194,7 @@ def main():
     command("check", check, "fails if a selection exceeds its budget")
     command("costs", print_costs, "prints what the last run of each part would have cost on the reference machine")
     command("status", print_status, "lists the last result of each part")
+    command("last-pass", print_last_pass, "prints the commit at which a part has last passed, if any", "part")
     command("record", record, "records a result", "part", "commit", "result")
     command("due", print_due, "prints the parts that --resume runs", "commit").add_argument("--minutes", type=int)
     options = parser.parse_args()

@@ -13,7 +13,7 @@ A, B, C = (Part(name, "full", 0, 0, 600) for name in "abc")
 
 
 def passed(when, commit="old"):
-    return {"result": "passed", "commit": commit, "last_pass": when}
+    return {"result": "passed", "commit": commit, "time": when}
 
 
 def test_the_table_has_every_part_that_a_test_can_belong_to():
@@ -39,6 +39,15 @@ def test_the_oldest_passes_that_fit_are_due():
     assert due_parts([A, B, C], results, "new", 1) == [C]
 
 
+def test_a_part_that_keeps_failing_lets_the_others_run():
+    assert due_parts([A, B], {"a": {**passed(2), "result": "failed"}, "b": passed(1)}, "new", 10) == [B]
+
+
+def test_a_part_is_charged_with_the_build_that_it_needs():
+    base, user = Part("base", "full", 6000, 0, 0), Part("user", "full", 0, 0, 1, "base")
+    assert due_parts([A, base, user], {}, "new", 20) == [A]
+
+
 def test_a_pass_with_uncommitted_changes_does_not_count_for_later_ones():
     assert due_parts([A], {"a": passed(1, "new+")}, "new+", 60) == [A]
 
@@ -50,9 +59,10 @@ def run(tmp_path):
     scripts.mkdir()
     for name in "test", "lib.sh", "test_parts.py", "test_summary.py":
         shutil.copy(build.SOURCE / "scripts" / name, scripts)
-    (scripts / "test-parts.txt").write_text("check default 0 1 1 - first\nsite full 0 1 1 - second\n")
+    (scripts / "test-parts.txt").write_text("check default 0 1 1 - - first\nsite full 0 1 1 - - second\n")
     (tmp_path / "bin").mkdir()
-    for name, body in {"scripts/check": "true", "scripts/docs": "test -e build/mended", "bin/git": "echo 1234abcd"}.items():
+    programs = {"scripts/check": "true", "scripts/docs": "test -e build/mended", "bin/git": "[ $1 = status ] || echo 1234abcd"}
+    for name, body in programs.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{body}\n")
         (tmp_path / name).chmod(0o755)
     return lambda *words: subprocess.run([scripts / "test", *words], capture_output=True, text=True, check=False,

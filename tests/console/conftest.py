@@ -2,7 +2,6 @@
 import pytest
 
 from support import build
-from support.browser import Browser
 from support.console import ADMIN_TOKEN, TOKEN
 from support.ports import free_ports
 from support.tokens import token_file_flag
@@ -10,6 +9,7 @@ from support.tokens import token_file_flag
 
 @pytest.fixture
 def page():
+    from support.browser import Browser  # The part `ui` runs without Selenium.
     with Browser() as browser:
         yield browser
         assert browser.errors() == []

@@ -16,7 +16,7 @@ def dns_node(folder, server, domain, *flags):
                     *flags, preexec_fn=server.use)
 
 
-@pytest.mark.long(minutes=0.5)
+@pytest.mark.slow(minutes=0.5)
 def test_dnsmasq_connects_three_nodes(folder):
     with NameServer(folder) as server:
         check_three_nodes(ListedCluster(server, folder, "--discovery.providers=dns", f"--discovery.dns.domain={server.SERVICE}",

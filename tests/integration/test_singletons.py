@@ -76,7 +76,7 @@ def test_a_singleton_starts_again_until_it_is_stopped_on_request(folder):
         node.ctl("get", "fragile", code=3)
 
 
-@pytest.mark.long(minutes=0.5)
+@pytest.mark.slow(minutes=0.5)
 def test_a_schedule_with_a_reference_sends_one_message_for_all_nodes(folder):
     cluster = Cluster(folder, 3)
     with three_nodes(cluster) as nodes:
