@@ -26,7 +26,7 @@ def test_the_table_has_every_part_that_a_test_can_belong_to():
 @pytest.mark.parametrize("part, commands", [
     (Part("a", "default", 400, 400, 0), ["scripts/test after the demo"]),
     (Part("a", "ci", 6000, 0, 0), [".ci/run"]),
-    (Part("a", "ci", 0, 0, 1800), [".ci/run with a warm compiler cache"]),
+    (Part("a", "ci", 0, 0, 2000), [".ci/run with a warm compiler cache"]),
     (Part("a", "full", 9000, 9000, 9000), []),
 ])
 def test_a_selection_over_its_budget_is_refused(part, commands):
