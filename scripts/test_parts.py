@@ -6,6 +6,7 @@ import collections
 import json
 import os
 import pathlib
+import signal
 import subprocess
 import sys
 import time
@@ -182,6 +183,7 @@ def check(_):
 
 
 def main():
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Ends quietly if a reader such as `head` stops early.
     parser = argparse.ArgumentParser(description=__doc__)
     commands = parser.add_subparsers(required=True, metavar="COMMAND")
 
