@@ -22,7 +22,7 @@ RESULTS = REPORTS / "results.json"
 CORES = 2
 # The share of a run in which the cores are busy if there is something to compile.
 UTILIZATION = 0.95
-# The reference machine compiles this source in so many CPU seconds.
+# A fixed source, and the CPU time in which the reference machine compiles it.
 YARDSTICK = '#include <regex>\nbool matches(const char* text) { return std::regex_match(text, std::regex("a")); }'
 YARDSTICK_SECONDS = 3.5
 
@@ -77,7 +77,7 @@ def due_parts(parts, results, commit, minutes):
     """Returns the parts that have not passed at this commit, as many as fit, preferring those whose last pass is oldest.
 
     The oldest is returned even if it does not fit, because it would otherwise never run. A part that has been tried
-    since its last pass counts from that attempt, so that it cannot keep the others from running.
+    since its last pass counts from that attempt, so that a failing part cannot starve the remaining parts.
     """
     def has_passed(part):
         last = results.get(part.name, {})
