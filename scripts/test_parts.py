@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The costs of the parts of scripts/test (test-parts.txt), and their last results (build/reports/results.json)."""
+"""The costs of the parts of scripts/test (test-parts.txt), and their last results on this machine."""
 
 import argparse
 import collections
@@ -18,7 +18,8 @@ from test_summary import outcome
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 REPORTS = ROOT / "build/reports"
-RESULTS = REPORTS / "results.json"
+# A result belongs to a commit, so all clones share the results.
+RESULTS = pathlib.Path(os.environ.get("XDG_STATE_HOME") or pathlib.Path.home() / ".local/state", "goakt-cpp/test-results.json")
 CORES = 2
 # The share of a run in which the cores are busy if there is something to compile.
 UTILIZATION = 0.95
@@ -126,7 +127,8 @@ def record(options):
     results.setdefault(options.part, {}).update(run, result=result)
     if result == "passed":
         results[options.part]["last_pass"] = run
-    draft = RESULTS.with_suffix(".new")
+    RESULTS.parent.mkdir(parents=True, exist_ok=True)
+    draft = RESULTS.with_suffix(f".{os.getpid()}")
     draft.write_text(json.dumps(results, indent=2) + "\n")
     draft.replace(RESULTS)
 

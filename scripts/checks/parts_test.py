@@ -66,7 +66,7 @@ def run(tmp_path):
         (tmp_path / name).write_text(f"#!/bin/sh\n{body}\n")
         (tmp_path / name).chmod(0o755)
     return lambda *words: subprocess.run([scripts / "test", *words], capture_output=True, text=True, check=False,
-                                         env={"PATH": f"{tmp_path}/bin:/usr/bin:/bin", "GOAKT_NO_INSTALL": "1"})
+                                         env={"PATH": f"{tmp_path}/bin:/usr/bin:/bin", "HOME": str(tmp_path), "GOAKT_NO_INSTALL": "1"})
 
 
 def test_a_resumed_run_repeats_only_what_has_not_passed(run, tmp_path):
