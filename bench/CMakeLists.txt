@@ -26,7 +26,7 @@ set_source_files_properties(${sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 goakt_warnings(goakt_bench)
 # The peers are measured at -O3 too. It brings false alarms about std::string.
 target_compile_options(goakt_bench PRIVATE $<$<CONFIG:Release>:-O3 -Wno-restrict>)
-target_include_directories(goakt_bench PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+target_include_directories(goakt_bench PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR})
 # The runtime comes from libgoakt.so, as for users, and the allocator is that of goaktd.
 target_link_libraries(goakt_bench PRIVATE goakt::adapters goakt::goakt nlohmann_json::nlohmann_json
                                           protobuf::libprotobuf zstd::libzstd_shared fmt::fmt

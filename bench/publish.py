@@ -271,7 +271,8 @@ def slower(figures, names):
     for name in filter(figures.get, names):
         row = figures[name]
         for suffix, ours in by_database(figures, name).items():
-            better = [f"{quantity(s)} in {PROGRAMS[p]}{comparison(ours, s)}" for p, s in row.items() if p != OURS and ratio(ours, s) < 1]
+            better = [f"{quantity(s)} in {PROGRAMS[p]}{comparison(ours, s) or ' (not comparable)'}"
+                      for p, s in row.items() if p != OURS and ratio(ours, s) < 1]
             database = f" on {DATABASES[suffix]}" if suffix else ""
             if better:
                 lines.append(f"- {plain_label(row[OURS])}: {quantity(ours)}{database}, against {' and '.join(better)}.")

@@ -26,4 +26,7 @@ if(BUILD_SHARED_LIBS)
     add_dependencies(quick_plugins bank orders shop trips)
     add_dependencies(test_plugins quota)
   endif()
+  get_target_property(quick quick_plugins MANUALLY_ADDED_DEPENDENCIES)
+  list(TRANSFORM quick REPLACE ".+" "$<TARGET_FILE_BASE_NAME:\\0>")
+  file(GENERATE OUTPUT quick-plugins.txt CONTENT "${quick}")  # for tests/support/build.py
 endif()

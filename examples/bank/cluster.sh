@@ -1,34 +1,12 @@
 # Runs the bank on the nodes n1, n2 and n3 of this machine, and removes them when the script exits.
 # demo.sh and calls.sh source this file after they have set $build to the build directory.
+source "$(dirname "${BASH_SOURCE[0]}")/scene.sh"
 
 readonly timeout=180  # of each wait, in seconds
-work=$(mktemp -d "${TMPDIR:-/tmp}/goakt-bank.XXXXXX")
 database=(--state.sqlite.path="$work/bank.db")
 nodes=()  # process ids of the running nodes, by node number
 
-# The user's own settings could direct the commands to another cluster.
-unset "${!GOAKTCTL_@}"
-export PATH=$build/bin:$PATH GOAKTCTL_ENDPOINTS=unix://$work/1.sock GOAKTCTL_TIMEOUT=${timeout}s
-
-if [ -t 1 ]; then bold=$'\e[1m' cyan=$'\e[36m' plain=$'\e[0m'; else bold='' cyan='' plain=''; fi
-
-say() { printf '\n%s== %s%s\n' "$bold" "$*" "$plain"; }
-prompt() { printf '%s$ %s%s\n' "$cyan" "$*" "$plain"; }
-die() { printf 'demo: %s\n' "$*" >&2; exit 1; }
-
-# Prints a command so that it can be pasted, and runs it.
-show() {
-  local word words=()
-  for word; do
-    [[ $word =~ ^[[:alnum:]_./:=,-]+$ ]] || word=${word@Q}
-    words+=("$word")
-  done
-  prompt "${words[*]}"
-  "$@"
-}
-
-# expect WHAT ACTUAL EXPECTED
-expect() { [ "$2" = "$3" ] || die "$1 is $2 instead of $3"; }
+export GOAKTCTL_ENDPOINTS=unix://$work/1.sock GOAKTCTL_TIMEOUT=${timeout}s
 
 is_running() { kill -0 "$1" 2>/dev/null; }
 
@@ -42,21 +20,9 @@ await() {
   done
 }
 
-# Runs a program of PostgreSQL, which refuses to run as root. Debian does not put these programs in PATH.
-postgres() {
-  local user=()
-  [ "$(id -u)" -ne 0 ] || user=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups)
-  (cd "$work/postgres" && PATH=$PATH$(printf ':%s' /usr/lib/postgresql/*/bin) "${user[@]}" "$@") >>"$work/postgres.log" 2>&1
-}
-
 # The server listens only on a socket in its private directory.
 start_postgres() {
-  mkdir -m 700 "$work/postgres"
-  if [ "$(id -u)" -eq 0 ]; then
-    chmod o+x "$work"
-    chown nobody "$work/postgres"
-  fi
-  postgres initdb --pgdata=data --username=bank --auth=trust --encoding=UTF8 --no-locale --no-sync &&
+  create_database data &&
     postgres pg_ctl start --pgdata=data --options="-c listen_addresses= -k '$work/postgres'" ||
     die "cannot start PostgreSQL: $(tail -n 5 "$work/postgres.log")"
   # The nodes also find each other through this database, and it decides partitions.
@@ -80,6 +46,8 @@ await_members() {
 # Also sets $token, with which curl calls the accounts as a service. They refuse anonymous callers.
 start_cluster() {
   local n
+  [ -z "$(curl -q --silent --noproxy '*' --max-time 5 "$(api_address 1)")" ] ||
+    die "$(api_address 1) is in use. If another demo is running, stop it with Ctrl-C."
   token=$(goaktd token new --role caller=bank.account --name shop --admin.token-file="$work/tokens" 2>"$work/token.log") ||
     die "cannot create a token: $(<"$work/token.log")"
   for n in 1 2 3; do start_node $n; done
@@ -128,5 +96,3 @@ print_logs() {
 }
 
 trap finish EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM

@@ -5,12 +5,13 @@
 set -euo pipefail
 
 build=$(cd "$1" && pwd)
+source "$(dirname "$0")/scene.sh"
+
 transfers=${GOAKT_DEMO_TRANSFERS:-30000}
 accounts=200
 balance=100000
 money=$((accounts * balance))
 
-work=$(mktemp -d "${TMPDIR:-/tmp}/goakt-datacenters.XXXXXX")
 export GOAKTCTL_ENDPOINTS="unix://$work/fra.sock"
 declare -A processes
 read -r -a ports < <(python3 -c '
@@ -20,18 +21,8 @@ print(*(next(free) for _ in range(10)))')
 declare -A first_port=([fra]=0 [nyc]=4)
 etcd_url=http://127.0.0.1:${ports[8]}
 
-ctl() { "$build/bin/goaktctl" "$@"; }
-say() { printf '\n\033[1m== %s\033[0m\n' "$*"; }
-show() { echo "\$ goaktctl $*"; ctl "$@"; }
-await() { ctl wait "$@" --wait-timeout 60s -q >/dev/null; }
-die() { printf 'demo: %s\n' "$*" >&2; exit 1; }
+await() { goaktctl wait "$@" --wait-timeout 60s -q >/dev/null; }
 
-# Runs a program of PostgreSQL, which refuses to run as root. Debian does not put these programs in PATH.
-postgres() {
-  local user=()
-  [ "$(id -u)" -ne 0 ] || user=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups)
-  (cd "$work/postgres" && PATH=$PATH$(printf ':%s' /usr/lib/postgresql/*/bin) "${user[@]}" "$@") >>"$work/postgres.log" 2>&1
-}
 # The servers listen only on sockets in their private directory.
 declare -A server_port=([fra]=5432 [nyc]=5433)
 server() { echo "host='$work/postgres' port=${server_port[$1]} user=bank dbname=postgres"; }
@@ -41,12 +32,7 @@ synchronous_standby() { postgres psql "$(server "$1")" -c "ALTER SYSTEM SET sync
 
 # The primary is in nyc, so that its loss is the worst case.
 start_servers() {
-  mkdir -m 700 "$work/postgres"
-  if [ "$(id -u)" -eq 0 ]; then
-    chmod o+x "$work"
-    chown nobody "$work/postgres"
-  fi
-  postgres initdb --pgdata=nyc --username=bank --auth=trust --encoding=UTF8 --no-locale --no-sync
+  create_database nyc
   start_server nyc
   postgres pg_basebackup --dbname="$(server nyc)" --pgdata=fra --write-recovery-conf --checkpoint=fast --no-sync
   start_server fra
@@ -55,7 +41,7 @@ start_servers() {
 
 start_datacenter() {
   local own=("${ports[@]:${first_port[$1]}:4}")
-  "$build/bin/goaktd" --node.name="$1-1" --system.name=bank --plugins.load="$build/plugins/bank.so" --data.dir="$work/$1" --log.level=warn \
+  goaktd --node.name="$1-1" --system.name=bank --plugins.load="$build/plugins/bank.so" --data.dir="$work/$1" --log.level=warn \
     --admin.listen= --admin.socket="$work/$1.sock" --admin.token-file="$work/tokens" --api.listen="127.0.0.1:${own[0]}" \
     --cluster.enabled=true --discovery.static.hosts="127.0.0.1:${own[1]}" --cluster.discovery-port="${own[1]}" \
     --cluster.peers-port="${own[2]}" --remoting.port="${own[3]}" \
@@ -82,13 +68,11 @@ finish() {
   exit $code
 }
 trap finish EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
 
 # Reads the totals of the bank. An audit can fail while accounts move.
 audit() {
   local report
-  until report=$(ctl ask bank.office/main --type bank.Audit --json '{}' --ask-timeout 30s \
+  until report=$(goaktctl ask bank.office/main --type bank.Audit --json '{}' --ask-timeout 30s \
     --jq '.message | "\(.transfers // 0) \(.balances // 0)"' 2>"$work/audit.log"); do
     [ $SECONDS -lt 600 ] || die "the audit fails: $(cat "$work/audit.log")"
     sleep 0.2
@@ -100,7 +84,7 @@ audit() {
 follow_until() {
   while audit; do
     printf '%4s s %8s transfers, served by %s\n' $SECONDS "$paid" \
-      "$(ctl dc list --jq '[.items[] | select(.role == "serving" and .state != "failed") | .name] | join(" ")')"
+      "$(goaktctl dc list --jq '[.items[] | select(.role == "serving" and .state != "failed") | .name] | join(" ")')"
     [ "$paid" -lt "$1" ] || [ "$balances" -ne "${2:-$balances}" ] || return 0
     [ $SECONDS -lt 600 ] || die "after $paid transfers, the accounts have $balances of $money"
     sleep 1
@@ -122,16 +106,16 @@ etcd --data-dir="$work/etcd" --listen-client-urls="$etcd_url" --advertise-client
   --listen-peer-urls="http://127.0.0.1:${ports[9]}" >"$work/etcd.log" 2>&1 &
 processes[etcd]=$!
 start_servers
-token=$("$build/bin/goaktd" token new --role caller=bank.account --name shop --admin.token-file="$work/tokens" 2>"$work/token.log")
+token=$(goaktd token new --role caller=bank.account --name shop --admin.token-file="$work/tokens" 2>"$work/token.log")
 start_datacenter fra serving
 start_datacenter nyc standby
-show dc list
+show goaktctl dc list
 
 say "open $accounts accounts, and begin $transfers transfers"
-ctl ask bank.office/main --type bank.Open --json "{\"accounts\":$accounts,\"balance\":$balance}" --ask-timeout 60s >/dev/null
-ctl ask bank.account/alice --type bank.Credit --json '{"amount":100}' --ask-timeout 60s >/dev/null
-ctl ask bank.account/shop --type bank.Credit --json '{"amount":0}' --ask-timeout 60s >/dev/null
-ctl ask bank.branch/0 --type bank.Orders --json "{\"transfers\":$transfers,\"accounts\":$accounts}" --ask-timeout 60s >/dev/null
+goaktctl ask bank.office/main --type bank.Open --json "{\"accounts\":$accounts,\"balance\":$balance}" --ask-timeout 60s >/dev/null
+goaktctl ask bank.account/alice --type bank.Credit --json '{"amount":100}' --ask-timeout 60s >/dev/null
+goaktctl ask bank.account/shop --type bank.Credit --json '{"amount":0}' --ask-timeout 60s >/dev/null
+goaktctl ask bank.branch/0 --type bank.Orders --json "{\"transfers\":$transfers,\"accounts\":$accounts}" --ask-timeout 60s >/dev/null
 follow_until $((transfers / 10))
 
 say "alice pays through nyc, which is a standby, and forwards the call"
@@ -139,29 +123,29 @@ pay nyc
 first_reply=$reply
 
 say "evacuate fra; the transfers continue in nyc"
-show dc drain fra --to nyc --yes
-show dc list
+show goaktctl dc drain fra --to nyc --yes
+show goaktctl dc list
 follow_until $((transfers / 3))
-show dc activate fra
+show goaktctl dc activate fra
 await endpoint --for ready
 
 say "nyc is lost: kill -9 its node, and crash the primary"
 kill_process nyc
 postgres pg_ctl stop --pgdata=nyc --mode=immediate
 await dc/nyc --for failed
-show cluster check || true
+show goaktctl cluster check || true
 
 say "promote the server of fra, and then fra"
-echo '$ pg_ctl promote'
+prompt pg_ctl promote
 postgres pg_ctl promote --pgdata=fra
 promoted=$SECONDS
-show dc promote fra --yes
+show goaktctl dc promote fra --yes
 
 say "alice retries her payment in fra"
 pay fra
 recovery=$((SECONDS - promoted))
 [ "$reply" = "$first_reply" ] || die "the retried call has another reply"
-show dc list
+show goaktctl dc list
 follow_until "$transfers" $money
 # An audit is not a snapshot, so only one that begins after the last transfer proves the sum.
 audit

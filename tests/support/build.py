@@ -2,6 +2,8 @@
 import pathlib
 import re
 
+from support import parts
+
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 # Set by the option --build.
 folder = SOURCE / "build/dev"
@@ -23,6 +25,9 @@ def goaktctl():
 
 
 def plugin(name):
+    if parts.current == parts.DEFAULT:
+        quick = built("tests/quick-plugins.txt").read_text(encoding="utf-8").split(";")
+        assert name in quick, f"the default run does not build {name}; add it to quick_plugins, or mark the test as slow"
     return built(f"plugins/{name}.so")
 
 
