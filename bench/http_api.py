@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 """Measures calls through api.listen with wrk, beside nginx returning a constant.
 
 Needs wrk, nginx, and the targets goaktd, goaktctl and api_plugin. The servers share the machine with wrk, and can use all of its CPUs.
