@@ -144,7 +144,10 @@ def print_status(_):
 
 
 def print_last_pass(options):
-    print(read_results().get(options.part, {}).get("last_pass", {}).get("commit", "").removesuffix("+").removeprefix("unknown"))
+    commit = read_results().get(options.part, {}).get("last_pass", {}).get("commit", "unknown").removesuffix("+")
+    # The result may come from another clone or branch.
+    if subprocess.run(["git", "-C", ROOT, "merge-base", "--is-ancestor", commit, "HEAD"], capture_output=True).returncode == 0:
+        print(commit)
 
 
 def print_due(options):
@@ -199,7 +202,7 @@ def main():
     command("check", check, "fails if a selection exceeds its budget")
     command("costs", print_costs, "prints what the last run of each part would have cost on the reference machine")
     command("status", print_status, "lists the last result of each part")
-    command("last-pass", print_last_pass, "prints the commit at which a part has last passed, if any", "part")
+    command("last-pass", print_last_pass, "prints the commit at which a part has last passed, if HEAD contains it", "part")
     command("record", record, "records a result", "part", "commit", "result")
     command("due", print_due, "prints the parts that --resume runs", "commit").add_argument("--minutes", type=int)
     options = parser.parse_args()

@@ -1,5 +1,6 @@
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/sanitizers.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "tests/interop/etcd/etcd_server.h"
@@ -228,8 +229,9 @@ TEST_CASE("a token that etcd has signed is renewed after a change of its users")
   CHECK(read(store) == "ok");
 }
 
-TEST_CASE("100,000 names are claimed, and listed while etcd deletes its history") {
-  constexpr int kNames = 100'000;
+TEST_CASE("many names are claimed, and listed while etcd deletes its history") {
+  // Both sizes take the same paths, and the larger one would take minutes with AddressSanitizer.
+  constexpr int kNames = GOAKT_ASAN ? 20'000 : 100'000;
   constexpr int kWave = 10'000;
   etcd::EtcdServer own;
   const std::string keys = prefix();
