@@ -12,7 +12,7 @@ info:
     unknown. Errors are problem documents (RFC 9457) with a stable `code`.
 
     Every POST supports an `Idempotency-Key`. The key of a message to an actor or grain goes with it, and only a durable
-    grain accepts it; otherwise the status is 400. Any other response is stored for ten minutes and returned again if the request is repeated. Every GET of a JSON document supports `fields=a,b.c`, which selects members.
+    grain accepts it; otherwise the status is 400. Any other response is stored for ten minutes and returned again if the request is repeated; with another query, body or `If-Match`, the status is 422. Every GET of a JSON document supports `fields=a,b.c`, which selects members; one that the schema lacks results in 400.
 
     Every member of a cluster responds for all of them. `node=ID` forwards a request to another member. `nodes=all`, or
     `nodes=ID,ID`, sends a GET to several members at the same time and returns their documents together (schema
@@ -24,7 +24,8 @@ info:
     if the client had sent it there, including `node` and `nodes`, with the same rule for roles. Problems: 404 `dc-not-found`,
     501 `peer-unsupported` for GoAkt (Go), and 502 `node-unreachable`.
 
-    While a node starts, it serves only the health checks and `/v1/logs`. All other requests get 503 `starting`, whose
+    While a node starts, it serves the health checks and, about itself, `/v1/version`, `/v1/nodes/{node}` and its `config`,
+    `/v1/discovery`, `/v1/events`, `/v1/logs` and `/v1/debug/stacks`. All other requests get 503 `starting`, whose
     detail says what the node waits for.
 
     Every request that makes a change supports `dryRun=true`, in the query or as a member of a JSON body: it is checked
@@ -286,7 +287,7 @@ paths:
         - {$ref: "#/components/parameters/statePage"}
       responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/StoredMessageList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/state/messages/{id}: {parameters: [{$ref: "#/components/parameters/messageId"}], delete: {tags: [state], operationId: dropStoredMessage, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Deletes a waiting message and fences its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: dropped}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/state/messages/{id}/retry: {parameters: [{$ref: "#/components/parameters/messageId"}], post: {tags: [state], operationId: retryStoredMessage, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Makes a waiting message or a dead letter due and wakes its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: the message is due}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/messages/{id}/retry: {parameters: [{$ref: "#/components/parameters/messageId"}], post: {tags: [state], operationId: retryStoredMessage, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {name: force, in: query, schema: {type: boolean}, description: also retries a dead letter whose sender was told of the failure}], summary: Makes a waiting message or a dead letter due and wakes its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: the message is due}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/projections: {get: {tags: [state], operationId: listProjections, x-role: viewer, summary: "The projections that this node has or whose positions are stored, wherever they run", responses: {"200": {description: projections by name, content: {application/json: {schema: {$ref: "#/components/schemas/ProjectionList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/projections/{name}: {parameters: [{$ref: "#/components/parameters/projection"}], get: {tags: [state], operationId: getProjection, x-role: viewer, summary: "The cursor, the lag and the failure of a projection", responses: {"200": {description: projection, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}}}, default: {$ref: "#/components/responses/Problem"}}}, delete: {tags: [state], operationId: dropProjection, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Erases the state and the position, so that no events are kept for the projection; 409 if a member has its kind", responses: {"200": {description: the projection at its last position, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/projections/{name}/reset: {parameters: [{$ref: "#/components/parameters/projection"}], post: {tags: [state], operationId: resetProjection, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Erases the state, the reminders and the position, so that the feed is replayed; 409 if events have expired", requestBody: {required: false, content: {application/json: {schema: {$ref: "#/components/schemas/ProjectionReset"}}}}, responses: {"200": {description: the projection afterwards, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -615,7 +616,7 @@ components:
         remotingPort: {type: integer, minimum: 0, maximum: 65535}
         adminPort: {type: integer}
         roles: {type: array, items: {type: string}}
-        state: {type: string, examples: [active, paused, cordoned, draining, drained, leaving, stopping, suspect, failed, left, forgotten]}
+        state: {type: string, examples: [starting, active, paused, cordoned, draining, drained, leaving, stopping, suspect, failed, left, forgotten]}
         ready: {type: boolean, description: "the result of GET /readyz on that node; absent if it has not responded, or was not asked"}
         leader: {type: boolean}
         impl: {type: string, examples: [cpp, go, unknown]}
@@ -885,7 +886,7 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {type: object, required: [key, value, origin, reload], properties: {key: {type: string}, value: {type: string}, origin: {enum: [default, file, environment, flag]}, reload: {type: boolean, description: can change without a restart}}}}
-    ReloadReport: {type: object, required: [changed, needsRestart], properties: {changed: {type: array, items: {type: string}}, needsRestart: {type: array, items: {type: string}}}}
+    ReloadReport: {type: object, required: [changed, needsRestart], properties: {changed: {type: array, items: {type: string}}, needsRestart: {type: array, items: {type: string}}, warnings: {type: array, items: {type: string}, description: "Warnings about the new configuration, if there are any."}}}
     Time: {type: string, pattern: "^\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z$", description: "RFC 3339, UTC, milliseconds"}
     ActorMetrics:
       type: object
@@ -1222,7 +1223,7 @@ components:
     Heartbeat: {type: object, required: [type], properties: {type: {const: heartbeat}, id: {type: string, description: "id of the last event, to resume after it"}}}
     StreamEnd: {type: object, required: [type, reason], properties: {type: {const: end}, reason: {type: string}, problem: {$ref: "#/components/schemas/ShortProblem"}}}
     StreamObject: {anyOf: [{$ref: "#/components/schemas/Event"}, {$ref: "#/components/schemas/Gap"}, {$ref: "#/components/schemas/Heartbeat"}, {$ref: "#/components/schemas/StreamEnd"}]}
-    LogLine: {type: object, required: [ts, level, msg], properties: {ts: {type: string}, level: {type: string}, logger: {type: string}, msg: {type: string}}}
+    LogLine: {type: object, additionalProperties: true, required: [ts, level, msg], properties: {ts: {type: string}, level: {type: string}, logger: {type: string}, msg: {type: string}}}
     LogList: {type: object, required: [items], properties: {last: {type: string, description: the value of `after` for the next request}, missed: {type: integer, description: lines after `after` that are no longer kept}, items: {type: array, items: {$ref: "#/components/schemas/LogLine"}}}}
     StateStore:
       type: object
@@ -1366,7 +1367,7 @@ components:
         type: {type: string}
         reason: {type: string}
         size: {type: integer, minimum: 0}
-        replayable: {type: boolean}
+        replayable: {type: boolean, description: "false if the message is not kept, if its sender has got the error, or if it may have been committed without an idempotency key"}
         message: {}
     DeadLetterList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/DeadLetter"}}}}
     DeadLetterStats:

@@ -4,17 +4,14 @@
 #include "goakt/base/replace_file.h"
 #include "goakt/base/text.h"
 #include "output/text.h"
+#include "requests/read_argument.h"
 #include "settings.h"
 
 #include <toml++/toml.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
 #include <sstream>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -34,25 +31,35 @@ std::string place_of(const std::string& path, const toml::source_position& at) {
   return path + ":" + std::to_string(at.line) + ":" + std::to_string(at.column) + ": ";
 }
 
-std::string value_text(const toml::node& node) {
-  if (const auto text = node.value_exact<std::string>()) return *text;
+// Reports a mistake as the parser does, so that parse_contexts() adds its place.
+[[noreturn]] void refuse_toml(const std::string& why, const toml::source_region& where) {
+  throw toml::parse_error(why.c_str(), where);
+}
+
+bool takes_number(std::string_view key) {
+  return std::ranges::any_of(setting_rows(), [&](const SettingRow& row) {
+    return row.key == key && (row.kind == SettingKind::number || row.kind == SettingKind::duration);
+  });
+}
+
+std::string value_text(const std::string& key, const toml::node& node) {
   std::ostringstream out;
-  if (const auto number = node.value_exact<std::int64_t>())
+  if (const auto text = node.value_exact<std::string>())
+    out << *text;
+  else if (const auto number = node.value_exact<std::int64_t>(); number && takes_number(key))
     out << *number;
-  else if (const auto real = node.value_exact<double>())
+  else if (const auto real = node.value_exact<double>(); real && takes_number(key))
     out << *real;
-  else if (const auto on = node.value_exact<bool>())
-    out << (*on ? "true" : "false");
+  // An empty value would count as an absent one, and select the default.
+  if (out.view().empty()) refuse_toml(key + " must be a string that is not empty", node.source());
+  if (key == "confirm")
+    if (const auto error = confirm_mode_error(out.str())) refuse_toml(*error, node.source());
   return out.str();
 }
 
-bool read_context(const std::string& path, const std::string& name, const toml::node& node,
-                  ContextFile& file, std::string& error) {
+Context read_context(const std::string& name, const toml::node& node) {
   const toml::table* table = node.as_table();
-  if (!table) {
-    error = place_of(path, node.source().begin) + "[context." + name + "] must be a table";
-    return false;
-  }
+  if (!table) refuse_toml("[context." + name + "] must be a table", node.source());
   Context context;
   context.name = name;
   for (const auto& [key, value] : *table) {
@@ -60,20 +67,20 @@ bool read_context(const std::string& path, const std::string& name, const toml::
     const auto& known = context_keys();
     if (std::find(known.begin(), known.end(), word) == known.end()) {
       const std::string near = goakt::nearest(word, known);
-      error = place_of(path, key.source().begin) + "unknown key " + in_quotes(word) +
-              (near.empty() ? "" : "; did you mean " + near + "?");
-      return false;
+      refuse_toml(
+          "unknown key " + in_quotes(word) + (near.empty() ? "" : "; did you mean " + near + "?"),
+          key.source());
     }
     std::vector<std::string> values;
-    if (const toml::array* list = value.as_array()) {
-      for (const toml::node& item : *list) values.push_back(value_text(item));
+    if (const toml::array* list = value.as_array(); list && word == "endpoints") {
+      if (list->empty()) refuse_toml("endpoints must not be empty", value.source());
+      for (const toml::node& item : *list) values.push_back(value_text(word, item));
     } else {
-      values.push_back(value_text(value));
+      values.push_back(value_text(word, value));
     }
     context.values.emplace(word, std::move(values));
   }
-  file.contexts.push_back(std::move(context));
-  return true;
+  return context;
 }
 
 // Returns false if the file contains a token that other users can read.
@@ -120,6 +127,11 @@ const std::vector<std::string>& context_keys() {
   return keys;
 }
 
+std::optional<std::string> confirm_mode_error(const std::string& value) {
+  if (value == "none" || value == "yes-no" || value == "type-name") return std::nullopt;
+  return "confirm: " + in_quotes(value) + " must be one of none, yes-no, type-name";
+}
+
 std::string expand_home(const std::string& path) {
   return path == "~" || path.starts_with("~/") ? home() + path.substr(1) : path;
 }
@@ -141,16 +153,16 @@ bool parse_contexts(std::string_view text, ContextFile& file, std::string& error
     const toml::table table = toml::parse(text, file.path);
     for (const auto& [key, value] : table) {
       if (key == "current-context") {
-        file.current = value_text(value);
+        file.current = value_text("current-context", value);
       } else if (key == "previous-context") {
-        file.previous = value_text(value);
+        file.previous = value_text("previous-context", value);
       } else if (const toml::table* all = value.as_table(); key == "context" && all) {
         for (const auto& [name, context] : *all)
-          if (!read_context(file.path, std::string(name.str()), context, file, error)) return false;
+          file.contexts.push_back(read_context(std::string(name.str()), context));
       } else {
-        error = place_of(file.path, key.source().begin) + "unknown key " + in_quotes(key.str()) +
-                "; expected current-context or [context.NAME]";
-        return false;
+        refuse_toml(
+            "unknown key " + in_quotes(key.str()) + "; expected current-context or [context.NAME]",
+            key.source());
       }
     }
   } catch (const toml::parse_error& invalid) {
@@ -165,12 +177,12 @@ bool read_contexts(const std::string& path, ContextFile& file, std::string& erro
   file.path = path;
   if (::access(path.c_str(), F_OK) != 0) return true;
   file.exists = true;
-  std::ifstream in(path, std::ios::binary);
-  if (!in) {
-    error = path + ": " + std::strerror(errno);
+  const auto text = read_file(path);
+  if (!text) {
+    error = text.error().message();
     return false;
   }
-  file.text.assign(std::istreambuf_iterator<char>(in), {});
+  file.text = without_byte_order_mark(*text);
   return parse_contexts(file.text, file, error) && is_private_enough(file, error);
 }
 

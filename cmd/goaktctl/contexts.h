@@ -32,6 +32,8 @@ struct ContextFile {
 
 // The keys that a context may contain: global settings, `confirm` and `color-hint`.
 const std::vector<std::string>& context_keys();
+// Returns an error unless the value is valid for the key `confirm`.
+std::optional<std::string> confirm_mode_error(const std::string& value);
 
 // Returns the path of the contexts file: `configured` if it is not empty, otherwise
 // goaktctl/config.toml in $XDG_CONFIG_HOME or ~/.config, or in /etc if only that one exists.

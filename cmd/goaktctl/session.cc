@@ -1,17 +1,20 @@
 #include "session.h"
 
 #include "exit_codes.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
 #include "goakt/config/tls_directory.h"
 #include "goakt/server/admin/client/endpoints.h"
 #include "output/text.h"
 #include "requests/query.h"
+#include "requests/read_argument.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
-#include <fstream>
+#include <cstring>
 #include <iostream>
 #include <sys/ioctl.h>
 #include <unistd.h>
@@ -25,8 +28,8 @@ using goakt::admin::CallResult;
 
 namespace {
 
-constexpr std::string_view kRed = "\033[31m";
-constexpr std::string_view kReset = "\033[0m";
+constexpr const char* kRed = "\033[31m";
+constexpr const char* kReset = "\033[0m";
 
 bool wants_color(const std::string& choice, int descriptor) {
   if (choice != "auto") return choice == "always";
@@ -50,7 +53,7 @@ void complete_from_directory(goakt::http::Tls& tls, const std::string& directory
 }  // namespace
 
 void to_stderr(std::string_view text) {
-  std::fprintf(stderr, "%.*s\n", static_cast<int>(text.size()), text.data());
+  std::fprintf(stderr, "%s\n", printable(text, "\n\t").c_str());
 }
 
 bool is_terminal(int descriptor) {
@@ -134,9 +137,13 @@ std::optional<int> Session::read_token() {
     options_.token = token.values.back();
   } else if (!file.values.empty()) {
     const std::string path = expand_home(file.values.back());
-    std::ifstream in(path);
-    if (!in || !std::getline(in, options_.token))
-      return usage("cannot read the token file " + path);
+    const auto text = read_file(path);
+    if (!text) return usage("token file: " + text.error().message());
+    const std::vector<std::string> lines = nonblank_lines(*text);
+    if (lines.size() != 1)
+      return usage("the token file " + printable(path) +
+                   (lines.empty() ? " is empty" : " has more than one line"));
+    options_.token = lines.front();
   }
   options_.token.erase(options_.token.find_last_not_of(" \t\r\n") + 1);
   for (const char c : options_.token)
@@ -145,7 +152,24 @@ std::optional<int> Session::read_token() {
   return std::nullopt;
 }
 
+// Checks all endpoints now, so that a mistake does not remain hidden until a failover.
+std::optional<int> Session::refuse_exposed_token() {
+  if (settings_.on("insecure-plain-http")) return std::nullopt;
+  for (const goakt::http::Address& address : endpoints_.addresses)
+    if (!address.tls && !address.is_unix() && !goakt::is_loopback(address.host))
+      return usage("the token would be sent unencrypted to " + address.to_string(),
+                   "use https://, or --insecure-plain-http if you trust that host and the network");
+  return std::nullopt;
+}
+
 std::optional<int> Session::prepare_client() {
+  // Without the intended context, the request would go to a node on this machine.
+  if (!contexts_.exists && !settings_.text("config").empty())
+    return usage("cannot find the contexts file " + printable(contexts_.path));
+  if (!context_name_.empty() && !contexts_.find(context_name_))
+    return usage("the current context " + in_quotes(context_name_) + " does not exist in " +
+                     printable(contexts_.path),
+                 "choose another with: goaktctl context use NAME");
   const std::vector<std::string>& urls = settings_.at("endpoints").values;
   if (urls.empty()) {
     endpoints_ = goakt::admin::default_endpoints();
@@ -158,6 +182,8 @@ std::optional<int> Session::prepare_client() {
   if (settings_.text("endpoint-order") == "random")
     std::shuffle(endpoints_.addresses.begin(), endpoints_.addresses.end(), goakt::Rng::local());
   if (const auto exit = read_token()) return exit;
+  if (!options_.token.empty())
+    if (const auto exit = refuse_exposed_token()) return exit;
   options_.timeout = settings_.duration("timeout");
   options_.retries = static_cast<int>(settings_.number("retries"));
   options_.request_id = settings_.text("request-id");
@@ -176,9 +202,10 @@ std::optional<int> Session::prepare_client() {
     if (!file->empty() && ::access(file->c_str(), R_OK) != 0) return usage("cannot read " + *file);
   if (!options_.tls.verify) {
     const bool red = wants_color(settings_.text("color"), STDERR_FILENO);
-    to_stderr(std::string(red ? kRed : "") +
-              "warning: certificate verification is disabled; the server may be an impostor" +
-              std::string(red ? kReset : ""));
+    std::fprintf(
+        stderr,
+        "%swarning: certificate verification is disabled; the server may be an impostor%s\n",
+        red ? kRed : "", red ? kReset : "");
   }
   options_.trace_level = static_cast<int>(settings_.at("verbose").values.size());
   if (options_.trace_level > 0)
@@ -192,6 +219,19 @@ goakt::admin::Client Session::new_client(std::chrono::milliseconds timeout) cons
   options.timeout = timeout;
   options.retries = 0;
   return {endpoints_, std::move(options)};
+}
+
+bool Session::find_new_sockets() {
+  if (endpoints_.configured) return false;
+  goakt::admin::Endpoints found = goakt::admin::default_endpoints();
+  const auto is_known = [this](const goakt::http::Address& address) {
+    return std::ranges::count(endpoints_.addresses, address.unix_path,
+                              &goakt::http::Address::unix_path) != 0;
+  };
+  if (std::ranges::all_of(found.addresses, is_known)) return false;
+  endpoints_ = std::move(found);
+  client_.emplace(endpoints_, options_);
+  return true;
 }
 
 bool Session::has_tls_endpoint() const {
@@ -223,10 +263,12 @@ int Session::report(const CallFailure& failure) {
 }
 
 int Session::fail(int exit, std::string_view code, std::string_view error, std::string_view hint) {
-  Json document = {{"title", code}, {"code", code}, {"detail", error}};
+  // Errors quote arguments, among which a secret may be in the wrong place.
+  const std::string detail = goakt::mask_credentials(error);
+  Json document = {{"title", code}, {"code", code}, {"detail", detail}};
   if (!hint.empty()) document["hint"] = hint;
   if (result_ != nullptr) (*result_)["problem"] = document;
-  std::string text = "goaktctl: " + std::string(error);
+  std::string text = "goaktctl: " + detail;
   if (!hint.empty()) text += "\n  hint: " + std::string(hint);
   to_stderr(errors_as_json() ? document.dump() : text);
   return exit;
@@ -240,6 +282,15 @@ void Session::info(std::string_view text) const {
   if (!quiet()) to_stderr(text);
 }
 
+std::optional<int> Session::finish_output() {
+  const int error = flush_stdout();
+  if (error == 0) return std::nullopt;
+  if (error == EPIPE) return Exit::broken_pipe;
+  return fail(
+      Exit::failed, "failed", std::string("cannot write the output: ") + std::strerror(error),
+      client_ && client_->may_have_written() ? "the command may have made its changes" : "");
+}
+
 std::optional<int> Session::confirm(const std::string& action, const std::string& name) {
   const Context* context = contexts_.find(context_name_);
   const std::string mode = context ? context->text("confirm") : std::string();
@@ -250,7 +301,7 @@ std::optional<int> Session::confirm(const std::string& action, const std::string
     question = context->name + (hint.empty() ? "" : " (" + hint + ")") + ": " + question;
   }
   if (!is_terminal(STDIN_FILENO) || !is_terminal(STDERR_FILENO))
-    return usage(question + " Confirmation requires a terminal",
+    return usage(printable(question) + " Confirmation requires a terminal",
                  "to confirm without a terminal, use --yes (-y)");
   std::fprintf(stderr, "%s ",
                (printable(question) +
@@ -282,7 +333,7 @@ std::optional<Json> Session::document(CallResult result, int& exit) {
 }
 
 std::string Session::node() const {
-  return std::string(plain_id("node", settings_.text("node")));
+  return settings_.text("node");
 }
 
 std::string Session::take_node() {

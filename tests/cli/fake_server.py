@@ -12,6 +12,7 @@
     /v1/cluster           a cluster of three
     PATH?nodes=...        three nodes: one responds, one does not, and one runs GoAkt (Go)
     /v1/partitions/lookup no such actor
+    /hostile/STATUS/...   control characters and a forged line in every text and in the head
     anything else         503
 """
 
@@ -42,10 +43,13 @@ OF_NODES = {
 }
 # Without the query parameter `nodes`.
 OF_ENDPOINT = {
+    "/v1/placement-rules": {"revision": 1},
     "/v1/kinds": {"items": [{"name": "cart", "type": "grain"}]},
     "/v1/discovery": {"items": [{"name": "etcd", "state": "active", "addresses": ["10.0.0.4:3322", "10.0.0.5:3322"]},
                                 {"name": "dns", "state": "failing", "addresses": [], "lastError": "no such host"}]},
 }
+HOSTILE = "<\x1b]0;x\x07\x9b2J\u202e\r\nFORGED>"
+HOSTILE_OBJECT = dict.fromkeys("code title detail hint requestId id name key value state status node system type msg version".split(), HOSTILE)
 looks = {}
 ended = threading.Event()  # the stream of events
 stop = threading.Event()
@@ -113,9 +117,19 @@ class Handler(http.server.BaseHTTPRequestHandler):
             {"node": "10.0.0.6:3320", "problem": {
                 "status": 501, "code": "peer-unsupported", "detail": "10.0.0.6:3320 runs GoAkt (Go)"}}]}))
 
+    def hostile(self, status):
+        body = {**HOSTILE_OBJECT, "items": [HOSTILE_OBJECT], "changed": [HOSTILE], "root": {"children": [HOSTILE_OBJECT]}}
+        if "nodes=" in self.path:
+            body["items"] = [{"node": HOSTILE, "document": dict(body)}, {"node": HOSTILE, "problem": HOSTILE_OBJECT}]
+        is_text = status == 502 or re.search("/stacks|/metrics", self.path)
+        data = b"\x1b[2J\x9b\xff" if is_text else json.dumps(body, ensure_ascii=False).encode()
+        self.wfile.write(b"HTTP/1.1 %d \x9b2J\r\nServer: \x9b2J\r\nContent-Length: %d\r\n\r\n%s" % (status, len(data), data))
+
     def do_GET(self):
         path = self.path.split("?")[0]
-        if "nodes=" in self.path:
+        if path.startswith("/hostile/"):
+            self.hostile(int(path.split("/")[2]))
+        elif "nodes=" in self.path:
             self.nodes(path)
         elif path in OF_ENDPOINT:
             self.answer(200, json.dumps(OF_ENDPOINT[path]))
@@ -133,7 +147,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.answer(502, "<html>bad gateway</html>", "text/html")
         elif path == "/v1/actors/broken":
             self.answer(200, "not json")
-        elif found := re.fullmatch(r"/v1/(?:actors|dcs|placement/explain)/(\d{3})\.([a-z-]+)", path):
+        elif found := re.fullmatch(r"/v1/(?:actors|dcs|nodes|placement/explain)/(\d{3})\.([a-z-]+)", path):
             self.answer(int(found[1]), json.dumps({"code": found[2], "detail": "as wished"}),
                         "application/problem+json")
         elif path.startswith("/v1/operations/"):
@@ -143,7 +157,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self):
         request = self.path + self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
-        if found := re.search(r"op-[a-z]+", request):
+        if self.path.startswith("/hostile/"):
+            self.do_GET()
+        elif found := re.search(r"op-[a-z]+", request):
             self.operation(found[0])
         elif found := re.search(r"(\d{3})\.([a-z-]+)", request):
             self.answer(int(found[1]), json.dumps({"code": found[2], "detail": "as wished"}), "application/problem+json")

@@ -20,13 +20,14 @@ from support.waiting import DEADLINE
 
 TREE = Tree(build.goaktctl())
 VALUES = {"TEXT": "7", "N": "7", "DURATION": "7ms", "FILE": "goaktd.toml"}
+MALFORMED = {"N": ["-1", "0x10", "1.5", "nan", "9" * 20], "DURATION": ["-1s", "5x", "nan", "9" * 20], "": ["maybe", "-1"]}
 # Other tests show the effects of the remaining global flags. Here, each must be refused together with the one that stands for it.
 GLOBAL_FLAGS = {
     "--request-id=7": ["--endpoint=http://127.0.0.1:1", "--endpoint-order=random", "--token=7", "--token-file=goaktd.toml", "--cacert=goaktd.toml",
                        "--cert=goaktd.toml", "--key=goaktd.toml", "--server-name=7", "--insecure-skip-verify", "--node=7", "--timeout=7s",
-                       "--dc=7", "--tls=.", "--retries=7", "-v"],
+                       "--dc=7", "--tls=.", "--insecure-plain-http", "--retries=7", "-v"],
     "--output=yaml": ["--require-match", "--color=always", "--no-trunc"],
-    "--jq=7": [], "--columns=other": ["--no-headers"], "--dry-run": [], "--detach": [], "--wait-timeout=1ms": [], "--yes": [],
+    "--jq=7": [], "--columns=node": ["--no-headers"], "--dry-run": [], "--detach": [], "--wait-timeout=1ms": [], "--yes": [],
 }
 # They concern the contexts file, which every command reads.
 OF_CONTEXTS = {"--config", "--context", "--quiet"}
@@ -38,7 +39,7 @@ UNOBSERVED = {
 }
 # For commands whose first example does not suit.
 LINES = {"reinstate": "reinstate a", "completion": "completion bash", "debug bundle": "debug bundle -f goaktd.toml",
-         "placement apply": "placement apply -f goaktd.toml",
+         "placement apply": "placement apply -f rules.yaml",
          "move": "move --from n2", "wait": "wait op/a", "context use": "context use test", "config show": "config show"}
 CONTEXTS = 'current-context = "prod"\n[context.prod]\n[context.test]\n'
 
@@ -51,10 +52,12 @@ class AnyNode(http.server.BaseHTTPRequestHandler):
         chosen = sorted((name, value) for name, value in self.headers.items() if value in ("7", '"7"'))
         self.server.requests.append((self.command, self.path, body, chosen))
         polls = sum("/operations/" in path for _, path, *_ in self.server.requests)
-        item = {"id": "a", "name": "a", "state": "succeeded" if polls > 2 else "running"}
+        item = {"id": self.server.name, "name": self.server.name, "state": "succeeded" if polls > 2 else "running"}
         if self.server.has_operations:
             item["kind"] = "Operation"
         status, document = 200, {**item, "items": [item]}
+        if self.path.startswith("/v1/placement-rules"):
+            document["detail"] = {"rules": [{"rule": "cordon/a", "before": "cordoned"}]}
         if self.path == "/v1/cluster?fields=node" or "follow=" in self.path:
             status, document = 501, {"code": "not-clustered"}
         self.send_response(status)
@@ -70,7 +73,7 @@ class AnyNode(http.server.BaseHTTPRequestHandler):
 @pytest.fixture(name="server", scope="module")
 def any_node():
     with http.server.HTTPServer(("127.0.0.1", 0), AnyNode) as server:
-        server.has_operations = False
+        server.has_operations, server.name = False, "a"
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield server
         server.shutdown()
@@ -82,6 +85,7 @@ def observe(folder, server, words, confirmed=True):
     shutil.rmtree(home, ignore_errors=True)
     home.mkdir()
     (home / "goaktd.toml").write_text("[node]\n")
+    (home / "rules.yaml").write_text("pins: {}\n")
     (home / "contexts.toml").write_text(CONTEXTS)
     shell = Shell(home, GOAKTCTL_ENDPOINTS=f"http://127.0.0.1:{server.server_port}", GOAKTCTL_CONFIG="contexts.toml",
                   GOAKTCTL_YES=str(confirmed))
@@ -113,7 +117,7 @@ def test_each_flag_is_refused_or_has_an_effect(folder, server, path):
         if code == 2:
             assert not requests, f"{flag} is refused too late"
             ignored += [other for other in GLOBAL_FLAGS.get(flag, []) if observe(folder, server, [*words, other])[0] != 2]
-        elif seen == (usual if confirmed else observe(folder, server, words, confirmed)) or (flag == "--columns=other" and "{" in out):
+        elif seen == (usual if confirmed else observe(folder, server, words, confirmed)) or (flag == "--columns=node" and "{" in out):
             ignored.append(flag)
     assert {flag.split("=")[0] for flag in ignored} == UNOBSERVED.get(path, set()), ignored
 
@@ -130,6 +134,64 @@ def test_each_flag_is_refused_or_has_an_effect(folder, server, path):
 def test_a_flag_that_others_leave_without_effect_is_refused(folder, server, line):
     code, _, error, requests = observe(folder, server, shlex.split(line))
     assert (code, requests) == (2, []) and re.findall(r"--[\w-]+", line)[-1] in error, error
+
+
+def invalid_uses(flags):
+    """Yields words that must be refused, and what the error must say."""
+    for flag, value in flags.items():
+        yield [f"{flag}=", "--quiet"], f"{flag} must not be empty"
+        if value:
+            yield [flag, ""], f"{flag} must not be empty"
+            yield [flag, "--quiet"], f"{flag} requires a value"
+        for text in MALFORMED.get(value, []):
+            yield [f"{flag}={text}"], f'"{text}" is not a' if value else f"{flag} must be true or false"
+
+
+@pytest.mark.parametrize("path", [pytest.param(path, marks=[] if path in ("drain", "") else pytest.mark.long) for path in ("", *TREE.commands)])
+def test_each_empty_or_malformed_value_is_refused(folder, server, path):
+    """Without a path, the test is about the global flags."""
+    command = TREE.commands[path or "members"]
+    count = len(command.arguments)
+    uses = [(["a"] * count + words, error) for words, error in invalid_uses(command.flags if path else TREE.flags)]
+    uses += [(["" if i == empty else "a" for i in range(count)], "must not be empty") for empty in range(count)]
+    for words, expected in uses:
+        code, _, error, requests = observe(folder, server, [*command.path.split(), *words])
+        assert (code, requests) == (2, []) and expected in error, (words, error)
+
+
+@pytest.mark.parametrize("line", [
+    "ls actor/", "ls --node node/", "ls --dc dc/", "move a --to node/", "ls --nodes a,", "ls --filter kind=a,", "ls --node a --node b",
+    "ls --context prod --context test", "stop a --dry-run --no-dry-run", "stop [a,b]", "stop a ++", "stop a --timeout 0",
+    "send a --int 1 --count 0", "node set a --log-level debug --duration 0.1ms", "spawn a --kind b --passivate-after 0",
+    "ask a --int 1 --meta k=1 --meta k=2", "debug bundle --since x", "ls --request-id 'a\nb'", "context set timeout=1s", "context rename prod -"])
+def test_an_ambiguous_value_is_refused(folder, server, line):
+    code, _, error, requests = observe(folder, server, shlex.split(line))
+    assert (code, requests) == (2, []), error
+
+
+@pytest.mark.parametrize("line", [
+    "drain self", "drain a --to self", "node leave node/self", "node set self --weight 1", "move --from self", "placement pin a self",
+    "spawn a --kind b --node self", "config reload --nodes a,self", "api POST /v1/nodes/self/leave", "api POST /v1/actors?node=self",
+    "config reload", "state backup /a", "cluster down-unreachable"])
+def test_a_change_does_not_apply_to_whichever_node_responds(folder, server, line):
+    local = f"http://127.0.0.1:{server.server_port}"
+    remote = ["--endpoint=http://n1.invalid"] if "self" in line else []
+    for flag in (f"--endpoint={local},{local}", "--dc=a", *remote):
+        code, _, error, requests = observe(folder, server, [*line.split(), flag])
+        assert (code, requests) == (2, []) and "name the node" in error, (flag, error)
+    assert observe(folder, server, [*line.split(), "--dry-run"])[3], "one local endpoint is accepted"
+
+
+@pytest.mark.slow
+def test_each_command_prints_names_as_safe_words_or_refuses(folder, server, monkeypatch):
+    monkeypatch.setattr(server, "name", "k/x --endpoint=http://host '$(y)' *")
+    outputs = {}
+    for path, command in TREE.commands.items():
+        monkeypatch.setattr(server, "has_operations", 8 in command.exits)
+        words = shlex.split(LINES.get(path) or command.example.removeprefix("goaktctl "))
+        outputs[path] = observe(folder, server, [*words, "--output=name"])[1]
+    assert outputs["ls"]
+    assert {path: out for path, out in outputs.items() if not re.fullmatch(r"([a-z]+%?/[\w./:@+,=%-]+\n)*", out, re.A)} == {}
 
 
 def test_context_set_says_how_to_store_an_endpoint(folder, server):

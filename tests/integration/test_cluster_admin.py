@@ -7,7 +7,7 @@ import urllib.parse
 import pytest
 
 from support import build
-from support.admin import UnixConnection
+from support.admin import UnixConnection, admin_openapi, request
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, members, rows, three_nodes, wait_for_members
 from support.findings import report
 from support.waiting import eventually, invariant
@@ -129,12 +129,35 @@ def test_the_events_of_an_actor_are_those_of_all_nodes(folder):
             assert [(one["type"], one["node"]) for one in found] == [("actor.started", ids[1])]
 
 
+def check_keys_and_audit_cover_the_query(first, second, ids):
+    def post(query, headers):
+        return request(first, "POST", f"/v1/actors?{query}", {"name": "keyed", "kind": "demo.echo"}, headers=headers)[0]
+
+    def audited_query(node, request_id):
+        return eventually("the audit log", lambda: [line for line in node.lines("request") if line["requestId"] == request_id])[0]["query"]
+    key, there = {"Idempotency-Key": "k"}, f"node={ids[1]}&force=true"
+    assert post(there, {**key, "X-Request-Id": "first"}) == post(f"force=true&dryRun=false&node={ids[1]}", key) == 201
+    for query in (f"node={ids[0]}&force=true", f"node={ids[1]}", f"{there}&dc=nyc"):
+        assert post(query, key) == 422, query
+    assert post(there, {**key, "If-Match": '"1"'}) == 422
+    assert [audited_query(node, "first") for node in (first, second)] == [f"force=true&node={ids[1]}", "force=true&node=self"]
+
+    post("access_token=sesame&node=n1?token=sesame&sesame", {"X-Request-Id": "secret"})
+    assert audited_query(first, "secret") == "<masked>&node=<masked>&<masked>"
+    of_changes = {parameter["name"] for item in admin_openapi()["paths"].values() for method in ("post", "put", "patch", "delete")
+                  for parameter in item.get(method, {}).get("parameters", []) if parameter.get("in") == "query"}
+    query = "&".join(f"{name}=1" for name in sorted(of_changes | {"dc", "dryRun"}))
+    post(query, {"X-Request-Id": "all"})
+    assert audited_query(first, "all") == query, "extend kAuditedParameters"
+
+
 def test_trusted_members_change_each_other(folder):
-    cluster = Cluster(folder, 2, "--remoting.insecure=true")
+    cluster = Cluster(folder, 2, "--remoting.insecure=true", "--demo.kinds=true")
     ids = [cluster.id(number) for number in range(2)]
     with cluster.start(0) as first, cluster.start(1) as second:
         first.ready(), second.ready()
         wait_for_members(first, ids)
+        cluster.settled()
         first.ctl("node", "set", ids[1], "--log-level", "debug")
         assert json.loads(second.ctl("members", "self", "-o", "json"))["logLevel"] == "debug", "log level"
         assert "would" in first.ctl("config", "reload", "--node", ids[1], "--dry-run"), "dry run"
@@ -142,6 +165,7 @@ def test_trusted_members_change_each_other(folder):
         path = "/v1/nodes/" + urllib.parse.quote(ids[1], safe="")
         audited = eventually("the audit log", lambda: [line for line in second.lines("request") if line["path"] == path])
         assert [(line["caller"], line["method"], line["status"]) for line in audited] == [("socket", "PATCH", 200)]
+        check_keys_and_audit_cover_the_query(first, second, ids)
 
 
 @pytest.mark.slow
@@ -197,3 +221,13 @@ def test_commands_find_the_actors_of_other_nodes(folder, etcd):
             return json.loads(second.ctl("kinds", kind, "-o", "json"))["nodes"]
         assert sorted(nodes_of("demo.counter")) == sorted(ids), "nodes of a common kind"
         assert nodes_of("ping.narrow") == [ids[0]], "nodes of a kind of the other node"
+
+
+def test_each_member_says_why_an_actor_has_stopped(folder):
+    cluster = Cluster(folder, 2, NO_DRAIN)
+    with cluster.start(0) as first, cluster.start(1) as second:
+        cluster.settled()
+        second.ctl("spawn", "kitchen", "--kind", "demo.crasher", "--supervisor", '{"directives": [{"error": "*", "directive": "stop"}]}')
+        second.ctl("ask", "kitchen", "--string", "burnt", code=12)
+        for node in (first, second):
+            eventually("the cause", lambda: "ago) after a failure: panic: burnt" in node.ctl("get", "kitchen", code=3))

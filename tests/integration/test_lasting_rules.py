@@ -1,8 +1,10 @@
 """The placement rules are one document, which operators can edit and which outlasts all nodes."""
 import concurrent.futures
 import contextlib
+import http.server
 import json
 import re
+import threading
 
 import pytest
 import yaml
@@ -105,14 +107,54 @@ def test_documents_are_checked_and_no_change_is_lost(folder):
         assert rules(first)["policies"] == {"demo.counter": {"strategy": "random", "exclude": ["n1"]}}
         first.ctl("placement", "set", "--kind", "demo.counter", "--reset", "exclude", "--force")
         assert rules(first)["policies"] == {"demo.counter": {"strategy": "random"}}
-        assert "version-mismatch" in apply(first, DOCUMENT, "--force", code=4)
+        assert "version-mismatch" in apply(first, DOCUMENT.replace("    exclude: [n1]\n", ""), code=4)
 
         def replace_all(node, weight):
-            return node.try_ctl("placement", "apply", "-f", "-", stdin=json.dumps({"revision": 3, "weights": {"n1": weight}})).returncode
+            document = json.dumps({"revision": 3, "weights": {"n1": weight}})
+            return node.try_ctl("placement", "apply", "-y", "-f", "-", stdin=document).returncode
         with concurrent.futures.ThreadPoolExecutor() as pool:
             codes = list(pool.map(replace_all, (first, second), (10, 11)))
         assert sorted(codes) == [0, 4]
         eventually("the accepted document applies", lambda: condition(first) == ("active", 10 + codes.index(0)))
+
+
+@contextlib.contextmanager
+def proxy_of(node, after_plan):
+    """Yields the flag for an endpoint that calls `after_plan` before it returns the result of a dry run."""
+    class Proxy(http.server.BaseHTTPRequestHandler):
+        def forward(self):
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            status, document = request(node, self.command, self.path, json.loads(body or "null"))
+            if "dryRun" in self.path:
+                after_plan()
+            self.send_response(status)
+            self.end_headers()
+            self.wfile.write(json.dumps(document).encode())
+
+        do_GET = do_PUT = forward
+
+    with http.server.HTTPServer(("127.0.0.1", 0), Proxy) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield f"--endpoint=http://127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
+def test_a_file_is_applied_again_and_removes_only_what_was_confirmed(folder):
+    with Cluster(folder, 1, *PATIENT_MAP).start(0, "--node.name=n1").ready() as node:
+        apply(node, "weights: {n1: 1}")
+        apply(node, "\ufeff---\r\nweights: &unused\r\n  n1: 2")
+        assert "whole number" in apply(node, "weights: {n1: '3'}", code=2)
+        assert "--force" in apply(node, "{revision: 0, weights: {n1: 3}}", code=4)
+        apply(node, "{revision: 0, weights: {n1: 3}}", "--force")
+
+        with proxy_of(node, after_plan=lambda: node.ctl("cordon", "n1")) as endpoint:
+            assert "changed during this command" in apply(node, "weights: {n1: 4}", endpoint, "--force", code=4)
+        for flags in ((), ("--force",)):
+            assert "weight/n1, cordon/n1? Confirmation" in apply(node, "revision: 4", *flags, code=2)
+        assert "- cordon/n1" in apply(node, "{}", "--dry-run")
+        assert condition(node) == ("cordoned", 3)
+        assert "- cordon/n1" in apply(node, "{}", "-y")
+        assert rules(node)["cordons"] == {}
 
 
 def test_rules_that_cannot_be_saved_are_a_finding(folder):

@@ -1,8 +1,10 @@
 #include "command.h"
 #include "commands/actor_description.h"
 #include "exit_codes.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "output/text.h"
 #include "requests/each_target.h"
+#include "requests/message_flags.h"
 #include "requests/nodes.h"
 #include "requests/object.h"
 #include "requests/paging.h"
@@ -13,7 +15,6 @@
 #include "session.h"
 
 #include <memory>
-#include <sstream>
 
 namespace goaktctl {
 
@@ -105,9 +106,30 @@ Command actor_list_command() {
   };
 }
 
+// Gets an actor. If there is none, the error says what the events of the members know of its end.
+std::optional<Json> fetch_actor(Session& session, const std::string& name, int& exit) {
+  auto answer = session.client().get(session.with_node(actor_target(name)));
+  if (answer || answer.error().code != "actor-not-found")
+    return session.document(std::move(answer), exit);
+  Query events("/v1/events");
+  events.add("actor", plain_name(name)).add("type", kLifecycleEvents).add("limit", 2);
+  const auto histories =
+      try_nodes(session, std::move(events), {session.node().empty() ? "all" : session.node()});
+  goakt::admin::CallFailure failure = std::move(answer).error();
+  if (const std::string end = histories ? describe_end(histories->documents) : ""; !end.empty()) {
+    Json problem = Json::parse(failure.document).value_or(Json::object());
+    problem.set("detail", end)
+        .set("hint", "see its history with: goaktctl events --actor " +
+                         goakt::hint_word("actor", plain_name(name)));
+    failure = goakt::admin::CallFailure::from_answer(failure.status, problem.dump());
+  }
+  exit = session.report(failure);
+  return std::nullopt;
+}
+
 int print_actor(Session& session, const std::string& name) {
   int exit = Exit::ok;
-  const auto actor = session.get(actor_target(name), exit);
+  const auto actor = fetch_actor(session, name, exit);
   if (!actor) return exit;
   if (session.out().is_plain_table())
     session.out().raw(describe_actor(*actor));
@@ -120,11 +142,11 @@ int watch_actor(Session& session, const std::string& given, std::chrono::millise
   std::string name = given;
   if (plain_name(given).find('/') == std::string_view::npos) {
     int exit = Exit::ok;
-    const auto actor = session.get(actor_target(given), exit);
+    const auto actor = fetch_actor(session, given, exit);
     if (!actor) return exit;
     name = id_of(actor_schema(), *actor);
   }
-  const std::string target = exact_actor_target(name);
+  const std::string target = exact_actor_target(name == given ? name : "actor/" + name);
   if (!session.out().is_plain_table())
     return watch_object(session, actor_schema(), interval, target);
   return watch_text(session, name, interval, [&](int& exit) -> std::optional<std::string> {
@@ -204,14 +226,18 @@ Command actor_spawn_command() {
            {"--role", &o->role, "node role that the actor requires"},
            {"--relocatable", &o->relocatable, "allow relocation to another node"},
            {"--long-lived", &o->long_lived, "never passivate the actor"},
-           {"--passivate-after", &o->passivate_after, "passivate the actor after this idle time"},
-           {"--passivate-messages", &o->passivate_messages,
-            "passivate the actor after this number of messages"},
+           Flag{"--passivate-after", &o->passivate_after,
+                "passivate the actor after this idle time"}
+               .positive(),
+           Flag{"--passivate-messages", &o->passivate_messages,
+                "passivate the actor after this number of messages"}
+               .positive(),
            {"--stash", &o->stash, "give the actor a stash"},
            {"--supervisor", &o->supervisor, "supervisor strategy and directives as JSON, or @FILE"},
            {"--dependency", &o->dependencies,
             "dependency as JSON {\"type\": TYPE, \"text\"|\"raw\": VALUE}, or @FILE; repeatable"},
-           {"--init-timeout", &o->init_timeout, "timeout of the actor's pre_start hook"},
+           Flag{"--init-timeout", &o->init_timeout, "timeout of the actor's pre_start hook"}
+               .positive(),
            {"--if-absent", &o->if_absent, "succeed if an actor of the same name and kind exists"},
            {"--placement", &o->placement,
             "how to choose the node: rr (round robin), random, least-load, hash (of the name) or "
@@ -224,11 +250,14 @@ Command actor_spawn_command() {
            {"--singleton", &o->singleton, "spawn the actor as a cluster singleton", false, "",
             true},
            Flag{"--spawn-timeout", &o->spawn_timeout, "singleton: timeout of the whole spawn"}
+               .positive()
                .needing({"--singleton"}),
            Flag{"--wait-interval", &o->wait_interval, "singleton: time between two attempts"}
+               .positive()
                .needing({"--singleton"}),
-           Flag{"--max-retries", &o->max_retries, "singleton: maximum number of attempts"}.needing(
-               {"--singleton"})},
+           Flag{"--max-retries", &o->max_retries, "singleton: maximum number of attempts"}
+               .positive()
+               .needing({"--singleton"})},
       .alternatives = {{"--long-lived"}, {"--passivate-after"}, {"--passivate-messages"}},
       .run = [o](Session& session) -> int {
         Json body = {{"name", o->name}, {"kind", o->kind}};
@@ -252,11 +281,8 @@ Command actor_spawn_command() {
         }
         if (!o->region.empty()) body["region"] = o->region;
         if (!o->zone.empty()) body["zone"] = o->zone;
-        for (const std::string& label : o->dc_labels) {
-          const auto sign = label.find('=');
-          if (sign == std::string::npos) return session.usage("--dc-label must be KEY=VALUE");
-          body["dcLabels"][label.substr(0, sign)] = label.substr(sign + 1);
-        }
+        if (const auto error = add_pairs(body, "dcLabels", o->dc_labels))
+          return session.usage("--dc-label: " + *error);
         if (o->singleton) {
           body["singleton"] = true;
           // The node retries until the spawn's timeout, and then reports the cause.
@@ -293,14 +319,13 @@ std::optional<std::vector<std::string>> names_of(Session& session,
                                                  const std::string& file, int& exit) {
   std::vector<std::string> names = given;
   if (!file.empty()) {
-    const auto text = read_argument(file == "-" ? file : "@" + file);
+    const auto text = read_input(file);
     if (!text) {
-      exit = session.usage("cannot read " + file);
+      exit = session.usage(text.error().message());
       return std::nullopt;
     }
-    std::istringstream lines(*text);
-    for (std::string line; std::getline(lines, line);)
-      if (!line.empty()) names.push_back(line);
+    for (std::string& line : nonblank_lines(*text))
+      names.push_back(from_name_word("@actor", std::move(line)));
   }
   if (!names.empty() || !file.empty()) return names;
   exit = session.usage("NAME is required", "pass names as arguments or in a file with -f");

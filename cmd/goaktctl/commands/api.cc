@@ -1,6 +1,7 @@
 #include "command.h"
 #include "exit_codes.h"
 #include "goakt/base/text.h"
+#include "node_flag.h"
 #include "output/text.h"
 #include "requests/read_argument.h"
 #include "session.h"
@@ -24,6 +25,13 @@ struct ApiOptions {
   bool is_read() const { return http_method() == "GET" || http_method() == "HEAD"; }
 };
 
+bool is_about_self(std::string target) {
+  std::ranges::replace(target, '?', '&');
+  target += '&';
+  return target.starts_with("/v1/nodes/self/") || target.starts_with("/v1/nodes/self&") ||
+         target.find("&node=self&") != std::string::npos;
+}
+
 int call_api(Session& session, const ApiOptions& o) {
   goakt::admin::Call call;
   call.method = o.http_method();
@@ -37,12 +45,16 @@ int call_api(Session& session, const ApiOptions& o) {
           "the path contains spaces or control characters; use percent-encoding, for example %20");
   if (!o.data.empty()) {
     auto body = read_argument(o.data);
-    if (!body) return session.usage("cannot read " + o.data);
+    if (!body) return session.usage(body.error().message());
+    // The node would execute the request with its defaults.
+    if (nonblank_lines(*body).empty()) return session.usage("--data: the body is empty");
     call.body = std::move(*body);
     call.content_type =
         call.method == "PATCH" ? "application/merge-patch+json" : "application/json";
   }
   for (const std::string& header : o.headers) {
+    if (goakt::upper_case(header).starts_with("AUTHORIZATION"))
+      if (const auto exit = session.refuse_exposed_token()) return *exit;
     const auto colon = header.find(':');
     if (colon == std::string::npos || header.find_first_of("\r\n") != std::string::npos)
       return session.usage("--header must have the form NAME: VALUE");
@@ -53,6 +65,8 @@ int call_api(Session& session, const ApiOptions& o) {
   if (call.target.starts_with("/v1/nodes/") || call.target.find("node=") != std::string::npos ||
       call.target.find("nodes=") != std::string::npos)
     if (const auto exit = session.refuse_node("with a path that names a node")) return *exit;
+  if (!o.is_read() && is_about_self(call.target))
+    if (const auto exit = require_local_endpoint(session)) return *exit;
   call.target = session.with_node(call.target);
   auto answer = session.client().call(std::move(call));
   if (!answer) return session.report(answer.error());
@@ -61,8 +75,8 @@ int call_api(Session& session, const ApiOptions& o) {
   const auto document = Json::parse(answer->body);
   // The response is printed unchanged, unless the user chose a format.
   if (session.out().is_table() || !document)
-    session.out().raw(answer->body +
-                      (answer->body.empty() || answer->body.ends_with('\n') ? "" : "\n"));
+    session.out().verbatim(answer->body +
+                           (answer->body.empty() || answer->body.ends_with('\n') ? "" : "\n"));
   else
     session.out().document(*document);
   return Exit::ok;

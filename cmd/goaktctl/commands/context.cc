@@ -1,4 +1,5 @@
 #include "command.h"
+#include "commands/secrets.h"
 #include "contexts.h"
 #include "exit_codes.h"
 #include "goakt/base/replace_file.h"
@@ -26,6 +27,7 @@ Json context_document(const ContextFile& file, const Context& context) {
     else if (!values.empty())
       document[key] = values.back();
   }
+  if (document.find("endpoints")) mask_secrets(document["endpoints"]);
   return document;
 }
 
@@ -133,7 +135,7 @@ std::optional<std::string> set_value(Context& context, const std::string& pair) 
   const auto equals = pair.find('=');
   const std::string key = pair.substr(0, equals);
   const auto& keys = context_keys();
-  if (equals == std::string::npos) return in_quotes(pair) + " must have the form KEY=VALUE";
+  if (equals == std::string::npos) return "each setting must have the form KEY=VALUE";
   if (std::find(keys.begin(), keys.end(), key) == keys.end()) {
     const std::string near = goakt::nearest(key, keys);
     return "unknown key " + in_quotes(key) + (near.empty() ? "" : "; did you mean " + near + "?");
@@ -149,8 +151,8 @@ std::optional<std::string> set_value(Context& context, const std::string& pair) 
     context.values[key] = split_commas(value);
     return std::nullopt;
   }
-  if (key == "confirm" && value != "none" && value != "yes-no" && value != "type-name")
-    return "confirm: " + in_quotes(value) + " must be one of none, yes-no, type-name";
+  if (key == "confirm")
+    if (auto error = confirm_mode_error(value)) return error;
   // A context is used from any working directory.
   std::error_code ignored;
   const bool is_relative = names_path(key) && !value.starts_with('~');
@@ -165,10 +167,14 @@ int apply(Session& session, Context& context, const std::vector<std::string>& pa
   return Exit::ok;
 }
 
+std::optional<int> check_context_name(Session& session, const std::string& name) {
+  // With "=", it is the first setting of a command line that lacks the name.
+  if (name != "-" && name.find_first_of(" \t\n\"=") == std::string::npos) return std::nullopt;
+  return session.usage("that is not a valid context name (no spaces, quotes or =, not -)");
+}
+
 int set_context(Session& session, const std::string& name, const std::vector<std::string>& pairs) {
-  if (name.empty() || name == "-" || name.find_first_of(" \t\n\"") != std::string::npos)
-    return session.usage(in_quotes(name) +
-                         " is not a valid context name (no spaces or quotes, not -)");
+  if (const auto exit = check_context_name(session, name)) return *exit;
   return change_contexts(session, [&](ContextFile& file, Changed& changed) -> int {
     const bool is_new = file.find(name) == nullptr;
     if (is_new) file.contexts.push_back({name, {}});
@@ -179,6 +185,7 @@ int set_context(Session& session, const std::string& name, const std::vector<std
 }
 
 int rename_context(Session& session, const std::string& name, const std::string& to) {
+  if (const auto exit = check_context_name(session, to)) return *exit;
   return change_contexts(session, [&](ContextFile& file, Changed& changed) -> int {
     Context* const context = file.find(name);
     if (!context) return context_not_found(session, file, name);

@@ -20,8 +20,7 @@ namespace goaktctl {
 namespace {
 
 const RequestPart kNodeArgument{"NODE", "node", As::path, "name of the node, or self", "@node"};
-const RequestPart kReason{"--reason", "reason", As::text,
-                          "reason, recorded in the audit log and shown to other operators"};
+const RequestPart kReason{"--reason", "reason", As::text, "reason, shown to other operators"};
 
 // A drain is an operation: finds the one that runs for the node and cancels it.
 int cancel_drain(Session& session, const std::string& id) {

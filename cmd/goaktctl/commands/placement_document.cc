@@ -6,7 +6,9 @@
 #include "requests/yaml_document.h"
 #include "session.h"
 
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -25,7 +27,7 @@ int show_placement_rules(Session& session, const std::string& kind) {
     return exit;
   }
   Query query("/v1/placement");
-  query.add("kind", std::string(plain_id("kind", kind)));
+  query.add("kind", kind);
   if (const auto list = session.get(query.target(), exit))
     session.out().list(schema_of("placement"), list->items("items"));
   return exit;
@@ -56,6 +58,18 @@ int report_by_line(Session& session, goakt::admin::CallFailure failure, const st
   return session.report(failure);
 }
 
+// The node cannot know whether the revision comes from the file or from this command.
+int report_stale_rules(Session& session, goakt::admin::CallFailure failure, bool is_of_file) {
+  if (!is_of_file)
+    failure.detail = "the rules have changed during this command; nothing was applied";
+  failure.hint = is_of_file
+                     ? "to overwrite later changes, remove revision from the file or use --force"
+                     : "run the command again";
+  Json problem = Json::parse(failure.document).value_or(Json());
+  failure.document = problem.set("detail", failure.detail).set("hint", failure.hint).dump();
+  return session.report(failure);
+}
+
 void print_rule_differences(Session& session, std::span<const Json> changes) {
   for (const Json& change : changes)
     for (const auto& [sign, side] : {std::pair("- ", "before"), std::pair("+ ", "after")})
@@ -63,27 +77,63 @@ void print_rule_differences(Session& session, std::span<const Json> changes) {
         session.out().raw(printable(sign + change.text("rule") + ": " + rule) + "\n");
 }
 
+std::optional<int> confirm_rule_removals(Session& session, std::span<const Json> changes) {
+  std::string removed;
+  for (const Json& change : changes)
+    if (change.text("after").empty())
+      removed += (removed.empty() ? "" : ", ") + change.text("rule");
+  if (removed.empty()) return std::nullopt;
+  return session.confirm("Remove the rules that the document lacks: " + printable(removed),
+                         "rules");
+}
+
+// The node replaces the rules only while they have the revision in the request. That is read before
+// the plan, so the change removes no rule that the plan has not named.
 int apply_placement_rules(Session& session, const std::string& file, bool is_forced) {
-  const auto text = read_argument(file == "-" ? file : "@" + file);
-  if (!text) return session.usage("cannot read " + file);
+  const auto text = read_input(file);
+  if (!text) return session.usage(text.error().message());
   const auto document = YamlDocument::parse(*text);
-  if (!document) return session.usage(file + ":" + document.error().message());
+  if (!document) return session.usage(printable(file + ":" + document.error().message()));
+  Json rules = document->value;
+  if (!rules.is_object())
+    return session.usage(printable(file) + ":1: the document must be a mapping");
+  // The node would take it for the parameter of the request.
+  if (rules.find("dryRun"))
+    return session.usage(printable(file) + ": dryRun is unknown", "use --dry-run");
 
-  goakt::admin::Call call;
-  call.method = "PUT";
-  call.target = is_forced ? "/v1/placement-rules?force=true" : "/v1/placement-rules";
-  call.body = document->value.dump();
-  call.content_type = "application/json";
-  const auto answer = session.client().call(std::move(call));
-  const auto response = Session::parse(answer);
-  if (!response) return report_by_line(session, response.error(), file, *document);
+  int exit = Exit::ok;
+  const auto current = session.get("/v1/placement-rules?fields=revision", exit);
+  if (!current) return exit;
+  const std::uint64_t revision = current->count("revision").value_or(0);
+  if (is_forced || !rules.find("revision")) rules.set("revision", revision);
 
+  const auto put = [&](bool adds_dry_run) {
+    Query query("/v1/placement-rules");
+    query.add_switch("force", is_forced).add_switch("dryRun", adds_dry_run);
+    return session.client().call({"PUT", query.target(), rules.dump(), "application/json", {}});
+  };
+  const auto report = [&](const goakt::admin::CallFailure& failure) {
+    if (failure.code != "version-mismatch")
+      return report_by_line(session, failure, file, *document);
+    return report_stale_rules(session, failure, rules.count("revision") != revision);
+  };
+  const bool is_dry_run = session.settings().on("dry-run");
   const bool is_text = session.out().is_plain_table();
-  if (is_text) print_rule_differences(session, response->items("detail.rules"));
-  if (const auto exit = session.print_plan(*answer)) return *exit;
+
+  const auto answer = put(/*adds_dry_run=*/!is_dry_run);
+  const auto plan = Session::parse(answer);
+  if (!plan) return report(plan.error());
+  if (is_dry_run && is_text) print_rule_differences(session, plan->items("detail.rules"));
+  if (const auto planned = session.print_plan(*answer)) return *planned;
+  if (const auto refused = confirm_rule_removals(session, plan->items("detail.rules")))
+    return *refused;
+
+  rules.set("revision", revision);
+  const auto response = Session::parse(put(/*adds_dry_run=*/false));
+  if (!response) return report(response.error());
   if (is_text) {
     print_rule_differences(session, response->items("rules"));
-    session.out().raw("the rules have revision " + response->text("revision") + "\n");
+    session.out().raw("the rules have revision " + printable(response->text("revision")) + "\n");
   } else {
     session.out().document(*response);
   }
@@ -120,13 +170,15 @@ std::vector<Command> placement_document_commands() {
           .flags = {{"-f,--file", &o->file, "document in YAML or JSON, or - for stdin", true,
                      "@file"},
                     {"--force", &o->is_forced,
-                     "accept unknown nodes and kinds, and rules that no member satisfies"}},
+                     "accept a stale revision, unknown nodes and kinds, and rules that no member "
+                     "satisfies"}},
           .run =
               [o](Session& session) {
                 return apply_placement_rules(session, o->file, o->is_forced);
               },
           .exits = {Exit::conflict, Exit::unsupported},
           .takes_node = false,
+          .confirms = true,
           .prints = Prints::document,
       },
   };

@@ -4,7 +4,35 @@
 #include "output/text.h"
 #include "requests/read_argument.h"
 
+#include <set>
+
 namespace goaktctl {
+
+namespace {
+
+// Binary data can only come from a file, so the @ is optional.
+std::optional<std::string> binary_argument(const std::string& file, std::string& error) {
+  auto bytes = file.starts_with('@') ? read_argument(file) : read_input(file);
+  if (bytes) return *std::move(bytes);
+  error = bytes.error().message();
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<std::string> add_pairs(Json& body, const char* member,
+                                     const std::vector<std::string>& pairs) {
+  std::set<std::string> keys;
+  for (const std::string& pair : pairs) {
+    const auto sign = pair.find('=');
+    if (sign == std::string::npos || sign == 0)
+      return in_quotes(pair) + " must have the form KEY=VALUE";
+    const std::string key = pair.substr(0, sign);
+    if (!keys.insert(key).second) return in_quotes(key) + " is given twice";
+    body[member][key] = pair.substr(sign + 1);
+  }
+  return std::nullopt;
+}
 
 std::vector<Flag> MessageFlags::flags() {
   const std::vector<Flag> forms = {
@@ -12,10 +40,10 @@ std::vector<Flag> MessageFlags::flags() {
       {"--text", &text, "message in protobuf text format; requires --type"},
       {"--string", &string_value, "send a google.protobuf.StringValue"},
       {"--int", &int_value, "send a google.protobuf.Int64Value"},
-      {"--bytes", &bytes_file, "send the content of @FILE as a google.protobuf.BytesValue", false,
+      {"--bytes", &bytes_file, "send the content of FILE as a google.protobuf.BytesValue", false,
        "@file"},
       {"--hex", &hex, "serialized message in hexadecimal; requires --type"},
-      {"--raw", &raw_file, "serialized message from @FILE; requires --type", false, "@file"}};
+      {"--raw", &raw_file, "serialized message from FILE; requires --type", false, "@file"}};
   std::vector<Flag> all = {{"--type", &type, "full name of the message type", false, "@type"}};
   std::vector<std::string_view> earlier_forms;
   for (const Flag& form : forms) {
@@ -33,20 +61,13 @@ std::optional<Json> MessageFlags::document(std::string& error) const {
   auto body = message(error);
   if (!body) return body;
   if (!proto_file.empty()) {
-    const auto bytes = read_argument("@" + proto_file.substr(proto_file.starts_with('@') ? 1 : 0));
-    if (!bytes) {
-      error = "cannot read " + proto_file;
-      return std::nullopt;
-    }
+    const auto bytes = binary_argument(proto_file, error);
+    if (!bytes) return std::nullopt;
     (*body)["descriptors"] = goakt::base64_encode(*bytes);
   }
-  for (const std::string& pair : meta) {
-    const auto equals = pair.find('=');
-    if (equals == std::string::npos || equals == 0) {
-      error = "--meta: " + in_quotes(pair) + " must have the form KEY=VALUE";
-      return std::nullopt;
-    }
-    (*body)["meta"][pair.substr(0, equals)] = pair.substr(equals + 1);
+  if (const auto invalid = add_pairs(*body, "meta", meta)) {
+    error = "--meta: " + *invalid;
+    return std::nullopt;
   }
   return body;
 }
@@ -62,16 +83,14 @@ std::optional<Json> MessageFlags::message(std::string& error) const {
   if (!string_value.empty()) return with("google.protobuf.StringValue", string_value);
   if (!int_value.empty()) return with("google.protobuf.Int64Value", int_value);
   if (!bytes_file.empty()) {
-    const auto bytes = read_argument(bytes_file);
+    const auto bytes = binary_argument(bytes_file, error);
     if (bytes) return with("google.protobuf.BytesValue", goakt::base64_encode(*bytes));
-    error = "cannot read " + bytes_file;
     return std::nullopt;
   }
   if (!hex.empty() || !raw_file.empty()) {
-    const auto bytes = hex.empty() ? read_argument(raw_file) : goakt::hex_decode(hex);
+    const auto bytes = hex.empty() ? binary_argument(raw_file, error) : goakt::hex_decode(hex);
     if (type.empty()) error = "--hex and --raw require --type";
-    if (!bytes)
-      error = hex.empty() ? "cannot read " + raw_file : "--hex is not a hexadecimal string";
+    if (!bytes && raw_file.empty()) error = "--hex is not a hexadecimal string";
     if (!error.empty()) return std::nullopt;
     document["raw"] = goakt::base64_encode(*bytes);
     return document;

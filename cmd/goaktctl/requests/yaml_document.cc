@@ -48,8 +48,23 @@ class YamlReader {
     yaml_event_delete(&event_);
     const bool is_valid = yaml_parser_parse(&parser_, &event_) != 0;
     line_ = (is_valid ? event_.start_mark : parser_.problem_mark).line + 1;
-    if (is_valid) return {};
-    return refuse(parser_.problem != nullptr ? parser_.problem : "invalid YAML");
+    if (!is_valid) return refuse(parser_.problem != nullptr ? parser_.problem : "invalid YAML");
+    switch (event_.type) {
+      case YAML_SCALAR_EVENT:
+        return check_tag(event_.data.scalar.tag, YAML_STR_TAG);
+      case YAML_SEQUENCE_START_EVENT:
+        return check_tag(event_.data.sequence_start.tag, YAML_SEQ_TAG);
+      case YAML_MAPPING_START_EVENT:
+        return check_tag(event_.data.mapping_start.tag, YAML_MAP_TAG);
+      default:
+        return {};
+    }
+  }
+
+  // Without its tag, a value such as `!env ROLE` would mean something else.
+  goakt::Status check_tag(const yaml_char_t* tag, std::string_view standard) const {
+    if (tag == nullptr || reinterpret_cast<const char*>(tag) == standard) return {};
+    return refuse("tags are not supported");
   }
 
   // Each of these begins at the first event of its value, and ends at the last.
@@ -96,7 +111,9 @@ class YamlReader {
   Json scalar() const {
     const std::string word = text();
     if (event_.data.scalar.plain_implicit == 0) return word;
-    if (word.empty() || word == "~") return {};
+    if (word.empty() || word == "~" || word == "Null" || word == "NULL") return {};
+    if (word == "True" || word == "TRUE") return true;
+    if (word == "False" || word == "FALSE") return false;
     return Json::parse(word).value_or(Json(word));
   }
 

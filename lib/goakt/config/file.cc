@@ -233,9 +233,12 @@ Result<std::vector<FileEntry>> read_toml(const std::string& path, const std::str
     return reader.take();
   } catch (const toml::parse_error& error) {
     const auto at = error.source().begin;
+    std::string why(error.description());
+    // The parser quotes a whole number, which may be a password that lacks its quotes.
+    if (const auto quote = why.find(": '"); quote != std::string::npos)
+      why.replace(quote + 2, why.find('\'', quote + 3) - quote - 1, "the value");
     return fail(ErrorCode::invalid_argument, path + ":" + std::to_string(at.line) + ":" +
-                                                 std::to_string(at.column) + ": " +
-                                                 std::string(error.description()));
+                                                 std::to_string(at.column) + ": " + why);
   }
 }
 
@@ -287,7 +290,7 @@ void walk(const Json& json, const std::string& prefix, Reader& reader) {
 
 Result<std::vector<FileEntry>> read_json(const std::string& path, const std::string& content,
                                          Reader& reader) {
-  const auto json = Json::parse(content);
+  const auto json = Json::parse(content, Json::Duplicates::refuse);
   if (!json) return fail(ErrorCode::invalid_argument, path + ": " + json.error().message());
   if (!json->is_object()) return fail(ErrorCode::invalid_argument, path + ": is not a JSON object");
   walk(*json, "", reader);

@@ -1,5 +1,8 @@
 #include "goakt/base/formats/json.h"
 
+#include "goakt/base/formats/json_string.h"
+#include "goakt/base/formats/safe_text.h"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -18,8 +21,9 @@ constexpr std::size_t kMaxDepth = 500;
 using JsonMembers = std::vector<Json::Member>;
 
 // Leaves one member for each key, at the place of the first and with the value of the last. It
-// sorts, because a client could choose keys that collide in a hash table.
-void merge_duplicate_keys(JsonMembers& members) {
+// sorts, because a client could choose keys that collide in a hash table. Returns one of the keys
+// that were repeated.
+std::optional<std::string> merge_duplicate_keys(JsonMembers& members) {
   std::vector<std::size_t> by_key(members.size());
   std::iota(by_key.begin(), by_key.end(), std::size_t{0});
   std::sort(by_key.begin(), by_key.end(), [&members](std::size_t a, std::size_t b) {
@@ -36,21 +40,20 @@ void merge_duplicate_keys(JsonMembers& members) {
     is_duplicate.resize(members.size());
     is_duplicate[by_key[i]] = true;
   }
-  if (is_duplicate.empty()) return;
+  if (is_duplicate.empty()) return std::nullopt;
+  std::string repeated;
   JsonMembers unique;
-  for (std::size_t i = 0; i < members.size(); ++i)
-    if (!is_duplicate[i]) unique.push_back(std::move(members[i]));
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    if (is_duplicate[i])
+      repeated = std::move(members[i].key);
+    else
+      unique.push_back(std::move(members[i]));
+  }
   members = std::move(unique);
+  return repeated;
 }
 
-// JSON allows these characters in strings, but terminals obey them, and readers of lines, such as
-// Python's, split at some: DEL, the controls of Latin-1, the separators of lines and paragraphs,
-// and the controls of the direction of text.
-bool needs_escape(char32_t c) {
-  return (c >= 0x7F && c <= 0x9F) || (c >= 0x2028 && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
-}
-
-// Requires: valid UTF-8.
+// Escapes the control characters that JSON allows in strings. Requires: valid UTF-8.
 std::string escape_controls(std::string json) {
   std::string escaped;
   std::size_t done = 0;
@@ -58,12 +61,9 @@ std::string escape_controls(std::string json) {
     const auto lead = static_cast<unsigned char>(json[at]);
     const std::size_t size = lead == 0x7F ? 1 : lead == 0xC2 ? 2 : lead == 0xE2 ? 3 : 0;
     if (size == 0) continue;
-    char32_t c = size == 1 ? lead : lead & 0x0FU;
-    for (std::size_t i = 1; i < size; ++i)
-      c = c << 6 | (static_cast<unsigned char>(json[at + i]) & 0x3FU);
-    if (!needs_escape(c)) continue;
-    escaped.append(json, done, at - done).append("\\u");
-    for (int shift = 12; shift >= 0; shift -= 4) escaped += "0123456789abcdef"[c >> shift & 15];
+    const std::string_view character = std::string_view(json).substr(at, size);
+    if (!is_control_character(character)) continue;
+    append_json_escaped(escaped.append(json, done, at - done), character, JsonEscapes::printable);
     done = at + size;
   }
   if (done == 0) return json;
@@ -78,7 +78,8 @@ class JsonBuilder {
   // time.
   using MembersOf = JsonMembers& (*)(Json& object);
 
-  JsonBuilder(Json& root, MembersOf members_of) : root_(root), members_of_(members_of) {}
+  JsonBuilder(Json& root, Json::Duplicates duplicates, MembersOf members_of)
+      : root_(root), duplicates_(duplicates), members_of_(members_of) {}
 
   bool null() { return add({}); }
 
@@ -99,8 +100,10 @@ class JsonBuilder {
   bool start_array(std::size_t) { return open(Json::array()); }
 
   bool end_object() {
-    merge_duplicate_keys(members_of_(*open_.back()));
-    return close();
+    const auto repeated = merge_duplicate_keys(members_of_(*open_.back()));
+    if (!repeated || duplicates_ == Json::Duplicates::keep_last) return close();
+    error_ = "the key " + Json(*repeated).dump() + " occurs twice";
+    return false;
   }
 
   bool end_array() { return close(); }
@@ -110,11 +113,16 @@ class JsonBuilder {
     return true;
   }
 
-  bool parse_error(std::size_t, const std::string&, const nlohmann::detail::exception& error) {
+  bool parse_error(std::size_t, const std::string& token,
+                   const nlohmann::detail::exception& error) {
     // Removes the prefix of "[json.exception.parse_error.101] parse error at line 1, column 5".
     const std::string_view what = error.what();
     const auto bracket = what.find("] ");
     error_ = bracket == std::string_view::npos ? what : what.substr(bracket + 2);
+    // The input may be a secret, and the position identifies it.
+    constexpr std::string_view kQuote = "; last read: '";
+    if (const auto quote = error_.find(kQuote); quote != std::string::npos)
+      error_.erase(quote, kQuote.size() + token.size() + 1);
     return false;
   }
 
@@ -152,6 +160,7 @@ class JsonBuilder {
   }
 
   Json& root_;
+  const Json::Duplicates duplicates_;
   const MembersOf members_of_;
   std::vector<Json*> open_;
   std::string key_;
@@ -210,9 +219,9 @@ Json Json::array() {
   return std::vector<Json>();
 }
 
-Result<Json> Json::parse(std::string_view json) {
+Result<Json> Json::parse(std::string_view json, Duplicates duplicates) {
   Json document;
-  JsonBuilder builder(document,
+  JsonBuilder builder(document, duplicates,
                       [](Json& object) -> Object& { return std::get<Object>(object.value_); });
   if (!Library::sax_parse(json, &builder))
     return fail(ErrorCode::invalid_argument, builder.error());

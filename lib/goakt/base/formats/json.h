@@ -59,9 +59,13 @@ class GOAKT_INTERNAL_API Json {
   // Builds a large object in linear time, unlike set(). The keys must be unique.
   static Json object(std::vector<Member> members);
 
+  // What becomes of an object that has a key twice. In what a person has written, it is a mistake.
+  enum class Duplicates : std::uint8_t { keep_last, refuse };
+
   // Error: invalid_argument with the position of the mistake, or if the text is nested more than
   // 500 levels deep.
-  [[nodiscard]] static Result<Json> parse(std::string_view json);
+  [[nodiscard]] static Result<Json> parse(std::string_view json,
+                                          Duplicates duplicates = Duplicates::keep_last);
   // Compact, or indented by that many spaces per level. Invalid UTF-8 is replaced. The compact
   // form has nothing that Unicode counts as the end of a line.
   std::string dump(int indent = -1) const;

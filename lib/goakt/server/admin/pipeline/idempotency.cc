@@ -1,5 +1,6 @@
 #include "goakt/server/admin/pipeline/idempotency.h"
 
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/limits.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/tokens.h"
@@ -25,6 +26,15 @@ std::optional<Duration> parse_age(std::string_view text) {
   const auto parsed = std::from_chars(text.data(), end, milliseconds);
   if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
   return std::chrono::milliseconds(milliseconds);
+}
+
+// A hash of everything besides the path that determines what a request does.
+std::string request_fingerprint(const Request& request) {
+  std::string text = sha256(request.body) + percent_encode(request.header("if-match"));
+  // Dry runs are not stored, so that parameter can only state its default.
+  for (const auto& [name, value] : request.query)
+    if (name != "dryRun") text += '&' + percent_encode(name) + '=' + percent_encode(value);
+  return sha256(text);
 }
 
 // Temporary failures are not stored, because a retry may succeed.
@@ -59,10 +69,9 @@ Response IdempotencyStore::respond(const Request& request, const std::function<R
     return problem_response(ProblemDetails(Problem::invalid_argument,
                                            "Idempotency-Age must be a number of milliseconds"),
                             request);
-  std::string full_key =
-      request.caller + '\n' + request.target_datacenter + '\n' + request.path + '\n';
+  std::string full_key = request.caller + '\n' + request.path + '\n';
   full_key += key;
-  std::string hash = sha256(request.body);
+  std::string fingerprint = request_fingerprint(request);
   Entry* mine = nullptr;  // shrink() leaves it alone while it is running
   {
     MutexLock lock(mutex_);
@@ -70,10 +79,11 @@ Response IdempotencyStore::respond(const Request& request, const std::function<R
     shrink(now);
     if (const Entry* const known = entries_.peek(full_key)) {
       const Entry& entry = *known;
-      if (entry.body_hash != hash) {
-        return problem_response(ProblemDetails(Problem::idempotency_mismatch,
-                                               "this Idempotency-Key was used with another body"),
-                                request);
+      if (entry.fingerprint != fingerprint) {
+        return problem_response(
+            ProblemDetails(Problem::idempotency_mismatch,
+                           "this Idempotency-Key was used with another query, body or If-Match"),
+            request);
       }
       Response again =
           entry.running
@@ -92,7 +102,7 @@ Response IdempotencyStore::respond(const Request& request, const std::function<R
                          "not have been executed before"),
           request);
     }
-    mine = &entries_.insert(full_key, {std::move(hash), now, true, {}});
+    mine = &entries_.insert(full_key, {std::move(fingerprint), now, true, {}});
   }
   Response response = run();
   MutexLock lock(mutex_);

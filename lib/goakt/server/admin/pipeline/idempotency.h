@@ -13,7 +13,7 @@ namespace goakt::admin {
 
 // Stores the responses to an operator's changes with an Idempotency-Key for ten minutes, so that a
 // client can safely repeat a request if it did not receive the response. Calls do not use it
-// (CallKey). A key belongs to one caller, datacenter and path. The number of responses and their
+// (CallKey). A key belongs to one caller and path. The number of responses and their
 // size are limited; the oldest are removed first. Thread-safe.
 class IdempotencyStore {
  public:
@@ -25,14 +25,14 @@ class IdempotencyStore {
   explicit IdempotencyStore(const Clock& clock) : clock_(clock), begin_(clock.now()) {}
 
   // Returns the stored response, or calls `run` and stores its response. Problems: invalid_argument
-  // for an invalid key or age, idempotency_mismatch if the key was used with another body,
-  // wrong_state while the first request is running, node_timeout if the first attempt was made
-  // before this node started: it may have been executed, and its key is lost.
+  // for an invalid key or age, idempotency_mismatch if the key was used with another query, body or
+  // If-Match, wrong_state while the first request is running, node_timeout if the first attempt was
+  // made before this node started: it may have been executed, and its key is lost.
   Response respond(const Request& request, const std::function<Response()>& run);
 
  private:
   struct Entry {
-    std::string body_hash;
+    std::string fingerprint;
     TimePoint at{};
     bool running = true;
     Response response;

@@ -5,10 +5,36 @@
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/tokens.h"
 
+#include <algorithm>
 #include <chrono>
+#include <string>
 #include <string_view>
 
 namespace goakt::admin {
+
+namespace {
+
+// The parameters that choose a node or affect a change. Any other may hold a token or data of the
+// application, even in its name.
+constexpr std::string_view kAuditedParameters[] = {"dc",       "dryRun", "firstLine", "force",
+                                                   "ifExists", "node",   "nodes"};
+
+std::string audited_query(const Request& request) {
+  std::string text;
+  for (const auto& [name, value] : request.query) {
+    if (!text.empty()) text += '&';
+    if (std::ranges::count(kAuditedParameters, name) == 0) {
+      text += "<masked>";
+      continue;
+    }
+    // Such a value has swallowed another parameter, or is a URL with a password.
+    const bool is_suspect = value.find_first_of("&=@") != std::string::npos;
+    text += name + '=' + (is_suspect ? "<masked>" : value);
+  }
+  return text;
+}
+
+}  // namespace
 
 RequestAudit::RequestAudit(const telemetry::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
                            const Clock& clock)
@@ -38,6 +64,7 @@ void RequestAudit::record_refusal(const Entry& entry) {
 void RequestAudit::write(const Entry& entry, std::size_t max_text) const {
   const Request& request = entry.request;
   const auto cut = [max_text](std::string_view text) { return text.substr(0, max_text); };
+  const std::string query = audited_query(request);
   log_.log().info(
       "request",
       {{"requestId", cut(request.request_id)},
@@ -46,6 +73,7 @@ void RequestAudit::write(const Entry& entry, std::size_t max_text) const {
        {"role", role_name(request.role)},
        {"method", cut(request.method)},
        {"path", cut(request.path)},
+       {"query", cut(query)},
        {"node", entry.node},
        {"toDc", request.target_datacenter},
        {"status", entry.status},

@@ -11,13 +11,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <tuple>
+#include <utility>
 
 namespace goakt::admin {
 
 namespace {
-
-// Each of them is looked up in every item of a list.
-constexpr std::ptrdiff_t kMaxSelectedFields = 64;
 
 bool is_denial(const Response& response) {
   return response.status == 401 || response.status == 403;
@@ -39,6 +38,18 @@ std::string seconds_text(Duration wait) {
   return std::to_string(std::chrono::ceil<std::chrono::seconds>(wait).count());
 }
 
+Response with_selected_fields(Response response, const Request& request) {
+  const std::string_view fields = request.query_value("fields");
+  if (request.method == "GET" && !fields.empty() && response.status == 200 &&
+      response.content_type == kJsonType && !response.is_stream()) {
+    if (auto json = Json::parse(response.body)) {
+      select_fields(*json, fields);
+      response.body = json->dump() + "\n";
+    }
+  }
+  return response;
+}
+
 }  // namespace
 
 RequestPipeline::RequestPipeline(const config::Settings& settings, const Dependencies& dependencies)
@@ -46,7 +57,7 @@ RequestPipeline::RequestPipeline(const config::Settings& settings, const Depende
       health_(dependencies.health),
       router_(dependencies.router),
       admin_metrics_(dependencies.admin_metrics),
-      forwarder_(node_, dependencies.trusts_nodes, router_, admin_metrics_, dependencies.pump),
+      forwarder_(node_, dependencies.trusts_nodes, router_, dependencies.pump),
       startup_routes_(dependencies.startup_routes),
       authenticator_(dependencies.authenticator),
       // Writes are limited to two fifths: 20 of the default 50 requests per second.
@@ -97,7 +108,10 @@ std::optional<Response> RequestPipeline::authorize(Request& request) const {
 
 Response RequestPipeline::handle(Request& request) {
   const auto begin = std::chrono::steady_clock::now();
+  // Locating rewrites these, but the audit log shows what the caller has sent.
+  auto sent = std::pair(request.path, request.query);
   Response response = process(request);
+  std::tie(request.path, request.query) = std::move(sent);
   record(request, response, std::chrono::steady_clock::now() - begin);
   return response;
 }
@@ -118,19 +132,21 @@ Response RequestPipeline::handle_forwarded(Request& request) {
 }
 
 bool RequestPipeline::is_served_while_starting(const Request& request) const {
-  const auto& routes = startup_routes_.routes();
-  const bool is_served = std::any_of(
-      routes.begin(), routes.end(), [&](const Route& route) { return route.path == request.path; });
-  const std::string_view wanted = request.query_value("node");
-  const bool is_about_this_node = !request.has_query("nodes") &&
-                                  request.query_value("dc").empty() &&
-                                  (wanted.empty() || wanted == "self");
-  return is_served && is_about_this_node;
+  const auto is_its_route = [&](const Route& route) {
+    return route.method == request.route->method && route.path == request.route->path;
+  };
+  const auto is_this_node = [this](std::string_view name) {
+    return name.empty() || name == "self" || name == node_.name() || name == node_.id();
+  };
+  return request.route != nullptr && std::ranges::any_of(startup_routes_.routes(), is_its_route) &&
+         is_this_node(request.param("node")) && is_this_node(request.query_value("node")) &&
+         !request.has_query("nodes") && request.query_value("dc").empty();
 }
 
 Response RequestPipeline::starting_response(const Request& request) const {
   return problem_response(ProblemDetails(Problem::starting, startup_text(request, health_))
-                              .with_hint("see goaktctl logs, or wait with: goaktctl wait endpoint"),
+                              .with_hint("see goaktctl logs and goaktctl cluster discovery, or "
+                                         "wait with: goaktctl wait endpoint"),
                           request);
 }
 
@@ -142,31 +158,20 @@ Response RequestPipeline::respond_while_starting(Request& request) const {
 
 Response RequestPipeline::process(Request& request) {
   if (is_console_path(request.path)) return run_route(request);
-  if (!is_open_) return respond_while_starting(request);
+  if (!is_open_) return with_selected_fields(respond_while_starting(request), request);
   if (const auto details = read_common_parameters(request))
     return problem_response(*details, request);
-  if (const auto located = forwarder_.locate(request); !located)
-    return problem_response(located.error(), request);
-  const std::string_view fields = request.query_value("fields");
-  if (std::ranges::count(fields, ',') >= kMaxSelectedFields)
-    return problem_response(
-        ProblemDetails(Problem::invalid_argument,
-                       "fields must have at most " + std::to_string(kMaxSelectedFields) + " paths"),
-        request);
-  const auto run = [&] { return forwarder_.dispatch(request); };
-  // Stored responses belong to a caller, so the caller must be authenticated. Dry runs are not
+  const auto run = [&] {
+    if (const auto located = forwarder_.locate(request); !located)
+      return problem_response(located.error(), request);
+    return forwarder_.dispatch(request);
+  };
+  // A viewer changes nothing, and must not displace the responses of others. Dry runs are not
   // stored: the same key must work for the change itself. The key of a call is its receiver's.
-  const bool is_stored = request.method == "POST" && request.role >= Role::viewer &&
+  const bool is_stored = request.method == "POST" && request.role >= Role::operate &&
                          !request.dry_run && !request.route->is_call;
   Response response = is_stored ? idempotency_.respond(request, run) : run();
-  if (request.method == "GET" && !fields.empty() && response.status == 200 &&
-      response.content_type == kJsonType && !response.is_stream()) {
-    if (auto json = Json::parse(response.body)) {
-      select_fields(*json, fields);
-      response.body = json->dump() + "\n";
-    }
-  }
-  return response;
+  return with_selected_fields(std::move(response), request);
 }
 
 void RequestPipeline::record(const Request& request, const Response& response, Duration took) {

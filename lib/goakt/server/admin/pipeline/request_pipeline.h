@@ -25,7 +25,7 @@ class LocalNode;
 namespace goakt::admin {
 
 // Handles the requests of all listeners: authentication, rate limit and authorization from the
-// head; then the choice of the node, idempotency and the route itself; and finally the audit log
+// head; then idempotency, the choice of the node and the route itself; and finally the audit log
 // and metrics. Thread-safe.
 class RequestPipeline {
  public:
@@ -53,6 +53,11 @@ class RequestPipeline {
   // a member, it has also chosen this node.
   Response handle_forwarded(Request& request);
 
+  // Counts a refused request, and audits it if it would change something or lacks a role.
+  void record_refusal(const Request& request, const Response& response, Duration took = {});
+
+  const Router& router() const { return router_; }
+
   const Authenticator& authenticator() const { return authenticator_; }
 
   // Ends the startup phase, in which only the startup routes are served.
@@ -67,9 +72,8 @@ class RequestPipeline {
   bool is_served_while_starting(const Request& request) const;
   Response starting_response(const Request& request) const;
   Response respond_while_starting(Request& request) const;
-  // These count a request, and audit it if it would change something or lacks a role.
+  // Counts a request, and audits it if it would change something or lacks a role.
   void record(const Request& request, const Response& response, Duration took);
-  void record_refusal(const Request& request, const Response& response, Duration took = {});
   void count(const Request& request, const Response& response, Duration took);
 
   const operations::LocalNode& node_;

@@ -82,7 +82,7 @@ HandlerResult write_rules_document(const PlacementRules& wanted,
 Prepared put_rules_document(const schema::CurrentTypes& types, telemetry::EventLog& events,
                             const Request& request, const operations::Registry& registry) {
   operations::Maintenance& maintenance = registry.maintenance;
-  const auto document = Json::parse(request.body);
+  const auto document = Json::parse(request.body, Json::Duplicates::refuse);
   if (!document) return problem(document.error());
   auto context = collect_rules_context(*document, maintenance);
   if (!context) return problem(context.error());

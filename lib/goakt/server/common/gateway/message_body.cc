@@ -180,17 +180,21 @@ OrProblem<MessageBody> MessageBody::of_operator(std::string_view json, Types typ
   MessageBody body;
   body.types = std::move(types);
   const auto others = unwrap(json, body);
-  const auto object = others ? Json::parse("{" + *others + "}") : Result<Json>();
+  const auto object =
+      others ? Json::parse("{" + *others + "}", Json::Duplicates::refuse) : Result<Json>();
   if (!others || !object) {
     // Only the whole text has the position of the mistake.
-    const auto whole = Json::parse(json);
+    const auto whole = Json::parse(json, Json::Duplicates::refuse);
     if (!whole) return problem(whole.error());
     return problem(ProblemDetails::invalid({{"", "must be a JSON object"}}));
   }
   // As for all members of an operator's request, null stands for an absent one.
   if (body.content == "null") body.content = {};
   Fields fields(*object);
-  if (auto type = fields.text("type")) body.type = *std::move(type);
+  if (auto type = fields.text("type")) {
+    if (!body.type.empty()) fields.add_error("type", "occurs twice");
+    body.type = *std::move(type);
+  }
   body.raw = fields.text("raw");
   body.text = fields.text("text");
   if (!body.content.empty() && body.raw) fields.add_error("raw", "cannot be combined with message");
@@ -216,6 +220,7 @@ Result<Message> MessageBody::parse_for(const Kind* receiver) {
   Result<Message> message = parse_content(receiver);
   // A newer member may get the body next, and must get it as it was sent.
   if (!message && !was_typed) type.clear();
+  if (message && !max_parsed) GOAKT_CHECK(schema::check_depth(*message, types.get()));
   if (!message || !context) return message;
   return std::move(*message).with_context(context);
 }
