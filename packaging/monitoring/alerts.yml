@@ -510,6 +510,15 @@ groups:
           description: Run goaktctl cluster check, and give each node its own node.name.
           runbook_url: docs/operations/troubleshooting.md#node-name
 
+      - alert: GoaktUnsafeSetting
+        expr: count by (job) (goakt_findings{check="security"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Members of {{ $labels.job }} have a rule for roles that never applies, or use an unprotected server."
+          description: Run goaktctl cluster check for the setting.
+          runbook_url: docs/operations/troubleshooting.md#security
+
       - alert: GoaktClockSkew
         expr: count by (job) (goakt_findings{check="clock"} > 0)
         for: 5m

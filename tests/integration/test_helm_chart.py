@@ -131,17 +131,18 @@ class Release:
     def start(self, number):
         return Pod(self.folder / f"{number}-{self.version}", self.server, f"bank-{number}", self.template)
 
-    def client(self, port, token=None):
-        """Verifies the certificate, but not the name, because it connects to 127.0.0.1."""
-        tls = ssl.create_default_context(cadata=self.credentials()["ca.crt"])
+    def client(self, port, secret=None):
+        """Has the token of that Secret. Verifies the certificate, but not the name, because it connects to 127.0.0.1."""
+        keys = read_secret(self.server, secret or "bank-caller")
+        tls = ssl.create_default_context(cadata=keys["ca.crt"])
         tls.check_hostname = False
-        return Api(port, self.credentials()[token] if token else "", tls)
+        return Api(port, keys["token"] if secret else "", tls)
 
     def ask(self, pod, account, message, key=None, **fields):
         """Calls the port that the Service selects, and retries as a client should."""
         service = self.spec_of("/api/v1", "services")
         assert service["selector"].items() <= self.template["metadata"]["labels"].items()
-        api = self.client(pod.ports[service["ports"][0]["targetPort"]], "caller")
+        api = self.client(pod.ports[service["ports"][0]["targetPort"]], "bank-caller")
         headers = {"Host": "bank.shop.svc", **({"Idempotency-Key": key} if key else {})}
 
         def call():
@@ -161,11 +162,13 @@ def check_admission(server, template):
 def check_scrape(release, pod):
     (scrape,) = release.helm.render(BANK, MONITORING)["PodMonitor"]["spec"]["podMetricsEndpoints"]
     assert scrape["relabelings"][0]["replacement"] == "goakt/shop/bank"
+    assert scrape["authorization"]["credentials"] == {"name": "bank-viewer", "key": "token"}
+    assert scrape["tlsConfig"]["ca"]["secret"] == {"name": "bank-viewer", "key": "ca.crt"}
     connection = release.client(pod.ports[scrape["port"]]).connect()
     connection.connect()
     assert ("DNS", scrape["tlsConfig"]["serverName"]) in connection.sock.getpeercert()["subjectAltName"]
     connection.close()
-    assert b"goakt_uptime_seconds" in release.client(pod.ports[scrape["port"]], scrape["authorization"]["credentials"]["key"]).get(scrape["path"]).body
+    assert b"goakt_uptime_seconds" in release.client(pod.ports[scrape["port"]], "bank-viewer").get(scrape["path"]).body
     assert release.client(pod.ports[scrape["port"]]).get(scrape["path"]).status == 401
 
 
@@ -187,6 +190,29 @@ def check_mistakes_are_refused(release):
     refused = release.check("bad", "--set-literal=config=log.levle = 'debug'")
     assert refused.returncode != 0 and "log.levle" in refused.stderr
     assert "also set database.storeId" in release.run("upgrade", "--set-literal=database.url=postgresql://other", code=1)
+
+
+@pytest.mark.slow
+def test_the_secrets_of_clients_have_only_the_authority_and_their_own_token(folder, etcd):
+    with KubeServer(folder, etcd) as server:
+        release = Release(folder, server)
+
+        def credentials_after(command, *deleted):
+            for name in deleted:
+                server.call("DELETE", f"{SECRETS}/{name}")
+            release.run(command)
+            credentials = release.credentials()
+            for role in ("caller", "viewer"):
+                assert read_secret(server, f"bank-{role}") == {"ca.crt": credentials["ca.crt"], "token": credentials[role]}
+            return credentials
+
+        installed = credentials_after("install")
+        # Release 3.0 had neither Secret, so a user's own can have that name.
+        server.call("DELETE", f"{SECRETS}/bank-caller")
+        server.call("POST", SECRETS, {"metadata": {"name": "bank-caller"}, "stringData": {"precious": "1"}})
+        assert "bank-caller does not belong to this chart" in release.run("upgrade", code=1)
+        assert credentials_after("upgrade", "bank-caller", "bank-viewer") == installed
+        assert credentials_after("upgrade", "bank-tokens")["caller"] != installed["caller"]
 
 
 @pytest.mark.slow

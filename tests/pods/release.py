@@ -40,9 +40,9 @@ class Release:
     def service(self):
         """A client for the machine's network. Like a real one, it keeps the credentials that it got first."""
         secrets = self.secrets()
-        tls = ssl.create_default_context(cadata=secrets["bank-tls"]["ca.crt"])
+        tls = ssl.create_default_context(cadata=secrets["bank-caller"]["ca.crt"])
         tls.check_hostname = False
-        return Api(443, secrets["bank-tokens"]["caller"], tls, self.kubernetes.get("services/bank")["spec"]["clusterIP"], timeout=10)
+        return Api(443, secrets["bank-caller"]["token"], tls, self.kubernetes.get("services/bank")["spec"]["clusterIP"], timeout=10)
 
     def ask(self, grain, message_type, key=None, **message):
         """Calls a grain through the Service until it replies."""

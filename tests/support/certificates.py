@@ -1,5 +1,6 @@
 """Certificates and keys, in the files NAME.pem and NAME.key of a folder."""
 import subprocess
+import time
 
 from support.waiting import DEADLINE
 
@@ -34,6 +35,15 @@ def issue_certificate(folder, name):
     openssl("req", *NEW_KEY, "-subj", f"/CN={name}", "-keyout", f"{name}.key", "-out", f"{name}.csr", folder=folder)
     openssl("x509", "-req", "-in", f"{name}.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-days", "30",
             "-out", f"{name}.pem", folder=folder)
+
+
+def reissue_until(folder, name, expiry):
+    """Replaces a certificate of issue_certificate() by one that expires at that Unix time. `openssl x509` counts only days."""
+    (folder / "issued").write_text("", encoding="ascii")
+    (folder / "ca.cnf").write_text("[ca]\ndatabase = issued\nserial = ca.srl\npolicy = names\n[names]\ncommonName = supplied\n", encoding="ascii")
+    openssl("ca", "-batch", "-notext", "-config", "ca.cnf", "-name", "ca", "-cert", "ca.pem", "-keyfile", "ca.key", "-md", "sha256",
+            "-outdir", ".", "-enddate", time.strftime("%y%m%d%H%M%SZ", time.gmtime(expiry)),
+            "-in", f"{name}.csr", "-out", f"{name}.pem", folder=folder)
 
 
 def tls_flags(folder, name, authority="ca"):

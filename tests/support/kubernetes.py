@@ -33,7 +33,7 @@ class KubeServer(Server):
         command = ["kube-apiserver", f"--etcd-servers={etcd.endpoint}", f"--secure-port={self.port}",
                    "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none",
                    "--tls-cert-file=server.pem", "--tls-private-key-file=server.key", "--token-auth-file=users",
-                   "--authorization-mode=RBAC", "--service-account-issuer=tests", "--service-account-key-file=tokens.key",
+                   "--authorization-mode=RBAC", "--service-account-issuer=tests", "--service-account-key-file=tokens.pem",
                    "--service-account-signing-key-file=tokens.key", "--disable-admission-plugins=ServiceAccount"]
         super().__init__(command, self.folder / "kube-apiserver.log", cwd=self.folder)
 

@@ -1,6 +1,7 @@
 #include "command.h"
 #include "exit_codes.h"
 #include "goakt/config/settings.h"
+#include "node_flag.h"
 #include "output/text.h"
 #include "requests/each_target.h"
 #include "requests/nodes.h"
@@ -29,7 +30,7 @@ struct CheckOptions {
 };
 
 std::string config_target(const std::string& id, std::string_view rest) {
-  return item_target("/v1/nodes", id.empty() ? "self" : plain_id("node", id), rest);
+  return item_target("/v1/nodes", id.empty() ? "self" : id, rest);
 }
 
 int print_config(Session& session, const ConfigOptions& o) {
@@ -42,17 +43,25 @@ int print_config(Session& session, const ConfigOptions& o) {
     if (!o.changed || item.text("origin", "default") != "default") rows.push_back(item);
   if (session.out().is_plain_table() && !o.origin && !o.changed) {
     for (const Json& row : rows)
-      session.out().raw(row.text("key") + " = " + row.text("value") + "\n");
+      session.out().raw(printable(row.text("key") + " = " + row.text("value")) + "\n");
     return exit;
   }
   session.out().list(schema_of("setting"), rows);
   return exit;
 }
 
+void print_reload_warnings(const Json& report, const std::string& prefix) {
+  for (const Json& warning : report.items("warnings"))
+    to_stderr("warning: " + prefix + warning.text());
+}
+
 int reload_config(Session& session, const std::string& id) {
+  if (id.empty())
+    if (const auto refused = require_one_endpoint(session)) return *refused;
   int exit = Exit::ok;
   const auto report = session.post(config_target(id, "/reload"), Json::object(), exit);
   if (!report) return exit;
+  print_reload_warnings(*report, "");
   if (!session.out().is_plain_table()) {
     session.out().document(*report);
     return exit;
@@ -60,9 +69,9 @@ int reload_config(Session& session, const std::string& id) {
   const auto changed = report->items("changed");
   const auto needs_restart = report->items("needsRestart");
   if (!changed.empty()) session.out().raw("changed:\n");
-  for (const Json& key : changed) session.out().raw("  " + key.text() + "\n");
+  for (const Json& key : changed) session.out().raw("  " + printable(key.text()) + "\n");
   if (!needs_restart.empty()) session.out().raw("requires a restart:\n");
-  for (const Json& key : needs_restart) session.out().raw("  " + key.text() + "\n");
+  for (const Json& key : needs_restart) session.out().raw("  " + printable(key.text()) + "\n");
   if (changed.empty() && needs_restart.empty())
     session.out().raw("no setting changed; tokens and certificates were read again\n");
   return exit;
@@ -87,7 +96,10 @@ int reload_nodes(Session& session, const std::vector<std::string>& nodes) {
       .request = [](const std::string& id) -> goakt::admin::Call {
         return {"POST", config_target(id, "/reload"), "{}", "application/json", {}};
       },
-      .result = [](const std::string& id, Json report) -> Json { return report.set("node", id); },
+      .result = [](const std::string& id, Json report) -> Json {
+        print_reload_warnings(report, id + ": ");
+        return report.set("node", id);
+      },
       .on_node = [](const std::string& id) -> Json {
         return {{"node", id}};
       }};

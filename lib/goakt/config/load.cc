@@ -128,8 +128,7 @@ class Loader {
     // The configured rules come first, so that they can revoke a certificate.
     std::string& rules = settings_.values_[kAdminTlsRoles.name()].text;
     for (const std::string_view role : tls_directory::kClientRoles)
-      rules += (rules.empty() ? "CN=" : ",CN=") + tls_directory::common_name(role, "*") + ":" +
-               std::string(role);
+      rules += (rules.empty() ? "" : ",") + tls_directory::default_rule(role);
   }
 
   // A cluster on PostgreSQL needs no setting besides the URL and its certificates.
@@ -235,8 +234,9 @@ class Loader {
       const auto value = read_value_file(*path);
       if (value)
         set(key, *value, Origin::environment, file_name);
-      else
-        errors_.push_back({file_name, "cannot read " + *path});
+      else  // The variable may hold the secret itself by mistake.
+        errors_.push_back(
+            {file_name, "cannot read " + (key.secret ? "the file that it names" : *path)});
     }
   }
 

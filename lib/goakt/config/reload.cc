@@ -45,6 +45,7 @@ Result<Reloader::Plan> Reloader::prepare(const Settings& before) {
   auto loaded = options_.load_settings ? options_.load_settings() : Result<Settings>(before);
   if (!loaded) return unexpected(std::move(loaded).error());
   Plan plan{*std::move(loaded), {}, {}};
+  plan.report.warnings = plan.settings.warnings();
   // Several participants read this section, and all must see the same values.
   if (does_etcd_need_restart(before, plan.settings)) {
     for (const Key& key : before.keys()) {

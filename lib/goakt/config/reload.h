@@ -16,6 +16,7 @@ namespace goakt::config {
 struct ReloadReport {
   std::vector<std::string> changed;        // in effect
   std::vector<std::string> needs_restart;  // without effect until the node restarts
+  std::vector<Diagnostic> warnings = {};   // about the new configuration
 };
 
 // One participant's part of a reload, after everything that it needs has been read and checked.

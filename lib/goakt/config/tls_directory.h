@@ -12,6 +12,7 @@ inline constexpr const char* kKey = "tls.key";
 inline constexpr const char* kNodeAuthority = "ca.crt";
 // Clients have a separate authority, so that their certificates can never pass for a node's.
 inline constexpr const char* kClientAuthority = "client-ca.crt";
+inline constexpr const char* kClientAuthorityName = "goakt clients";
 
 // Every node's certificate is valid for this name, because addresses change. Since the authority
 // signs only for nodes, a client that verifies the name knows that it has reached one of them.
@@ -19,9 +20,17 @@ inline constexpr const char* kNodeHost = "localhost";
 
 inline constexpr std::string_view kClientRoles[] = {"admin", "operator", "viewer", "caller"};
 
+// The name of a holder consists of letters, digits and these characters.
+inline constexpr std::string_view kHolderPunctuation = "._@-";
+
 // Returns the common name in a certificate, such as "admin/alice".
 inline std::string common_name(std::string_view role, std::string_view holder) {
   return std::string(role).append("/").append(holder);
+}
+
+// Returns the rule that tls.dir adds to admin.tls.roles for a role, such as "CN=admin/*:admin".
+inline std::string default_rule(std::string_view role) {
+  return "CN=" + common_name(role, "*") + ":" + std::string(role);
 }
 
 }  // namespace goakt::config::tls_directory

@@ -114,15 +114,15 @@ std::optional<std::uint32_t> Connection::peer_user() const {
 }
 
 std::string Connection::peer_subject() const {
-  return core_->peer_subject;
+  return core_->peer.subject;
 }
 
 WallTime Connection::peer_expiry() const {
-  return core_->peer_expiry;
+  return core_->peer.expiry;
 }
 
 bool Connection::is_guest() const noexcept {
-  return core_->is_guest;
+  return core_->peer.is_guest;
 }
 
 std::uint64_t Connection::bytes_read() const noexcept {

@@ -152,7 +152,7 @@ class GOAKT_INTERNAL_API Connection {
   std::optional<std::uint32_t> peer_user() const;
   // Returns the subject of the peer's certificate, like "CN=alice,O=ops", or "" without one.
   std::string peer_subject() const;
-  // Returns when that certificate expires, or WallTime::max().
+  // Returns when that certificate or one of its chain expires, or WallTime::max().
   WallTime peer_expiry() const;
   // Returns true if this side has TlsOptions::guest_authorities, and the peer has no certificate of
   // the other authorities.

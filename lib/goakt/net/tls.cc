@@ -13,29 +13,135 @@
 #include <ctime>
 #include <fstream>
 #include <iterator>
+#include <utility>
 
 namespace goakt::net {
 
-namespace internal {
-
 namespace {
+
+using internal::Dates;
+using internal::TlsPtr;
+using internal::TlsState;
 
 constexpr std::size_t kMaxSessions = 32;  // like GoAkt's client
 
+std::chrono::sys_seconds to_time(const ASN1_TIME* time) {
+  tm date{};
+  ASN1_TIME_to_tm(time, &date);
+  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&date)));
+}
+
+std::string to_text(std::chrono::sys_seconds time) {
+  const std::time_t seconds = time.time_since_epoch().count();
+  tm date{};
+  ::gmtime_r(&seconds, &date);
+  char text[64];
+  return {text, std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S UTC", &date)};
+}
+
+// Returns why peers reject the certificate at this time, or nothing if they accept it.
+std::optional<std::string> validity_problem(const X509* certificate) {
+  if (X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0)
+    return "expired on " + to_text(to_time(X509_get0_notAfter(certificate)));
+  if (X509_cmp_current_time(X509_get0_notBefore(certificate)) > 0)
+    return "is not valid before " + to_text(to_time(X509_get0_notBefore(certificate)));
+  return std::nullopt;
+}
+
+std::string subject_of(const X509* certificate) {
+  const TlsPtr<BIO> out(BIO_new(BIO_s_mem()));
+  X509_NAME_print_ex(out.get(), X509_get_subject_name(certificate), 0,
+                     XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB);
+  char* text = nullptr;
+  const long size = BIO_get_mem_data(out.get(), &text);
+  return {text, static_cast<std::size_t>(std::max(size, 0L))};
+}
+
+// Returns the chain from the certificate to one of the authorities; the arguments own its elements.
+// `purpose` is "ssl_client", "ssl_server" or "default".
+Result<std::vector<const X509*>> verify_chain(X509_STORE* authorities, X509* certificate,
+                                              STACK_OF(X509) * intermediates, const char* purpose,
+                                              Dates dates) {
+  const TlsPtr<X509_STORE_CTX> verification(X509_STORE_CTX_new());
+  if (!verification ||
+      X509_STORE_CTX_init(verification.get(), authorities, certificate, intermediates) != 1 ||
+      X509_STORE_CTX_set_default(verification.get(), purpose) != 1)
+    return fail(ErrorCode::permission_denied, internal::take_tls_error());
+  if (dates == Dates::ignored)
+    X509_STORE_CTX_set_flags(verification.get(), X509_V_FLAG_NO_CHECK_TIME);
+  const bool is_valid = X509_verify_cert(verification.get()) == 1;
+  ERR_clear_error();
+  const STACK_OF(X509)* const found = X509_STORE_CTX_get0_chain(verification.get());
+  if (!is_valid)
+    return fail(ErrorCode::permission_denied,
+                internal::verification_error(X509_STORE_CTX_get_error(verification.get()), found));
+  std::vector<const X509*> chain;
+  for (int i = 0; i < sk_X509_num(found); ++i) chain.push_back(sk_X509_value(found, i));
+  return chain;
+}
+
+// The same for the certificate of the context itself.
+Result<std::vector<const X509*>> verify_own_chain(SSL_CTX* context) {
+  STACK_OF(X509)* intermediates = nullptr;
+  SSL_CTX_get0_chain_certs(context, &intermediates);
+  return verify_chain(SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context),
+                      intermediates, "default", Dates::ignored);
+}
+
+// A renewal keeps both the name and the key.
+bool is_same_holder(const X509* one, const X509* other) {
+  return X509_subject_name_cmp(one, other) == 0 &&
+         ASN1_STRING_cmp(X509_get0_pubkey_bitstr(one), X509_get0_pubkey_bitstr(other)) == 0;
+}
+
 }  // namespace
 
-bool TlsState::is_guest(const SSL* ssl) const {
-  if (!without_guests) return false;
-  // A resumed session has no verified chain, so the peer's certificates are verified again.
+namespace internal {
+
+std::string verification_error(long error, const STACK_OF(X509) * chain) {
+  std::string text = X509_verify_cert_error_string(error);
+  // After other errors, no authority vouches for the names.
+  if (error != X509_V_ERR_CERT_HAS_EXPIRED && error != X509_V_ERR_CERT_NOT_YET_VALID) return text;
+  for (int i = sk_X509_num(chain) - 1; i >= 0; --i)
+    if (const auto problem = validity_problem(sk_X509_value(chain, i)))
+      return text + (i == 0 ? ": " : ": the authority ") + subject_of(sk_X509_value(chain, i)) +
+             " " + *problem;
+  return text;
+}
+
+Result<TlsPeer> TlsState::admit(const SSL* ssl, Dates dates) const {
   X509* const certificate = SSL_get0_peer_certificate(ssl);
-  const TlsPtr<X509_STORE_CTX> verification(X509_STORE_CTX_new());
-  const bool is_trusted = certificate != nullptr && verification &&
-                          X509_STORE_CTX_init(verification.get(), without_guests.get(), certificate,
-                                              SSL_get_peer_cert_chain(ssl)) == 1 &&
-                          X509_STORE_CTX_set_default(verification.get(), "ssl_client") == 1 &&
-                          X509_verify_cert(verification.get()) == 1;
-  ERR_clear_error();
-  return !is_trusted;
+  // The handshake has failed if a certificate is required.
+  if (certificate == nullptr) return TlsPeer{.is_guest = without_guests != nullptr};
+  TlsPeer peer{.subject = subject_of(certificate)};
+  if (!is_server && !options.verify) return peer;
+  const auto verify = [&](X509_STORE* store) {
+    return verify_chain(store, certificate, SSL_get_peer_cert_chain(ssl),
+                        is_server ? "ssl_client" : "ssl_server", dates);
+  };
+  GOAKT_TRY(const auto chain, verify(SSL_CTX_get_cert_store(context.get())));
+  peer.is_guest = without_guests && !verify(without_guests.get());
+  if (peer.is_guest && options.is_revoked && options.is_revoked(peer.subject))
+    return fail(ErrorCode::permission_denied, "the certificate " + peer.subject + " is revoked");
+  // A distant expiry would overflow the unit of WallTime.
+  for (const X509* const link : chain)
+    if (const auto end = expiry_of(link);
+        end < std::chrono::floor<std::chrono::seconds>(peer.expiry))
+      peer.expiry = end;
+  return peer;
+}
+
+std::chrono::sys_seconds TlsState::expiry_of(const X509* certificate) const {
+  auto latest = to_time(X509_get0_notAfter(certificate));
+  for (const auto& authority : authorities)
+    if (is_same_holder(authority.get(), certificate))
+      latest = std::max(latest, to_time(X509_get0_notAfter(authority.get())));
+  return latest;
+}
+
+void TlsState::forget(const std::string& peer) {
+  MutexLock lock(sessions_mutex);
+  sessions.erase(peer);
 }
 
 void TlsState::remember(const std::string& peer, TlsPtr<SSL_SESSION> session) {
@@ -65,8 +171,6 @@ std::string take_tls_error() {
 
 namespace {
 
-using internal::TlsPtr;
-using internal::TlsState;
 using Source = TlsProblem::Source;
 
 constexpr long kMaxServerSessions = 1024;
@@ -81,29 +185,6 @@ int on_new_session(SSL* ssl, SSL_SESSION* session) {
   return 1;  // takes ownership of the session
 }
 
-std::chrono::sys_seconds to_time(const ASN1_TIME* time) {
-  tm date{};
-  ASN1_TIME_to_tm(time, &date);
-  return std::chrono::sys_seconds(std::chrono::seconds(::timegm(&date)));
-}
-
-std::string to_text(std::chrono::sys_seconds time) {
-  const std::time_t seconds = time.time_since_epoch().count();
-  tm date{};
-  ::gmtime_r(&seconds, &date);
-  char text[64];
-  return {text, std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S UTC", &date)};
-}
-
-// Returns why peers reject the certificate at this time, or nothing if they accept it.
-std::optional<std::string> validity_problem(const X509* certificate) {
-  if (X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0)
-    return "expired on " + to_text(to_time(X509_get0_notAfter(certificate)));
-  if (X509_cmp_current_time(X509_get0_notBefore(certificate)) > 0)
-    return "is not valid before " + to_text(to_time(X509_get0_notBefore(certificate)));
-  return std::nullopt;
-}
-
 // Creates the OpenSSL context of TlsOptions and collects everything that is wrong with them.
 class TlsLoader {
  public:
@@ -112,16 +193,15 @@ class TlsLoader {
 
   std::shared_ptr<TlsState> load() {
     ERR_clear_error();
-    auto state = std::make_shared<TlsState>();
-    state->options = options_;
-    state->is_server = is_server_;
-    state->context.reset(SSL_CTX_new(is_server_ ? TLS_server_method() : TLS_client_method()));
-    context_ = state->context.get();
+    state_->options = options_;
+    state_->is_server = is_server_;
+    state_->context.reset(SSL_CTX_new(is_server_ ? TLS_server_method() : TLS_client_method()));
+    context_ = state_->context.get();
     if (context_ == nullptr) {
       add_problem(Source::options, "", internal::take_tls_error());
-      return state;
+      return state_;
     }
-    SSL_CTX_set_app_data(context_, state.get());
+    SSL_CTX_set_app_data(context_, state_.get());
     SSL_CTX_set_min_proto_version(context_, TLS1_2_VERSION);
     SSL_CTX_set_options(context_, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
     SSL_CTX_set_mode(context_, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
@@ -135,11 +215,9 @@ class TlsLoader {
       prepare_server();
     else
       prepare_client();
-    state->expiry = expiry_;
-    state->authority_expiry = authority_expiry_;
     if (is_server_ && !options_.guest_authorities.empty())
-      state->without_guests = std::move(authorities_);
-    return state;
+      state_->without_guests = std::move(authorities_);
+    return state_;
   }
 
   std::vector<TlsProblem>& problems() { return problems_; }
@@ -162,7 +240,7 @@ class TlsLoader {
   // Takes note of a certificate of the chain.
   void check_validity(const X509* certificate) {
     const auto expiry = to_time(X509_get0_notAfter(certificate));
-    expiry_ = std::min(expiry_.value_or(expiry), expiry);
+    state_->expiry = std::min(state_->expiry.value_or(expiry), expiry);
     if (const auto problem = validity_problem(certificate))
       add_warning(Source::certificate, options_.certificate, "the certificate " + *problem);
   }
@@ -215,41 +293,46 @@ class TlsLoader {
 
   // Returns true if `authorities_` has this authority, or has signed it.
   bool is_trusted(X509* authority) const {
-    const TlsPtr<X509_STORE_CTX> verification(X509_STORE_CTX_new());
-    if (X509_STORE_CTX_init(verification.get(), authorities_.get(), authority, nullptr) != 1)
-      return false;
-    X509_STORE_CTX_set_flags(verification.get(), X509_V_FLAG_NO_CHECK_TIME);
-    return X509_verify_cert(verification.get()) == 1;
+    return verify_chain(authorities_.get(), authority, nullptr, "default", Dates::ignored)
+        .has_value();
+  }
+
+  // Returns those authorities of one file that count for TlsContext::authority_expiry().
+  std::vector<const X509*> in_use(const std::vector<const X509*>& authorities) const {
+    const auto chain = verify_own_chain(context_);
+    std::vector<const X509*> own;
+    std::vector<const X509*> valid;
+    for (const X509* const one : authorities) {
+      if (state_->expiry_of(one) > to_time(X509_get0_notAfter(one))) continue;  // It was renewed.
+      if (chain && std::ranges::any_of(*chain, std::bind_front(is_same_holder, one)))
+        own.push_back(one);
+      if (!validity_problem(one)) valid.push_back(one);
+    }
+    if (!own.empty()) return own;
+    return valid.empty() ? authorities : valid;
   }
 
   void load_authorities(Source source, const std::string& file) {
     const TlsPtr<BIO> text = open_pem(source, file);
     if (!text) return;
-    std::size_t count = 0;
-    std::size_t valid = 0;
-    std::chrono::sys_seconds last_expiry{};
-    std::string problem;
+    std::vector<const X509*> loaded;
     while (X509* const read = PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr)) {
-      const TlsPtr<X509> certificate(read);
+      loaded.push_back(state_->authorities.emplace_back(read).get());
       if (source == Source::authorities)
         X509_STORE_add_cert(authorities_.get(), read);
       else if (is_trusted(read))
         add_problem(source, file, "must not be an authority of the nodes, or be signed by one");
       X509_STORE_add_cert(SSL_CTX_get_cert_store(context_), read);
       if (is_server_) SSL_CTX_add_client_CA(context_, read);
-      ++count;
-      last_expiry = std::max(last_expiry, to_time(X509_get0_notAfter(read)));
-      if (const auto found = validity_problem(read))
-        problem = *found;
-      else
-        ++valid;
     }
     ERR_clear_error();
-    authority_expiry_ = std::min(authority_expiry_.value_or(last_expiry), last_expiry);
-    if (count == 0)
-      add_problem(source, file, "contains no certificate");
-    else if (valid == 0)
-      add_warning(source, file, "the authority " + problem);
+    if (loaded.empty()) add_problem(source, file, "contains no certificate");
+    for (const X509* const authority : in_use(loaded)) {
+      const auto expiry = state_->expiry_of(authority);
+      state_->authority_expiry = std::min(state_->authority_expiry.value_or(expiry), expiry);
+      if (const auto problem = validity_problem(authority))
+        add_warning(source, file, "the authority " + subject_of(authority) + " " + *problem);
+    }
   }
 
   void prepare_server() {
@@ -282,11 +365,10 @@ class TlsLoader {
 
   const TlsOptions& options_;
   const bool is_server_;
+  const std::shared_ptr<TlsState> state_ = std::make_shared<TlsState>();
   SSL_CTX* context_ = nullptr;
   TlsPtr<X509_STORE> authorities_{X509_STORE_new()};  // without those of guests
   bool has_certificate_ = false;
-  std::optional<std::chrono::sys_seconds> expiry_;
-  std::optional<std::chrono::sys_seconds> authority_expiry_;
   std::vector<TlsProblem> problems_;
   std::vector<TlsProblem> warnings_;
 };
@@ -318,6 +400,11 @@ Result<std::shared_ptr<TlsState>> load_state(const TlsOptions& options, bool is_
 
 struct TlsContext::Impl {
   explicit Impl(std::shared_ptr<TlsState> loaded) : state(std::move(loaded)) {}
+
+  void replace(std::shared_ptr<TlsState> fresh) {
+    MutexLock lock(mutex);
+    std::exchange(state, std::move(fresh))->is_replaced = true;
+  }
 
   mutable Mutex mutex;
   std::shared_ptr<TlsState> state GOAKT_GUARDED_BY(mutex);
@@ -353,17 +440,17 @@ std::optional<std::string> TlsContext::trust_problem(const TlsOptions& options) 
   TlsLoader loader(options, true);
   const auto state = loader.load();
   if (!loader.problems().empty() || options.authorities.empty()) return std::nullopt;
-  SSL_CTX* const context = state->context.get();
-  STACK_OF(X509)* chain = nullptr;
-  SSL_CTX_get0_chain_certs(context, &chain);
-  const TlsPtr<X509_STORE_CTX> verification(X509_STORE_CTX_new());
-  if (X509_STORE_CTX_init(verification.get(), SSL_CTX_get_cert_store(context),
-                          SSL_CTX_get0_certificate(context), chain) != 1)
-    return std::nullopt;
-  X509_STORE_CTX_set_flags(verification.get(), X509_V_FLAG_NO_CHECK_TIME);
-  if (X509_verify_cert(verification.get()) == 1) return std::nullopt;
-  ERR_clear_error();
-  return X509_verify_cert_error_string(X509_STORE_CTX_get_error(verification.get()));
+  const auto chain = verify_own_chain(state->context.get());
+  if (chain) return std::nullopt;
+  return chain.error().message();
+}
+
+std::vector<std::string> TlsContext::authority_subjects(const std::string& file) {
+  const TlsOptions options{.authorities = file};
+  const auto state = TlsLoader(options, true).load();
+  std::vector<std::string> subjects;
+  for (const auto& authority : state->authorities) subjects.push_back(subject_of(authority.get()));
+  return subjects;
 }
 
 std::optional<std::chrono::sys_seconds> TlsContext::expiry() const {
@@ -377,15 +464,12 @@ std::optional<std::chrono::sys_seconds> TlsContext::authority_expiry() const {
 Status TlsContext::reload() {
   const auto current = state();
   GOAKT_TRY(auto reloaded, load_state(current->options, current->is_server));
-  MutexLock lock(impl_->mutex);
-  impl_->state = std::move(reloaded);
+  impl_->replace(std::move(reloaded));
   return {};
 }
 
 void TlsContext::replace(const TlsContext& other) {
-  auto replacement = other.state();
-  MutexLock lock(impl_->mutex);
-  impl_->state = std::move(replacement);
+  impl_->replace(other.state());
 }
 
 std::shared_ptr<TlsState> TlsContext::state() const {

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,6 +27,8 @@ struct TlsOptions {
   // For a server with authorities: further ones, whose holders it accepts as guests
   // (Connection::is_guest).
   std::string guest_authorities = {};
+  // Returns true for the subjects of guests that are refused. Must be thread-safe.
+  std::function<bool(const std::string&)> is_revoked = {};
   // For a server with authorities: rejects clients without a certificate.
   bool require_client_certificate = true;
   // For a client: the name or IP address that the server's certificate must be valid for; names are
@@ -47,8 +50,13 @@ struct TlsProblem {
 // The certificates and settings of TLS connections of a server or client. TLS 1.2 is the minimum
 // version. Supports session resumption; a client keeps the latest sessions of 32 peers.
 //
+// A peer's certificate is checked after every handshake, including a resumed one, and again before
+// the first read or write after a reload. The connection of a guest also ends when its certificate
+// expires. Others outlast the expiry: a node may have renewed its certificate long before, and
+// would lose the messages in flight. See Connection::peer_expiry.
+//
 // Shared by listeners and connections. Thread-safe.
-class GOAKT_INTERNAL_API TlsContext {
+class GOAKT_INTERNAL_API TlsContext : public std::enable_shared_from_this<TlsContext> {
  public:
   // Error: invalid_tls_configuration, with the first problem.
   [[nodiscard]] static Result<std::shared_ptr<TlsContext>> server(const TlsOptions& options);
@@ -60,22 +68,25 @@ class GOAKT_INTERNAL_API TlsContext {
   // Returns all problems for which server() would fail.
   static std::vector<TlsProblem> server_problems(const TlsOptions& options);
   // Returns the certificates that server() accepts although peers reject them: those that have
-  // expired or are not valid yet. Authorities are reported only if none of them is valid.
+  // expired or are not valid yet. Of the authorities, only those of authority_expiry() count.
   static std::vector<TlsProblem> server_warnings(const TlsOptions& options);
   // Returns why peers that trust the same authorities reject the certificate, apart from its dates.
   // Returns nothing if they accept it, or if server() would fail.
   static std::optional<std::string> trust_problem(const TlsOptions& options);
+  // Returns the subjects of the authorities in a file, or none if it cannot be read.
+  static std::vector<std::string> authority_subjects(const std::string& file);
 
   // The time from which peers reject the certificate, because it or one of its chain expires. Not
   // set without a certificate.
   std::optional<std::chrono::sys_seconds> expiry() const;
-  // The time from which a file of authorities has no valid one left. Not set without authorities.
+  // When the first authority expires that is in use. In a file that vouches for this side's
+  // certificate, those of its chain are in use; in any other file, all valid ones may be. Not set
+  // without authorities.
   std::optional<std::chrono::sys_seconds> authority_expiry() const;
 
-  // Reads the files again, for new connections. After an error, nothing has changed.
+  // Reads the files again. After an error, nothing has changed.
   [[nodiscard]] Status reload();
-  // Replaces the options and certificates by those of another context of the same kind, for new
-  // connections.
+  // Replaces the options and certificates by those of another context of the same kind.
   void replace(const TlsContext& other);
 
   // For the classes of this folder.

@@ -332,8 +332,9 @@ void Node::add_reload_hooks() {
     return PreparedReload{{}, [this, types] { types_.set(types); }};
   });
   if (remoting_)
-    reloader_.set_hook("remoting",
-                       [this](const Settings&) { return remoting_->tls().prepare_reload(); });
+    reloader_.set_hook("remoting", [this](const Settings& fresh) {
+      return remoting_->tls().prepare_reload(fresh);
+    });
   if (datacenters_)
     reloader_.set_hook("datacenters",
                        control_plane_reload(*datacenters_, reloader_, kinds_->adapters(),
@@ -421,7 +422,7 @@ Status Node::join() {
   store_ = std::make_unique<SharedStore>(std::move(store));
   GOAKT_TRY(JoinedCluster joined,
             join_cluster(settings, kinds_->adapters(), *remoting_, *system_, birthdate_, *store_,
-                         lease_.get(), names_, options_.log, keep_waiting));
+                         lease_.get(), names_, options_.log, *lifecycle_, keep_waiting));
   membership_ = std::move(joined.membership);
   control_ = std::move(joined.control);
   peer_finder_ = std::move(joined.peer_finder);
@@ -464,17 +465,17 @@ Status Node::join() {
 }
 
 bool Node::continue_start(std::string awaited) {
+  lifecycle_->awaited.set(std::move(awaited));
   const TimePoint now = SystemClock::instance().now();
   if (!next_start_review_) next_start_review_ = now + kStartReviewInterval;
   if (now >= *next_start_review_) {
     next_start_review_.reset();
-    if (options_.on_waiting) options_.on_waiting(awaited);
+    if (options_.on_waiting) options_.on_waiting(health_.awaited());
     // A starting node cannot be reloaded, and would wait for ever with an outdated password.
     if (lease_ && options_.load_settings)
       if (const auto fresh = options_.load_settings())
         database_url_->set(fresh->get(config::kStatePostgresUrl));
   }
-  lifecycle_->awaited.set(std::move(awaited));
   return !options_.is_cancelled || !options_.is_cancelled();
 }
 

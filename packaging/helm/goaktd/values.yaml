@@ -43,6 +43,7 @@ tls:
   apiSecret: ""
 
 # A Secret whose key `tokens` is a file that `goaktd token new` has written. By default, the chart creates RELEASE-tokens.
+# For clients, it copies the generated ca.crt and one generated token each into RELEASE-caller and RELEASE-viewer.
 tokensSecret: ""
 
 # Before an installation, upgrade or rollback, the pod RELEASE-check runs `goaktd config check` with the new image and values.

@@ -235,7 +235,8 @@ TEST_CASE("TLS raises no SIGPIPE, so any thread may run a connection") {
     const net::internal::Descriptor socket(ends[0]);
     ::close(ends[1]);
     const auto tls = must(TlsContext::client({.verify = false}));
-    const auto stream = net::internal::tls_stream(socket.get(), *tls, Endpoint::loopback());
+    net::internal::TlsPeer peer;
+    const auto stream = net::internal::tls_stream(socket.get(), *tls, Endpoint::loopback(), peer);
     CHECK(stream->handshake().state == net::internal::IoState::failed);
     ::sigpending(&signals);
     CHECK(::sigismember(&signals, SIGPIPE) == 0);

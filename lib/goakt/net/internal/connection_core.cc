@@ -42,7 +42,7 @@ void ConnectionCore::open(const TlsContext* tls, Function<void(Status&&)> opened
   on_opened_ = std::move(opened);
   is_plain_ = tls == nullptr;
   if (socket_.is_open())
-    stream_ = tls != nullptr ? tls_stream(socket_.number(), *tls, remote)
+    stream_ = tls != nullptr ? tls_stream(socket_.number(), *tls, remote, peer)
                              : plain_stream(socket_.number());
   if (!stream_ || loop->is_stopping) {
     finish(fail(loop->is_stopping ? ErrorCode::system_shutting_down : ErrorCode::internal,
@@ -160,9 +160,6 @@ void ConnectionCore::handshake() {
   phase_ = Phase::open;
   phase_deadline_.reset();
   if (!is_plain_) report_heard();
-  peer_subject = stream_->peer_subject();
-  peer_expiry = stream_->peer_expiry();
-  is_guest = stream_->is_guest();
   loop->defer([opened = std::move(on_opened_)]() mutable {
     if (opened) opened({});
   });

@@ -79,9 +79,7 @@ class ConnectionCore final : public LoopResource,
   const Endpoint remote;
   TimePoint established_at = SystemClock::instance().now();
   std::uint64_t bytes_read = 0;
-  std::string peer_subject;
-  WallTime peer_expiry = WallTime::max();
-  bool is_guest = false;
+  TlsPeer peer;
 
  private:
   enum class Phase : std::uint8_t { handshaking, open, closing, lingering, closed };

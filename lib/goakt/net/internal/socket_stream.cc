@@ -12,8 +12,8 @@
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
-#include <cstdlib>
 #include <cstring>
+#include <ctime>
 #include <sys/socket.h>
 
 namespace goakt::net::internal {
@@ -63,8 +63,6 @@ class PlainStream final : public SocketStream {
 
   void end_writing() override { ::shutdown(descriptor_, SHUT_WR); }
 
-  std::string peer_subject() const override { return {}; }
-
  private:
   int descriptor_;
   bool is_drained_ = false;
@@ -72,8 +70,11 @@ class PlainStream final : public SocketStream {
 
 class TlsStream final : public SocketStream {
  public:
-  TlsStream(std::shared_ptr<TlsState> state, TlsPtr<SSL> ssl, std::string peer, int descriptor)
-      : state_(std::move(state)),
+  TlsStream(const TlsContext& context, std::shared_ptr<TlsState> state, TlsPtr<SSL> ssl,
+            std::string peer, int descriptor, TlsPeer& admitted)
+      : context_(context.shared_from_this()),
+        state_(std::move(state)),
+        admitted_(admitted),
         ssl_(std::move(ssl)),
         peer_(std::move(peer)),
         descriptor_(descriptor) {
@@ -90,7 +91,7 @@ class TlsStream final : public SocketStream {
     ERR_clear_error();
     const int result = SSL_do_handshake(ssl_.get());
     is_established_ = result == 1;
-    if (is_established_) return {};
+    if (is_established_) return admit();
     IoResult failure = outcome(result, "TLS handshake");
     const bool has_sent_nothing = peer_.empty() && BIO_number_read(SSL_get_rbio(ssl_.get())) == 0;
     if (failure.state == IoState::failed && has_sent_nothing) return {.state = IoState::end};
@@ -98,6 +99,8 @@ class TlsStream final : public SocketStream {
   }
 
   IoResult read(char* out, std::size_t size) override {
+    if (is_admission_stale())
+      if (IoResult result = admit_again(); result.state != IoState::done) return result;
     ERR_clear_error();
     is_socket_drained_ = false;
     const int got = SSL_read(ssl_.get(), out, limited(size));
@@ -106,6 +109,8 @@ class TlsStream final : public SocketStream {
   }
 
   IoResult write(std::span<const iovec> pieces) override {
+    if (is_admission_stale())
+      if (IoResult result = admit_again(); result.state != IoState::done) return result;
     ERR_clear_error();
     const auto [data, size] = gather(pieces);
     const int sent = SSL_write(ssl_.get(), data, limited(size));
@@ -124,32 +129,44 @@ class TlsStream final : public SocketStream {
     ::shutdown(descriptor_, SHUT_WR);
   }
 
-  std::string peer_subject() const override {
-    const TlsPtr<X509> certificate(SSL_get1_peer_certificate(ssl_.get()));
-    if (!certificate) return {};
-    const TlsPtr<BIO> out(BIO_new(BIO_s_mem()));
-    X509_NAME_print_ex(out.get(), X509_get_subject_name(certificate.get()), 0,
-                       XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB);
-    char* text = nullptr;
-    const long size = BIO_get_mem_data(out.get(), &text);
-    return {text, static_cast<std::size_t>(std::max(size, 0L))};
-  }
-
-  WallTime peer_expiry() const override {
-    constexpr int kNeverInDays = 100 * 365;  // WallTime ends in the year 2262.
-    const X509* const certificate = SSL_get0_peer_certificate(ssl_.get());
-    int days = 0;
-    int seconds = 0;
-    if (certificate == nullptr ||
-        ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(certificate)) != 1 ||
-        std::abs(days) > kNeverInDays)
-      return WallTime::max();
-    return SystemClock::instance().wall() + std::chrono::days(days) + std::chrono::seconds(seconds);
-  }
-
-  bool is_guest() const override { return state_->is_guest(ssl_.get()); }
-
  private:
+  // OpenSSL verifies nothing when a session is resumed.
+  IoResult admit() {
+    admitted_by_ = context_->state();
+    auto peer = admitted_by_->admit(ssl_.get(), Dates::checked);
+    SSL_SESSION* const session = SSL_get0_session(ssl_.get());
+    if (!peer) {
+      SSL_CTX_remove_session(state_->context.get(), session);
+      state_->forget(peer_);
+      return failed("TLS handshake: " + peer.error().message());
+    }
+    admitted_ = *std::move(peer);
+    // The session ends with the certificate. In the full handshake that follows, the peer either
+    // presents a renewed one or gets an alert with the reason.
+    const long left =
+        std::chrono::system_clock::to_time_t(admitted_.expiry) - std::time(nullptr) - 1;
+    if (left < SSL_SESSION_get_timeout(session))
+      SSL_SESSION_set_timeout(session, std::max(left, 0L));
+    return {};
+  }
+
+  bool is_admission_stale() const {
+    return admitted_by_->is_replaced ||
+           (admitted_.is_guest && SystemClock::instance().wall() >= admitted_.expiry);
+  }
+
+  IoResult admit_again() {
+    auto current = context_->state();
+    const auto peer =
+        current->admit(ssl_.get(), admitted_.is_guest ? Dates::checked : Dates::ignored);
+    if (!peer) return failed("TLS: " + peer.error().message());
+    if (peer->is_guest != admitted_.is_guest)
+      return failed("TLS: the permissions of " + peer->subject + " have changed");
+    admitted_.expiry = peer->expiry;
+    admitted_by_ = std::move(current);
+    return {};
+  }
+
   // OpenSSL calls this before and after each operation on the BIO from which it reads.
   static long observe_reader(BIO* reader, int operation, const char*, std::size_t wanted, int, long,
                              int result, std::size_t* got) {
@@ -206,11 +223,14 @@ class TlsStream final : public SocketStream {
     is_established_ = false;
     std::string why = take_tls_error();
     if (const long error = SSL_get_verify_result(ssl_.get()); error != X509_V_OK)
-      why += std::string(": ") + X509_verify_cert_error_string(error);
+      why += ": " + verification_error(error, SSL_get0_verified_chain(ssl_.get()));
     return failed(std::string(what) + ": " + why);
   }
 
-  std::shared_ptr<TlsState> state_;  // must outlive ssl_, whose callbacks use it
+  const std::shared_ptr<const TlsContext> context_;
+  std::shared_ptr<TlsState> state_;        // must outlive ssl_, whose callbacks use it
+  std::shared_ptr<TlsState> admitted_by_;  // null during the handshake
+  TlsPeer& admitted_;
   TlsPtr<SSL> ssl_;
   const std::string peer_;  // the key under which a client stores its sessions; "" for a server
   int descriptor_;
@@ -260,14 +280,15 @@ std::unique_ptr<SocketStream> plain_stream(int descriptor) {
 }
 
 std::unique_ptr<SocketStream> tls_stream(int descriptor, const TlsContext& context,
-                                         const Endpoint& peer) {
+                                         const Endpoint& peer, TlsPeer& admitted) {
   auto state = context.state();
   TlsPtr<SSL> ssl(SSL_new(state->context.get()));
   if (!ssl || SSL_set_rfd(ssl.get(), descriptor) != 1 || !set_writer(ssl.get(), descriptor))
     return nullptr;
   if (state->is_server) {
     SSL_set_accept_state(ssl.get());
-    return std::make_unique<TlsStream>(std::move(state), std::move(ssl), "", descriptor);
+    return std::make_unique<TlsStream>(context, std::move(state), std::move(ssl), "", descriptor,
+                                       admitted);
   }
   SSL_set_connect_state(ssl.get());
   const TlsOptions& options = state->options;
@@ -275,7 +296,8 @@ std::unique_ptr<SocketStream> tls_stream(int descriptor, const TlsContext& conte
     return nullptr;
   std::string name = peer.to_string();
   state->resume(ssl.get(), name);
-  return std::make_unique<TlsStream>(std::move(state), std::move(ssl), std::move(name), descriptor);
+  return std::make_unique<TlsStream>(context, std::move(state), std::move(ssl), std::move(name),
+                                     descriptor, admitted);
 }
 
 }  // namespace goakt::net::internal

@@ -24,6 +24,13 @@ struct IoResult {
   Error error = Error(ErrorCode::internal);  // when failed
 };
 
+// What its certificate says about a peer. See the methods of Connection.
+struct TlsPeer {
+  std::string subject = {};  // as in RFC 2253
+  WallTime expiry = WallTime::max();
+  bool is_guest = false;
+};
+
 // Reads and writes the bytes of one socket, with or without TLS. Does not own the descriptor, which
 // must be non-blocking. No call blocks: the states want_read and want_write say what to wait for
 // before calling again. After such a state, write() must be repeated with the same bytes, to which
@@ -42,19 +49,11 @@ class SocketStream {
   virtual bool is_drained() const = 0;
   // Notifies the peer of the end of the stream, if that is possible without blocking.
   virtual void end_writing() = 0;
-  // Returns the subject of the peer's certificate as in RFC 2253, or "" without a certificate.
-  virtual std::string peer_subject() const = 0;
-
-  // See Connection::peer_expiry.
-  virtual WallTime peer_expiry() const { return WallTime::max(); }
-
-  // See Connection::is_guest.
-  virtual bool is_guest() const { return false; }
 };
 
 std::unique_ptr<SocketStream> plain_stream(int descriptor);
-// Returns null if OpenSSL fails.
+// The stream keeps `admitted` up to date, which must outlive it. Returns null if OpenSSL fails.
 std::unique_ptr<SocketStream> tls_stream(int descriptor, const TlsContext& context,
-                                         const Endpoint& peer);
+                                         const Endpoint& peer, TlsPeer& admitted);
 
 }  // namespace goakt::net::internal

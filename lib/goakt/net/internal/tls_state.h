@@ -1,15 +1,18 @@
 #pragma once
 
 #include "goakt/base/mutex.h"
+#include "goakt/net/internal/socket_stream.h"
 #include "goakt/net/tls.h"
 
 #include <openssl/ssl.h>
 
+#include <atomic>
 #include <chrono>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace goakt::net::internal {
 
@@ -35,14 +38,17 @@ struct FreeTls {
 template <class T>
 using TlsPtr = std::unique_ptr<T, FreeTls>;
 
-// The certificates that a TlsContext has loaded. Connections keep the state with which they were
-// created, also after a reload.
+enum class Dates : bool { ignored, checked };
+
+// The certificates that a TlsContext has loaded.
 struct TlsState {
   TlsOptions options;
   bool is_server = false;
   TlsPtr<SSL_CTX> context;
   // TlsOptions::authorities alone. Null unless the context also has those of guests.
   TlsPtr<X509_STORE> without_guests;
+  std::vector<TlsPtr<X509>> authorities;  // including those of guests
+  std::atomic<bool> is_replaced = false;
   // When the first certificate of the chain expires.
   std::optional<std::chrono::sys_seconds> expiry;
   std::optional<std::chrono::sys_seconds> authority_expiry;
@@ -53,9 +59,17 @@ struct TlsState {
   void remember(const std::string& peer, TlsPtr<SSL_SESSION> session);
   // Resumes the latest session with the peer, if there is one.
   void resume(SSL* ssl, const std::string& peer);
-  // See Connection::is_guest. Call it after the handshake.
-  bool is_guest(const SSL* ssl) const;
+  void forget(const std::string& peer);
+  // Decides whether the peer of a completed handshake is accepted, on every port and in both
+  // directions. The handshake may be that of an earlier state. Error: permission_denied.
+  [[nodiscard]] Result<TlsPeer> admit(const SSL* ssl, Dates dates) const;
+  // Returns when the certificate expires or, if `authorities` has a renewal of it, when that does.
+  std::chrono::sys_seconds expiry_of(const X509* certificate) const;
 };
+
+// Describes an error of X509_verify_cert(), and names the certificate of the chain that is not
+// valid at this time. `chain` may be null.
+std::string verification_error(long error, const STACK_OF(X509) * chain);
 
 // Returns the last OpenSSL error of this thread, like "unable to get local issuer certificate", and
 // clears the error queue.

@@ -1,12 +1,16 @@
 #include "goakt/node/internal/peer_tls.h"
 
 #include "goakt/config/node_keys.h"
+#include "goakt/config/role_rules.h"
+
+#include <functional>
 
 namespace goakt::node {
 
 namespace {
 
-Result<PeerTls> load_peer_tls(net::TlsOptions options) {
+Result<PeerTls> load_peer_tls(net::TlsOptions options, const config::Settings& settings) {
+  options.is_revoked = std::bind_front(config::is_revoked, settings.get(config::kAdminTlsRoles));
   PeerTls tls;
   tls.options = options;
   GOAKT_TRY(tls.remoting_server, net::TlsContext::server(options));
@@ -30,15 +34,15 @@ net::TlsOptions tls_options(const config::Settings& settings) {
 
 Result<PeerTls> PeerTls::open(const config::Settings& settings) {
   if (settings.get(config::kTlsCert).empty()) return PeerTls();
-  return load_peer_tls(tls_options(settings));
+  return load_peer_tls(tls_options(settings), settings);
 }
 
-Result<config::PreparedReload> PeerTls::prepare_reload() const {
+Result<config::PreparedReload> PeerTls::prepare_reload(const config::Settings& settings) const {
   config::PreparedReload prepared;
   prepared.needs_restart = {config::kTlsCert, config::kTlsKey, config::kTlsCa, config::kTlsClientCa,
                             config::kTlsClientAuth};
   if (!server) return prepared;
-  GOAKT_TRY(PeerTls fresh, load_peer_tls(options));
+  GOAKT_TRY(PeerTls fresh, load_peer_tls(options, settings));
   prepared.apply = [tls = *this, fresh = std::move(fresh)] {
     tls.server->replace(*fresh.server);
     tls.remoting_server->replace(*fresh.remoting_server);

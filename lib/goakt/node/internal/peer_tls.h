@@ -23,9 +23,10 @@ struct PeerTls {
   // Error: invalid_tls_configuration.
   [[nodiscard]] static Result<PeerTls> open(const config::Settings& settings);
 
-  // Reads the same files again. Changes of the keys tls.* need a restart. Error:
-  // invalid_tls_configuration.
-  [[nodiscard]] Result<config::PreparedReload> prepare_reload() const;
+  // Reads the same files again, and takes the revocations from `settings`. Changes of the keys
+  // tls.* need a restart. Error: invalid_tls_configuration.
+  [[nodiscard]] Result<config::PreparedReload> prepare_reload(
+      const config::Settings& settings) const;
 };
 
 }  // namespace goakt::node

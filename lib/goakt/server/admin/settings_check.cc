@@ -3,6 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/server/admin/rest.h"
+#include "goakt/server/admin/unsafe_settings.h"
 #include "goakt/server/common/auth/authenticator.h"
 #include "goakt/server/common/auth/cors.h"
 #include "goakt/server/common/auth/tokens.h"
@@ -151,6 +152,8 @@ std::vector<config::Diagnostic> find_warnings(const config::Settings& settings) 
   std::vector<config::Diagnostic> warnings;
   for (const auto& [key, text] : tls_warnings(settings))
     warnings.push_back(settings.diagnostic(key, text));
+  for (const auto& [key, reason] : find_unsafe_settings(settings))
+    warnings.push_back(settings.diagnostic(key, reason));
   return warnings;
 }
 

@@ -20,7 +20,8 @@ enum class CheckPhase : std::uint8_t {
 std::vector<config::Diagnostic> check_settings(const config::Settings& settings,
                                                CheckPhase phase = CheckPhase::start);
 
-// Returns warnings about valid settings: certificates of admin.tls.* that clients reject.
+// Returns warnings about valid settings: certificates of admin.tls.* that clients reject, and
+// the results of find_unsafe_settings().
 std::vector<config::Diagnostic> find_warnings(const config::Settings& settings);
 
 }  // namespace goakt::admin

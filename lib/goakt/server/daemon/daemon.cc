@@ -76,6 +76,9 @@ void set_reload_hooks(node::NodeOptions& options, const NodeLog& log,
                              const Result<config::ReloadReport>& report) {
     if (report) {
       log.set_levels(before, now);
+      for (const config::Diagnostic& warning : report->warnings)
+        log.logger.warn("configuration has a warning",
+                        {{"location", warning.location}, {"warning", warning.text}});
       log.logger.info("configuration reloaded", {{"changed", joined(report->changed)},
                                                  {"needsRestart", joined(report->needs_restart)}});
     } else {
@@ -445,10 +448,8 @@ int run(int argc, char** argv, const Program& program) {
   // A flag may be unknown because its plugin could not be loaded.
   if (line.exit == kUsage && !kinds) report_error(kPlugin, kinds.error());
   if (line.exit) return *line.exit;
-  if (line.command == "version") {
-    std::printf("goaktd %s build %s\n", GOAKT_VERSION, std::string(library_build_id()).c_str());
-    return kOk;
-  }
+  if (line.command == "version")
+    return print_output("goaktd " GOAKT_VERSION " build " + std::string(library_build_id()) + "\n");
   if (line.command.starts_with("config ") || line.command == "docs")
     return run_config_command(line, kinds);
   if (line.command.starts_with("tls ")) return run_tls_command(line);
@@ -457,13 +458,12 @@ int run(int argc, char** argv, const Program& program) {
   auto settings = config::Settings::load(sources_of(line, *kinds));
   if (!settings) return report_error(settings_exit(settings.error()), settings.error());
   for (const config::Diagnostic& warning : settings->warnings())
-    std::fprintf(stderr, "goaktd: warning: %s: %s\n", warning.location.c_str(),
-                 warning.text.c_str());
+    print_diagnostic("goaktd: warning: " + config::to_text({warning}) + "\n");
 
   if (line.command == "kinds") {
-    for (const Kind* kind : kinds->all())
-      std::printf("%s  %s\n", kind->name.c_str(), kind->from.c_str());
-    return kOk;
+    std::string lines;
+    for (const Kind* kind : kinds->all()) lines += kind->name + "  " + kind->from + "\n";
+    return print_output(lines);
   }
 
   const InitialActors actors = read_initial_actors(*settings, *kinds);

@@ -8,7 +8,6 @@
 #include "goakt/server/daemon/exit_codes.h"
 
 #include <algorithm>
-#include <cstdio>
 
 namespace goakt::daemon {
 
@@ -37,24 +36,25 @@ bool is_word_with(std::string_view punctuation, std::string_view text) {
 }
 
 Status certify(const CertificateFiles& files, const CertificateRequest& request,
-               const CertificateFiles& issuer) {
+               const CertificateFiles& issuer, std::string& output) {
   std::error_code ignored;
   const bool is_renewal = fs::exists(files.certificate, ignored);
   GOAKT_CHECK(write_certificate(files, request, issuer));
-  std::printf("%s %s for %s, valid until %.10s\n", is_renewal ? "renewed" : "created",
-              files.certificate.c_str(), request.common_name.c_str(),
-              format_timestamp(request.expiry).c_str());
+  output += (is_renewal ? "renewed " : "created ") + std::string(files.certificate) + " for " +
+            request.common_name + ", valid until " +
+            format_timestamp(request.expiry).substr(0, 10) + "\n";
   return {};
 }
 
-Status init_authorities(const fs::path& directory, const CommandLine& line) {
-  for (const auto& [file, name] : {std::pair{tls_directory::kNodeAuthority, "goakt nodes"},
-                                   std::pair{tls_directory::kClientAuthority, "goakt clients"}}) {
+Status init_authorities(const fs::path& directory, const CommandLine& line, std::string& output) {
+  for (const auto& [file, name] :
+       {std::pair{tls_directory::kNodeAuthority, "goakt nodes"},
+        std::pair{tls_directory::kClientAuthority, tls_directory::kClientAuthorityName}}) {
     const CertificateFiles files = authority_files(directory / file);
     const CertificateRequest request{.use = CertificateRequest::Use::authority,
                                      .common_name = name,
                                      .expiry = after_days(line.days.value_or(kAuthorityDays))};
-    GOAKT_CHECK(certify(files, request, files));
+    GOAKT_CHECK(certify(files, request, files, output));
   }
   return {};
 }
@@ -83,7 +83,7 @@ Result<CertificateRequest> certificate_request(const fs::path& directory, const 
       return invalid((directory / copy).string() + " is a symbolic link; remove it");
   const std::string holder =
       (fs::absolute(directory, ignored) / "").lexically_normal().parent_path().filename();
-  if (!is_word_with("._@-", holder) || holder.size() > kMaxHolderLength)
+  if (!is_word_with(tls_directory::kHolderPunctuation, holder) || holder.size() > kMaxHolderLength)
     return invalid("\"" + holder + "\" cannot name a certificate: use 1 to " +
                    std::to_string(kMaxHolderLength) + " letters, digits and . _ @ -");
   return CertificateRequest{
@@ -93,14 +93,14 @@ Result<CertificateRequest> certificate_request(const fs::path& directory, const 
       .expiry = after_days(line.days.value_or(kCertificateDays))};
 }
 
-Status issue_certificate(const fs::path& directory, const CommandLine& line) {
+Status issue_certificate(const fs::path& directory, const CommandLine& line, std::string& output) {
   using namespace tls_directory;
   GOAKT_TRY(const CertificateRequest request, certificate_request(directory, line));
   const bool is_node = request.use == CertificateRequest::Use::node;
   const fs::path authorities = line.authority;
-  GOAKT_CHECK(
-      certify({directory / kCertificate, directory / kKey}, request,
-              authority_files(authorities / (is_node ? kNodeAuthority : kClientAuthority))));
+  GOAKT_CHECK(certify({directory / kCertificate, directory / kKey}, request,
+                      authority_files(authorities / (is_node ? kNodeAuthority : kClientAuthority)),
+                      output));
   GOAKT_CHECK(copy_certificates(authorities / kNodeAuthority, directory / kNodeAuthority));
   if (!is_node) return {};
   return copy_certificates(authorities / kClientAuthority, directory / kClientAuthority);
@@ -113,8 +113,10 @@ int run_tls_command(const CommandLine& line) {
     return report_error(kUsage,
                         Error(ErrorCode::invalid_argument, line.command + " requires a directory"));
   const auto run = line.command == "tls init" ? init_authorities : issue_certificate;
-  const Status done = run(line.arguments.front(), line);
-  if (done) return kOk;
+  std::string output;
+  const Status done = run(line.arguments.front(), line, output);
+  const int exit = print_output(output);
+  if (done) return exit;
   const Error& error = done.error();
   return report_error(error.is(ErrorCode::invalid_argument)    ? kUsage
                       : error.is(ErrorCode::permission_denied) ? kPermission

@@ -23,6 +23,11 @@ labels: {{ include "goaktd.labels" . }}
 {{- .Values.tls.apiSecret | default (print .Release.Name "-tls") }}
 {{- end }}
 
+{{/* The Secret from which clients take ca.crt. */}}
+{{- define "goaktd.caSecret" }}
+{{- .Values.tls.apiSecret | default (print .Release.Name "-viewer") }}
+{{- end }}
+
 {{/* Empty if the release has no database. */}}
 {{- define "goaktd.databaseSecret" }}
 {{- if .Values.database.url }}{{ .Release.Name }}-database-url{{ else }}{{ .Values.database.secret }}{{ end }}

@@ -18,13 +18,9 @@ spec:
       tlsConfig:
         serverName: {{ .Release.Name }}.{{ .Release.Namespace }}.svc
         ca:
-          secret: {name: {{ include "goaktd.apiSecret" . | quote }}, key: ca.crt}
+          secret: {name: {{ include "goaktd.caSecret" . | quote }}, key: ca.crt}
       authorization:
-        {{- with .Values.monitoring.tokenSecret }}
-        credentials: {name: {{ quote . }}, key: token}
-        {{- else }}
-        credentials: {name: {{ .Release.Name }}-tokens, key: viewer}
-        {{- end }}
+        credentials: {name: {{ .Values.monitoring.tokenSecret | default (print .Release.Name "-viewer") | quote }}, key: token}
       relabelings:
         # The alert rules and the dashboard expect one job for each cluster, whose name begins with "goakt".
         - {action: replace, targetLabel: job, replacement: goakt/{{ .Release.Namespace }}/{{ .Release.Name }}}

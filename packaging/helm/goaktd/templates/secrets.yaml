@@ -12,36 +12,57 @@ metadata:
   labels: {{ include "goaktd.labels" .root }}
   annotations: {helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-weight: "-1"}
 data:
-  {{- range $key, $value := .data }}
-  {{ $key }}: {{ b64enc $value | quote }}
-  {{- end }}
+  {{- toYaml .data | nindent 2 }}
 {{- end }}
 
 {{- $name := .Release.Name }}
 {{- $namespace := .Release.Namespace }}
 
-{{- if not (or (and .Values.tls.nodesSecret .Values.tls.apiSecret) (lookup "v1" "Secret" $namespace (print $name "-tls"))) }}
+{{- $tls := (lookup "v1" "Secret" $namespace (print $name "-tls")).data }}
+{{- if not (or (and .Values.tls.nodesSecret .Values.tls.apiSecret) $tls) }}
   {{- /* The authority is kept, so that pods with a renewed certificate can join those with the old one. */}}
   {{- $authority := "" }}
   {{- with lookup "v1" "Secret" $namespace (print $name "-authority") }}
     {{- $authority = buildCustomCert (index .data "tls.crt") (index .data "tls.key") }}
   {{- else }}
     {{- $authority = genCA (print $name " nodes") (int (mul 20 365)) }}
-    {{- include "goaktd.generatedSecret" (dict "root" $ "suffix" "authority" "data" (dict "tls.crt" $authority.Cert "tls.key" $authority.Key)) }}
+    {{- include "goaktd.generatedSecret" (dict "root" $ "suffix" "authority" "data" (dict "tls.crt" (b64enc $authority.Cert) "tls.key" (b64enc $authority.Key))) }}
   {{- end }}
   {{- $hosts := append (include "goaktd.serviceNames" . | fromJsonArray) "localhost" }}
   {{- $node := genSignedCert $name (list "127.0.0.1") $hosts (int (mul 5 365)) $authority }}
-  {{- include "goaktd.generatedSecret" (dict "root" $ "suffix" "tls" "data" (dict "tls.crt" $node.Cert "tls.key" $node.Key "ca.crt" $authority.Cert)) }}
+  {{- $tls = dict "tls.crt" (b64enc $node.Cert) "tls.key" (b64enc $node.Key) "ca.crt" (b64enc $authority.Cert) }}
+  {{- include "goaktd.generatedSecret" (dict "root" $ "suffix" "tls" "data" $tls) }}
 {{- end }}
 
-{{- if not (or .Values.tokensSecret (lookup "v1" "Secret" $namespace (print $name "-tokens"))) }}
-  {{- $data := dict "tokens" "" }}
+{{- $tokens := (lookup "v1" "Secret" $namespace (print $name "-tokens")).data }}
+{{- if not (or .Values.tokensSecret $tokens) }}
+  {{- $tokens = dict }}
+  {{- $file := "" }}
   {{- range $role := list "admin" "caller" "viewer" }}
     {{- $token := randAlphaNum 43 }}
-    {{- $_ := set $data $role $token }}
-    {{- $_ := set $data "tokens" (printf "%s%s:%s:%s\n" $data.tokens $role $role (sha256sum $token)) }}
+    {{- $_ := set $tokens $role (b64enc $token) }}
+    {{- $file = printf "%s%s:%s:%s\n" $file $role $role (sha256sum $token) }}
   {{- end }}
-  {{- include "goaktd.generatedSecret" (dict "root" $ "suffix" "tokens" "data" $data) }}
+  {{- include "goaktd.generatedSecret" (dict "root" $ "suffix" "tokens" "data" (set $tokens "tokens" (b64enc $file))) }}
+{{- end }}
+
+{{- /* Kubernetes grants access to a Secret as a whole, so clients get copies of just their keys. A copy is rendered whenever it differs. */}}
+{{- range $role := list "caller" "viewer" }}
+  {{- $data := dict }}
+  {{- if not $.Values.tls.apiSecret }}
+    {{- $_ := set $data "ca.crt" (get $tls "ca.crt") }}
+  {{- end }}
+  {{- if not $.Values.tokensSecret }}
+    {{- $_ := set $data "token" (get $tokens $role) }}
+  {{- end }}
+  {{- $current := lookup "v1" "Secret" $namespace (print $name "-" $role) }}
+  {{- if and $data (ne (toJson $data) (toJson $current.data)) }}
+    {{- /* Helm deletes whatever has the name of a hook. */}}
+    {{- if and $current (ne (dig "metadata" "labels" "app.kubernetes.io/name" "" $current) "goaktd") }}
+      {{- fail (printf "the Secret %s-%s does not belong to this chart, which needs that name; rename it" $name $role) }}
+    {{- end }}
+    {{- include "goaktd.generatedSecret" (dict "root" $ "suffix" $role "data" $data) }}
+  {{- end }}
 {{- end }}
 
 {{- with .Values.database.url }}

@@ -123,11 +123,11 @@ bool rejects_certificate(int reason) {
 
 // With TLS 1.3, a server rejects a client's certificate after the handshake, and the next read
 // fails with its alert. Closing the connection may have added other errors to OpenSSL's queue
-// since.
-bool was_certificate_rejected() {
+// since. Returns the reason in the alert, or 0.
+int certificate_rejection() {
   while (const unsigned long error = ::ERR_get_error())
-    if (rejects_certificate(ERR_GET_REASON(error))) return true;
-  return false;
+    if (rejects_certificate(ERR_GET_REASON(error))) return ERR_GET_REASON(error);
+  return 0;
 }
 
 // Explains why the certificate of the server was rejected. `result` is that of OpenSSL's
@@ -142,8 +142,9 @@ tl::unexpected<Error> untrusted(const http::Address& address, long result) {
       return explain("its certificate is not trusted: it is for another name",
                      "use --server-name NAME with a name in the certificate");
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      return explain("its certificate is not trusted: it has expired",
-                     "renew the certificate of the node (admin.tls.cert) and reload the node");
+      return explain("its certificate is not trusted: it or its authority has expired",
+                     "renew the certificate of the node (admin.tls.cert) or its authority, and "
+                     "reload the node");
     case X509_V_ERR_CERT_NOT_YET_VALID:
       return explain("its certificate is not trusted: it is not valid yet",
                      "compare the clocks of both machines");
@@ -163,11 +164,15 @@ tl::unexpected<Error> untrusted(const http::Address& address, long result) {
 // `verification` is the result of OpenSSL's verification of the server's certificate.
 tl::unexpected<Error> failure(const http::Address& address, httplib::Error error, long verification,
                               bool timed_out) {
-  if (address.tls && was_certificate_rejected()) {
+  if (const int reason = address.tls ? certificate_rejection() : 0) {
+    const bool has_expired = reason == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED;
     return unexpected(
         Error(ErrorCode::permission_denied,
-              address.to_string() + ": the server has rejected the client certificate")
-            .with_hint("use --cert and --key of a client that the server accepts"));
+              address.to_string() + ": the server has rejected the client certificate" +
+                  (has_expired ? ": it or its authority has expired" : ""))
+            .with_hint(has_expired ? "renew it, as with goaktd tls issue; goaktctl cluster check "
+                                     "reports an expired authority"
+                                   : "use --cert and --key of a client that the server accepts"));
   }
   if (is_for_another_name(error)) return untrusted(address, X509_V_OK);
   switch (error) {

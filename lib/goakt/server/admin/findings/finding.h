@@ -118,6 +118,7 @@ constexpr std::string_view severity_word(Severity severity) {
   X(node_name, "node-name", warning, "give each node its own node.name")                           \
   X(certificate, "certificate", warning,                                                           \
     "renew it, as with goaktd tls issue or goaktd tls init, and reload that node")                 \
+  X(security, "security", warning, "correct that setting; goaktd config check explains it")        \
   X(clock, "clock", warning, "synchronize the clocks of the machines, for example with NTP")       \
   X(discovery, "discovery", warning, "check the provider's server and credentials")                \
   X(datacenter, "datacenter", critical, "check the control plane and the settings datacenter.*")   \

@@ -4,11 +4,14 @@
 #include "goakt/base/limits.h"
 #include "goakt/base/metrics/exposition.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/config/reload.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/telemetry/event_log.h"
 #include "goakt/server/admin/findings/checks.h"
 #include "goakt/server/admin/resources/visibility.h"
+#include "goakt/server/admin/unsafe_settings.h"
+#include "goakt/server/common/caller_quota.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -35,14 +38,24 @@ Findings findings_without(const Findings& findings, const Findings& others) {
   return rest;
 }
 
+Findings with_exhausted_quotas(Findings found) {
+  for (const LimitInfo& info : all_limits()) {
+    if (!server::CallerQuota::is_exhausted(info.limit)) continue;
+    const std::string name(info.name);
+    found.push_back({FindingKind::limit, name, "the quota " + name + " is exhausted"});
+  }
+  return found;
+}
+
 }  // namespace
 
 FindingMonitor::FindingMonitor(const operations::LocalNode& node, const operations::Health& health,
-                               node::Remoting* remoting, Expiries expiries,
-                               telemetry::EventLog& events, Logger log)
+                               node::Remoting* remoting, const config::Reloader& reloader,
+                               Expiries expiries, telemetry::EventLog& events, Logger log)
     : node_(node),
       health_(health),
       remoting_(remoting),
+      reloader_(reloader),
       expiries_(std::move(expiries)),
       events_(events),
       log_(std::move(log)) {
@@ -65,10 +78,12 @@ void FindingMonitor::announce(const Finding& finding, bool is_raised) {
 
 Findings FindingMonitor::check() {
   if (!health_.has_started() || !node_.system().is_running()) return {};
-  if (is_standalone()) return with_expiring_certificates(run_standalone_checks(node_, health_));
+  if (is_standalone())
+    return with_configuration(with_exhausted_quotas(run_standalone_checks(node_, health_)));
   if (node_.cluster() == nullptr) return {};
   const TimePoint begin = SystemClock::instance().now();
-  Findings found = with_expiring_certificates(run_checks(node_, health_, *remoting_));
+  Findings found =
+      with_configuration(with_exhausted_quotas(run_checks(node_, health_, *remoting_)));
   // The node may have closed its own connections meanwhile.
   if (!node_.system().is_running()) return {};
   MutexLock lock(mutex_);
@@ -82,7 +97,12 @@ Findings FindingMonitor::check() {
   return found;
 }
 
-Findings FindingMonitor::with_expiring_certificates(Findings found) const {
+Findings FindingMonitor::with_configuration(Findings found) const {
+  for (const auto& [key, reason] : find_unsafe_settings(reloader_.settings())) {
+    found.push_back(
+        {FindingKind::security, key.name(), "the setting " + key.name() + " is unsafe"});
+    found.back().with_error(reason);  // Viewers may not read the configuration.
+  }
   // A distant expiry would overflow the unit of WallTime.
   const auto now = std::chrono::floor<std::chrono::seconds>(SystemClock::instance().wall());
   std::string expiring;
@@ -106,6 +126,7 @@ void FindingMonitor::add_refusals(Findings& found) {
     Refusals& seen = refusals_[info.name];
     if (count != seen.count) seen = {count, now};
     if (now - seen.noticed_at >= cluster::kCheckInterval) continue;
+    if (server::CallerQuota::is_exhausted(info.limit)) continue;  // It has a finding already.
     const std::string name(info.name);
     found.push_back({FindingKind::limit, name, "work was refused at the limit " + name});
   }

@@ -13,6 +13,10 @@
 #include <optional>
 #include <string_view>
 
+namespace goakt::config {
+class Reloader;
+}
+
 namespace goakt::metrics {
 class Exposition;
 }
@@ -31,8 +35,8 @@ class FindingMonitor {
 
   // The arguments must outlive it. `remoting` is null unless the node is to join a cluster.
   FindingMonitor(const operations::LocalNode& node, const operations::Health& health,
-                 node::Remoting* remoting, Expiries expiries, telemetry::EventLog& events,
-                 Logger log);
+                 node::Remoting* remoting, const config::Reloader& reloader, Expiries expiries,
+                 telemetry::EventLog& events, Logger log);
 
   // Returns true if the node is not to join a cluster. It is then checked only on request, so its
   // findings become neither events nor metrics, which nothing would clear.
@@ -51,13 +55,15 @@ class FindingMonitor {
   };
 
   void announce(const Finding& finding, bool is_raised);
-  Findings with_expiring_certificates(Findings found) const;
+  // Adds the findings about the settings and certificates that this node has loaded.
+  Findings with_configuration(Findings found) const;
   // Adds a finding for each limit at which this process has refused work recently.
   void add_refusals(Findings& found) GOAKT_REQUIRES(mutex_);
 
   const operations::LocalNode& node_;
   const operations::Health& health_;
   node::Remoting* const remoting_;
+  const config::Reloader& reloader_;
   const Expiries expiries_;
   telemetry::EventLog& events_;
   const Logger log_;

@@ -1,7 +1,9 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/members/io/roster.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/reload.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
@@ -54,21 +56,23 @@ int own_weight(const OwnNode& own) {
   return registry->maintenance.placement().states()->own().weight;
 }
 
+Json node_json_without_gossip(const operations::LocalNode& node) {
+  const std::string id = node.id();
+  const HostPort address = parse_host_port(node.remoting_address())
+                               .value_or(parse_host_port(id).value_or(HostPort{id, 0}));
+  Json json;
+  json.set("kind", "Node").set("id", id).set("name", node.name()).set("host", address.host);
+  json.set("remotingPort", address.port).set("roles", Json::array());
+  json.set("leader", node.cluster() == nullptr || node.cluster()->members.is_leader());
+  json.set("impl", "cpp").set("birthdate", time_text(node.birthdate()));
+  json.set("state", own_state(node));
+  return json;
+}
+
 // This node. `details` are those that take time to collect.
 Json node_json(const OwnNode& own, const std::optional<cluster::MemberInfo>& view, bool details) {
   const operations::LocalNode& node = own.node;
-  Json json;
-  if (view) {
-    json = member_json(*view, node);
-  } else {
-    const std::string id = node.id();
-    const HostPort address = parse_host_port(id).value_or(HostPort{id, 0});
-    json.set("kind", "Node").set("id", id).set("name", node.name()).set("host", address.host);
-    json.set("remotingPort", address.port).set("roles", Json::array());
-    json.set("leader", node.cluster() == nullptr || node.cluster()->members.is_leader());
-    json.set("impl", "cpp").set("birthdate", time_text(node.birthdate()));
-    json.set("state", own_state(node));
-  }
+  Json json = view ? member_json(*view, node) : node_json_without_gossip(node);
   json.set("ready", own.health.is_ready());
   json.set("version", GOAKT_VERSION).set("system", node.system().name());
   json.set("uptimeSeconds", std::chrono::duration<double>(node.system().uptime()).count());
@@ -101,7 +105,7 @@ void add_details(Json& json, const Response& response) {
   }
   Fields fields(*received);
   for (const char* const key : {"ready", "version", "uptimeSeconds", "actors", "grains", "mailbox",
-                                "load", "weight", "logLevel", "dc"})
+                                "load", "weight", "logLevel", "dc", "problem"})
     if (const auto value = fields.raw(key)) json.set_raw(key, *value);
 }
 
@@ -148,13 +152,15 @@ HandlerResult list_nodes(const Request& request, const Router& here, const OwnNo
 HandlerResult get_node(const Request& request, const OwnNode& own) {
   const operations::LocalNode& node = own.node;
   const std::string_view wanted = request.param("node");
-  const auto member = wanted == "self" ? std::nullopt : find_member(node, wanted);
+  // In this order, a member that joins between the two lookups is found.
+  const auto self = check_is_this_node(wanted, node);
+  const auto member = self ? std::nullopt : find_member(node, wanted);
   if (member && !member->self) {
     Json json = member_json(*member, node);
     if (is_goaktd(*member)) add_details(json, ask_member(about_itself(request), *member, node));
     return json_response(json);
   }
-  if (const auto self = check_is_this_node(wanted, node); !self) return problem(self.error());
+  if (!self) return problem(self.error());
   return own_node_response(own);
 }
 
@@ -270,7 +276,7 @@ Json config_json(const config::Settings& settings) {
     Json item;
     const bool masked = key.secret && !settings.text(key).empty();
     item.set("key", key.name);
-    item.set("value", masked ? std::string("<masked>") : settings.text(key));
+    item.set("value", masked ? std::string(kMasked) : mask_credentials(settings.text(key)));
     item.set("origin", origin_text(settings.origin(key))).set("reload", key.reload);
     items.push_back(std::move(item));
   }
@@ -285,6 +291,9 @@ Json report_json(const config::ReloadReport& report) {
   };
   Json json;
   json.set("changed", texts(report.changed)).set("needsRestart", texts(report.needs_restart));
+  std::vector<std::string> warnings;
+  for (const auto& [location, text] : report.warnings) warnings.push_back(location + ": " + text);
+  if (!warnings.empty()) json.set("warnings", texts(warnings));
   return json;
 }
 
@@ -327,6 +336,19 @@ Response own_node_response(const OwnNode& own) {
   Response response = json_response(node_json(own, own_view(own.node), true));
   response.set_header("ETag", entity_tag(own));
   return response;
+}
+
+void add_startup_node_routes(Router& router, const OwnNode& own, config::Reloader& reloader) {
+  router.add("GET", "/v1/nodes/{node}", Role::viewer, [own, &reloader](const Request& request) {
+    const config::Settings settings = reloader.settings();
+    Json json = node_json_without_gossip(own.node);
+    for (const std::string& role : settings.get(config::kClusterRoles))
+      json["roles"].push_back(role);
+    json.set("state", "starting").set("ready", false).set("leader", false);
+    json.set("version", GOAKT_VERSION).set("system", own.node.system().name());
+    json.set("problem", startup_text(request, own.health));
+    return json_response(json);
+  });
 }
 
 void add_node_routes(Router& router, const OwnNode& own, config::Reloader& reloader,

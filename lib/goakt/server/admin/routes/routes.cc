@@ -6,14 +6,24 @@
 #include "goakt/server/admin/resources/rates.h"
 #include "goakt/server/admin/routes/grains.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 
 namespace goakt::admin {
 
-void add_startup_routes(Router& router, node::Node& whole, StreamPump& pump) {
+void add_startup_routes(Router& router, node::Node& whole, const Router& all) {
   add_startup_health_routes(router, whole.health());
-  add_log_routes(router, *whole.options().logs, whole.events(), pump);
+  add_startup_node_routes(router, {whole.local(), whole.health(), whole.attributes()},
+                          whole.reloader());
+  // These describe the process. Requests about the cluster are refused, so that clients turn to a
+  // member. So are /v1 and /metrics, by which scripts and alerts tell that the node serves.
+  constexpr std::string_view kDiagnostics[] = {"/v1/version",   "/v1/nodes/{node}/config",
+                                               "/v1/discovery", "/v1/events",
+                                               "/v1/logs",      "/v1/debug/stacks"};
+  for (const Route& route : all.routes())
+    if (route.method == "GET" && std::ranges::count(kDiagnostics, route.path) != 0)
+      router.add(route.method, route.path, route.role, route.handler);
 }
 
 void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, StreamPump& pump) {
@@ -33,6 +43,7 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, 
   const auto rates = std::make_shared<Rates>();
   const auto monitor = std::make_shared<FindingMonitor>(
       node, health, settings.get(config::kClusterEnabled) ? whole.remoting() : nullptr,
+      whole.reloader(),
       [&admin_metrics, remoting = whole.remoting()] {
         return certificate_expiries(admin_metrics.tls(), remoting);
       },
@@ -43,9 +54,9 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, 
   add_node_routes(router, own, whole.reloader(), whole.events());
   add_actor_routes(router, node, whole.spawner(), rates);
   add_message_routes(router, node, types, admin_metrics);
-  add_grain_routes(router, node, admin_metrics, rates);
+  add_grain_routes(router, node, rates);
   add_tree_routes(router, node, rates);
-  add_top_routes(router, node, admin_metrics);
+  add_top_routes(router, node);
   add_kind_routes(router, node, types);
   add_schedule_routes(router, node, types);
   add_state_routes(router, node, types, operations, settings.get(config::kStateEngine) == "sqlite",
@@ -72,7 +83,7 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, 
                        static_cast<std::size_t>(settings.get(config::kClusterReplicaCount)));
   add_datacenter_routes(router, node);
   add_datacenter_transfer_routes(router, node, operations);
-  add_discovery_routes(router, node);
+  add_discovery_routes(router, node, health);
 }
 
 }  // namespace goakt::admin

@@ -1,5 +1,7 @@
 #include "goakt/server/common/auth/role_rule.h"
 
+#include "goakt/config/role_rules.h"
+
 #include <cstddef>
 
 namespace goakt::server {
@@ -12,29 +14,8 @@ std::optional<RoleRule> RoleRule::parse(std::string_view text) {
   return RoleRule{std::string(text.substr(0, colon)), *grant};
 }
 
-// Matches in at most quadratic time. One position to return to is enough, because a later '*' can
-// match whatever an earlier one could.
 bool RoleRule::matches(std::string_view text) const {
-  std::size_t p = 0;
-  std::size_t t = 0;
-  std::size_t star = std::string_view::npos;
-  std::size_t after_star = 0;
-  while (t < text.size()) {
-    if (p < pattern.size() && pattern[p] == '*') {
-      star = p++;
-      after_star = t;
-    } else if (p < pattern.size() && pattern[p] == text[t]) {
-      ++p;
-      ++t;
-    } else if (star != std::string_view::npos) {
-      p = star + 1;
-      t = ++after_star;
-    } else {
-      return false;
-    }
-  }
-  while (p < pattern.size() && pattern[p] == '*') ++p;
-  return p == pattern.size();
+  return config::matches_pattern(pattern, text);
 }
 
 }  // namespace goakt::server
