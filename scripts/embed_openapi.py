@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""embed_openapi.py OPENAPI.yaml OUT.cc: the document, its schemas and its query parameters as C++.
+"""embed_openapi.py [--goaktctl] OPENAPI.yaml OUT.cc: the document, its schemas and its query parameters as C++.
 
 Each schema becomes a document of its own: what it refers to comes along under $defs. Of the query parameters,
-those with a fixed set of values are included, so that the server checks what the document promises.
+those with a fixed set of values are included, so that the server checks what the document promises. For the same
+purpose, the server gets the fields of each response. goaktctl gets only the fields of each schema.
 """
 import json
 import pathlib
@@ -11,6 +12,7 @@ import sys
 import yaml
 
 PREFIX = "#/components/schemas/"
+LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 def references(node):
@@ -74,6 +76,54 @@ def query_entry(route, words):
     return f'      {{"{route}", {{{parameters}}}}},\n'
 
 
+def resolved(document, node):
+    if "$ref" not in node:
+        return node
+    section, name = node["$ref"].split("/")[2:]
+    return document["components"][section][name]
+
+
+def field_paths(document, schema, prefix=""):
+    """Yields the paths for goakt::FieldNames. A list also has the fields of its items."""
+    schema = resolved(document, schema)
+    parts = [part for key in ("allOf", "anyOf", "oneOf") for part in schema.get(key, [])]
+    for part in parts:
+        yield from field_paths(document, part, prefix)
+    for name, member in schema.get("properties", {}).items():
+        if not prefix and name == "items":
+            yield from field_paths(document, member["items"])
+        else:
+            yield prefix + name
+            yield from field_paths(document, member, f"{prefix}{name}.")
+    is_described = parts or schema.keys() & {"properties", "const", "enum"}
+    if schema.get("additionalProperties") or (not is_described and "object" in schema.get("type", "object")):
+        yield prefix + "*"
+
+
+def response_schemas(document):
+    """Yields path -> schema for each GET of a JSON document."""
+    for path, item in document["paths"].items():
+        response = resolved(document, item.get("get", {}).get("responses", {}).get("200", {}))
+        if schema := response.get("content", {}).get("application/json", {}).get("schema"):
+            yield path, schema
+
+
+def fields_function(name, document, schemas):
+    entries = "".join(f'      {{"{key}", "{" ".join(dict.fromkeys(field_paths(document, schema)))}"}},\n' for key, schema in schemas)
+    return f'''const std::map<std::string_view, std::string_view>& {name}() {{
+  static const std::map<std::string_view, std::string_view> kFields{{
+{entries}  }};
+  return kFields;
+}}
+'''
+
+
+def write_for_goaktctl(source, target):
+    document = yaml.load(pathlib.Path(source).read_text(), LOADER)
+    function = fields_function("api_fields", document, document["components"]["schemas"].items())
+    pathlib.Path(target).write_text(f'#include "output/api_fields.h"\n\nnamespace goaktctl {{\n\n{function}\n}}  // namespace goaktctl\n')
+
+
 def literal(text):
     # Compilers need not take longer ones.
     pieces = [text[i:i + 12000] for i in range(0, len(text), 12000)] or [""]
@@ -82,7 +132,7 @@ def literal(text):
 
 def main(source, target):
     text = pathlib.Path(source).read_text()
-    document = yaml.safe_load(text)
+    document = yaml.load(text, LOADER)
     schemas = document["components"]["schemas"]
     queries = "".join(query_entry(route, words) for route, words in query_words(document))
     entries = "".join(f'      {{"{name}", joined({{{literal(standalone(name, schemas))}}})}},\n'
@@ -121,9 +171,13 @@ const std::map<std::string, std::vector<QueryWords>, std::less<>>& query_words()
   return kQueryWords;
 }}
 
+{fields_function("response_fields", document, response_schemas(document))}
 }}  // namespace goakt::admin
 ''')
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    if sys.argv[1] == "--goaktctl":
+        write_for_goaktctl(*sys.argv[2:])
+    else:
+        main(*sys.argv[1:])

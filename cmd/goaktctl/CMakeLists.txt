@@ -19,10 +19,22 @@ file(READ ${completions}/_goaktctl GOAKT_ZSH)
 file(READ ${completions}/goaktctl.fish GOAKT_FISH)
 configure_file(completion_files.h.in ${generated}/completion_files.h @ONLY)
 
+# The fields that users can name are those of the admin API.
+find_package(Python3 COMPONENTS Interpreter REQUIRED)
+set(openapi ${PROJECT_SOURCE_DIR}/docs/openapi.yaml)
+set(embed ${PROJECT_SOURCE_DIR}/scripts/embed_openapi.py)
+add_custom_command(OUTPUT ${generated}/api_fields.cc
+                   COMMAND ${Python3_EXECUTABLE} ${embed} --goaktctl ${openapi} ${generated}/api_fields.cc
+                   DEPENDS ${openapi} ${embed} COMMENT "fields of openapi.yaml" VERBATIM)
+set_source_files_properties(${generated}/api_fields.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Without a target of its own, that command would wait for all that goaktctl links.
+add_custom_target(goakt_api_fields DEPENDS ${generated}/api_fields.cc)
+
 # Everything but main.cc is a library, which the unit tests link too.
 file(GLOB sources CONFIGURE_DEPENDS *.cc */*.cc)
 list(FILTER sources EXCLUDE REGEX "/main[.]cc$")
-add_library(goakt_ctl STATIC ${sources})
+add_library(goakt_ctl STATIC ${sources} ${generated}/api_fields.cc)
+add_dependencies(goakt_ctl goakt_api_fields)
 goakt_compile(goakt_ctl)
 set_target_properties(goakt_ctl PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
 target_link_libraries(goakt_ctl PUBLIC goakt_admin_client goakt_config

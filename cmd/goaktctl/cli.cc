@@ -12,11 +12,11 @@
 #include "output/text.h"
 #include "requests/receiver.h"
 #include "session.h"
+#include "word_rules.h"
 
 #include <CLI/CLI.hpp>
 
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <set>
 
@@ -38,7 +38,17 @@ void add_flag(CLI::App& app, const Flag& flag) {
   } else if (auto* const* text = std::get_if<std::string*>(&flag.target)) {
     option = app.add_option(names, **text, help);
   } else if (auto* const* number = std::get_if<std::int64_t*>(&flag.target)) {
-    option = app.add_option(names, **number, help)->type_name("N");
+    // CLI11 would read 010 as 8, and a number that is too large as the largest.
+    option = app.add_option_function<std::string>(
+        names,
+        [names, count = *number](const std::string& value) {
+          const auto parsed = parse_whole_number(value);
+          if (!parsed)
+            throw CLI::ValidationError(names,
+                                       in_quotes(value) + " is not a whole number (0 to 2^63 - 1)");
+          *count = *parsed;
+        },
+        help);
   } else if (auto* const* list = std::get_if<std::vector<std::string>*>(&flag.target)) {
     option = app.add_option(names, **list, help);
     // Otherwise the flag would take all following arguments as values.
@@ -71,8 +81,7 @@ std::vector<std::string> leading_words(int argc, char** argv) {
     }
     for (const SettingRow& row : setting_rows()) {
       const std::string names = std::string(row.flags) + ",";
-      const bool has_value = row.kind != SettingKind::toggle && row.kind != SettingKind::count;
-      if (has_value &&
+      if (row.takes_value() &&
           (names.starts_with(word + ",") || names.find("," + word + ",") != std::string::npos))
         ++i;
     }
@@ -87,6 +96,25 @@ GivenNames given_names(const CLI::App& parsed, const Command& command) {
     if (const std::string_view name = long_name(flag.names); parsed.count(std::string(name)) != 0)
       given.insert(name);
   return given;
+}
+
+// The type of a result is known only when it is printed, but a typo should prevent the change.
+std::optional<int> check_columns_of_change(const Command& command, Session& session) {
+  if (!command.parsed_uses().makes_changes) return std::nullopt;
+  for (const std::string& name : session.out().options().columns)
+    if (!is_any_column(name))
+      return session.usage("--columns: " + in_quotes(name) + " is not a column or a field");
+  return std::nullopt;
+}
+
+int report_unknown_column(const Command& command, Session& session) {
+  const auto& [name, hint] = *session.out().unknown_column();
+  const std::string error =
+      "--columns: " + in_quotes(name) + " is not a column or a field of this result";
+  // A usage error would say that nothing has happened.
+  if (command.parsed_uses().makes_changes && !session.settings().on("dry-run"))
+    return session.fail(Exit::failed, "failed", error + ", but the command was executed", hint);
+  return session.usage(error, hint);
 }
 
 class CommandLine {
@@ -108,13 +136,17 @@ class CommandLine {
   }
 
   int run(int argc, char** argv) {
+    const Command* const named = leaves_.size() == 1 ? leaves_.begin()->second : nullptr;
+    if (const auto refusal = check_words({argv + 1, argv + argc}, named))
+      return Session(given_).usage(
+          *refusal, "see: goaktctl " + (named ? named->path() + " " : "") + "--help");
     try {
       root_.parse(argc, argv);
     } catch (const CLI::CallForHelp&) {
       Session session(given_);
       if (!leaves_.contains(innermost()))
         if (const auto unknown = unknown_word(session)) return *unknown;
-      return print_help();
+      return print_help(session);
     } catch (const CLI::ParseError& error) {
       Session session(given_);
       if (const auto unknown = unknown_word(session)) return *unknown;
@@ -125,7 +157,7 @@ class CommandLine {
     const CLI::App* chosen = innermost();
     const auto leaf = leaves_.find(chosen);
     if (leaf == leaves_.end()) {
-      if (chosen == &root_) return print_help();
+      if (chosen == &root_) return print_help(session);
       return session.usage(chosen->get_name() + " requires a subcommand",
                            "see: goaktctl " + path_of(chosen) + "--help");
     }
@@ -133,10 +165,16 @@ class CommandLine {
     if (const auto exit = apply_node_flag(*leaf->second, session)) return *exit;
     const GivenNames given = given_names(*chosen, *leaf->second);
     if (const auto exit = refuse_unused_flags(*leaf->second, given, session)) return *exit;
+    read_name_words(*leaf->second);
     if (const auto exit = check_datacenter_flag(*leaf->second, given, session)) return *exit;
+    if (const auto exit = check_self(*leaf->second, session)) return *exit;
     const auto run = [&command = *leaf->second](Session& in) {
-      const auto exit = resolve_receivers(command, in);
-      return exit ? *exit : command.run(in);
+      if (const auto exit = check_columns_of_change(command, in)) return *exit;
+      if (const auto exit = resolve_receivers(command, in)) return *exit;
+      const int code = command.run(in);
+      if (in.out().unknown_column()) return report_unknown_column(command, in);
+      if (code == Exit::ok) warn_of_unknown_kinds(command, in);
+      return code;
     };
     const bool is_repeated =
         leaf->second->parsed_uses().sends_requests && is_for_all_datacenters(session);
@@ -146,7 +184,7 @@ class CommandLine {
  private:
   // Returns the final exit code: the output may have failed although the command succeeded.
   static int finish(Session& session, int code) {
-    if (!session.out().flush()) return Exit::broken_pipe;
+    if (const auto exit = session.finish_output()) return *exit;
     // A script may retry after "not applied", so that must hold for all requests of the command.
     if (code == Exit::not_applied && session.client().may_have_written()) {
       session.info("the command may have made changes before it failed");
@@ -220,14 +258,14 @@ class CommandLine {
     return command_help(parsed);
   }
 
-  int print_help() const {
+  int print_help(Session& session) const {
     const CLI::App* chosen = innermost();
     const auto leaf = leaves_.find(chosen);
     const std::string text = leaf != leaves_.end() ? help_of(*leaf->second)
                              : chosen == &root_    ? root_help()
                                                    : noun_help(chosen->get_name(), commands_);
-    std::fputs(text.c_str(), stdout);
-    return std::fflush(stdout) == 0 ? Exit::ok : Exit::broken_pipe;
+    write_stdout(text);
+    return session.finish_output().value_or(Exit::ok);
   }
 
   // The commands or verbs that are valid at this position.
@@ -258,6 +296,9 @@ class CommandLine {
     if (extras.empty()) return std::nullopt;
     const CLI::App* at = innermost();
     const std::string& word = extras.front();
+    // The value of a misspelt flag may be a secret.
+    const std::string name =
+        word.starts_with('-') ? word.substr(0, word.find_first_of("=: ")) : word;
     const bool is_leaf = leaves_.contains(at);
     std::vector<std::string> known;
     if (word.starts_with('-'))
@@ -266,13 +307,13 @@ class CommandLine {
       known = known_words(at);
     std::string near =
         is_leaf || word.starts_with('-') ? "" : commands_meant_by(words_[0], words_[1], commands_);
-    if (near.empty()) near = goakt::nearest(word.substr(0, word.find('=')), known);
+    if (near.empty()) near = goakt::nearest(name, known);
     const std::string hint =
         near.empty() ? "see: goaktctl " + path_of(at) + "--help" : "did you mean " + near + "?";
     const char* what = word.starts_with('-') ? "unknown flag "
                        : is_leaf             ? "unexpected argument "
                                              : "unknown command ";
-    return session.usage(what + in_quotes(word), hint);
+    return session.usage(what + in_quotes(name), hint);
   }
 
   GivenFlags given_;

@@ -32,8 +32,17 @@ class Session {
   // Creates another client for the same endpoints, with its own timeout and without retries.
   goakt::admin::Client new_client(std::chrono::milliseconds timeout) const;
 
+  const goakt::admin::Endpoints& endpoints() const { return endpoints_; }
+
+  // If the user has chosen no endpoints, looks for the sockets of local nodes again. Returns true
+  // if there is a new one, in which case client() is a new client.
+  bool find_new_sockets();
+
   // Returns true if one of the endpoints uses HTTPS.
   bool has_tls_endpoint() const;
+
+  // Ends the command if a token would leave this machine unencrypted, unless the user allows that.
+  std::optional<int> refuse_exposed_token();
 
   Printer& out() { return *printer_; }
 
@@ -99,6 +108,9 @@ class Session {
   // Prints a hint, a warning or a status message to stderr, unless --quiet is set.
   void info(std::string_view text) const;
 
+  // Flushes stdout, and reports if any of the output could not be written. Needs no prepare().
+  std::optional<int> finish_output();
+
   // Asks for confirmation before a destructive action on `name`. Without a terminal, --yes is
   // required.
   std::optional<int> confirm(const std::string& action, const std::string& name);
@@ -131,7 +143,7 @@ struct TerminalSize {
 // The size of the terminal on stdout; nothing if stdout is not a terminal.
 std::optional<TerminalSize> terminal_size();
 
-// Writes a line to stderr.
+// Writes a line to stderr. Control characters other than line feeds and tabs are replaced.
 void to_stderr(std::string_view text);
 
 }  // namespace goaktctl

@@ -224,7 +224,8 @@ def test_commands_find_the_actors_of_other_nodes(folder, etcd):
 
 
 def test_each_member_says_why_an_actor_has_stopped(folder):
-    cluster = Cluster(folder, 2, NO_DRAIN)
+    # Otherwise another member has the role viewer, which may not read the text of the error.
+    cluster = Cluster(folder, 2, NO_DRAIN, "--remoting.insecure=true")
     with cluster.start(0) as first, cluster.start(1) as second:
         cluster.settled()
         second.ctl("spawn", "kitchen", "--kind", "demo.crasher", "--supervisor", '{"directives": [{"error": "*", "directive": "stop"}]}')

@@ -42,3 +42,18 @@ def test_a_node_says_that_it_waits_for_etcd_and_stops_on_request(folder):
                 assert json.load(anonymous.getresponse())["detail"] == "the node is starting", "without a role"
         node.stop()
         assert not (node.folder / "admin.sock").exists()
+
+
+def test_a_node_whose_discovery_fails_can_be_diagnosed(folder):
+    (etcd,) = free_ports(1)
+    cluster = Cluster(folder, 1, "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=5m")
+    with cluster.start(0, "--discovery.providers=etcd", f"--etcd.endpoints=http://127.0.0.1:{etcd}") as node:
+        wait_until_it_says(node, "the discovery provider etcd fails: ")
+        assert str(etcd) in node.ctl("cluster", "discovery", "--jq", '.items[] | select(.state == "failing").lastError')
+        itself = json.loads(node.ctl("members", "self", "-o", "json"))
+        assert (itself["state"], itself["ready"], itself["leader"]) == ("starting", False, False)
+        for words in (["version"], ["config", "show"], ["events"], ["logs", "--node", itself["name"]]):
+            node.ctl(*words, "--retries", "0")
+        bundle = node.try_ctl("debug", "bundle", "-f", str(folder / "bundle"), "--retries", "0", "-o", "json")
+        assert {"health.json", "discovery.json", "stacks.txt"} <= {name.split("/")[-1] for name in json.loads(bundle.stdout)["files"]}
+        assert status_of(node, "/metrics") == 503, "an alert depends on it"

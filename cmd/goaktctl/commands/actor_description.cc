@@ -53,6 +53,33 @@ std::string rate_of(const Json& actor) {
 
 }  // namespace
 
+std::string describe_end(std::span<const Json> histories) {
+  std::span<const Json> events;
+  for (const Json& history : histories)
+    if (const auto own = history.items("items");
+        !own.empty() && (events.empty() || own.back().text("time") > events.back().text("time")))
+      events = own;
+  if (events.empty()) return "";
+  const Json& last = events.back();
+  const Now now = std::chrono::system_clock::now();
+  const auto sentence = [&](const char* verb) {
+    return cell_of({"ACTOR", "actor", FieldType::actor}, last, now) + " " + verb + " on " +
+           last.text("node") + " at " + last.text("time") + " (" +
+           cell_of({"AGE", "time", FieldType::time}, last, now) + " ago)";
+  };
+  const std::string type = last.text("type");
+  if (type == "actor.passivated") return sentence("was passivated");
+  // An actor cannot be found while its children stop and its post_stop runs.
+  if (type == "actor.suspended")
+    return sentence("failed") + " and is stopping: " + last.text("reason");
+  if (type != "actor.stopped") return "";
+  if (events.size() == 1) return sentence("stopped");
+  const Json& before = events[events.size() - 2];
+  if (before.text("type") == "actor.suspended")
+    return sentence("stopped") + " after a failure: " + before.text("reason");
+  return sentence("stopped") + " by itself, on request or through its parent";
+}
+
 std::string describe_actor(const Json& actor) {
   const auto cell = [&](std::string_view path) { return cell_at(actor, path); };
   std::string out;

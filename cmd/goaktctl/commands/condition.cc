@@ -97,7 +97,8 @@ std::optional<Condition> Condition::parse(std::string_view text,
     condition.value_ = text.substr(at + each.sign.size());
     break;
   }
-  if (condition.path_.empty() || condition.kind_ == Kind::word) {
+  if (condition.path_.empty() || condition.kind_ == Kind::word ||
+      text.substr(at).starts_with("==")) {
     error =
         in_quotes(condition.text_) + " is not a condition; use PATH=VALUE, or !=, <, <=, >, >=, ~";
     return std::nullopt;
@@ -110,6 +111,17 @@ std::optional<Condition> Condition::parse(std::string_view text,
     }
   }
   return condition;
+}
+
+std::string Condition::check(const goakt::FieldNames& fields) const {
+  if (kind_ == Kind::word) return "";
+  if (!fields.contains(path_))
+    return in_quotes(path_) + " is not a field of this target; " + fields.suggest(path_);
+  if (kind_ == Kind::exists || kind_ == Kind::matches) return "";
+  for (const std::string& path : fields.paths())
+    if (path.starts_with(path_ + "."))
+      return in_quotes(path_) + " is an object; compare one of its fields, such as " + path;
+  return "";
 }
 
 bool Condition::is_state_reached(const Json* object) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/formats/field_names.h"
 #include "goakt/base/formats/json.h"
 
 #include <optional>
@@ -22,6 +23,13 @@ class Condition {
                                         const std::vector<std::string>& words, std::string& error);
 
   const std::string& text() const { return text_; }
+
+  // The word, or the path of the member.
+  const std::string& subject() const { return path_; }
+
+  // Returns an error if the condition cannot apply to objects with these fields, and otherwise an
+  // empty text.
+  std::string check(const goakt::FieldNames& fields) const;
 
   // `object` is null if the observed object does not exist. Comparisons with a missing member are
   // never met, not even with !=, because the member may appear later.

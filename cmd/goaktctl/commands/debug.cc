@@ -7,6 +7,7 @@
 #include "output/text.h"
 #include "requests/nodes.h"
 #include "requests/query.h"
+#include "requests/stream.h"
 #include "session.h"
 
 #include <cerrno>
@@ -130,7 +131,10 @@ bool add_node(Session& session, const DebugOptions& o, const std::string& node,
     if (part.log && o.no_logs) continue;
     const std::string name = "nodes/" + node + "/" + part.name;
     status.show("fetching " + name);
-    const auto answer = session.client().get(part_target(part, o, node));
+    auto answer = session.client().get(part_target(part, o, node));
+    // The report of a failing health check has the status 503.
+    if (!answer && Json::parse(answer.error().body).value_or(Json()).find("checks"))
+      answer = goakt::admin::Answer{answer.error().status, answer.error().body, {}, {}};
     if (!answer) {
       is_complete = is_complete && is_expected(answer.error());
       manifest["failures"].push_back(
@@ -169,11 +173,13 @@ std::string write_archive(const std::string& path, std::span<const goakt::Archiv
     else if (errno != EINTR)
       error = std::strerror(errno);
   }
-  ::close(file);
+  if (::close(file) != 0 && error.empty()) error = std::strerror(errno);
   return error;
 }
 
 int write_bundle(Session& session, const DebugOptions& o) {
+  Query checked("");
+  if (const auto exit = add_since(session, checked, o.since)) return *exit;
   const std::string now = format_time(std::chrono::system_clock::now());
   std::string stamp = now.substr(0, 19);
   std::erase_if(stamp, [](char c) { return c == ':' || c == '-'; });
@@ -203,7 +209,7 @@ int write_bundle(Session& session, const DebugOptions& o) {
     return session.fail(Exit::failed, "failed", path + ": " + error);
   manifest["path"] = path;
   if (session.out().is_plain_table())
-    session.out().raw(path + "\n");
+    session.out().verbatim(path + "\n");
   else
     session.out().document(manifest);
   if (incomplete.empty()) return Exit::ok;
@@ -238,6 +244,7 @@ std::vector<Command> debug_commands() {
           .confirms = true,
           .writes_file = true,
           .prints = Prints::document,
+          .only_observes = true,
       },
       {
           .noun = "debug",

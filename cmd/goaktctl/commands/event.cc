@@ -54,7 +54,8 @@ std::vector<Command> event_commands() {
         Query query("/v1/events");
         query.add("type", types).add("actor", actor_or_grain(o->actor));
         if (const auto exit = add_since(session, query, o->since)) return *exit;
-        if (const auto exit = default_to_all_nodes(session, o->nodes)) return *exit;
+        if (const auto exit = default_to_all_nodes(session, o->nodes, IfStarting::ask_it_alone))
+          return *exit;
         return print_feed(session,
                           {.schema = schema_of("event"),
                            .query = std::move(query),

@@ -4,6 +4,7 @@
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/text.h"
+#include "output/api_fields.h"
 #include "output/terminal.h"
 #include "output/text.h"
 #include "requests/query.h"
@@ -11,6 +12,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 
 namespace goaktctl {
 
@@ -32,18 +34,29 @@ struct Target {
   std::string_view noun;
   std::string_view name;           // what follows the noun, for people; empty if there is only one
   std::vector<std::string> words;  // the conditions that have a name; the first is the default
+  std::string_view schema;         // of the admin API; empty if the object is made here
+  std::string_view added = {};     // the fields that take_snapshot() adds
+
+  goakt::FieldNames fields() const {
+    const std::string described = schema.empty() ? "" : std::string(api_fields().at(schema)) + " ";
+    return goakt::FieldNames(described + std::string(added));
+  }
 };
 
 const std::vector<Target>& targets() {
   static const std::vector<Target> all = {
-      {"endpoint", "", {"answers", "ready"}},
-      {"node", "/ID", {"exists", "ready", "leader", "drained", "left", "gone"}},
-      {"nodes", "", {"exists", "ready", "leader", "settled"}},
-      {"cluster", "", {"exists", "ready", "leader", "settled"}},
-      {"actor", "/NAME", {"exists", "running", "paused", "suspended", "gone"}},
-      {"grain", "/KIND/NAME", {"exists", "active", "gone"}},
-      {"op", "/ID", {"succeeded", "running", "exists", "gone"}},
-      {"dc", "/ID", {"exists", "active", "failed", "serving", "standby", "gone"}}};
+      {"endpoint", "", {"answers", "ready"}, "Index", "ready"},
+      {"node", "/ID", {"exists", "ready", "leader", "drained", "left", "gone"}, "Node"},
+      {"nodes",
+       "",
+       {"exists", "ready", "leader", "settled"},
+       "",
+       "members items ready state leader"},
+      {"cluster", "", {"exists", "ready", "leader", "settled"}, "Cluster", "ready"},
+      {"actor", "/NAME", {"exists", "running", "paused", "suspended", "gone"}, "Actor"},
+      {"grain", "/KIND/NAME", {"exists", "active", "gone"}, "Grain"},
+      {"op", "/ID", {"succeeded", "running", "exists", "gone"}, "Operation"},
+      {"dc", "/ID", {"exists", "active", "failed", "serving", "standby", "gone"}, "Datacenter"}};
   return all;
 }
 
@@ -82,7 +95,7 @@ std::string observed_path(const std::string& target) {
   if (noun == "cluster" && name.empty()) return "/v1/cluster";
   if (noun == "nodes" && name.empty()) return "/v1/nodes?details=true";
   if (name.empty()) return "";
-  if (noun == "actor") return exact_actor_target(name);
+  if (noun == "actor") return exact_actor_target(target);
   if (is_grain_text(target)) return grain_target(target);
   if (noun == "node") return item_target("/v1/nodes", name);
   if (noun == "op") return item_target("/v1/operations", name);
@@ -116,6 +129,10 @@ Snapshot get_object(Session& session, const std::string& path) {
       (answer.error().code != "node-not-found" || session.node().empty()) &&
       (answer.error().code != "dc-not-found" || path.starts_with("/v1/dcs/")))
     return {};
+  // An exact name is ambiguous if only children of other actors have it.
+  if (!answer && answer.error().code == "ambiguous-name" && path.starts_with("/v1/actors/") &&
+      session.node().empty())
+    return {};
   if (!answer) return {std::nullopt, answer.error()};
   return {Json::parse(answer->body).value_or(Json::object())};
 }
@@ -130,11 +147,24 @@ Snapshot with_readiness(Session& session, Snapshot snapshot, const std::string& 
   return snapshot;
 }
 
+// Adds the member "partitions" of the cluster, if there is one.
+Snapshot with_partitions(Session& session, Snapshot snapshot) {
+  if (!snapshot.object) return snapshot;
+  const Snapshot cluster = get_object(session, "/v1/cluster");
+  if (cluster.failure && cluster.failure->code != "not-clustered") return cluster;
+  if (const Json* partitions = cluster.object ? cluster.object->find("partitions") : nullptr)
+    (*snapshot.object)["partitions"] = *partitions;
+  return snapshot;
+}
+
+// `subjects` are those of the conditions. Some of them need a second request.
 Snapshot take_snapshot(Session& session, const std::string& target, const std::string& path,
-                       bool wants_readiness) {
+                       const std::set<std::string>& subjects) {
   Snapshot snapshot = get_object(session, path);
   if (target == "nodes" && snapshot.object) snapshot.object = combine_nodes(*snapshot.object);
-  if (!wants_readiness) return snapshot;
+  if (target == "nodes" && subjects.contains("settled"))
+    return with_partitions(session, std::move(snapshot));
+  if (!subjects.contains("ready")) return snapshot;
   if (target == "endpoint")
     return with_readiness(session, std::move(snapshot), "/v1/nodes/self", "ready");
   if (target == "cluster")
@@ -173,8 +203,9 @@ class WaitLoop {
       for (const std::string& text : *texts) {
         std::string error;
         auto condition = Condition::parse(text, words, error);
-        if (!condition) return session_.usage(error);
-        wants_readiness_ = wants_readiness_ || text == "ready";
+        if (condition) error = condition->check(find_target(o_.target)->fields());
+        if (!error.empty()) return session_.usage(error);
+        subjects_.insert(condition->subject());
         conditions->push_back(std::move(*condition));
       }
     }
@@ -200,10 +231,18 @@ class WaitLoop {
     std::optional<Clock::time_point> met_since;
     StatusLine status(session_.shows_progress());
     // A node that does not respond must not consume the whole time.
-    session_.client().set_timeout(
-        std::min(session_.settings().duration("timeout"), milliseconds(5'000)));
+    const auto timeout = std::min(session_.settings().duration("timeout"), milliseconds(5'000));
+    session_.client().set_timeout(timeout);
+    bool has_responded = false;
     for (goakt::PollLoop poll(kPause);; poll.pause()) {
-      const Snapshot snapshot = take_snapshot(session_, o_.target, path_, wants_readiness_);
+      const Snapshot snapshot = take_snapshot(session_, o_.target, path_, subjects_);
+      // A node that starts creates its socket. Once a node has responded, no other may replace it.
+      has_responded = has_responded || !snapshot.failure;
+      if (!has_responded && session_.find_new_sockets()) {
+        session_.client().set_timeout(timeout);
+        continue;
+      }
+      if (snapshot.failure) met_since.reset();
       if (const auto exit = check_failure(snapshot)) return *exit;
       const Json* object = snapshot.object ? &*snapshot.object : nullptr;
       if (!snapshot.failure) {
@@ -237,11 +276,21 @@ class WaitLoop {
   }
 
  private:
+  // Returns true if the problem says that the object is about to appear, or is on its way.
+  bool is_in_transition(std::string_view code) const {
+    if (code == "dc-not-found" || code == "relocation-in-progress") return true;
+    if (!o_.target.starts_with("node/")) return false;
+    // A replacement shares its name with the old member until that has failed. Release 3.0 reports
+    // a member that joins during the request as unsupported, but so is a datacenter of GoAkt (Go).
+    return code == "ambiguous-name" ||
+           (code == "peer-unsupported" && session_.datacenter().empty());
+  }
+
   // Returns the exit code if the request failed and waiting would not help. By default, the loop
   // waits for nodes that are unreachable.
   std::optional<int> check_failure(const Snapshot& snapshot) {
     if (!snapshot.failure) return std::nullopt;
-    if (snapshot.failure->code == "dc-not-found") return std::nullopt;  // It may appear.
+    if (is_in_transition(snapshot.failure->code)) return std::nullopt;
     const int exit = snapshot.failure->exit;
     if (o_.tolerate_unreachable && (exit == Exit::not_applied || exit == Exit::outcome_unknown))
       return std::nullopt;
@@ -263,14 +312,16 @@ class WaitLoop {
     if (o_.any ? some : every) return std::nullopt;
     return session_.fail(
         Exit::impossible, "impossible",
-        o_.target + " has ended in state " + (object ? object->text("state") : ""));
+        o_.target + " has ended in state " + printable(object ? object->text("state") : ""));
   }
 
   // Returns the exit code if the object is missing for good: an operation exists from its start,
   // and an object that has disappeared is not expected to return. A lost datacenter, however, may
-  // be missing for a while before it is listed as failed.
+  // be missing for a while before it is listed as failed, and not all endpoints learn of a
+  // new member at once.
   std::optional<int> check_missing(const Json* object) {
-    has_existed_ = has_existed_ || (object && !o_.target.starts_with("dc/"));
+    has_existed_ = has_existed_ ||
+                   (object && !o_.target.starts_with("dc/") && !o_.target.starts_with("node/"));
     if (object || (!has_existed_ && !o_.target.starts_with("op/"))) return std::nullopt;
     return session_.fail(Exit::not_found, "not-found",
                          o_.target + (has_existed_ ? " no longer exists" : " does not exist"));
@@ -301,7 +352,7 @@ class WaitLoop {
   std::string path_;
   std::vector<Condition> wanted_, fatal_, lasting_;
   milliseconds stable_{0};
-  bool wants_readiness_ = false;
+  std::set<std::string> subjects_;
   bool has_existed_ = false;
 };
 

@@ -1,5 +1,6 @@
 #include "output/printer.h"
 
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "output/jq.h"
@@ -8,11 +9,16 @@
 #include "output/yaml.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
+#include <unistd.h>
 
 namespace goaktctl {
 
 namespace {
+
+// The stream remembers that a write has failed, but not why.
+int stdout_error = 0;
 
 // A grain has the same name whether the object is its activation, its actor or its stored state.
 std::optional<goakt::GrainId> grain_named(const Schema& schema, const Json& object) {
@@ -24,21 +30,13 @@ std::optional<goakt::GrainId> grain_named(const Schema& schema, const Json& obje
 }
 
 std::string name_line(const Schema& schema, const Json& object) {
-  if (const auto grain = grain_named(schema, object)) return grain->text() + "\n";
+  if (const auto grain = grain_named(schema, object))
+    return goakt::name_word("grain", grain->to_string()) + "\n";
   // Without its datacenter, the name could be that of another actor in this one.
   const std::string datacenter = schema.noun == "actor" ? object.text("datacenter") : "";
-  return schema.noun + "/" + id_of(schema, object) + (datacenter.empty() ? "" : "@" + datacenter) +
+  return goakt::name_word(schema.noun,
+                          id_of(schema, object) + (datacenter.empty() ? "" : "@" + datacenter)) +
          "\n";
-}
-
-// The schema's field with that header or path. Any other path becomes a text column.
-Field field_named(const Schema& schema, const std::string& name) {
-  for (const Field& field : schema.fields)
-    if (goakt::equal_ignoring_case(field.header, name) || field.path == name) return field;
-  Field field;
-  field.path = name;
-  field.header = goakt::upper_case(name);
-  return field;
 }
 
 bool is_right_aligned(FieldType type) {
@@ -74,7 +72,7 @@ std::unique_ptr<Printer> Printer::make(Options options, std::string& error) {
   return printer;
 }
 
-std::vector<Field> Printer::fields(const Schema& schema, std::span<const Json> objects) const {
+std::vector<Field> Printer::fields(const Schema& schema, std::span<const Json> objects) {
   const auto appears = [&](const Field& field) {
     return field.appears_when_set && std::ranges::any_of(objects, [&](const Json& one) {
              return one.find(field.path) != nullptr;
@@ -86,13 +84,19 @@ std::vector<Field> Printer::fields(const Schema& schema, std::span<const Json> o
       if (!field.only_wide || options_.format == Format::wide || appears(field))
         fields.push_back(field);
   } else {
-    for (const std::string& name : options_.columns) fields.push_back(field_named(schema, name));
+    for (const std::string& name : options_.columns) {
+      if (auto field = find_column(schema, name, objects))
+        fields.push_back(*std::move(field));
+      else if (!unknown_column_)
+        unknown_column_ = UnknownColumn{name, field_names(schema).suggest(goakt::lower_case(name))};
+    }
   }
   return fields;
 }
 
-std::string Printer::table(const Schema& schema, std::span<const Json> objects) const {
+std::string Printer::table(const Schema& schema, std::span<const Json> objects) {
   const std::vector<Field> shown = fields(schema, objects);
+  if (unknown_column_) return "";
   std::vector<Column> columns;
   for (const Field& field : shown)
     columns.push_back(
@@ -182,20 +186,38 @@ void Printer::filter(const Json& document) {
   jq_->run(
       document.dump(),
       [this](std::string_view result) {
-        raw(result);
+        verbatim(result);
         raw("\n");
       },
       error_);
 }
 
 void Printer::raw(std::string_view text) {
+  if (unknown_column_) return;
   if (!text.empty()) has_printed_ = true;
-  if (std::fwrite(text.data(), 1, text.size(), stdout) != text.size()) is_broken_ = true;
+  write_stdout(options_.color ? printable_with_colors(text) : printable(text, "\n\t"));
+}
+
+void Printer::verbatim(std::string_view data) {
+  static const bool is_shown = ::isatty(STDOUT_FILENO) == 1;
+  if (is_shown) return raw(printable(data, "\n\t"));
+  if (!data.empty()) has_printed_ = true;
+  write_stdout(data);
 }
 
 bool Printer::flush() {
-  if (std::fflush(stdout) != 0) is_broken_ = true;
-  return !is_broken_;
+  return flush_stdout() == 0 && !unknown_column_;
+}
+
+void write_stdout(std::string_view text) {
+  if (stdout_error != 0 || text.empty()) return;
+  std::fwrite(text.data(), 1, text.size(), stdout);
+  if (std::ferror(stdout) != 0) stdout_error = errno;
+}
+
+int flush_stdout() {
+  if (stdout_error == 0 && std::fflush(stdout) != 0) stdout_error = errno;
+  return stdout_error;
 }
 
 }  // namespace goaktctl

@@ -22,7 +22,12 @@ std::optional<Format> parse_format(std::string_view text);
 // The supported formats, for error messages and completion: "table", "wide", ...
 const std::vector<std::string>& format_words();
 
-// Writes results to stdout in the format that the user chose. Nothing else writes to stdout.
+// All output passes through here. After a failure, nothing more is written, so that it has no gaps.
+void write_stdout(std::string_view text);
+// Returns the errno of the first write that has failed, or 0.
+int flush_stdout();
+
+// Writes results to stdout in the format that the user chose.
 class Printer {
  public:
   struct Options {
@@ -71,14 +76,27 @@ class Printer {
   void document(const Json& document);
   // The same on one line.
   void document_line(const Json& document);
+  // Prints lines that a command has composed. Control characters are replaced.
   void raw(std::string_view text);
+  // Prints data that programs need byte for byte. Control characters are replaced only on a
+  // terminal.
+  void verbatim(std::string_view data);
   // Returns the table that list() would print.
-  std::string table(const Schema& schema, std::span<const Json> objects) const;
+  std::string table(const Schema& schema, std::span<const Json> objects);
 
   // The fields that a table shows.
-  std::vector<Field> fields(const Schema& schema, std::span<const Json> objects = {}) const;
+  std::vector<Field> fields(const Schema& schema, std::span<const Json> objects = {});
+
+  struct UnknownColumn {
+    std::string name, hint;
+  };
+
+  // Set once fields() has met a column that does not exist. From then on, nothing is printed and
+  // flush() fails.
+  const std::optional<UnknownColumn>& unknown_column() const { return unknown_column_; }
 
   // Returns false if the output could not be written, for example because its reader has closed it.
+  // The command should then end. Session::finish_output() replaces its exit code.
   bool flush();
 
   // Records that the result lacks a node. The next document() lists it in the member "missing".
@@ -104,8 +122,8 @@ class Printer {
   Options options_;
   std::unique_ptr<Jq> jq_;
   std::string error_;
+  std::optional<UnknownColumn> unknown_column_;
   std::map<std::string, std::string> missing_;  // the code of the problem, by node
-  bool is_broken_ = false;
   bool has_printed_ = false;
   std::optional<std::size_t> items_;  // nothing unless the result is a list
 };

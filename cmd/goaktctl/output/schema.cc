@@ -3,9 +3,11 @@
 #include "goakt/base/address.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
+#include "output/api_fields.h"
 #include "output/text.h"
 
 #include <algorithm>
+#include <set>
 
 namespace goaktctl {
 
@@ -55,7 +57,69 @@ std::string message_text(const Json& line) {
   return text;
 }
 
+// The schemas of the admin API that a table shows besides the one with the name of its kind.
+constexpr std::pair<std::string_view, std::string_view> kOtherApiSchemas[] = {
+    {"Actor", "ActorSummary"},
+    {"ActorRate", "Top"},
+    {"Failure", "OperationFailure"},
+    {"Setting", "ConfigList"},
+    {"TraceEntry", "TracedMessage"}};
+
+// A path can also be written like a header: "NEEDS RESTART" is "needsRestart".
+std::optional<std::string> find_path(const goakt::FieldNames& known, const std::string& name) {
+  std::string word = name;
+  std::erase(word, ' ');
+  for (const std::string& path : known.paths())
+    if (goakt::equal_ignoring_case(path, word)) return path;
+  return known.contains(name) ? std::optional(name) : std::nullopt;
+}
+
+const Field* find_field(const Schema& schema, std::string_view name) {
+  for (const Field& field : schema.fields)
+    if (goakt::equal_ignoring_case(field.header, name) || field.path == name) return &field;
+  return nullptr;
+}
+
 }  // namespace
+
+goakt::FieldNames field_names(const Schema& schema) {
+  // Only in a cluster do all objects get their node, but a script should work without one, too.
+  std::set<std::string> paths = {"node"};
+  const auto add = [&](std::string_view name) {
+    const auto described = api_fields().find(name);
+    if (described == api_fields().end()) return;
+    const goakt::FieldNames more(described->second);
+    paths.insert(more.paths().begin(), more.paths().end());
+  };
+  add(schema.kind);
+  for (const auto& [kind, other] : kOtherApiSchemas)
+    if (kind == schema.kind) add(other);
+  for (const Field& field : schema.fields) paths.insert(field.path);
+  std::string all;
+  for (const std::string& path : paths) all += path + " ";
+  return goakt::FieldNames(all);
+}
+
+std::optional<Field> find_column(const Schema& schema, const std::string& name,
+                                 std::span<const Json> objects) {
+  if (const Field* const field = find_field(schema, name)) return *field;
+  // A newer node may have more fields than this program knows.
+  const auto has_it = [&](const Json& object) { return object.find(name) != nullptr; };
+  const auto path = std::ranges::any_of(objects, has_it) ? std::optional(name)
+                                                         : find_path(field_names(schema), name);
+  if (!path) return std::nullopt;
+  return Field{goakt::upper_case(name), *path};
+}
+
+bool is_any_column(const std::string& name) {
+  for (const Schema& schema : all_schemas())
+    if (find_field(schema, name) != nullptr) return true;
+  return std::ranges::any_of(api_fields(), [&](const auto& described) {
+    // A log line can have any field, which says nothing about the others.
+    const goakt::FieldNames known(described.second);
+    return !known.contains("*") && find_path(known, name);
+  });
+}
 
 const Schema& schema_of(std::string_view word) {
   for (const Schema& schema : all_schemas())

@@ -1,9 +1,12 @@
 #pragma once
 
+#include "goakt/base/formats/field_names.h"
 #include "goakt/base/formats/json.h"
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,6 +59,15 @@ const std::vector<Schema>& all_schemas();
 const Schema& schema_of(std::string_view word);
 // The schema without the columns of that member, which the objects to print do not have.
 Schema without_column(Schema schema, std::string_view path);
+
+// Finds the column that a user has named: by its header, or by the path of a field that the admin
+// API describes or one of the `objects` has. Returns nothing if there is no such field.
+std::optional<Field> find_column(const Schema& schema, const std::string& name,
+                                 std::span<const Json> objects = {});
+// Returns true if any type of object has that column.
+bool is_any_column(const std::string& name);
+// The fields that objects of this type can have.
+goakt::FieldNames field_names(const Schema& schema);
 
 // What identifies an object on its node, as commands take it: "order-7", or "orders/order-7" for
 // the child of another actor.

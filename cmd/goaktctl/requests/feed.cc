@@ -27,6 +27,7 @@ int poll_feed(Session& session, const Feed& feed, const std::vector<std::string>
   using Clock = std::chrono::steady_clock;
   constexpr std::chrono::milliseconds kInterval{1'000};
   const Schema schema = with_node_column(feed.schema, feed.node_member);
+  if (feed.follows && !has_chosen_columns(session, schema)) return Exit::usage;
   Query first = feed.query;
   first.add("limit", !feed.shows_stored ? 1 : feed.limit > 0 ? feed.limit : kWholeList);
   int exit = Exit::ok;

@@ -18,10 +18,14 @@ enum class DefaultNodes : std::uint8_t { all, endpoint };
 // The flag --nodes, with which a command covers several nodes. `nodes` is empty without it.
 Flag nodes_flag(std::vector<std::string>& nodes, DefaultNodes otherwise = DefaultNodes::all);
 
+// What a command does if the node of the endpoint cannot reach the members yet.
+enum class IfStarting { fail, ask_it_alone };
+
 // Sets `nodes` to all members if the endpoint belongs to a cluster and the user has chosen no node.
 // If it stays empty, the command is about one node. Returns the exit code if the endpoint does not
 // say whether it is a member: a part must not be mistaken for the whole.
-std::optional<int> default_to_all_nodes(Session& session, std::vector<std::string>& nodes);
+std::optional<int> default_to_all_nodes(Session& session, std::vector<std::string>& nodes,
+                                        IfStarting if_starting = IfStarting::fail);
 
 // Sends a GET request to the nodes that the user chose with --nodes. The endpoint forwards it to
 // all of them at the same time. Returns nothing, and the exit code, if no node has returned a

@@ -59,6 +59,29 @@ std::string exact_actor_target(std::string_view name) {
   return actor_target((name.starts_with(kScheme) ? "" : "/") + std::string(name));
 }
 
+std::string from_name_word(std::string_view source, std::string word) {
+  if (!source.starts_with('@') || source == "@file" || source == "@directory") return word;
+  const std::string_view noun = source.substr(1);
+  // This is the path that `tree` shows, and that Akka uses.
+  constexpr std::string_view kUserPath = "/user/";
+  if (noun == "actor" || noun == "receiver" || noun == "target" || noun == "quarantined")
+    if (const auto path = plain_name(word); path.starts_with(kUserPath) && path != kUserPath)
+      return "actor/" + std::string(path.substr(kUserPath.size()));
+  // These ids may begin with any text, so only their own noun is a prefix.
+  constexpr std::string_view kFreeText[] = {"context", "data", "schedule", "topic"};
+  const std::string head = word.substr(0, word.find('/'));
+  const bool is_marked = std::ranges::count(kFreeText, noun) != 0 ? head == std::string(noun) + '%'
+                                                                  : head.ends_with('%');
+  if (std::string id;
+      is_marked && head != word && goakt::percent_decode(word.substr(head.size()), id))
+    word = head.substr(0, head.size() - 1) + id;
+  constexpr std::string_view kBare[] = {"context",  "cursor", "data", "deadletter",
+                                        "kind",     "metric", "node", "op",
+                                        "schedule", "topic",  "type"};
+  const std::string_view id = plain_id(noun, word);
+  return std::ranges::count(kBare, noun) != 0 && !id.empty() ? std::string(id) : word;
+}
+
 std::string_view plain_name(std::string_view name) {
   return plain_id("actor", name);
 }

@@ -133,8 +133,14 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
   }
 }
 
+bool has_chosen_columns(Session& session, const Schema& schema) {
+  if (session.out().is_table()) session.out().fields(schema);
+  return !session.out().unknown_column();
+}
+
 int print_stream(Session& session, const Schema& schema, Query query) {
   bool is_broken = false;
+  if (!has_chosen_columns(session, schema)) return Exit::usage;
   query.add_switch("follow", true);
   const int exit =
       follow(session, {"GET", query.target(), {}, {}, {}}, AtEnd::resume, [&](const Json& object) {

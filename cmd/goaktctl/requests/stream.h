@@ -38,4 +38,8 @@ void print_stream_object(Session& session, const Schema& schema, const Json& obj
 // nothing. Returns the exit code if the value is invalid.
 std::optional<int> add_since(Session& session, Query& query, const std::string& since);
 
+// Checks --columns before a stream begins, because its first object may be long in coming. The
+// error is reported when the command has returned.
+bool has_chosen_columns(Session& session, const Schema& schema);
+
 }  // namespace goaktctl

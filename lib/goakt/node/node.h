@@ -185,7 +185,7 @@ class GOAKT_INTERNAL_API Node {
   // start() sets these in a cluster, but maintenance_ only with an actor registry.
   std::unique_ptr<SharedStore> store_;
   std::shared_ptr<cluster::Membership> membership_;
-  std::unique_ptr<discovery::PeerFinder> peer_finder_;  // reports to membership_
+  std::shared_ptr<discovery::PeerFinder> peer_finder_;  // reports to membership_
   std::unique_ptr<cluster::Roster> roster_;
   std::unique_ptr<TaskThread> control_;
   std::unique_ptr<TaskThread> bulk_;

@@ -102,7 +102,7 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
                                    Remoting& remoting, ActorSystem& system, WallTime birthdate,
                                    const SharedStore& store, LeaseKeeper* lease,
                                    std::shared_ptr<cluster::NodeNames> names, const Logger& log,
-                                   KeepWaiting keep_waiting) {
+                                   operations::Lifecycle& lifecycle, KeepWaiting keep_waiting) {
   JoinedCluster joined;
   joined.control = std::make_unique<TaskThread>("goakt-control", ThreadRole::control);
   cluster::MembershipOptions options;
@@ -142,18 +142,18 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   GOAKT_TRY(joined.peer_finder,
             find_peers(settings, adapters, remoting.host(), lease, log, *joined.membership));
   cluster::Membership& members = *joined.membership;
-  if (lease == nullptr) {
-    GOAKT_CHECK(members.join(settings.get(config::kClusterBootstrapTimeout)));
-    return joined;
-  }
-  lease->start({birthdate.time_since_epoch().count(), members.id(),
-                describe_self(settings, remoting.host()).address},
-               members, joined.control->executor());
-  if (Status admitted = lease->join(members, keep_waiting); !admitted) {
-    lease->stop();
-    return unexpected(std::move(admitted).error());
-  }
-  return joined;
+  lifecycle.peer_finder.set(joined.peer_finder);
+  if (lease != nullptr)
+    lease->start({birthdate.time_since_epoch().count(), members.id(),
+                  describe_self(settings, remoting.host()).address},
+                 members, joined.control->executor());
+  Status admitted = lease != nullptr ? lease->join(members, keep_waiting)
+                                     : members.join(settings.get(config::kClusterBootstrapTimeout));
+  if (admitted) return joined;
+  if (lease != nullptr) lease->stop();
+  // A reader of its status may keep the finder alive for longer than the membership.
+  joined.peer_finder->stop();
+  return unexpected(std::move(admitted).error());
 }
 
 }  // namespace goakt::node

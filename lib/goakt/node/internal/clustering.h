@@ -10,6 +10,7 @@
 #include "goakt/config/settings.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/shared_store.h"
+#include "goakt/node/operations/health.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/adapters.h"
 
@@ -29,19 +30,18 @@ struct JoinedCluster {
   std::unique_ptr<cluster::Membership> membership;
   // These use `membership`, so they must be destroyed first.
   std::unique_ptr<TaskThread> control;  // the control executor of the node
-  std::unique_ptr<discovery::PeerFinder> peer_finder;
+  std::shared_ptr<discovery::PeerFinder> peer_finder;
 };
 
 // Joins the cluster that the settings describe, with this node's part of the distributed map, if
 // there is one, and publishes changes of the membership on the event stream of `system`. Returns
 // when the node has joined, or has become the first member. `keep_waiting` is polled meanwhile. The
 // topic relay of `system` must be a cluster::RemoteTopics. It starts `lease`, unless that is null.
-// Errors: those of cluster::Membership::start.
-[[nodiscard]] Result<JoinedCluster> join_cluster(const config::Settings& settings,
-                                                 const Adapters& adapters, Remoting& remoting,
-                                                 ActorSystem& system, WallTime birthdate,
-                                                 const SharedStore& store, LeaseKeeper* lease,
-                                                 std::shared_ptr<cluster::NodeNames> names,
-                                                 const Logger& log, KeepWaiting keep_waiting);
+// `lifecycle` gets the peer finder before the wait. Errors: those of cluster::Membership::start.
+[[nodiscard]] Result<JoinedCluster> join_cluster(
+    const config::Settings& settings, const Adapters& adapters, Remoting& remoting,
+    ActorSystem& system, WallTime birthdate, const SharedStore& store, LeaseKeeper* lease,
+    std::shared_ptr<cluster::NodeNames> names, const Logger& log, operations::Lifecycle& lifecycle,
+    KeepWaiting keep_waiting);
 
 }  // namespace goakt::node

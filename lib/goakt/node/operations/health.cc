@@ -1,6 +1,7 @@
 #include "goakt/node/operations/health.h"
 
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/cluster/discovery/peer_finder.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/durable/storage/storage_client.h"
@@ -39,7 +40,26 @@ void add_store_checks(const LocalNode& node, std::vector<Check>& checks) {
       checks.push_back({"store-lease", false, Problem::state_unavailable, lease.reason()});
 }
 
+// Returns a clause for each provider that fails, which may be why members are missing.
+std::string provider_errors(const Health& health) {
+  std::string text;
+  for (const discovery::ProviderStatus& status : health.providers())
+    if (status.failing_since)
+      text += "; the discovery provider " + status.provider + " fails: " + status.last_error;
+  return text;
+}
+
 }  // namespace
+
+std::string Health::awaited() const {
+  const std::string text = has_started() ? std::string() : lifecycle_.awaited.get();
+  return text.empty() ? text : text + provider_errors(*this);
+}
+
+std::vector<discovery::ProviderStatus> Health::providers() const {
+  const auto finder = lifecycle_.peer_finder.get().lock();
+  return finder ? finder->status() : std::vector<discovery::ProviderStatus>();
+}
 
 bool Health::is_alive() const {
   if (has_failed()) return false;
@@ -65,6 +85,7 @@ std::vector<Check> Health::readiness() const {
     checks.push_back(
         {"quorum", members.has_quorum(), Problem::no_quorum,
          std::to_string(members.size()) + " of " + std::to_string(members.quorum()) + " members"});
+    if (!checks.back().ok) checks.back().detail += provider_errors(*this);
     if (const std::string links = members.isolation(); !links.empty())
       checks.push_back(
           {"links", false, Problem::no_quorum,

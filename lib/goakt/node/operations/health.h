@@ -5,8 +5,14 @@
 #include "goakt/base/problem/problem.h"
 
 #include <atomic>
+#include <memory>
 #include <string>
 #include <vector>
+
+namespace goakt::discovery {
+class PeerFinder;
+struct ProviderStatus;
+}  // namespace goakt::discovery
 
 namespace goakt::plugin {
 class Application;
@@ -19,6 +25,9 @@ class LocalNode;
 // How far a node has come. Whoever starts and stops the node writes it.
 struct Lifecycle {
   Guarded<std::string> awaited{std::string()};
+  // Set when the search for other members begins, which is before the node has a cluster.
+  Guarded<std::weak_ptr<const discovery::PeerFinder>> peer_finder{
+      std::weak_ptr<const discovery::PeerFinder>()};
   std::atomic<bool> has_started{false};
   std::atomic<bool> is_stopping{false};
   std::atomic<bool> has_failed{false};
@@ -45,9 +54,12 @@ class GOAKT_INTERNAL_API Health {
   // Returns true once the start has succeeded, also after a stop.
   bool has_started() const { return lifecycle_.has_started; }
 
-  // Returns what the start waits for, such as "other members: 1 present, 2 required". Empty before
-  // its first wait and after it has succeeded.
-  std::string awaited() const { return has_started() ? std::string() : lifecycle_.awaited.get(); }
+  // Returns what the start waits for, such as "other members: 1 present, 2 required". The errors of
+  // discovery providers follow. Empty before its first wait and after it has succeeded.
+  std::string awaited() const;
+
+  // Returns the status of each discovery provider; none until the search for members has begun.
+  std::vector<discovery::ProviderStatus> providers() const;
 
   // Returns true if the actor system stops, or has stopped, without a request, because one of the
   // runtime's own actors failed.

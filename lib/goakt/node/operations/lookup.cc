@@ -2,6 +2,7 @@
 
 #include "goakt/base/address.h"
 #include "goakt/base/async/block_on.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
@@ -30,9 +31,10 @@ Result<Pid> find_here(const LocalNode& node, std::string_view name, NameMatch ma
     return unexpected(std::move(pid).error().with_hint(
         grain.to_string() +
         " is a grain, which its next message activates; to deactivate it: goaktctl passivate " +
-        grain.text()));
-  return unexpected(std::move(pid).error().with_hint("names are case sensitive: goaktctl ls " +
-                                                     std::string(name.substr(0, 3))));
+        name_word("grain", grain.to_string())));
+  return unexpected(
+      std::move(pid).error().with_hint("goaktctl ls lists the running actors, and goaktctl events "
+                                       "those that have stopped; names are case sensitive"));
 }
 
 Result<Pid> find_registered(const LocalNode& node, std::string_view name) {

@@ -24,10 +24,8 @@ namespace goakt::admin {
 namespace {
 
 constexpr int kPortAttempts = 100;
-constexpr std::size_t kRequestThreads = 8;
-constexpr std::size_t kTcpConnections = 64;  // in addition to one per stream
-// Concurrent requests that wait for a reply of an actor. Each occupies a thread.
-constexpr std::size_t kMaxWaits = 64;
+// The connections that no stream and no waiting request can occupy, so that probes get one.
+constexpr std::size_t kSpareConnections = 64;
 
 // Listens on the address or, if it is a default and in use, on the next free port.
 Result<net::ServerSocket> listen_tcp(const net::Endpoint& at, bool is_default, bool& moved) {
@@ -44,10 +42,10 @@ Result<net::ServerSocket> listen_tcp(const net::Endpoint& at, bool is_default, b
 
 Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
-      admin_metrics_(static_cast<std::size_t>(settings.get(config::kAdminMaxStreams)), kMaxWaits),
+      admin_metrics_(static_cast<std::size_t>(settings.get(config::kAdminMaxStreams))),
       reactor_(std::make_shared<net::Reactor>(net::ReactorOptions{.name = "goakt-admin"})) {
   add_routes(router_, node, admin_metrics_, pump_);
-  add_startup_routes(startup_routes_, node, pump_);
+  add_startup_routes(startup_routes_, node, router_);
 }
 
 Service::~Service() {
@@ -82,11 +80,13 @@ Status Service::serve(net::ServerSocket listener, const config::Settings& settin
   HttpServer::Options options;
   options.reactor = reactor_;
   options.log = node_.options().log.named("admin");
-  // Waiting requests occupy threads. Their number is limited, so that kRequestThreads remain for
-  // all other requests.
-  options.threads = kRequestThreads + kMaxWaits;
+  options.limit_bytes(quota_bytes(node_.local()));
+  options.on_overload = [this](const Request& request, const Response& response) {
+    pipeline_->record_refusal(request, response);
+  };
   if (!listener.is_unix()) {
-    options.limits.connections = kTcpConnections + admin_metrics_.streams.capacity();
+    options.limits.connections = kSpareConnections + RequestPool::kMaxRequests +
+                                 CallerQuota::with_reserve(admin_metrics_.streams.capacity());
     options.tls = tls_;
   }
   options.authenticator = authenticator_.get();

@@ -9,7 +9,6 @@
 #include "goakt/node/operations/lookup.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/remote/admin_request.h"
-#include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/forwarding/datacenter_routing.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
@@ -226,9 +225,11 @@ OrProblem<void> Forwarder::locate(Request& request) const {
     if (!request.is_safe()) return problem(Problem::invalid_argument, "nodes is for GET requests");
     return check_node_in_path(request, node_);
   }
+  // In this order, a member that joins between the two lookups is found.
+  auto is_here = check_is_for_this_node(request, node_);
   const auto other = find_node_of_target(request, node_);
   if (!other) return problem(other.error());
-  if (!*other) return check_is_for_this_node(request, node_);
+  if (!*other) return is_here;
   // Some routes are public, but the state of other nodes is not.
   if (auto refusal = check_role(request, Role::viewer)) return problem(*std::move(refusal));
   if (node_.client() == nullptr) {
@@ -294,17 +295,11 @@ Response Forwarder::dispatch_once(const Request& request) const {
 
 HandlerResult Forwarder::ask_datacenter(const Request& request) const {
   if (auto fits = check_forwarded_size(request); !fits) return problem(std::move(fits).error());
-  // Asks that wait for a lost datacenter must not keep out the command that promotes another.
-  const bool is_command = !request.is_safe() && !request.route->is_call;
-  const auto slot = is_command ? nullptr : admin_metrics_.begin_wait();
-  if (!is_command && !slot) return problem(too_many_waits());
   return relay_.relay(request);
 }
 
 HandlerResult Forwarder::ask_nodes(const Request& request) const {
   if (auto refusal = check_role(request, Role::viewer)) return problem(*std::move(refusal));
-  const auto slot = admin_metrics_.begin_wait();
-  if (!slot) return problem(too_many_waits());
   return ask_listed_members(request, router_, node_);
 }
 
@@ -328,10 +323,7 @@ HandlerResult Forwarder::ask_target_node(const Request& request) const {
     return route.by_remoting ? route.by_remoting(request) : problem(cannot_forward(request, node_));
 
   if (auto fits = check_forwarded_size(request); !fits) return problem(std::move(fits).error());
-  // Asks that wait for a stuck actor must not keep out the command that stops it.
   const bool is_command = !request.is_safe() && route.by_remoting;
-  const auto slot = is_command ? nullptr : admin_metrics_.begin_wait();
-  if (!is_command && !slot) return problem(too_many_waits());
   MemberResponse response = ask_member(request, *member, node_);
   if (is_command && response.is_declined) return route.by_remoting(request);
   return Response(std::move(response));

@@ -22,4 +22,7 @@ struct QueryWords {
 // These parameters of each route that has any, by method and path: "GET /v1/actors".
 const std::map<std::string, std::vector<QueryWords>, std::less<>>& query_words();
 
+// The paths for FieldNames of each JSON document that a GET returns, by the path of its route.
+const std::map<std::string_view, std::string_view>& response_fields();
+
 }  // namespace goakt::admin

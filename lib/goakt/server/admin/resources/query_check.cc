@@ -1,6 +1,8 @@
 #include "goakt/server/admin/resources/query_check.h"
 
+#include "goakt/base/formats/field_names.h"
 #include "goakt/base/text.h"
+#include "goakt/config/values.h"
 #include "goakt/server/admin/resources/openapi.h"
 
 #include <algorithm>
@@ -34,10 +36,52 @@ std::optional<ProblemDetails> check_value(std::string_view value, const QueryWor
   return std::move(details).with_hint("did you mean " + near + "?");
 }
 
+// Routes take an empty parameter for an omitted one, and read only the first of several. With these
+// parameters, the request would then apply to other objects than its sender meant.
+std::optional<ProblemDetails> check_selectors(const Request& request) {
+  constexpr std::string_view kSelectors[] = {
+      "actor", "appVersion", "dc",    "filter", "from",   "grep",   "impl",   "kind",
+      "level", "logger",     "names", "node",   "nodes",  "parent", "prefix", "reason",
+      "role",  "root",       "since", "state",  "target", "to",     "type"};
+  for (const auto& [key, value] : request.query) {
+    const std::string name = key.substr(0, key.find(Request::kRepetitionMark));
+    if (std::ranges::count(kSelectors, name) == 0) continue;
+    if (value.empty())
+      return ProblemDetails(Problem::invalid_argument, name + " must not be empty")
+          .with_hint("give it a value, or omit the parameter");
+    if (value != request.query_value(name))
+      return ProblemDetails(Problem::invalid_argument, name + " is given twice");
+  }
+  return std::nullopt;
+}
+
+std::optional<ProblemDetails> check_selected_fields(const Request& request) {
+  // Each of them is looked up in every item of a list.
+  constexpr std::ptrdiff_t kMaxSelectedFields = 64;
+  const std::string_view selected = request.query_value("fields");
+  if (selected.empty()) return std::nullopt;
+  if (std::ranges::count(selected, ',') >= kMaxSelectedFields)
+    return ProblemDetails(
+        Problem::invalid_argument,
+        "fields must have at most " + std::to_string(kMaxSelectedFields) + " paths");
+  const auto described = response_fields().find(request.route->path);
+  if (request.route->method != "GET" || described == response_fields().end()) return std::nullopt;
+  const FieldNames known(request.has_query("nodes") ? "node document document.* problem problem.*"
+                                                    : described->second);
+  for (const std::string& path : config::parse_list(selected))
+    if (!known.contains(path))
+      return ProblemDetails(Problem::invalid_argument,
+                            "fields: \"" + path + "\" is not a field of this resource")
+          .with_hint(known.suggest(path));
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<ProblemDetails> check_query_words(const Request& request) {
   if (request.route == nullptr) return std::nullopt;
+  if (auto details = check_selectors(request)) return details;
+  if (auto details = check_selected_fields(request)) return details;
   const auto known = query_words().find(request.route->method + " " + request.route->path);
   if (known == query_words().end()) return std::nullopt;
   for (const QueryWords& words : known->second) {

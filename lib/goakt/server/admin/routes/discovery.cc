@@ -31,17 +31,21 @@ Json provider_json(const discovery::ProviderStatus& status) {
   return json;
 }
 
-HandlerResult list_providers(const Request&, const operations::Cluster& parts) {
+HandlerResult list_providers(const operations::LocalNode& node, const operations::Health& health) {
+  if (health.has_started())
+    if (const auto joined = need_cluster(node); !joined) return problem(joined.error());
   Json items = Json::array();
-  for (const discovery::ProviderStatus& status : parts.peer_finder.status())
+  for (const discovery::ProviderStatus& status : health.providers())
     items.push_back(provider_json(status));
   return json_response(list_json(std::move(items)));
 }
 
 }  // namespace
 
-void add_discovery_routes(Router& router, const operations::LocalNode& node) {
-  router.add("GET", "/v1/discovery", Role::viewer, with_part(node, need_cluster, list_providers));
+void add_discovery_routes(Router& router, const operations::LocalNode& node,
+                          const operations::Health& health) {
+  router.add("GET", "/v1/discovery", Role::viewer,
+             [&node, &health](const Request&) { return list_providers(node, health); });
 }
 
 }  // namespace goakt::admin

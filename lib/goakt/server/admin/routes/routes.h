@@ -80,6 +80,7 @@ void add_metric_routes(Router& router, const MetricSources& sources,
                        const AdminMetrics& admin_metrics,
                        std::shared_ptr<const FindingMonitor> monitor);
 void add_meta_routes(Router& router, const operations::LocalNode& node);
+void add_startup_node_routes(Router& router, const OwnNode& own, config::Reloader& reloader);
 void add_node_routes(Router& router, const OwnNode& own, config::Reloader& reloader,
                      telemetry::EventLog& events);
 void add_actor_routes(Router& router, const operations::LocalNode& node,
@@ -88,7 +89,7 @@ void add_message_routes(Router& router, const operations::LocalNode& node,
                         const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
 void add_tree_routes(Router& router, const operations::LocalNode& node,
                      std::shared_ptr<Rates> rates);
-void add_top_routes(Router& router, const operations::LocalNode& node, AdminMetrics& admin_metrics);
+void add_top_routes(Router& router, const operations::LocalNode& node);
 void add_kind_routes(Router& router, const operations::LocalNode& node,
                      const schema::CurrentTypes& types);
 void add_schedule_routes(Router& router, const operations::LocalNode& node,
@@ -135,11 +136,12 @@ void add_partition_routes(Router& router, const operations::LocalNode& node,
 void add_datacenter_routes(Router& router, const operations::LocalNode& node);
 void add_datacenter_transfer_routes(Router& router, const operations::LocalNode& node,
                                     operations::Operations& operations);
-void add_discovery_routes(Router& router, const operations::LocalNode& node);
+void add_discovery_routes(Router& router, const operations::LocalNode& node,
+                          const operations::Health& health);
 
 // These two hand out the parts. The first adds the routes that work while the node starts: health
-// checks and the log. The second adds those of a node that has started.
-void add_startup_routes(Router& router, node::Node& whole, StreamPump& pump);
+// checks and diagnostics. The second adds those of a node that has started, which are `all`.
+void add_startup_routes(Router& router, node::Node& whole, const Router& all);
 void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, StreamPump& pump);
 
 }  // namespace goakt::admin
