@@ -28,7 +28,7 @@ _goaktctl() {
   COMPREPLY=("${candidates[@]#"$kept"}")
   # The names of grains are free text, which the shell must not interpret.
   for i in "${!COMPREPLY[@]}"; do
-    [[ ${COMPREPLY[i]} == *[[:space:]\'\"\`\$\;\&\|\(\)\<\>\\\!\*\?\[\{]* ]] && printf -v "COMPREPLY[i]" %q "${COMPREPLY[i]}"
+    [[ ${COMPREPLY[i]} == *[[:space:]\'\"\`\$\;\&\|\(\)\<\>\\\!\*\?\[\{\#\~]* ]] && printf -v "COMPREPLY[i]" %q "${COMPREPLY[i]}"
   done
   [[ $directive == :nospace ]] && compopt -o nospace
   return 0

@@ -3,12 +3,12 @@
 #include "command.h"
 #include "exit_codes.h"
 #include "flag_rules.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "output/text.h"
 #include "requests/query.h"
 #include "session.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -64,6 +64,17 @@ constexpr Source kSources[] = {
 
 constexpr Source kGrainKinds{"@kind", "/v1/kinds?type=grain", "from"};
 
+// The shell quotes a candidate. But that does not help an id that would be taken for a flag or for
+// a word of `-o name`, or that cannot be printed.
+std::string candidate_word(const Schema& schema, const Json& item) {
+  const std::string id = id_of(schema, item);
+  const std::string noun = schema.noun == "state" ? "grain" : schema.noun;
+  const bool is_misread = id.starts_with('-') || id.starts_with('[') ||
+                          id.starts_with(noun + "/") || id.starts_with(noun + "%/") ||
+                          printable(id) != id;
+  return is_misread ? goakt::name_word(noun, id) : id;
+}
+
 // Fetches candidates from the node. Errors result in an empty list and are not printed, because
 // they would disturb the command line that the user is editing.
 class CandidateFetcher {
@@ -91,7 +102,7 @@ class CandidateFetcher {
     const Schema& schema = schema_of(name.substr(1));
     for (const Json& item : document.items("items"))
       if (item.find(schema.key))
-        list.push_back({id_of(schema, item), item.text(source.description)});
+        list.push_back({candidate_word(schema, item), item.text(source.description)});
     write_cache(cache, list);
     return list;
   }
@@ -366,8 +377,8 @@ int complete(std::vector<std::string> words) {
   for (const Candidate& each : found.list)
     out += printable(each.value) + "\t" + printable(each.description) + "\n";
   out += found.files ? ":files\n" : found.no_space ? ":nospace\n" : ":none\n";
-  std::fputs(out.c_str(), stdout);
-  return std::fflush(stdout) == 0 ? Exit::ok : Exit::broken_pipe;
+  write_stdout(out);
+  return Session(GivenFlags()).finish_output().value_or(Exit::ok);
 }
 
 }  // namespace goaktctl

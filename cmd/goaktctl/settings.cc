@@ -1,8 +1,10 @@
 #include "settings.h"
 
 #include "contexts.h"
+#include "flag_rules.h"
 #include "goakt/base/text.h"
 #include "output/text.h"
+#include "requests/query.h"
 
 #include <algorithm>
 #include <charconv>
@@ -43,6 +45,9 @@ std::vector<SettingRow> make_rows() {
        "host name expected in the server certificate", "Connection", "", true},
       {"--insecure-skip-verify", "insecure-skip-verify", "", toggle, "",
        "skip certificate verification (insecure)", "Connection", ""},
+      {"--insecure-plain-http", "insecure-plain-http", "GOAKTCTL_INSECURE_PLAIN_HTTP", toggle, "",
+       "send the token also to http:// endpoints on other machines (insecure)", "Connection", "",
+       true},
       {"-n,--node", "node", "GOAKTCTL_NODE", text, "",
        "only this node: its name, the IP:PORT of its remoting, leader or self; commands to which "
        "it "
@@ -95,14 +100,9 @@ const SettingRow* row_of(std::string_view key) {
   return nullptr;
 }
 
-bool is_on(const std::string& word) {
-  return word == "1" || goakt::equal_ignoring_case(word, "true") ||
-         goakt::equal_ignoring_case(word, "yes") || goakt::equal_ignoring_case(word, "on");
-}
-
-bool is_switch_word(const std::string& word) {
-  return is_on(word) || word == "0" || word.empty() || goakt::equal_ignoring_case(word, "false") ||
-         goakt::equal_ignoring_case(word, "no") || goakt::equal_ignoring_case(word, "off");
+// These settings choose what a command acts on.
+bool is_selector(std::string_view key) {
+  return key == "endpoints" || key == "config" || key == "context" || key == "node" || key == "dc";
 }
 
 // "a|b|c" as "a, b, c".
@@ -119,9 +119,10 @@ std::string source_of(const SettingRow& row, Origin origin) {
   return flags.substr(flags.rfind(',') + 1);
 }
 
-// Settings of a context that identify the user or the server, and so belong to its endpoints.
-constexpr std::string_view kCredentials[] = {"token", "token-file", "tls",
-                                             "cert",  "key",        "server-name"};
+// Settings of a context that identify the user or establish trust in the server, and so belong to
+// its endpoints.
+constexpr std::string_view kCredentials[] = {
+    "token", "token-file", "tls", "cert", "key", "server-name", "insecure-plain-http"};
 
 std::vector<std::string> endpoint_list(const std::vector<std::string>& values) {
   std::vector<std::string> endpoints;
@@ -153,6 +154,21 @@ std::optional<std::string> process_environment(const char* name) {
   return value ? std::optional<std::string>(value) : std::nullopt;
 }
 
+std::optional<bool> parse_switch(std::string_view word) {
+  const std::string lower = goakt::lower_case(word);
+  if (lower == "true" || lower == "yes" || lower == "on" || lower == "1") return true;
+  if (lower == "false" || lower == "no" || lower == "off" || lower == "0") return false;
+  return std::nullopt;
+}
+
+std::optional<std::int64_t> parse_whole_number(std::string_view text) {
+  std::int64_t number = 0;
+  if (!std::ranges::all_of(text, goakt::is_digit) ||
+      std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc())
+    return std::nullopt;
+  return number;
+}
+
 Settings Settings::resolve(const GivenFlags& given, const Environment& environment,
                            const Context* context) {
   Settings settings;
@@ -164,11 +180,16 @@ Settings Settings::resolve(const GivenFlags& given, const Environment& environme
         setting = {it->second, Origin::context};
     }
     if (*row.variable != '\0') {
-      if (const auto value = environment(row.variable); value && !value->empty())
+      // An empty selector is kept, so that error() reports it. But --context names the endpoints.
+      const std::string_view key = row.key;
+      const bool keeps_empty =
+          is_selector(key) && !(key == "endpoints" && given.contains("context"));
+      if (const auto value = environment(row.variable); value && (keeps_empty || !value->empty()))
         setting = {{*value}, Origin::environment};
     }
     if (const auto it = given.find(row.key); it != given.end())
       setting = {it->second, Origin::flag};
+    for (std::string& value : setting.values) value = from_name_word(row.completes, value);
     settings.values_.emplace(row.key, std::move(setting));
   }
   if (context) settings.drop_credentials_of_other_endpoints(*context);
@@ -206,14 +227,11 @@ std::string Settings::text(std::string_view key) const {
 }
 
 bool Settings::on(std::string_view key) const {
-  return is_on(text(key));
+  return parse_switch(text(key)).value_or(false);
 }
 
 std::int64_t Settings::number(std::string_view key) const {
-  const std::string value = text(key);
-  std::int64_t number = 0;
-  std::from_chars(value.data(), value.data() + value.size(), number);
-  return number;
+  return parse_whole_number(text(key)).value_or(0);
 }
 
 std::chrono::milliseconds Settings::duration(std::string_view key) const {
@@ -227,22 +245,29 @@ std::optional<std::string> Settings::error() const {
     const SettingRow& row = *row_of(key);
     for (const std::string& value : setting.values) {
       const std::string head = source_of(row, setting.origin) + ": \"" + printable(value) + "\" ";
-      std::chrono::milliseconds time;
-      std::int64_t whole = 0;
-      const char* const end = value.data() + value.size();
+      if (is_selector(key) && (value.empty() || lacks_name(row.completes, value)))
+        return source_of(row, setting.origin) + " must not be empty";
+      if (is_selector(key) && row.kind != SettingKind::list && value != setting.values.back())
+        return source_of(row, setting.origin) + " has several values";
+      if ((key == "endpoints" || key == "columns") && has_empty_item(value))
+        return source_of(row, setting.origin) + " has an empty item";
+      if (key == "request-id" &&
+          std::ranges::any_of(value, [](char c) { return c < ' ' || c > '~'; }))
+        return head + "must consist of printable ASCII characters";
+      std::chrono::milliseconds time{0};
       if (row.kind == SettingKind::duration && !goakt::parse_duration(value, time))
         return head + "is not a duration (examples: 250ms, 5s, 2m, 1h30m)";
-      if (row.kind == SettingKind::number) {
-        const auto [stop, error] = std::from_chars(value.data(), end, whole);
-        if (error != std::errc() || stop != end || whole < 0 || whole > 1'000'000)
-          return head + "is not a whole number (0 to 1000000)";
-      }
-      if (row.kind == SettingKind::toggle && !is_switch_word(value))
+      if (key == "timeout" && time.count() == 0) return head + "must be at least 1ms";
+      if (row.kind == SettingKind::number &&
+          parse_whole_number(value).value_or(INT64_MAX) > 1'000'000)
+        return head + "is not a whole number (0 to 1000000)";
+      if (row.kind == SettingKind::toggle && !parse_switch(value))
         return head + "must be true or false";
       const std::string_view choices = row.completes;
       if (choices.find('|') != std::string_view::npos && key != "output") {
         const std::string padded = "|" + std::string(choices) + "|";
-        if (padded.find("|" + value + "|") == std::string::npos)
+        if (value.find('|') != std::string::npos ||
+            padded.find("|" + value + "|") == std::string::npos)
           return head + "must be one of " + joined(choices);
       }
     }

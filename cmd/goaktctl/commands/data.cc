@@ -20,7 +20,7 @@ namespace goaktctl {
 namespace {
 
 std::string data_target(const std::string& key) {
-  return item_target("/v1/data", plain_id("data", key));
+  return item_target("/v1/data", key);
 }
 
 Command data_list_command() {
@@ -99,7 +99,7 @@ Command data_delete_command() {
       .examples = {"goaktctl data delete online -y"},
       .flags = {{"KEY", keys.get(), "the keys", true, "@data"}},
       .run = [keys](Session& session) -> int {
-        const std::string first(plain_id("data", keys->front()));
+        const std::string first(keys->front());
         const std::string what =
             keys->size() == 1 ? "the key " + first : std::to_string(keys->size()) + " keys";
         if (const auto exit = session.confirm("Delete " + what, first)) return *exit;

@@ -167,7 +167,6 @@ Command replay_command() {
       .flags = {{"ID", ids.get(), "ids of dead letters; see goaktctl deadletter list", true,
                  "@deadletter"}},
       .run = [ids](Session& session) -> int {
-        for (std::string& id : *ids) id = std::string(plain_id("deadletter", id));
         std::vector<std::string> nodes;
         if (const auto exit = default_to_all_nodes(session, nodes)) return *exit;
         if (!nodes.empty()) return replay_in_cluster(session, *ids);

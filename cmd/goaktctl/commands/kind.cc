@@ -27,8 +27,7 @@ Command kinds_command() {
       .alternatives = {{"KIND"}, {"--limit", "--all", "--page", "--watch"}},
       .run = [o](Session& session) -> int {
         const Schema& schema = schema_of("kind");
-        if (!o->name.empty())
-          return get_object(session, schema, item_target("/v1/kinds", plain_id("kind", o->name)));
+        if (!o->name.empty()) return get_object(session, schema, item_target("/v1/kinds", o->name));
         // The list has the kinds of one node.
         return print_pages(session, without_column(schema, "nodes"), Query("/v1/kinds"), o->paging);
       },
@@ -39,7 +38,7 @@ Command kinds_command() {
 // Prints a template of the message that can be edited and passed to `ask --json`.
 int print_type(Session& session, const std::string& name) {
   int exit = Exit::ok;
-  const auto type = session.get(item_target("/v1/types", plain_id("type", name)), exit);
+  const auto type = session.get(item_target("/v1/types", name), exit);
   if (!type) return exit;
   const Json* skeleton = type->find("skeleton");
   if (session.out().is_plain_table() && skeleton)

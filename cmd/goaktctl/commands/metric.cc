@@ -75,7 +75,7 @@ std::optional<std::vector<Json>> fetch_rates(Session& session, const MetricOptio
 int print_metrics(Session& session, const MetricOptions& o) {
   int exit = Exit::ok;
   if (o.raw) {
-    if (const auto text = fetch_metrics(session, exit)) session.out().raw(*text);
+    if (const auto text = fetch_metrics(session, exit)) session.out().verbatim(*text);
     return exit;
   }
   const Schema& schema = schema_of("metric");
@@ -99,7 +99,8 @@ std::vector<Command> metric_commands() {
       .http = "GET /metrics",
       .examples = {"goaktctl metrics", "goaktctl metrics goakt_actors",
                    "goaktctl metrics messages --per-second", "goaktctl metrics --prometheus"},
-      .flags = {{"NAME", &o->names, "only metrics whose name contains one of these texts", false},
+      .flags = {{"NAME", &o->names, "only metrics whose name contains one of these texts", false,
+                 "@metric"},
                 {"--per-second", &o->rate,
                  "show the rate of counters per second, measured over --interval"},
                 Flag{"--prometheus", &o->raw, "print the Prometheus text format unchanged"}

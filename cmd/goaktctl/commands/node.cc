@@ -16,7 +16,7 @@ namespace goaktctl {
 namespace {
 
 std::string node_target(const std::string& id, std::string_view rest = {}) {
-  return item_target("/v1/nodes", id.empty() ? "self" : plain_id("node", id), rest);
+  return item_target("/v1/nodes", id.empty() ? "self" : id, rest);
 }
 
 Command node_list_command() {
@@ -94,6 +94,7 @@ Command ping_command() {
       },
       .exits = {Exit::not_found, Exit::unsupported},
       .prints = Prints::document,
+      .only_observes = true,
   };
 }
 
@@ -118,6 +119,7 @@ Command node_set_command() {
                 {"--log-level", &o->level, "new level: debug, info, warn, error or fatal", false,
                  "debug|info|warn|error|fatal"},
                 Flag{"--duration", &o->time, "return to the configured log level after this time"}
+                    .positive()
                     .needing({"--log-level"}),
                 {"--weight", &o->weight,
                  "weight for the placement of new actors, from 0 to 1000; a node starts with 100"}},

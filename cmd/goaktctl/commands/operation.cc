@@ -15,7 +15,7 @@ namespace goaktctl {
 namespace {
 
 std::string operation_target(std::string_view id, std::string_view rest = {}) {
-  return item_target("/v1/operations", plain_id("op", id), rest);
+  return item_target("/v1/operations", id, rest);
 }
 
 Command operation_list_command() {
@@ -49,8 +49,7 @@ Command operation_list_command() {
 
 int watch_operation(Session& session, const std::string& id) {
   int exit = Exit::ok;
-  auto operation =
-      poll_operation(session, plain_id("op", id), std::chrono::steady_clock::now(), exit);
+  auto operation = poll_operation(session, id, std::chrono::steady_clock::now(), exit);
   if (!operation) return exit;
   exit = await_operation(session, *operation);
   session.out().object(schema_of("op"), *operation);

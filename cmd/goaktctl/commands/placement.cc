@@ -43,7 +43,7 @@ Command move_command() {
       .alternatives = {{"NAME"}, {"--from", "--kind", "--limit"}},
       .run = [o](Session& session) -> int {
         Json body = Json::object();
-        if (!o->to.empty()) body["to"] = plain_id("node", o->to);
+        if (!o->to.empty()) body["to"] = o->to;
         if (o->allow_stop_start) body["allowStopStart"] = true;
         if (is_grain_text(o->name))
           return start_operation(session, grain_target(o->name, "/move"), body);
@@ -51,7 +51,7 @@ Command move_command() {
           return start_operation(session, item_target("/v1/actors", plain_name(o->name), "/move"),
                                  body);
         if (o->from.empty()) return session.usage("NAME or --from is required");
-        const std::string from(plain_id("node", o->from));
+        const std::string from(o->from);
         body["from"] = from;
         if (!o->kind.empty()) body["kind"] = o->kind;
         if (o->limit >= 0) body["limit"] = o->limit;

@@ -38,7 +38,7 @@ Command quarantine_release_command() {
       .http = "POST /v1/quarantine/{name}/release",
       .examples = {"goaktctl quarantine release order-7"},
       .flags = {{"NAME", names.get(), "names as the list shows them, also in the form actor/NAME",
-                 true}},
+                 true, "@quarantined"}},
       .run = [names](Session& session) -> int {
         return change_each(
             session, *names,

@@ -17,7 +17,7 @@ namespace goaktctl {
 namespace {
 
 std::string schedule_target(const std::string& ref, std::string_view rest = {}) {
-  return item_target("/v1/schedules", plain_id("schedule", ref), rest);
+  return item_target("/v1/schedules", ref, rest);
 }
 
 // A change of existing schedules.
@@ -59,8 +59,7 @@ int change_schedules(Session& session, const std::vector<std::string>& refs,
   int exit = Exit::ok;
   std::vector<std::string> targets;
   std::map<std::string, Json> copies;  // by target
-  for (const std::string& given : refs) {
-    const std::string ref(plain_id("schedule", given));
+  for (const std::string& ref : refs) {
     for (const Json& copy : is_clustered ? affected_copies(session, ref, change, exit)
                                          : std::vector<Json>(1, Json{{"ref", ref}})) {
       targets.push_back(copy.find("node") ? ref + " on " + copy.text("node") : ref);
@@ -190,7 +189,7 @@ Command schedule_cancel_command() {
       .examples = {"goaktctl schedule cancel nightly -y"},
       .flags = {{"REF", refs.get(), "references of schedules", true, "@schedule"}},
       .run = [refs](Session& session) -> int {
-        const std::string first(plain_id("schedule", refs->front()));
+        const std::string first(refs->front());
         const std::string what =
             refs->size() == 1 ? "schedule " + first : std::to_string(refs->size()) + " schedules";
         if (const auto exit = session.confirm("Cancel " + what, first)) return *exit;

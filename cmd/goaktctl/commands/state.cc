@@ -2,6 +2,7 @@
 #include "commands/state_history.h"
 #include "commands/state_list.h"
 #include "exit_codes.h"
+#include "node_flag.h"
 #include "requests/each_target.h"
 #include "requests/object.h"
 #include "requests/operation.h"
@@ -123,7 +124,7 @@ Command state_put_command() {
         if (const auto exit = session.confirm("Replace the state of " + id, id)) return *exit;
         int exit = Exit::ok;
         const auto row =
-            session.send({"PUT", state_target(id), body.dump(), "application/json", {}}, exit);
+            session.send({"PUT", state_target(o->id), body.dump(), "application/json", {}}, exit);
         if (row) session.out().object(schema_of("state"), *row);
         return exit;
       },
@@ -275,6 +276,10 @@ Command changing_messages(Command command, const char* method, const char* rest,
   auto ids = std::make_shared<std::vector<std::string>>();
   command.noun = "state";
   command.flags = {{"ID", ids.get(), "KIND/NAME/NUMBER of messages", true, "@message"}};
+  auto force = std::make_shared<bool>();
+  if (question == nullptr)
+    command.flags.push_back(
+        {"--force", force.get(), "also retry dead letters whose senders were told of the failure"});
   command.run = [=](Session& session) -> int {
     if (question != nullptr)
       if (const auto exit = confirm_each(session, question, "messages", *ids)) return *exit;
@@ -283,7 +288,8 @@ Command changing_messages(Command command, const char* method, const char* rest,
         {.objects = "messages",
          .schema = schema_of("message"),
          .request = [&](const std::string& id) -> goakt::admin::Call {
-           return {method, item_target("/v1/state/messages", message_id(id), rest), {}, {}, {}};
+           Query query(item_target("/v1/state/messages", message_id(id), rest));
+           return {method, query.add_switch("force", *force).target(), {}, {}, {}};
          },
          .result = [&](const std::string& id, const Json&) -> Json {
            return {{"id", message_id(id)}, {"state", outcome}};
@@ -291,6 +297,7 @@ Command changing_messages(Command command, const char* method, const char* rest,
          .line = [](const Json& row) { return row.text("id") + " is " + row.text("state"); }});
   };
   command.exits = {Exit::not_found, Exit::partial};
+  if (question == nullptr) command.exits.push_back(Exit::conflict);
   command.confirms = question != nullptr;
   return command;
 }
@@ -306,6 +313,8 @@ Command state_backup_command() {
       .flags = {{"FILE", file.get(), "absolute path; the node writes it and never overwrites it",
                  true, "@file"}},
       .run = [file](Session& session) -> int {
+        if (session.node().empty())
+          if (const auto refused = require_one_endpoint(session)) return *refused;
         return start_operation(session, "/v1/state/backup", Json{{"file", *file}});
       },
       .exits = {Exit::conflict, Exit::wait_timeout, Exit::impossible},
@@ -332,7 +341,7 @@ Command reminder_cancel_command() {
             {.objects = "reminders",
              .schema = schema_of("message"),
              .request = [&](const std::string& name) -> goakt::admin::Call {
-               return {"DELETE", item_target(state_target(id, "/reminders"), name), {}, {}, {}};
+               return {"DELETE", item_target(state_target(*actor, "/reminders"), name), {}, {}, {}};
              },
              .result = [&](const std::string& name, const Json&) -> Json {
                return {{"to", id}, {"reminder", name}, {"state", "cancelled"}};

@@ -1,6 +1,7 @@
 #include "commands/state_history.h"
 
 #include "exit_codes.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "output/text.h"
 #include "requests/paging.h"
 #include "requests/query.h"
@@ -67,11 +68,12 @@ void print_failure_details(Session& session, std::span<const Json> entries, bool
 
 // Says what the rows do not show.
 void explain_timeline(Session& session, const Json& timeline, const std::string& id) {
-  const std::string grain = printable(id);
+  const std::string grain = goakt::hint_word("grain", id);
   for (const Json& entry : timeline.items("items"))
     if (entry.text("status") == "dead")
-      session.info("to retry the dead letter: goaktctl state retry " +
-                   cell_at(entry, "waiting.id"));
+      session.info(
+          "to retry the dead letter, unless its sender has undone it: goaktctl state retry " +
+          goakt::hint_word("message", entry.text("waiting.id")));
   if (timeline.is_true("hasEarlierEvents"))
     session.info("there are earlier events; use --last, or --all for the events alone");
   if (timeline.is_true("hasMorePending"))
@@ -101,7 +103,7 @@ int print_timeline(Session& session, const HistoryOptions& options) {
 int print_recorded_events(Session& session, HistoryOptions& options) {
   Query query("/v1/state/events");
   query.add("actor", plain_grain_id(options.actor));
-  query.add("kind", options.kinds).add("last", options.last);
+  query.add("kind", plain_id("kind", options.kinds)).add("last", options.last);
   const Schema& schema = schema_of("StoredEvent");
   const std::string_view after = plain_id(schema.noun, options.after);
   if (options.follow) return print_stream(session, schema, query.add("after", after));

@@ -15,7 +15,7 @@ namespace goaktctl {
 namespace {
 
 std::string topic_target(const std::string& topic, std::string_view rest = {}) {
-  return item_target("/v1/topics", plain_id("topic", topic), rest);
+  return item_target("/v1/topics", topic, rest);
 }
 
 Flag topic_flag(std::string& topic) {

@@ -1,6 +1,8 @@
 #include "output/terminal.h"
 
 #include "interrupt.h"
+#include "output/printer.h"
+#include "output/text.h"
 #include "session.h"
 
 #include <cstdio>
@@ -16,20 +18,16 @@ constexpr std::string_view kEraseLine = "\033[K";
 constexpr std::string_view kEraseBelow = "\033[J";
 constexpr std::string_view kHome = "\033[H";
 
-void put(std::string_view text) {
-  std::fwrite(text.data(), 1, text.size(), stdout);
-}
-
 }  // namespace
 
 Terminal::Terminal() {
   set_terminal_restore(kLeave);
-  put(kEnter);
+  write_stdout(kEnter);
 }
 
 Terminal::~Terminal() {
-  put(kLeave);
-  std::fflush(stdout);
+  write_stdout(kLeave);
+  flush_stdout();
   set_terminal_restore({});
 }
 
@@ -38,19 +36,19 @@ void Terminal::draw(std::string_view text) {
   std::string out(kHome);
   while (!text.empty() && left > 0) {
     const auto feed = text.find('\n');
-    out.append(text.substr(0, feed)).append(kEraseLine);
+    out.append(printable_with_colors(text.substr(0, feed))).append(kEraseLine);
     text.remove_prefix(feed == std::string_view::npos ? text.size() : feed + 1);
     if (--left > 0 && !text.empty()) out += "\r\n";
   }
   out.append("\r\n", left > 0 ? 2 : 0).append(left > 0 ? kEraseBelow : std::string_view());
-  put(out);
-  std::fflush(stdout);
+  write_stdout(out);
+  flush_stdout();
 }
 
 void StatusLine::show(std::string_view text) {
   if (!enabled_) return;
   shown_ = true;
-  std::fprintf(stderr, "\r%.*s\033[K", static_cast<int>(text.size()), text.data());
+  std::fprintf(stderr, "\r%s\033[K", printable(text).c_str());
   std::fflush(stderr);
 }
 

@@ -3,6 +3,7 @@
 #include "exit_codes.h"
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/base/backoff.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "interrupt.h"
 #include "output/terminal.h"
 #include "output/text.h"
@@ -30,7 +31,8 @@ bool is_owner_unreachable(const goakt::admin::CallFailure& failure) {
 
 std::string command_to_watch(const Session& session, const std::string& id) {
   const std::string& dc = session.datacenter();
-  return "goaktctl op get --wait " + id + (dc.empty() ? "" : " --dc " + dc);
+  return "goaktctl op get --wait " + goakt::hint_word("op", id) +
+         (dc.empty() ? "" : " --dc " + goakt::hint_word("dc", dc));
 }
 
 // "node.drain running  moving-actors  ██████░░░░  2 710/4 402  61%  1 220/s  eta 2s  failed 3"
@@ -66,7 +68,8 @@ std::string failure_lines(const Json& operation) {
   for (const Json& failure : failures.first(std::min(failures.size(), kFailuresShown)))
     text += "\n  " + cell_at(failure, "id") + ": " + cell_at(failure, "detail");
   if (operation.number("progress.failed").value_or(0) > kFailuresShown)
-    text += "\n  all failures: goaktctl op get --failures " + operation.text("id");
+    text += "\n  all failures: goaktctl op get --failures " +
+            goakt::hint_word("op", operation.text("id"));
   return text;
 }
 
@@ -83,7 +86,8 @@ std::string remaining_lines(const Json& operation) {
     if (actor.text("outcome") == "stayed" && shown++ < kFailuresShown)
       text += "\n  " + cell_at(actor, "name") + ": " + cell_at(actor, "reason");
   if (remaining > std::min(shown, kFailuresShown))
-    text += "\n  all actors: goaktctl op get " + cell_at(operation, "id") + " -o json";
+    text += "\n  all actors: goaktctl op get " + goakt::hint_word("op", operation.text("id")) +
+            " -o json";
   return text;
 }
 
@@ -94,7 +98,7 @@ std::string ending_schedules_line(const Json& operation) {
   if (ending == 0) return {};
   const std::string node = cell_at(operation, "target");
   return std::to_string(ending) + (ending == 1 ? " schedule ends with " : " schedules end with ") +
-         node + ": goaktctl op get " + cell_at(operation, "id") + " -o json";
+         node + ": goaktctl op get " + goakt::hint_word("op", operation.text("id")) + " -o json";
 }
 
 // "\n  20 of cart did not move to NODE: REASON" for each transfer that is incomplete.
@@ -137,7 +141,7 @@ std::optional<Json> poll_operation(Session& session, std::string_view id, Clock:
 }
 
 int await_operation(Session& session, Json& operation) {
-  const std::string id = operation.text("id");
+  const std::string id = printable(operation.text("id"));
   const std::string watch_command = command_to_watch(session, id);
   set_exit_message("\noperation " + id + " continues on the node; watch it with: " + watch_command +
                    "\n");
@@ -193,7 +197,7 @@ int start_operation(Session& session, std::string_view target, const Json& body)
 
 int follow_operation(Session& session, Json operation) {
   int exit = Exit::ok;
-  const std::string id = operation.text("id");
+  const std::string id = printable(operation.text("id"));
   if (operation.text("kind") != "Operation" || id.empty()) {
     session.out().document(operation);
     return exit;

@@ -42,6 +42,11 @@ std::string receiver_target(std::string_view name, std::string_view rest = {});
 // Returns "FOLDER/ID" followed by `rest`, with the id encoded: "/v1/operations/op-1/cancel".
 std::string item_target(std::string_view folder, std::string_view id, std::string_view rest = {});
 
+// Reads a value that may be a word of `-o name`, for a flag with this Flag::completes. Decodes
+// "grain%/cart/a%20b" to "grain/cart/a b", and removes a noun that tells the command nothing:
+// "kind/cart" becomes "cart". Any other value is literal.
+std::string from_name_word(std::string_view source, std::string word);
+
 // Remove the prefix that `-o name` prints, so that every command accepts its output:
 // "actor/order-7" becomes "order-7".
 std::string_view plain_name(std::string_view name);

@@ -1,6 +1,7 @@
 #include "requests/receiver.h"
 
 #include "exit_codes.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "output/text.h"
@@ -53,7 +54,7 @@ std::optional<int> resolve_receiver(Session& session, std::string& name) {
   const auto is_grain = is_kind_of_grains(session, name.substr(0, name.find('/')));
   if (!is_grain) return session.report(is_grain.error());
   if (!*is_grain) return std::nullopt;
-  const std::string grain = std::string(goakt::GrainId::kTextPrefix) + name;
+  const std::string grain = goakt::name_word("grain", name);
   auto child = session.client().get(session.with_node(exact_actor_target(name)));
   if (!child && child.error().exit != Exit::not_found) {
     child.error().hint = "for the grain, write " + grain + ", which needs no lookup";
@@ -63,7 +64,7 @@ std::optional<int> resolve_receiver(Session& session, std::string& name) {
     return session.fail(Exit::conflict, "ambiguous-name",
                         in_quotes(name) + " is both a grain and the child of an actor",
                         "write " + grain + " or actor/" + name);
-  name = grain;
+  name.insert(0, goakt::GrainId::kTextPrefix);
   return std::nullopt;
 }
 
@@ -73,9 +74,9 @@ bool takes_other_datacenters(const Command& command) {
 }
 
 int refuse_datacenter(Session& session, const goakt::GrainId& grain) {
-  return session.usage(
-      "only ask and send accept a datacenter after the kind of a grain",
-      "use --dc " + grain.datacenter() + " and " + grain.without_datacenter().to_string());
+  return session.usage("only ask and send accept a datacenter after the kind of a grain",
+                       "use --dc " + grain.datacenter() + " and " +
+                           goakt::hint_word("grain", grain.without_datacenter().to_string()));
 }
 
 // The name of a grain may contain '@', so KIND/bob@nyc is valid, but is probably not what was
@@ -93,13 +94,9 @@ void warn_of_datacenter_in_name(const Command& command, Session& session,
   if (!known || std::ranges::none_of(known->items("items"), is_place)) return;
   session.info("warning: " + in_quotes(name) + " is the whole name of this grain; for " +
                meant.name() + " in the datacenter " + place + ", write " +
-               (takes_other_datacenters(command) ? meant.in_datacenter(place).to_string()
-                                                 : "--dc " + place + " " + meant.to_string()));
-}
-
-std::span<std::string> texts_of(const Flag& flag) {
-  if (auto* const* text = std::get_if<std::string*>(&flag.target)) return {*text, 1};
-  return *std::get<std::vector<std::string>*>(flag.target);
+               (takes_other_datacenters(command)
+                    ? goakt::hint_word("grain", meant.in_datacenter(place).to_string())
+                    : "--dc " + place + " " + goakt::hint_word("grain", meant.to_string())));
 }
 
 }  // namespace
@@ -114,11 +111,16 @@ Flag receivers_argument(std::vector<std::string>& names) {
           kReceiverSource};
 }
 
+void read_name_words(const Command& command) {
+  for (const Flag& flag : command.flags)
+    for (std::string& word : flag.texts()) word = from_name_word(flag.completes, word);
+}
+
 std::optional<int> resolve_receivers(const Command& command, Session& session) {
   for (const Flag& flag : command.flags) {
     const bool takes_actors = flag.completes == kReceiverSource;
     if (!takes_actors && flag.completes != "@grain" && flag.completes != "@state") continue;
-    for (std::string& name : texts_of(flag)) {
+    for (std::string& name : flag.texts()) {
       if (const auto exit = takes_actors ? resolve_receiver(session, name) : std::nullopt)
         return exit;
       const goakt::GrainId grain(plain_grain_id(name));

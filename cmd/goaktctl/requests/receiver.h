@@ -14,6 +14,9 @@ class Session;
 Flag receiver_argument(std::string& name, bool required = true);
 Flag receivers_argument(std::vector<std::string>& names);
 
+// Applies from_name_word() to the values of all flags and arguments.
+void read_name_words(const Command& command);
+
 // Resolves the values of all flags and arguments that complete to "@receiver". Afterwards each
 // grain has the form grain/KIND/NAME, and any other value names an actor (see requests/query.h).
 //

@@ -73,6 +73,9 @@ Status replace_file(const std::string& path, std::string_view content, mode_t mo
   std::error_code error;
   const std::filesystem::path target = target_of(path, error);
   if (error) return refuse(path, error.value());
+  // Root could otherwise replace a device such as /dev/null.
+  if (std::filesystem::is_other(target, error))
+    return fail(ErrorCode::internal, "cannot write " + path + ": it is not a regular file");
   const std::filesystem::path folder = target.parent_path();
 
   struct stat like {};

@@ -4,6 +4,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/poll_loop.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/cluster/members/io/member_states.h"
@@ -135,8 +136,8 @@ Status DatacenterRole::check_promotion() const {
   if (lease.is_renewed || router_->reaches_store())
     return unexpected(Error(ErrorCode::state_conflict,
                             "the store lease is still being renewed; it belongs to " + lease.owner)
-                          .with_hint("for a planned switch, use goaktctl dc drain " + lease.owner +
-                                     " --to " + name_));
+                          .with_hint("for a planned switch, use goaktctl dc drain " +
+                                     hint_word("dc", lease.owner) + " --to " + name_));
   return {};
 }
 

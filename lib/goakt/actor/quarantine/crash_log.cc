@@ -2,6 +2,7 @@
 
 #include "goakt/base/backoff.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/limits.h"
 
 #include <algorithm>
@@ -114,7 +115,7 @@ Error Verdict::error() const {
                              : scope == Scope::type ? "; try again within 10 minutes, or run"
                                                     : "; try again when that node is back, or run";
   return Error(until ? ErrorCode::held_off : ErrorCode::quarantined)
-      .with_hint(describe() + advice + " goaktctl quarantine release " + name);
+      .with_hint(describe() + advice + " goaktctl quarantine release " + hint_word("actor", name));
 }
 
 const CrashNote* CrashLog::find(const NodeProcess& process) const {

@@ -3,6 +3,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/hash.h"
 #include "goakt/cluster/members/node_meta.h"
@@ -223,8 +224,9 @@ Result<Candidates> find_candidates(std::vector<KnownMember> members, const NewAc
   if (actor.is_grain) options.use_excluded = UseExcluded::if_others_fail;
   const NodeChoice choice = choose_node(actor, hosts, rules, options);
   if (choice.eligible.empty())
-    return unexpected(Error(ErrorCode::no_eligible_node, choice.reason)
-                          .with_hint("goaktctl placement explain kind/" + actor.kind));
+    return unexpected(
+        Error(ErrorCode::no_eligible_node, choice.reason)
+            .with_hint("goaktctl placement explain " + name_word("kind", actor.kind)));
   Candidates candidates{{}, choice.preferred};
   for (const std::size_t i : choice.eligible) candidates.members.push_back(std::move(members[i]));
   return candidates;

@@ -5,6 +5,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/datacenter/datacenters.h"
@@ -37,7 +38,7 @@ Status check_is_no_grain(const Kinds& kinds, const SpawnRequest& request) {
   return unexpected(Error(ErrorCode::invalid_argument,
                           "\"" + kind->name + "\" is a kind of grain, which cannot be spawned")
                         .with_hint("its first message activates a grain: goaktctl ask " +
-                                   kind->name + "/" + request.name));
+                                   hint_word("grain", kind->name + "/" + request.name)));
 }
 
 // Returns true if only this node can run the actor.

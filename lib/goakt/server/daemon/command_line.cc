@@ -8,6 +8,7 @@
 #include "goakt/node/settings_check.h"
 #include "goakt/plugin/application.h"
 #include "goakt/server/common/listen_address.h"
+#include "goakt/server/daemon/error_report.h"
 #include "goakt/server/daemon/exit_codes.h"
 
 #include <CLI/CLI.hpp>
@@ -114,15 +115,11 @@ std::string describe_extra_arguments(const std::vector<std::string>& words,
     commands.push_back(command);
     commands.push_back(command.substr(command.rfind(' ') + 1));
   }
-  // Values of settings are left out, because they may be secrets.
-  bool is_value = false;
+  // Only names are repeated. Any other word may be a secret, or the rest of one that has a space.
   for (const std::string& argument : words) {
     const bool is_flag = argument.starts_with('-');
-    const std::string word = is_flag ? argument.substr(0, argument.find('=')) : argument;
-    const bool needs_value = is_flag && word == argument && word.find('.') != word.npos;
-    const bool may_be_url = word.find_first_of("@=") != word.npos;
-    if ((std::exchange(is_value, needs_value) || (may_be_url && !text.empty())) && !is_flag)
-      continue;
+    if (!is_flag && !text.empty()) continue;
+    const std::string word = argument.substr(0, argument.find_first_of("=: "));
     if (const auto removed = config::removal_notice(word.starts_with("--") ? word.substr(2) : "")) {
       text += "goaktd: " + word + " " + *removed + "\n";
       continue;
@@ -130,8 +127,13 @@ std::string describe_extra_arguments(const std::vector<std::string>& words,
     std::string near = nearest(word, is_flag ? flags : commands);
     if (near.empty() && word.starts_with("--"))
       if (const std::string key = keys.nearest(word.substr(2)); !key.empty()) near = "--" + key;
-    text += (is_flag ? "goaktd: unknown flag " : "goaktd: unknown command ") + word +
-            (near.empty() ? "" : "; did you mean " + near + "?") + "\n";
+    text += is_flag ? "goaktd: unknown flag" : "goaktd: unknown command";
+    if (!near.empty())
+      text += " " + word + "; did you mean " + near + "?\n";
+    else if (is_flag)
+      text += " " + (word.starts_with("--") ? word : word.substr(0, 2)) + "\n";
+    else
+      text += ", or a value with spaces that lacks quotes; see goaktd --help\n";
   }
   return text;
 }
@@ -406,7 +408,10 @@ const Grammar& grammar() {
 CommandLine parse_command_line(int argc, char** argv, const config::KeyTable& keys) {
   std::string output;
   CommandLine line = parse_words(arguments_of(argc, argv), keys, output);
-  std::fputs(output.c_str(), line.exit == kOk ? stdout : stderr);
+  if (line.exit == kOk)
+    line.exit = print_output(output);
+  else
+    print_diagnostic(output);
   return line;
 }
 

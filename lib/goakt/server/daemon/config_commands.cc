@@ -25,12 +25,8 @@ namespace goakt::daemon {
 
 namespace {
 
-int print(const std::string& text) {
-  return std::fputs(text.c_str(), stdout) >= 0 && std::fflush(stdout) == 0 ? kOk : kIo;
-}
-
 int print_errors(const Error& error) {
-  std::fprintf(stderr, "%s\n", error.message().c_str());
+  print_diagnostic(error.message() + "\n");
   return error.is(ErrorCode::permission_denied) ? kPermission : kConfiguration;
 }
 
@@ -78,7 +74,7 @@ int check(const CommandLine& line, const Result<Kinds>& registered, const Kinds&
     return exit;
   }
   for (const config::Diagnostic& warning : settings->warnings())
-    std::fprintf(stderr, "warning: %s: %s\n", warning.location.c_str(), warning.text.c_str());
+    print_diagnostic("warning: " + config::to_text({warning}) + "\n");
   if (const int exit = check_files(*settings, {}, registered); exit != kOk) return exit;
   // Factories get valid settings only: their errors could repeat a password that is part of a URL.
   if (const Status made = node::check_adapters(*settings, kinds.adapters()); !made)
@@ -97,14 +93,14 @@ int check(const CommandLine& line, const Result<Kinds>& registered, const Kinds&
   }
   std::string files;
   for (const std::string& file : sources.files) files += (files.empty() ? "" : ", ") + file;
-  return print("valid: " + (files.empty() ? "no configuration file" : files) + "\n");
+  return print_output("valid: " + (files.empty() ? "no configuration file" : files) + "\n");
 }
 
 int show(const CommandLine& line, const Kinds& kinds) {
   const auto settings = config::Settings::load(sources_of(line, kinds));
   if (!settings) return print_errors(settings.error());
-  if (line.json) return print(config::settings_as_json(*settings));
-  return print(config::settings_as_toml(
+  if (line.json) return print_output(config::settings_as_json(*settings));
+  return print_output(config::settings_as_toml(
       *settings, {.origin = line.origin, .omit_defaults = line.omit_defaults}));
 }
 
@@ -126,18 +122,18 @@ int convert(const CommandLine& line, const Kinds& kinds) {
   };
   const auto settings = config::Settings::load(sources);
   if (!settings) return print_errors(settings.error());
-  return print(config::settings_as_toml(*settings, {.omit_defaults = true}));
+  return print_output(config::settings_as_toml(*settings, {.omit_defaults = true}));
 }
 
 int docs(const CommandLine& line) {
   const std::string what = line.arguments.empty() ? "" : line.arguments.front();
-  if (what == "reference") return print(config::reference_as_markdown());
-  if (what == "defaults") return print(config::defaults_as_toml());
-  if (what == "goaktd.8") return print(man_page());
-  if (what == "goaktd.toml.5") return print(file_man_page());
-  if (what == "bash") return print(bash_completion());
-  if (what == "zsh") return print(zsh_completion());
-  if (what == "fish") return print(fish_completion());
+  if (what == "reference") return print_output(config::reference_as_markdown());
+  if (what == "defaults") return print_output(config::defaults_as_toml());
+  if (what == "goaktd.8") return print_output(man_page());
+  if (what == "goaktd.toml.5") return print_output(file_man_page());
+  if (what == "bash") return print_output(bash_completion());
+  if (what == "zsh") return print_output(zsh_completion());
+  if (what == "fish") return print_output(fish_completion());
   std::fputs(
       "goaktd: docs requires one of reference, defaults, goaktd.8, goaktd.toml.5, bash, zsh, "
       "fish\n",
@@ -150,10 +146,11 @@ int docs(const CommandLine& line) {
 int run_config_command(const CommandLine& line, const Result<Kinds>& registered) {
   const Kinds kinds = registered.value_or(Kinds());
   if (line.command == "config check") return check(line, registered, kinds);
-  if (!registered) std::fprintf(stderr, "warning: %s\n", registered.error().message().c_str());
+  if (!registered) print_diagnostic("warning: " + registered.error().message() + "\n");
   if (line.command == "config show") return show(line, kinds);
-  if (line.command == "config defaults") return print(config::defaults_as_toml(kinds.keys()));
-  if (line.command == "config schema") return print(config::json_schema(kinds.keys()));
+  if (line.command == "config defaults")
+    return print_output(config::defaults_as_toml(kinds.keys()));
+  if (line.command == "config schema") return print_output(config::json_schema(kinds.keys()));
   if (line.command == "config convert") return convert(line, kinds);
   return docs(line);
 }

@@ -1,5 +1,6 @@
 #include "goakt/server/daemon/error_report.h"
 
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/server/daemon/exit_codes.h"
 
 #include <cstdio>
@@ -38,13 +39,23 @@ std::string_view usual_hint(int exit) {
 
 }  // namespace
 
+void print_diagnostic(std::string_view lines) {
+  std::fputs(printable(mask_credentials(lines), "\n\t").c_str(), stderr);
+}
+
 int report_error(int exit, const Error& error, const config::Settings* settings) {
   const std::string message =
       settings == nullptr ? error.message() : with_location(error.message(), *settings);
-  std::fprintf(stderr, "goaktd: %s\n", message.c_str());
+  print_diagnostic("goaktd: " + message + "\n");
   const std::string hint(error.hint().empty() ? usual_hint(exit) : error.hint());
-  if (!hint.empty()) std::fprintf(stderr, "  hint: %s\n", hint.c_str());
+  if (!hint.empty()) print_diagnostic("  hint: " + hint + "\n");
   return exit;
+}
+
+int print_output(const std::string& text) {
+  if (std::fputs(text.c_str(), stdout) >= 0 && std::fflush(stdout) == 0) return kOk;
+  std::perror("goaktd: cannot write the output");
+  return kIo;
 }
 
 int settings_exit(const Error& error) {

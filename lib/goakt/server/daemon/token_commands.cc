@@ -38,17 +38,22 @@ int make(const CommandLine& line, const config::Settings& settings, TokenFile& f
       stderr,
       "This is the token. It is not stored and cannot be shown again. A running node accepts "
       "it after a\nreload (systemctl reload goaktd, or goaktctl config reload):\n");
-  return std::printf("%s\n", secret->c_str()) > 0 && std::fflush(stdout) == 0 ? kOk : kIo;
+  if (print_output(*secret + "\n") == kOk) return kOk;
+  // The secret is lost, and its entry would make a retry with the same name fail.
+  const Status revoked = file.revoke(line.name);
+  return revoked ? kIo : report(revoked.error(), settings);
 }
 
 int list(const config::Settings& settings, const TokenFile& file) {
   const auto tokens = file.list();
   if (!tokens) return report(tokens.error(), settings);
+  std::string lines;
   for (const server::Token& token : *tokens) {
-    std::printf("%-8s  %s  sha256:%s\n", token.grant.text().c_str(), token.name.c_str(),
-                hex_encode(token.sha256).substr(0, 12).c_str());
+    std::string role = token.grant.text();
+    if (role.size() < 8) role.resize(8, ' ');
+    lines += role + "  " + token.name + "  sha256:" + hex_encode(token.sha256).substr(0, 12) + "\n";
   }
-  return std::fflush(stdout) == 0 ? kOk : kIo;
+  return print_output(lines);
 }
 
 int revoke(const CommandLine& line, const config::Settings& settings, TokenFile& file) {

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/base/async/block_on.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/cluster/store/keys.h"
@@ -148,7 +149,7 @@ ProblemDetails member_is_absent(const cluster::MemberInfo& member) {
   return ProblemDetails(Problem::node_failed,
                         member.name() + " is unreachable: it failed at " + time_text(member.since))
       .with_hint("start it again or replace it; if it is gone for good: goaktctl node forget " +
-                 member.name())
+                 hint_word("node", member.name()))
       .not_executed();
 }
 

@@ -1,3 +1,4 @@
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/placement/foreign_member.h"
 #include "goakt/node/operations/datacenter_evacuation.h"
@@ -25,7 +26,8 @@ Prepared as_transfer(PlannedChange change, const Request& request, operations::O
     if (!other->has_finished() && other->status().type == change.action)
       return problem(
           ProblemDetails(Problem::wrong_state, "the operation " + other->id() + " is still running")
-              .with_hint("goaktctl --dc " + change.target + " op get --wait " + other->id()));
+              .with_hint("goaktctl --dc " + hint_word("dc", change.target) + " op get --wait " +
+                         other->id()));
   const operations::OperationRequest spec{change.action, change.target, request.caller,
                                           request.request_id};
   change.run = [&table, spec, work = std::move(work)]() -> HandlerResult {

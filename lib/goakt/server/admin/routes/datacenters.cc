@@ -1,5 +1,6 @@
 #include "goakt/server/admin/routes/datacenters.h"
 
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/metrics/exposition.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/selection.h"
@@ -121,7 +122,7 @@ Prepared plan_datacenter_state(const operations::LocalNode& node, bool drains,
   if (datacenter::has_failed(datacenters.snapshot(), record->id))
     return problem(
         ProblemDetails(Problem::wrong_state, "the datacenter " + record->id + " has failed")
-            .with_hint("if it will not return: goaktctl dc forget " + record->id));
+            .with_hint("if it will not return: goaktctl dc forget " + hint_word("dc", record->id)));
   const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);

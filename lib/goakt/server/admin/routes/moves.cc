@@ -1,5 +1,6 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
@@ -114,7 +115,8 @@ Prepared move_grain(const operations::LocalNode& node, const Request& request, F
   if (!found) return problem(found.error());
   if (found->empty())
     return problem(Problem::not_found, "the grain " + id.to_string() + " is not active",
-                   "to choose its next node: goaktctl placement pin " + id.text() + " NODE");
+                   "to choose its next node: goaktctl placement pin " +
+                       name_word("grain", id.to_string()) + " NODE");
   move.operation.target = id.text();
   move.actors = *found;
   return prepare_move(std::move(move), found->front().node, node, maintenance);

@@ -1,5 +1,7 @@
 #include "goakt/base/async/completion.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/storage_client.h"
@@ -292,7 +294,7 @@ Prepared replace_state(const Request& request, const StateStore& store) {
   const storage::Repair repair = storage::put_state(id, *expected, *value);
   const auto unmet = ProblemDetails(Problem::version_mismatch,
                                     id + " does not have version " + std::to_string(*expected))
-                         .with_hint("read it again: goaktctl state get " + id);
+                         .with_hint("read it again: goaktctl state get " + hint_word("grain", id));
   const auto run = [=]() -> HandlerResult {
     const auto version = run_repair(store, repair, unmet);
     if (!version) return problem(version.error());
@@ -401,6 +403,14 @@ Prepared retry_stored_message(const Request& request, const StateStore& store) {
   if (!rows) return read_problem(rows.error());
   if (rows->empty() || rows->front().message.number != message->number)
     return problem(no_message(id));
+  // Only a sender that has limited the attempts gets DeliveryFailed.
+  const auto body = storage::decode_message_body(rows->front().message.body);
+  if (rows->front().is_dead_letter && body && body->max_attempts > 0 &&
+      !query_flag(request, "force"))
+    return problem(
+        Problem::wrong_state,
+        "the sender of " + id + " was told of its failure, and may have undone or repeated it",
+        "drop the message; if the sender has done neither, add --force");
   return PlannedChange{"state.retry", id, "would deliver the message " + id + " now", run};
 }
 
@@ -428,10 +438,8 @@ void add_state_routes(Router& router, const operations::LocalNode& node,
                       const schema::CurrentTypes& types, operations::Operations& operations,
                       bool is_sqlite, AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/state/events", Role::operate,
-             [feed = std::make_shared<Feed>(node, types, admin_metrics.streams),
-              &admin_metrics](const Request& request) -> HandlerResult {
-               const auto slot = admin_metrics.begin_wait();
-               if (!slot) return problem(too_many_waits());
+             [feed = std::make_shared<Feed>(node, types, admin_metrics.streams)](
+                 const Request& request) -> HandlerResult {
                auto read = block_on_call<HandlerResult>(
                    [&](auto done) { feed->serve(request, std::move(done)); });
                if (!read) return problem(read.error());
@@ -447,9 +455,8 @@ void add_state_routes(Router& router, const operations::LocalNode& node,
   router.change("POST", "/v1/state/backup", Role::admin,
                 with(std::bind_front(back_up_store, std::ref(operations), is_sqlite)));
   router.add("GET", "/v1/state/actors", Role::viewer,
-             [&node, &types, &admin_metrics, list = with(list_states)](const Request& request) {
-               return is_state_query(request) ? query_states(request, node, types, admin_metrics)
-                                              : list(request);
+             [&node, &types, list = with(list_states)](const Request& request) {
+               return is_state_query(request) ? query_states(request, node, types) : list(request);
              });
   router.add("GET", "/v1/state/actors/{id}", Role::operate, with(get_state));
   router.add("GET", "/v1/state/actors/{id}/timeline", Role::viewer, with(get_timeline));
