@@ -1,6 +1,7 @@
 #include "interrupt.h"
 
 #include "exit_codes.h"
+#include "output/text.h"
 
 #include <algorithm>
 #include <atomic>
@@ -72,7 +73,7 @@ void set_terminal_restore(std::string_view sequences) {
 }
 
 void set_exit_message(std::string_view text) {
-  exit_message.set(text);
+  exit_message.set(printable(text, "\n"));
 }
 
 }  // namespace goaktctl

@@ -118,7 +118,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 "status": 501, "code": "peer-unsupported", "detail": "10.0.0.6:3320 runs GoAkt (Go)"}}]}))
 
     def hostile(self, status):
-        body = {**HOSTILE_OBJECT, "items": [HOSTILE_OBJECT], "changed": [HOSTILE], "root": {"children": [HOSTILE_OBJECT]}}
+        body = {**HOSTILE_OBJECT, "items": [HOSTILE_OBJECT], "changed": [HOSTILE], "warnings": [HOSTILE], "root": {"children": [HOSTILE_OBJECT]}}
         if "nodes=" in self.path:
             body["items"] = [{"node": HOSTILE, "document": dict(body)}, {"node": HOSTILE, "problem": HOSTILE_OBJECT}]
         is_text = status == 502 or re.search("/stacks|/metrics", self.path)

@@ -52,7 +52,7 @@ int print_config(Session& session, const ConfigOptions& o) {
 
 void print_reload_warnings(const Json& report, const std::string& prefix) {
   for (const Json& warning : report.items("warnings"))
-    to_stderr("warning: " + prefix + warning.text());
+    to_stderr("warning: " + printable(prefix + warning.text()));
 }
 
 int reload_config(Session& session, const std::string& id) {

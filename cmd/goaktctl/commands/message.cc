@@ -97,9 +97,9 @@ class ElementPrinter {
 };
 
 std::vector<Flag> SendOptions::flags_after(std::vector<Flag> flags) {
-  flags.push_back({"--count", &count, "number of times the message is sent"});
-  flags.push_back(
-      Flag{"--rate", &rate, "maximum number of messages per second"}.needing({"--count"}));
+  flags.push_back(Flag{"--count", &count, "number of times the message is sent"}.positive());
+  flags.push_back(Flag{"--rate", &rate, "maximum number of messages per second"}.positive().needing(
+      {"--count"}));
   flags.push_back({"--idempotency-key", &key, kKeyHelp});
   for (Flag& flag : body.flags()) flags.push_back(std::move(flag));
   return flags;
@@ -175,7 +175,7 @@ int AskOptions::ask(Session& session, const std::string& target) const {
   session.out().raw((reply ? *reply : *answer).dump() + "\n");
   const auto nanos = answer->number("nanos");
   if (is_terminal(STDERR_FILENO) && nanos)
-    session.info("# " + answer->text("type") + ", " + short_duration(*nanos / 1e9));
+    session.info("# " + printable(answer->text("type")) + ", " + short_duration(*nanos / 1e9));
   return exit;
 }
 

@@ -1,5 +1,6 @@
 #include "commands/secrets.h"
 
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 
 #include <string>
@@ -15,6 +16,7 @@ bool is_secret_key(std::string_view key) {
 }
 
 void mask_secrets(Json& document) {
+  if (document.is_string()) document = goakt::mask_credentials(document.text());
   for (Json& item : document.items()) mask_secrets(item);
   const bool is_secret_row = is_secret_key(document.text("key"));
   for (auto& [key, value] : document.members()) {

@@ -188,7 +188,7 @@ void count_results(std::string_view lines, SendProgress& progress) {
 // The lines of a response are JSON already, so only other formats have to parse them.
 void print_results(Printer& out, std::string_view lines) {
   if (out.is_table() || out.format() == Format::json || out.format() == Format::ndjson)
-    return out.raw(lines);
+    return out.verbatim(lines);
   split_objects([&](const Json& result) {
     out.document_line(result);
     return true;

@@ -69,23 +69,17 @@ std::string cut_middle(std::string_view text, std::size_t width) {
   return std::string(text.substr(0, head_end)) + "…" + std::string(text.substr(tail_begin));
 }
 
-std::string printable(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x20 || byte == 0x7F) c = '?';
+std::string printable_with_colors(std::string_view text) {
+  constexpr std::string_view kColors[] = {"\033[0m", "\033[1m", "\033[31m", "\033[32m", "\033[33m"};
+  std::string shown;
+  while (!text.empty()) {
+    const std::string_view piece = text.substr(0, text.find('\033', 1));
+    const bool is_color =
+        std::ranges::any_of(kColors, [piece](auto color) { return piece.starts_with(color); });
+    shown += printable(piece, is_color ? "\n\t\033" : "\n\t");
+    text.remove_prefix(piece.size());
   }
-  // These are control characters, too: U+0080 to U+009F, the separators of lines and paragraphs,
-  // and those that change the direction of text.
-  for (std::size_t i = 0; i + 1 < out.size(); ++i) {
-    const std::string_view next = std::string_view(out).substr(i, 3);
-    if (out[i] == '\xC2' && static_cast<unsigned char>(out[i + 1]) < 0xA0)
-      out.replace(i, 2, "?");
-    else if ((next >= "\xE2\x80\xA8" && next <= "\xE2\x80\xAE") ||
-             (next >= "\xE2\x81\xA6" && next <= "\xE2\x81\xA9"))
-      out.replace(i, 3, "?");
-  }
-  return out;
+  return shown;
 }
 
 std::string in_quotes(std::string_view text) {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "goakt/base/formats/safe_text.h"
+
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -17,8 +19,11 @@ std::size_t display_width(std::string_view text);
 // from others: "order-se…-0042".
 std::string cut_middle(std::string_view text, std::size_t width);
 
-// Replaces control characters by "?". Text from messages must not control the terminal.
-std::string printable(std::string_view text);
+// The writers of stdout and stderr apply this to everything but line feeds and tabs. Apply it to a
+// foreign value that must stay on its line.
+using goakt::printable;
+// The printable text with its line feeds, its tabs and the colors that tables use.
+std::string printable_with_colors(std::string_view text);
 // The printable text in double quotes, for values in error messages.
 std::string in_quotes(std::string_view text);
 

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
+#include "goakt/base/formats/safe_text.h"
 
 #include <map>
 
@@ -72,7 +73,7 @@ void Span::set(std::string_view name, std::string_view value) {
 }
 
 void Span::set_error(std::string_view message) {
-  if (open_) open_->record.error = message.substr(0, kMaxSpanText);
+  if (open_) open_->record.error = mask_credentials(message).substr(0, kMaxSpanText);
 }
 
 }  // namespace goakt

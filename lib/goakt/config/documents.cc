@@ -1,6 +1,7 @@
 #include "goakt/config/documents.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/config/actors.h"
 #include "goakt/config/node_keys.h"
 
@@ -302,7 +303,8 @@ std::string settings_as_toml(const Settings& settings, const ShowOptions& option
         if (!pending.empty()) out += (out.empty() ? "" : "\n") + std::exchange(pending, {});
         const std::string& text = settings.text(key);
         out += std::string(without_section(key.name)) + " = " +
-               (key.secret && !text.empty() ? in_quotes(kHidden) : toml_value(key, text));
+               (key.secret && !text.empty() ? in_quotes(kHidden)
+                                            : mask_credentials(toml_value(key, text)));
         if (options.origin) {
           const std::string& place = settings.location(key);
           out += "  # " + (place.empty() ? std::string(to_string(settings.origin(key))) : place);
@@ -317,7 +319,7 @@ std::string settings_as_json(const Settings& settings) {
   for (const Key& key : settings.keys()) {
     const std::string& text = settings.text(key);
     auto& one = all[key.name];
-    one["value"] = key.secret && !text.empty() ? std::string(kHidden) : text;
+    one["value"] = key.secret && !text.empty() ? std::string(kHidden) : mask_credentials(text);
     one["origin"] = to_string(settings.origin(key));
     if (!settings.location(key).empty()) one["place"] = settings.location(key);
   }

@@ -1,5 +1,6 @@
 #include "goakt/config/settings.h"
 
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 
 #include <cstdlib>
@@ -27,7 +28,7 @@ std::string to_text(const std::vector<Diagnostic>& diagnostics) {
     if (!diagnostic.location.empty()) all += diagnostic.location + ": ";
     all += diagnostic.text;
   }
-  return all;
+  return mask_credentials(all);
 }
 
 Settings::Settings(KeyTable table) : keys_(std::move(table)) {

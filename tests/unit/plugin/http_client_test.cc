@@ -136,4 +136,17 @@ TEST_CASE("the details have no credential that a service issues, and no body of 
         "error=late&client_secret=***&n=3&token=");
 }
 
+TEST_CASE("the details have no secret of the request, however the service spells it") {
+  const HttpRequest request{
+      .method = "POST",
+      .url = "http://a/hooks/T0ken4ndM0reT0ken4ndM0re",
+      .headers = {{"X-Api-Key", "abc/def+ghi"}, {"Authorization", "Basic dTpodW50ZXIy"}},
+      .body = R"({"client_secret":"open sesame","item":"visible"})"};
+  for (const std::string echo :
+       {"abc\\/def\\u002Bghi", "abc%2fdef%2Bghi", "abc%252Fdef%252Bghi", "abc&#x2F;def&#43;ghi",
+        "YWJjL2RlZitnaGk", "hunter2", "T0ken4ndM0reT0ken4ndM0re", "open+sesame"})
+    CHECK(http_client::details_of(request, {.status = 400, .body = "bad " + echo + " visible"})
+              .body == "bad " + std::string(echo.size(), '*') + " visible");
+}
+
 }  // namespace plugin_http_client_test

@@ -1,5 +1,6 @@
 #include "goakt/base/formats/json_string.h"
 
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -28,7 +29,13 @@ std::string json_escape_of(std::string_view character, JsonEscapes escapes) {
     if (character == "\u2028") return "\\u2028";
     if (character == "\u2029") return "\\u2029";
   }
-  return character.size() == 1 ? "\\u00" + hex_encode(character) : std::string(character);
+  if (character.size() == 1) return "\\u00" + hex_encode(character);
+  if (escapes != JsonEscapes::printable || !is_control_character(character))
+    return std::string(character);
+  unsigned code = static_cast<unsigned char>(character.front()) & 0x0FU;
+  for (const char c : character.substr(1))
+    code = code << 6 | (static_cast<unsigned char>(c) & 0x3FU);
+  return "\\u" + hex_encode(std::string{static_cast<char>(code >> 8), static_cast<char>(code)});
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace goakt {
 // What is escaped besides quotes, backslashes and the characters below U+0020.
 enum class JsonEscapes : std::uint8_t {
   minimal,    // nothing, as by GoAkt's serializer of messages
-  printable,  // DEL; invalid UTF-8 is replaced
+  printable,  // all other control characters; invalid UTF-8 is replaced
   html,       // <, >, &, U+2028 and U+2029, as by Go's encoding/json; invalid UTF-8 is replaced
 };
 

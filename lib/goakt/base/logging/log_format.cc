@@ -2,6 +2,7 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/json_string.h"
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -69,14 +70,29 @@ void append_duration(Duration duration, std::string& out) {
   }
 }
 
-void append_text_value(const LogValue& value, std::string& out) {
+// Names, paths and queries are not masked, or a caller could hide them from the audit log by giving
+// them the form of a credential.
+bool is_masked_field(std::string_view key) {
+  return key == "msg" || key == "error" || key == "reason" || key == "detail" || key == "url";
+}
+
+// Every message and every text value passes here. Only one with a credential is copied.
+void append_log_text(std::string_view key, std::string_view text, bool is_quoted,
+                     std::string& out) {
+  std::string masked;
+  if (is_masked_field(key) && !find_credential(text).empty())
+    text = masked = mask_credentials(text);
+  if (is_quoted)
+    append_json_string(out, text, JsonEscapes::printable);
+  else
+    append_json_escaped(out, text, JsonEscapes::printable);
+}
+
+void append_text_value(std::string_view key, const LogValue& value, std::string& out) {
   const auto to = std::back_inserter(out);
   switch (value.kind()) {
     case Kind::text:
-      if (needs_quotes(value.text()))
-        append_json_string(out, value.text(), JsonEscapes::printable);
-      else
-        out += value.text();
+      append_log_text(key, value.text(), needs_quotes(value.text()), out);
       break;
     case Kind::integer:
       fmt::format_to(to, "{}", value.integer());
@@ -102,7 +118,7 @@ void append_json_field(const LogField& field, std::string& out) {
   switch (field.value.kind()) {
     case Kind::text:
       out += "\":";
-      append_json_string(out, field.value.text(), JsonEscapes::printable);
+      append_log_text(field.key, field.value.text(), true, out);
       return;
     case Kind::duration:  // The key gets the suffix "Ms", the value is a number.
       fmt::format_to(std::back_inserter(out), "Ms\":{}",
@@ -111,13 +127,13 @@ void append_json_field(const LogField& field, std::string& out) {
     case Kind::real:
       out += "\":";
       if (std::isfinite(field.value.real()))
-        append_text_value(field.value, out);
+        append_text_value(field.key, field.value, out);
       else
         out += "null";
       return;
     default:
       out += "\":";
-      append_text_value(field.value, out);
+      append_text_value(field.key, field.value, out);
   }
 }
 
@@ -174,9 +190,9 @@ void format_text(const LogRecord& record, std::string& out) {
   const auto [date, microseconds] = moment_of(record.time);
   fmt::format_to(std::back_inserter(out), "{:02}:{:02}:{:02}.{:03} {}", date.tm_hour, date.tm_min,
                  date.tm_sec, microseconds / 1000, padded(record.level));
-  if (!record.logger.empty()) (out += ' ') += record.logger;
+  if (!record.logger.empty()) append_log_text("logger", record.logger, false, out += ' ');
   out += "  ";
-  append_json_escaped(out, record.message, JsonEscapes::printable);
+  append_log_text("msg", record.message, false, out);
   char separator = ' ';
   const auto append = [&](std::string_view key, const LogValue& value) {
     // Two spaces before the first field.
@@ -184,7 +200,7 @@ void format_text(const LogRecord& record, std::string& out) {
     out += ' ';
     append_json_escaped(out, key, JsonEscapes::printable);
     out += '=';
-    append_text_value(value, out);
+    append_text_value(key, value, out);
   };
   for (const auto& field : record.bound) append(field.key, field.value);
   for (const auto& field : record.fields) append(field.key, field.value);
@@ -202,7 +218,7 @@ void format_json(const LogRecord& record, std::string& out) {
     fmt::format_to(std::back_inserter(out), R"(,"caller":"{}:{}")", file_name(record.where),
                    record.where.line());
   out += ",\"msg\":";
-  append_json_string(out, record.message, JsonEscapes::printable);
+  append_log_text("msg", record.message, true, out);
   append_json_fields(record, out);
   if (record.suppressed != 0) append_json_field({"suppressed", record.suppressed}, out);
   out += '}';

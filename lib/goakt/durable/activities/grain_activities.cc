@@ -100,7 +100,7 @@ struct GrainActivities::Entry {
 
   storage::Value failure_notice(const Error& error) const {
     ActivityFailed notice;
-    notice.set_error(storage::short_utf8(error.message()));
+    notice.set_error(storage::stored_error(error.message()));
     notice.set_error_type(failure_type_of(error));
     notice.set_attempts(stored.attempts());
     return with_activity(std::move(notice));
@@ -108,7 +108,7 @@ struct GrainActivities::Entry {
 
   storage::Value acceptance_notice(const Error& error) const {
     ActivityAccepted notice = acceptance_in(error);
-    notice.set_reason(storage::short_utf8(error.message()));
+    notice.set_reason(storage::stored_error(error.message()));
     return with_activity(std::move(notice));
   }
 
@@ -304,7 +304,7 @@ void GrainActivities::end_attempt(Entry& entry, Outcome outcome) {
   if (!is_postponement(error)) stored.set_failures(stored.failures() + 1);
   if (is_final_error(error) || (options.attempts != 0 && stored.failures() >= options.attempts))
     return conclude(entry, entry.failure_notice(error));
-  stored.set_error(storage::short_utf8(error.message()));
+  stored.set_error(storage::stored_error(error.message()));
   stored.set_running(false);
   stored.set_interruptions(0);
   const auto earlier = static_cast<unsigned>(stored.attempts() - 1);

@@ -1,5 +1,6 @@
 #include "goakt/durable/storage/failed_attempt.h"
 
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 #include "goakt/durable/storage/delivery_failed.h"
 #include "goakt/durable/storage/message_body.h"
@@ -22,7 +23,7 @@ Effect notice_to_sender(std::string_view id, const DueMessage& message, MessageB
   notice.set_reminder(message.reminder);
   notice.mutable_message()->set_type_url("type.googleapis.com/" + body.message.type);
   notice.mutable_message()->set_value(std::move(body.message.bytes));
-  notice.set_error(short_utf8(error.message()));
+  notice.set_error(stored_error(error.message()));
   notice.set_error_type(short_utf8(error.type_name()));
   MessageBody reply{{std::string(notice.GetTypeName()), notice.SerializeAsString()},
                     std::string(id),
@@ -34,6 +35,10 @@ Effect notice_to_sender(std::string_view id, const DueMessage& message, MessageB
 }
 
 }  // namespace
+
+std::string stored_error(std::string_view message) {
+  return short_utf8(mask_credentials(message));
+}
 
 std::string short_utf8(std::string_view text, std::size_t size) {
   std::string valid;
@@ -47,7 +52,7 @@ std::string short_utf8(std::string_view text, std::size_t size) {
 
 std::vector<Effect> effects_of_failure(std::string_view id, const DueMessage& message,
                                        const Error& error, bool is_last) {
-  std::vector<Effect> effects = {{Effect::Op::fail, short_utf8(error.message()), message.number}};
+  std::vector<Effect> effects = {{Effect::Op::fail, stored_error(error.message()), message.number}};
   Result<MessageBody> body = decode_message_body(message.body);
   int limit = body ? body->max_attempts : 0;
   if (is_last) {

@@ -12,6 +12,8 @@ namespace goakt::storage {
 
 // Returns the beginning of the text of an error as valid UTF-8, which protobuf and databases need.
 std::string short_utf8(std::string_view text, std::size_t size = Failure::kMaxText);
+// The same for the message of an error, in which credentials are masked.
+std::string stored_error(std::string_view message);
 
 // Returns the effects of a failed attempt of the actor `id` to handle a message. The first one is
 // `fail`, or `give_up` if the message has no attempts left or this one `is_last`. When that happens

@@ -46,7 +46,7 @@ void ProjectionPosition::advance(const EventCursor& cursor) {
 
 void ProjectionPosition::stop(std::string event_type, const Error& error) {
   const int earlier = failure ? failure->attempts : 0;
-  failure = {std::move(event_type), short_utf8(error.message()), earlier + 1};
+  failure = {std::move(event_type), stored_error(error.message()), earlier + 1};
 }
 
 Effect ProjectionPosition::removal() {

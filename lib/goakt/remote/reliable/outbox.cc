@@ -247,7 +247,7 @@ Task<Status> Outbox::Relay::produce_next(ReceiveContext& ctx) {
   const Error& error = produced.error();
   if (error.is(ErrorCode::state_unreadable) || error.is(ErrorCode::invalid_message)) {
     settled_.push_back(
-        {storage::Effect::Op::give_up, storage::short_utf8(error.message()), due.number});
+        {storage::Effect::Op::give_up, storage::stored_error(error.message()), due.number});
     co_return Status();
   }
   taken_.erase(due.number);

@@ -25,6 +25,7 @@ std::string without_digits(std::string text) {
 }  // namespace
 
 void Failure::sanitize() {
+  error = stored_error(error);
   for (const auto text : kTextsOfFailure)
     this->*text = short_utf8(this->*text, text == &Failure::stack ? kMaxStack : kMaxText);
 }

@@ -11,9 +11,9 @@ namespace goakt::http {
 namespace {
 
 tl::unexpected<Error> invalid_url(std::string_view url, std::string_view why) {
-  // What precedes an @ may be a password, and the query may contain a token.
+  // What precedes an @ may be a password, and the query or the fragment may contain a token.
   const std::size_t at = url.rfind('@');
-  const std::size_t end = std::min(url.find('?'), url.size());
+  const std::size_t end = std::min(url.find_first_of("?#"), url.size());
   const std::size_t begin = at == std::string_view::npos ? 0 : std::min(at, end);
   std::string text(begin == 0 ? "\"" : "\"...");
   text.append(url.substr(begin, end - begin)).append("\" is not an endpoint: ").append(why);

@@ -1,13 +1,16 @@
 #include "goakt/plugin/http_client/internal/details.h"
 
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 #include "goakt/net/http/client/url.h"
 
 #include <algorithm>
+#include <charconv>
 #include <ranges>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace goakt::http_client {
@@ -17,15 +20,8 @@ namespace {
 constexpr std::size_t kMaxExcerpt = 1024;
 // A shorter text would also match ordinary words.
 constexpr std::size_t kMinSecret = 6;
-
-// For the names of headers, of JSON members and of the fields of forms.
-bool is_credential_name(std::string_view text) {
-  const std::string name = lower_case(text);
-  for (const char* word :
-       {"auth", "cookie", "credential", "jwt", "key", "pass", "secret", "session", "sig", "token"})
-    if (name.find(word) != std::string::npos) return name != "idempotency-key";
-  return false;
-}
+// Of the bodies of a request and its response, only the beginning is searched for secrets.
+constexpr std::size_t kMaxSearched = 16 * 1024;
 
 std::string percent_decoded(std::string_view text) {
   std::string plain;
@@ -51,8 +47,9 @@ std::vector<std::string> secrets_of(const http::Url& url, const HttpHeaders& hea
     std::ranges::replace_if(
         value, [](char c) { return c == ';' || c == ','; }, ' ');
     add_parts(value, ' ');
+    if (lower_case(value).starts_with("basic "))
+      add_parts(base64_decode(value.substr(value.rfind(' ') + 1)).value_or(""), ':');
   }
-  std::erase_if(secrets, [](const std::string& one) { return one.size() < kMinSecret; });
   return secrets;
 }
 
@@ -84,29 +81,87 @@ std::size_t json_value_length(std::string_view text) {
   return text.size();
 }
 
-// A service can issue a token that the request did not have. No parser could read the excerpt,
-// which may be cut off or have any format.
-void mask_credential_fields(std::string& text) {
+// Returns the values of the members and fields that are named like credentials. No parser could
+// read the text, which may be cut off or have any format.
+std::vector<std::string_view> credential_fields(std::string_view text) {
+  std::vector<std::string_view> values;
   for (std::size_t at = text.find_first_of(":="); at != std::string::npos;
        at = text.find_first_of(":=", at + 1)) {
     if (!is_credential_name(name_before(text, at))) continue;
-    const std::string_view rest = std::string_view(text).substr(at + 1);
-    const std::size_t length = text[at] == ':'
-                                   ? json_value_length(rest)
-                                   : std::min(rest.find_first_of("&\" \r\n", 1), rest.size());
-    for (char& c : std::span(text).subspan(at + 1, length))
-      if (c != '"') c = '*';
+    const std::string_view rest = text.substr(at + 1);
+    values.push_back(rest.substr(
+        0, text[at] == ':' ? json_value_length(rest) : rest.find_first_of("&\" \r\n", 1)));
+    at += values.back().size();
   }
+  return values;
+}
+
+// Removes a character, or its escape in a URL, JSON or HTML, from a text. Returns its code, or 0
+// for a named entity.
+unsigned take_unescaped(std::string_view& text) {
+  constexpr std::size_t kMaxEntity = 10;
+  unsigned code = 0;
+  const auto is_number = [&](std::size_t begin, std::size_t end, int base) {
+    return begin < end && end <= text.size() &&
+           std::from_chars(text.data() + begin, text.data() + end, code, base).ptr ==
+               text.data() + end;
+  };
+  const auto take = [&](std::size_t length) {
+    text.remove_prefix(length);
+    return code;
+  };
+  if (text.starts_with("%25") && is_number(3, 5, 16)) return take(5);  // encoded twice
+  if (text.starts_with('%') && is_number(1, 3, 16)) return take(3);
+  if (text.starts_with("\\u") && is_number(2, 6, 16)) return take(6);
+  if (text.starts_with("&#")) {
+    const std::size_t end = text.substr(0, kMaxEntity).find(';');
+    if (is_number(2, end, 10) || is_number(3, end, 16)) return take(end + 1);
+  }
+  for (const std::string_view entity : {"&amp;", "&apos;", "&gt;", "&lt;", "&quot;"})
+    if (text.starts_with(entity)) return take(entity.size());
+  code = static_cast<unsigned char>(text.front());
+  return take(1);
+}
+
+// The letters and digits of a text, which are the same however a service has escaped it.
+struct Letters {
+  explicit Letters(std::string_view source) {
+    for (std::string_view rest = source; !rest.empty();) {
+      const std::size_t begin = source.size() - rest.size();
+      const unsigned code = take_unescaped(rest);
+      if (code > 'z' || !is_letter_or_digit(static_cast<char>(code))) continue;
+      text += static_cast<char>(code);
+      places.emplace_back(begin, source.size() - rest.size());
+    }
+  }
+
+  std::string text;
+  std::vector<std::pair<std::size_t, std::size_t>> places;  // where each begins and ends
+};
+
+// Returns the positions of a secret that can be within an excerpt.
+std::vector<std::size_t> occurrences_of(std::string_view secret, std::string_view text) {
+  std::vector<std::size_t> found;
+  if (secret.size() < kMinSecret) return found;
+  text = text.substr(0, kMaxExcerpt + secret.size());
+  for (auto at = text.find(secret); at != text.npos; at = text.find(secret, at + secret.size()))
+    found.push_back(at);
+  return found;
 }
 
 // `excerpt` stands for the beginning of `text`. A secret is also found if it ends beyond that.
 void mask_secrets(std::string& excerpt, std::string_view text,
                   const std::vector<std::string>& secrets) {
+  const auto mask = [&excerpt](std::size_t begin, std::size_t end) {
+    for (; begin < std::min(end, excerpt.size()); ++begin) excerpt[begin] = '*';
+  };
+  const Letters letters(text.substr(0, kMaxSearched));
   for (const std::string& secret : secrets) {
-    const std::string_view searched = text.substr(0, excerpt.size() + secret.size() - 1);
-    for (std::size_t at = searched.find(secret); at != std::string_view::npos;
-         at = searched.find(secret, at + secret.size()))
-      std::fill_n(&excerpt[at], std::min(secret.size(), excerpt.size() - at), '*');
+    if (secret.size() < kMinSecret) continue;
+    for (const std::size_t at : occurrences_of(secret, text)) mask(at, at + secret.size());
+    for (const std::string& wanted : {Letters(secret).text, Letters(base64_encode(secret)).text})
+      for (const std::size_t at : occurrences_of(wanted, letters.text))
+        mask(letters.places[at].first, letters.places[at + wanted.size() - 1].second);
   }
 }
 
@@ -131,10 +186,25 @@ std::string masked_path(std::string_view path, const std::vector<std::string>& s
 }
 
 // The body of a success is the data that was asked for, such as a token under any name.
-std::string masked_body(const HttpResponse& response, const std::vector<std::string>& secrets) {
-  if (response.status / 100 == 2) return {};
+std::string masked_body(const HttpRequest& request, std::string_view path,
+                        const HttpResponse& response, std::vector<std::string> secrets) {
+  if (response.status / 100 == 2 || response.body.empty()) return {};
+  // Error pages repeat the path, and validation errors the fields of the request.
+  for (const auto range : std::views::split(path, '/'))
+    if (const std::string_view segment(range.begin(), range.end()); looks_like_token(segment))
+      secrets.emplace_back(segment);
+  for (const auto value : credential_fields(std::string_view(request.body).substr(0, kMaxSearched)))
+    secrets.emplace_back(value);
+  // A service can also issue a token that the request did not have.
   std::string excerpt = response.body.substr(0, kMaxExcerpt);
-  mask_credential_fields(excerpt);
+  for (const std::string_view value : credential_fields(excerpt))
+    for (char& c : std::span(excerpt.begin() + (value.data() - excerpt.data()), value.size()))
+      if (c != '"') c = '*';
+  std::string_view rest = std::string_view(response.body).substr(0, kMaxSearched);
+  for (auto found = find_credential(rest); !found.empty(); found = find_credential(rest)) {
+    secrets.emplace_back(found);
+    rest = {found.end(), rest.end()};
+  }
   mask_secrets(excerpt, response.body, secrets);
   return excerpt;
 }
@@ -151,7 +221,7 @@ internal::HttpDetails details_of(const HttpRequest& request, const HttpResponse&
   if (!url || !std::ranges::all_of(request.method, http::is_visible_ascii)) return {};
   const std::vector<std::string> secrets = secrets_of(*url, request.headers);
   return {request.method + " " + url->server() + masked_path(url->path, secrets), response.status,
-          masked_body(response, secrets)};
+          masked_body(request, url->path, response, secrets)};
 }
 
 }  // namespace goakt::http_client

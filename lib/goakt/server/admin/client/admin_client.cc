@@ -4,6 +4,8 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/formats/safe_text.h"
+#include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
 #include "goakt/net/http/client/failover.h"
 
@@ -154,6 +156,12 @@ std::optional<CallFailure> refuse_ambiguous_path(const Endpoints& endpoints,
       {});
 }
 
+std::string traced(const http::Header& header) {
+  const bool is_secret =
+      is_credential_name(header.name) && !equal_ignoring_case(header.name, "WWW-Authenticate");
+  return header.name + ": " + (is_secret ? std::string(kMasked) : header.value);
+}
+
 }  // namespace
 
 Client::Client(Endpoints endpoints, Options options)
@@ -178,8 +186,7 @@ void Client::trace(int level, std::string_view line) const {
 
 void Client::trace_answer(const http::Response& response) const {
   trace(1, "status " + std::to_string(response.status));
-  for (const http::Header& header : response.headers)
-    trace(2, "< " + header.name + ": " + header.value);
+  for (const http::Header& header : response.headers) trace(2, "< " + traced(header));
   if (!response.body.empty()) trace(3, "< " + response.body);
 }
 
@@ -203,8 +210,7 @@ http::Request Client::prepare(Call call, std::string& id) {
   if (request.method == "POST" && !is_call(request) && !has_key(request))
     request.headers.push_back({std::string(kKeyHeader), make_ulid()});
   trace(1, request.method + " " + request.target);
-  for (const http::Header& header : request.headers)
-    trace(2, "> " + header.name + ": " + header.value);
+  for (const http::Header& header : request.headers) trace(2, "> " + traced(header));
   if (!options_.token.empty()) {
     trace(2, "> Authorization: Bearer <masked>");
     request.headers.push_back({"Authorization", "Bearer " + options_.token});

@@ -61,8 +61,12 @@ Result<Endpoints> parse_endpoints(const std::vector<std::string>& urls) {
       const std::string_view url = list.substr(0, comma);
       list.remove_prefix(comma == std::string_view::npos ? list.size() : comma + 1);
       if (url.empty()) continue;
-      GOAKT_TRY(auto address, http::Address::parse(url));
-      endpoints.addresses.push_back(std::move(address));
+      auto address = http::Address::parse(url);
+      // The comma may be part of a password, whose beginning the error would quote.
+      if (!address && list.find('@') != std::string_view::npos)
+        return fail(ErrorCode::invalid_argument, "an endpoint is invalid, or contains credentials");
+      if (!address) return unexpected(std::move(address).error());
+      endpoints.addresses.push_back(*std::move(address));
     }
   }
   if (endpoints.addresses.empty())

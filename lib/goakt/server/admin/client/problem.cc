@@ -1,6 +1,7 @@
 #include "goakt/server/admin/client/problem.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/problem/problem.h"
 
 namespace goakt::admin {
@@ -33,6 +34,16 @@ int exit_of_status(int status) {
     default:
       return status >= 400 && status < 500 ? 2 : 1;
   }
+}
+
+// Marks each further line of a server's text, so that none can pass for a hint or another error.
+std::string with_marked_lines(std::string_view text) {
+  std::string marked;
+  for (const char c : text.substr(0, text.find_last_not_of("\r\n") + 1)) {
+    if (c != '\r') marked += c;
+    if (c == '\n') marked += "  | ";
+  }
+  return marked;
 }
 
 }  // namespace
@@ -75,6 +86,9 @@ CallFailure CallFailure::from_answer(int status, std::string_view body) {
   }
   failure.document = document.dump();
   failure.body = body;
+  failure.detail = with_marked_lines(failure.detail);
+  for (std::string* text : {&failure.code, &failure.title, &failure.hint, &failure.request_id})
+    *text = printable(*text);
   return failure;
 }
 

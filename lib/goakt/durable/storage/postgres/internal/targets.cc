@@ -1,5 +1,7 @@
 #include "goakt/durable/storage/postgres/internal/targets.h"
 
+#include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -23,13 +25,28 @@ bool has_misplaced_password(std::string_view url) {
   url.remove_prefix(url.find("//") + 2);
   const std::size_t end = url.find_first_of("@/");
   if (end == std::string_view::npos) return false;
+  // In "host?password=a@b", libpq takes "b" for the host.
+  if (url.substr(0, end).find("password=") != std::string_view::npos && url[end] == '@')
+    return true;
   url.remove_prefix(end + 1);
   return url.substr(0, url.find('?')).find('@') != std::string_view::npos;
+}
+
+// After a wrong separator, as in "host=a;password=b", or too much encoding, the password is part of
+// another option, whose value libpq or the server names in errors.
+bool has_absorbed_password(const std::string& keyword, const std::string& value) {
+  if (keyword.ends_with("password") || keyword == "options") return false;
+  const bool is_host_name = keyword == "host" && value.find('/') == std::string::npos;
+  const std::size_t at = value.find('@');
+  return !find_credential(value).empty() ||
+         (is_host_name && at != std::string::npos && value.find(':') < at);
 }
 
 // Returns true if the word names an option, and cannot be a piece of a badly escaped password. Such
 // pieces precede the last "@" or follow the option "password".
 bool is_option_outside_password(std::string_view url, const std::string& word) {
+  std::string decoded;
+  if (percent_decode(url, decoded)) url = decoded;
   const auto is_of_name = [](char c) { return is_letter_or_digit(c) || c == '_' || c == '-'; };
   const std::size_t at = url.rfind('@');
   const std::size_t place = url.find(word + "=", at == std::string_view::npos ? 0 : at);
@@ -88,6 +105,9 @@ Result<std::vector<Target>> parse_targets(const std::string& url) {
   Target options{{"fallback_application_name", "goakt"}};
   for (const PQconninfoOption* option = parsed.get(); option->keyword != nullptr; ++option)
     if (option->val != nullptr) options[option->keyword] = option->val;
+  for (const auto& [keyword, value] : options)
+    if (has_absorbed_password(keyword, value))
+      return invalid_url("is malformed: the value of " + keyword + " contains a password");
 
   const auto hosts = split_list(options, "host");
   const auto addresses = split_list(options, "hostaddr");

@@ -1,0 +1,44 @@
+#include "goakt/base/formats/safe_text.h"
+
+#include "goakt/base/logging/log_format.h"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace safe_text_test {
+
+using namespace goakt;
+
+TEST_CASE("invalid UTF-8 is not printable") {
+  CHECK(printable("\x9b \xc0\x9b grün\n\r\xe2\x80.", "\n") == "? ?? grün\n???.");
+}
+
+TEST_CASE("credentials are recognized by their form") {
+  CHECK(mask_credentials("nats://a:1,nats://t0ken@b") == "nats://a:1,nats://<masked>@b");
+  CHECK(mask_credentials("x://u:a/b@c@h?apiKey=1&n=2") == "x://<masked>@h?apiKey=<masked>&n=2");
+  CHECK(mask_credentials("h;Password='a b' n=2") == "h;Password='<masked>' n=2");
+  CHECK(mask_credentials("bad eyJ" + std::string(50, 'a') + ".b.c") == "bad <masked>");
+  for (const char* text :
+       {"", "goakt://shop@10.0.0.1:3321/a", "https://h/jwk/me@example.com", "KEY=VALUE",
+        "token-file=a token=", "cart/token=1", "http://[USER:PASSWORD@]HOST", "x://<masked>@h"})
+    CHECK(mask_credentials(text) == text);
+}
+
+TEST_CASE("a line of the log has neither control characters nor credentials") {
+  const char* const text = "\xc2\x9b\u2028 http://u:hunter2@h";
+  const LogField fields[] = {{"error", text}, {"query", "token='&force=true"}};
+  LogRecord record;
+  record.message = text;
+  record.fields = fields;
+  for (const LogFormat format : {LogFormat::text, LogFormat::json}) {
+    std::string line;
+    format_log(record, format, line);
+    CHECK(printable(line) == line);
+    CHECK(line.find("force=true") != std::string::npos);
+    CHECK(line.find("hunter2") == std::string::npos);
+    CHECK(line.find("\\u009b\\u2028 http://<masked>@h") != std::string::npos);
+  }
+}
+
+}  // namespace safe_text_test
