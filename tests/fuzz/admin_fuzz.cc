@@ -64,7 +64,7 @@ struct Target {
   }
 
   std::unique_ptr<goakt::node::Node> node;
-  goakt::admin::AdminMetrics admin_metrics{16, 16};
+  goakt::admin::AdminMetrics admin_metrics{16};
   goakt::admin::StreamPump pump{admin_metrics.streams};
   goakt::server::Router router;
   std::vector<goakt::server::Route> entries;

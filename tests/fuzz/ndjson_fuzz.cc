@@ -49,7 +49,7 @@ struct Target {
   }
 
   std::unique_ptr<goakt::node::Node> node;
-  goakt::admin::AdminMetrics admin_metrics{16, 16};
+  goakt::admin::AdminMetrics admin_metrics{16};
   goakt::server::Router router;
 };
 

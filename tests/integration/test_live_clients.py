@@ -105,10 +105,10 @@ def test_requests_and_their_errors(folder):
 
         # Followers leave connections for calls.
         eventually("the streams are free", lambda: metric(node, "goakt_api_followers") == 0)
-        followers = [stack.enter_context(Follower(api, ROOM, "last=0")) for _ in range(14)]
+        followers = [stack.enter_context(Follower(api, ROOM, "last=0")) for _ in range(11)]
         assert api.get(f"{path}?follow").problem() == (429, "too-many-streams")
         say(api, "three")
-        assert [follower.numbers(1) for follower in followers] == [[3]] * 14
+        assert [follower.numbers(1) for follower in followers] == [[3]] * 11
 
         # A restore gives the number 3 to another event.
         with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=DEADLINE, isolation_level=None)) as database:

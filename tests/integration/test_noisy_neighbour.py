@@ -12,7 +12,7 @@ from support.shared_cluster import NODES, SharedCluster
 from support.waiting import DEADLINE
 
 # Each of their units is an activation, a row or a connection, so they are scaled down further.
-COSTLY = "reminders", "backlog", "transactions", "names", "reconnects", "queries"
+COSTLY = "reminders", "backlog", "transactions", "names", "reconnects", "queries", "waiting-callers"
 
 
 def small(name):
@@ -36,4 +36,4 @@ def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_f
     assert all(outcome.tally.get(what) for what in ("tells", "calls given up", "runs fired", "api 400", "admin 400", "reminders due",
                                                     "messages queued", "large transactions", "calls to the locked row", "new names",
                                                     "followers that stall", "followers that reconnect", "slow requests", "replays",
-                                                    "queries 200")), outcome.tally
+                                                    "queries 200", "waits begun", "streams 200", "probes")), outcome.tally

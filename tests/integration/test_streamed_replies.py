@@ -100,8 +100,8 @@ def test_a_slow_client_slows_the_source_and_its_disconnection_cancels_it(folder)
 
 def test_a_stream_beyond_the_limit_is_refused_and_a_stop_ends_the_others(folder):
     with serving(folder, "--api.max-connections=16") as (node, api), contextlib.ExitStack() as stack:
-        streams = [stack.enter_context(streamed(api, {"count": 1, "then": "wait"})) for _ in range(14)]
-        assert [next(events)[1]["number"] for events in streams] == [1] * 14
+        streams = [stack.enter_context(streamed(api, {"count": 1, "then": "wait"})) for _ in range(11)]
+        assert [next(events)[1]["number"] for events in streams] == [1] * 11
         refusal = api.post(f"{FOUNTAIN}/ask/api.List", {"count": 1})
         assert refusal.status == 504 and "the message was handled" in refusal.json()["detail"]
         node.stop()

@@ -56,6 +56,7 @@ def test_a_verified_event_is_applied_once_and_others_activate_nothing(folder):
         for grain, event_id, body in (("ledger/a", "1", b"amount=1"), ("ledger/", "1", b"{}"), ("ledger/a", "k" * 129, b"{}")):
             assert post(stranger, grain, event_id, body).problem() == (400, "invalid-message"), (grain, event_id)
         assert post(stranger, "ledger/a", "1", behave="empty key").json()["detail"] == "the idempotency key is empty"
+        assert "nested deeper" in post(stranger, "desk/a", "1", b"\x0b" * 81 + b"\x0c" * 81, behave="binary").json()["detail"]
         thrown = post(stranger, "ledger/a", "1", behave="throw in route")
         assert thrown.problem() == (500, "internal") and b"as ordered" not in thrown.body
         assert post(stranger, "tally/a", "1").problem() == (400, "invalid-argument"), "a plain grain cannot honour the key"
@@ -105,8 +106,8 @@ def test_a_verified_event_is_applied_once_and_others_activate_nothing(folder):
 
 
 def test_strangers_use_up_only_the_places_of_their_webhook(folder):
-    places = 4
-    with serving(folder, f"--api.max-connections={32 * places}", "--api.max-calls=1") as (node, stranger, service):
+    places = 3  # for one address, of the four that these connections allow
+    with serving(folder, "--api.max-connections=128", "--api.max-calls=1") as (node, stranger, service):
         with concurrent.futures.ThreadPoolExecutor(30) as pool:
             flood = [pool.submit(post, stranger, "ledger/a", "1", key=b"guessed", Wait_For=str(folder / "go")) for _ in range(30)]
             try:

@@ -10,6 +10,7 @@ import itertools
 import json
 import math
 import pathlib
+import resource
 import sys
 import time
 import typing
@@ -20,7 +21,7 @@ from support.admin import request
 from support.backlogs import multiply_grains, multiply_reminder
 from support.cursors import position_of
 from support.service import Service
-from support.shared_cluster import API_PORT, NODES, VICTIM
+from support.shared_cluster import API_PORT, NODES, VICTIM, VIEWER_TOKEN
 from support.waiting import DEADLINE
 
 # The default of system.blocking-threads.
@@ -311,6 +312,54 @@ async def queries(cluster, load, tally):
     yield
 
 
+async def waiting_callers(cluster, load, tally):
+    """On the first node, 4,096 callers wait for deferred replies that never come. Each disconnects after ten seconds, and calls again."""
+    async def keep_waiting(number):
+        await asyncio.sleep(number / 1000)
+        while True:
+            tally["waits begun"] += 1
+            with contextlib.suppress(TimeoutError):
+                async with asyncio.timeout(10):
+                    status, _ = await cluster.api[0].post(f"/v1/grains/till/{number}/ask/api.Add",
+                                                          {"Request-Timeout": 60_000, "Idempotency-Key": "wait"}, b"{}")
+                    tally[f"waits {status}"] += 1
+                    await asyncio.Future()
+    callers = math.ceil(4096 * load)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    for number in range(callers):
+        cluster.in_background(keep_waiting(number))
+    await until(lambda: tally["waits begun"] >= callers)
+    yield
+
+
+async def viewers(cluster, load, tally):
+    """A viewer keeps 16 streams and 64 requests for the `top` of all nodes open on the first node, whose probes must succeed."""
+    admin = cluster.admin[0]
+
+    async def keep_open(what, path):
+        while True:
+            reader, writer = await admin.take()
+            with contextlib.closing(writer):
+                # Without Via, the caller would also have the role of loopback.
+                writer.write(f"GET {path} HTTP/1.1\r\nHost: localhost\r\nVia: 1.1 proxy\r\n"
+                             f"Authorization: Bearer {VIEWER_TOKEN}\r\nConnection: close\r\n\r\n".encode())
+                status = int((await reader.readline()).split()[1])
+                tally[f"{what} {status}"] += 1
+                await reader.read()
+            await asyncio.sleep(0.1 if status == 200 else 1)
+
+    async def probe(_):
+        status, problem = await admin.get("/startupz?verbose")
+        assert status == 200, (status, problem)
+        tally["probes"] += 1
+    for what, path, count in (("streams", "/v1/events?follow", 16), ("tops", "/v1/top?windowMs=5000&nodes=all", 64)):
+        for _ in range(math.ceil(count * load)):
+            cluster.in_background(keep_open(what, path))
+    cluster.repeat(2, probe)
+    await until(lambda: tally["streams 200"] and tally["probes"])
+    yield
+
+
 class Workload(typing.NamedTuple):
     run: typing.Callable
     # The method of SharedCluster that begins the second round.
@@ -343,5 +392,7 @@ WORKLOADS = {
     "slow-service": Workload(slow_service),
     "projection-replay": Workload(projection_replay, plugins=("projection_plugin",)),
     "queries": Workload(queries),
+    "waiting-callers": Workload(waiting_callers),
+    "viewers": Workload(viewers),
     "crash": Workload(crashing_request, fault="expect_crash"),
 }

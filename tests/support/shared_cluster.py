@@ -17,12 +17,14 @@ from support.history import overlap
 from support.network import PORTS, Network
 from support.node import Node
 from support.postgres import Postgres
+from support.tokens import token_file_flag
 from support.waiting import DEADLINE, eventually
 
 NODES = range(3)
 # The youngest node is the one that fails.
 VICTIM = NODES[-1]
 API_PORT, ADMIN_PORT = 8080, 4258
+VIEWER_TOKEN = "token-of-a-viewer"
 PLUGINS = "api_plugin", "faults_plugin", "grain_plugin", "neighbour_plugin"
 PAUSE_MESSAGES = "the actor registry does not respond; actors wait until it does", "the cluster is split; actors are paused"
 
@@ -41,7 +43,8 @@ class SharedCluster:
         self.engine_flags = (f"--state.engine={engine}", f"--state.postgres.url={self.database.url}" if self.database else
                              f"--state.sqlite.path={folder}/state.db")
         store_flags = stack.enter_context(Etcd(folder, host=servers)).store_flags if store == "etcd" else ()
-        self.stack, self.flags, self.nodes = stack, (*store_flags, *flags), []
+        viewer_flag = token_file_flag(folder / "viewer.tokens", {"viewer:neighbour": VIEWER_TOKEN})
+        self.stack, self.flags, self.nodes = stack, (viewer_flag, *store_flags, *flags), []
         for _ in NODES:
             self.add_node().ready()
         eventually("the cluster has formed", lambda: all(

@@ -99,7 +99,11 @@
   X(http_connections, refused) \
   X(http_incomplete_requests, refused) \
   X(http_stream_backlog, refused) \
+  X(http_probes, refused) \
+  X(api_requests, refused) \
   X(api_calls, refused) \
+  X(api_waits, refused) \
+  X(abandoned_waits, delayed) \
   X(user_requests, refused) \
   X(user_budget, refused) \
   X(verified_tokens, evicted) \
@@ -114,7 +118,7 @@
   X(conversions, refused) \
   X(admin_requests, refused) \
   X(admin_streams, refused) \
-  X(admin_waits, refused) \
+  X(stream_polls, refused) \
   X(limited_callers, evicted) \
   X(idempotent_responses, evicted) \
   X(rate_samples, evicted) \

@@ -185,6 +185,21 @@ class Till final : public goakt::Durable<Tab> {
   static constexpr auto exposes = goakt::messages<Add, Bump, Fail>();
 };
 
+// Lets anybody with credentials wait for a Bump.
+class Lobby final : public goakt::Durable<Tab> {
+  goakt::Deferred<Count> add(const Add&) { return defer_reply(change().mutable_reply()); }
+
+  void bump(const Bump&) { complete_reply(change().mutable_reply(), Count()); }
+
+ public:
+  static constexpr std::string_view kind = "lobby";
+  static constexpr goakt::Timespan max_deferral = std::chrono::hours(1);
+  static constexpr auto handles = goakt::handlers(&Lobby::add, &Lobby::bump);
+  static constexpr auto exposes = goakt::messages<Add, Bump>();
+
+  static bool authorize(const goakt::Caller&, std::string_view) { return true; }
+};
+
 // End users reach the rooms that their claim `rooms` lists.
 class Room final : public goakt::Durable<Count> {
   Count add(const Add& order) { return change() = plus(state(), order.amount()); }
@@ -298,6 +313,8 @@ struct Hook {
     if (behaviour == "fail") return goakt::WebhookCall(grain, Fail(), key);
     if (behaviour == "empty key") return goakt::WebhookCall(grain, Bump(), "");
     if (behaviour == "no key") return goakt::WebhookCall(grain, Bump(), std::nullopt);
+    if (Sample sample; behaviour == "binary" && sample.ParseFromString(request.body))
+      return goakt::WebhookCall(grain, sample, key);
     GOAKT_TRY(const Add add, request.json<Add>());
     return goakt::WebhookCall(grain, add, key);
   }
@@ -318,6 +335,7 @@ GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Tally>();
   plugin.grain<Ledger>();
   plugin.grain<Till>();
+  plugin.grain<Lobby>();
   plugin.grain<Room>();
   plugin.grain<Fountain>();
   plugin.actor<Sink>("api.sink");

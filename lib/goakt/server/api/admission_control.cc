@@ -3,6 +3,7 @@
 #include "goakt/base/metrics/exposition.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
+#include "goakt/net/listener.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/server/common/auth/cors.h"
 #include "goakt/server/common/auth/request_guard.h"
@@ -33,6 +34,10 @@ OrProblem<void> move_token_from_query(server::Request& request) {
 
 }  // namespace
 
+std::size_t max_api_connections(const config::Settings& settings) {
+  return net::connection_limit(static_cast<std::size_t>(settings.get(config::kApiMaxConnections)));
+}
+
 AdmissionControl::AdmissionControl(const config::Settings& settings,
                                    const operations::Health& health, Logger log)
     : health_(health),
@@ -42,7 +47,11 @@ AdmissionControl::AdmissionControl(const config::Settings& settings,
       origins_(settings.get(config::kApiAllowedOrigins)),
       service_rate_(rate_limit_of(settings, config::kApiRate)),
       user_rate_(rate_limit_of(settings, config::kApiJwtRate)),
-      user_places_(static_cast<std::size_t>(settings.get(config::kApiJwtMaxOpen))) {}
+      // The rest is for probes and webhooks.
+      open_requests_(Limit::api_requests,
+                     max_api_connections(settings) - max_api_connections(settings) / 16) {
+  user_places_.limit_each_caller(static_cast<std::size_t>(settings.get(config::kApiJwtMaxOpen)));
+}
 
 Result<std::unique_ptr<AdmissionControl>> AdmissionControl::open(const config::Settings& settings,
                                                                  operations::Health& health,
@@ -64,7 +73,7 @@ Result<std::function<void()>> AdmissionControl::prepare_reload(const config::Set
     origins_.set(origins);
     service_rate_.set_rates(service_rate, service_rate);
     user_rate_.set_rates(user_rate, user_rate);
-    user_places_.set_capacity(places);
+    user_places_.limit_each_caller(places);
   };
 }
 
@@ -119,11 +128,20 @@ OrProblem<void> AdmissionControl::apply_limits(server::Request& request) {
   if (wait > Duration::zero())
     return problem(refuse(request, is_user ? "api.jwt.rate" : "api.rate",
                           "too many requests from this caller"));
-  if (!is_user) return {};
-  request.place = user_places_.take(id);
-  if (request.place) return {};
-  return problem(
-      refuse(request, "api.jwt.max-open", "this caller has too many open calls and streams"));
+  Quota::Share place = open_requests_.take(server::Claimant::of(request));
+  if (!place)
+    return problem(refuse(request, "api.max-connections",
+                          "too many calls and streams are open, for this caller or in total"));
+  if (is_user) {
+    Quota::Share own = user_places_.take(server::Claimant::of(request));
+    if (!own)
+      return problem(
+          refuse(request, "api.jwt.max-open", "this caller has too many open calls and streams"));
+    place =
+        std::make_shared<std::pair<Quota::Share, Quota::Share>>(std::move(place), std::move(own));
+  }
+  request.place = std::move(place);
+  return {};
 }
 
 ProblemDetails AdmissionControl::refuse(const server::Request& request, std::string_view setting,

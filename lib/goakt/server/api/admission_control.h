@@ -5,11 +5,13 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/net/http/server/message.h"
-#include "goakt/server/api/user_quota.h"
 #include "goakt/server/common/auth/authenticator.h"
+#include "goakt/server/common/caller_quota.h"
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/problem_response.h"
 
+#include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -26,6 +28,9 @@ class Exposition;
 }
 
 namespace goakt::api {
+
+// Returns the number of connections that the port accepts.
+std::size_t max_api_connections(const config::Settings& settings);
 
 // Decides from the head of a request whether its sender may use the port now, which takes valid
 // credentials and room within the limits of that caller. What the caller may reach is decided
@@ -70,7 +75,9 @@ class AdmissionControl {
   Guarded<std::vector<std::string>> origins_;
   RateLimit service_rate_;
   RateLimit user_rate_;
-  UserQuota user_places_;
+  // The server cannot replace a connection that has an open request, whatever that waits for.
+  server::CallerQuota open_requests_;
+  server::CallerQuota user_places_{Limit::user_requests, UINT32_MAX};  // limits only each user
   // One line in two seconds for each caller, so that one of them cannot hide the others.
   RateLimit warnings_{0.5, 0.5, SystemClock::instance()};
   std::unique_ptr<server::Authenticator> authenticator_;

@@ -3,6 +3,7 @@
 #include "goakt/actor/message/exposure.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/limits.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/datacenter/datacenters.h"
@@ -34,38 +35,18 @@ using server::MessageBody;
 
 namespace {
 
-// A call's share of the limits, for as long as this object exists.
-class InFlight {
- public:
-  InFlight(Counters& counters, std::size_t bytes)
-      : counters_(counters),
-        bytes_(bytes),
-        all_calls_(++counters.calls),
-        all_bytes_(counters.call_bytes += bytes) {}
-
-  InFlight(const InFlight&) = delete;
-  InFlight& operator=(const InFlight&) = delete;
-
-  ~InFlight() {
-    --counters_.calls;
-    counters_.call_bytes -= bytes_;
-  }
-
-  void resize(std::size_t bytes) {
-    counters_.call_bytes -= std::exchange(bytes_, bytes);
-    all_bytes_ = counters_.call_bytes += bytes;
-  }
-
-  bool fits(std::size_t max_calls) const {
-    return all_calls_ <= max_calls && all_bytes_ <= Calls::kMaxBytes;
-  }
-
- private:
-  Counters& counters_;
-  std::size_t bytes_;
-  const std::size_t all_calls_;
-  std::size_t all_bytes_;
+// The places of a wait, which its reply and the departure of its client race to release.
+struct WaitPlaces {
+  Mutex mutex;
+  Quota::Share of_call GOAKT_GUARDED_BY(mutex);
+  Quota::Share of_request GOAKT_GUARDED_BY(mutex);
 };
+
+ProblemDetails too_many_waits() {
+  return ProblemDetails(Problem::rate_limited,
+                        "too many calls wait for deferred replies on this node")
+      .with_hint("api.max-calls sets the limit");
+}
 
 ProblemDetails too_many_calls() {
   return ProblemDetails(Problem::rate_limited, "too many calls are in flight on this node")
@@ -187,14 +168,17 @@ void respond_with(const Message& reply, const MessageBody& asked, Exchange& exch
 // A request until its response.
 struct Calls::Call final : server::MessageCall {
   Call(Exchange&& of_call, const operations::LocalNode& here)
-      : node(here),
-        exchange(std::move(of_call)),
-        in_flight(std::in_place, exchange.counters(), exchange.request.body.size()) {
+      : node(here), exchange(std::move(of_call)) {
     wants_reply = !exchange.request.route->path.ends_with("/messages");
   }
 
   void finish(OrProblem<Message> reply) override {
-    in_flight.reset();  // First, because the client's next call may need the place.
+    place.reset();  // First, because the client's next call may need it.
+    if (wait) {
+      MutexLock lock(wait->mutex);
+      wait->of_call.reset();
+      exchange.request.place = std::move(wait->of_request);
+    }
     exchange.is_replayed = is_replayed;
     if (!reply) return exchange.respond(problem(std::move(reply).error()));
     if (!wants_reply) server::discard_stream(*reply, node.system());
@@ -220,6 +204,13 @@ struct Calls::Call final : server::MessageCall {
   }
 
   void refuse(const ProblemDetails& why) { finish(problem(why)); }
+
+  // Exchanges the call's place for one in that quota. Returns false if there is none.
+  bool enter(server::CallerQuota& quota, std::size_t bytes) {
+    place.reset();
+    place = quota.take(server::Claimant::of(exchange.request), bytes);
+    return place != nullptr;
+  }
 
   bool has_large_body() const { return exchange.request.body.size() > kMaxSmallBody; }
 
@@ -263,7 +254,8 @@ struct Calls::Call final : server::MessageCall {
 
   const operations::LocalNode& node;
   Exchange exchange;
-  std::optional<InFlight> in_flight;
+  Quota::Share place;
+  std::shared_ptr<WaitPlaces> wait;  // has the places after begin_wait()
 };
 
 Calls::Calls(const operations::LocalNode& node, const schema::CurrentTypes& types,
@@ -271,7 +263,10 @@ Calls::Calls(const operations::LocalNode& node, const schema::CurrentTypes& type
     : node_(node),
       types_(types),
       runtime_(node.system()),
-      max_calls_(static_cast<std::size_t>(settings.get(config::kApiMaxCalls))),
+      calls_(Limit::api_calls, static_cast<std::size_t>(settings.get(config::kApiMaxCalls)),
+             server::quota_bytes(node)),
+      waits_(Limit::api_waits, calls_.capacity(), server::quota_bytes(node)),
+      abandoned_(Limit::abandoned_waits, 4 * calls_.capacity(), server::quota_bytes(node)),
       max_body_(static_cast<std::size_t>(settings.get(config::kApiMaxBody))),
       max_user_body_(
           std::min(max_body_, static_cast<std::size_t>(settings.get(config::kApiJwtMaxBody)))),
@@ -284,7 +279,7 @@ std::size_t Calls::max_body_of(const server::Request& request) const {
 void Calls::start(Exchange&& exchange) {
   begin_span(exchange, node_.system());
   auto call = std::make_unique<Call>(std::move(exchange), node_);
-  if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
+  if (!call->enter(calls_, call->exchange.request.body.size()))
     return call->finish(problem(too_many_calls()));
   const server::Request& request = call->exchange.request;
   auto to = receiver_of(request, node_);
@@ -372,7 +367,7 @@ bool Calls::has_queued_too_long(const Call& call) const {
 
 OrProblem<void> Calls::read_body(Call& call) const {
   const std::size_t max_parsed =
-      std::min(kMaxExpansion * max_body_of(call.exchange.request), kMaxBytes);
+      std::min(kMaxExpansion * max_body_of(call.exchange.request), kMaxParsedBytes);
   auto body = MessageBody::of_caller(call.exchange.request, types_.get(), max_parsed);
   if (!body) return problem(std::move(body).error());
   call.body = *std::move(body);
@@ -414,13 +409,37 @@ ResultOn<OrProblem<MessageBody::Converted>> Calls::convert(const Call& call,
   return {call.exchange.responder().loop(), begin};
 }
 
-void Calls::send(std::unique_ptr<Call> call) const {
+void Calls::begin_wait(Call& call) {
+  call.join(*deferrable_);
+  call.wait = std::make_shared<WaitPlaces>();
+  {
+    MutexLock lock(call.wait->mutex);
+    call.wait->of_call = std::move(call.place);
+    call.wait->of_request = std::move(call.exchange.request.place);
+  }
+  call.exchange.responder().watch_client([this, wait = call.wait, bytes = call.body.parsed_size,
+                                          claimant = server::Claimant::of(call.exchange.request)] {
+    MutexLock lock(wait->mutex);
+    // Without room there, the wait still counts against its caller.
+    Quota::Share place = wait->of_call ? abandoned_.take(claimant, bytes) : nullptr;
+    if (!place) return;
+    wait->of_call = std::move(place);
+    wait->of_request.reset();
+  });
+}
+
+void Calls::send(std::unique_ptr<Call> call) {
+  const std::size_t places =
+      call->place ? calls_.places_for(call->exchange.request.body.size()) : 0;
   std::string().swap(call->exchange.request.body);
-  call->in_flight->resize(call->body.parsed_size);
-  if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
-    return call->finish(problem(too_many_calls()));
+  const std::size_t bytes = call->body.parsed_size;
+  if (call->wants_reply && call->may_be_deferred()) {
+    if (!call->enter(waits_, bytes)) return call->refuse(too_many_waits());
+    begin_wait(*call);
+  } else if (calls_.places_for(bytes) != places && !call->enter(calls_, bytes)) {
+    return call->refuse(too_many_calls());
+  }
   keep_within_cluster(call->to, node_);
-  if (call->wants_reply && call->may_be_deferred()) call->join(*deferrable_);
   // A call without a reply also lasts until its message is handled, so callers cannot outrun it.
   Call::send(std::move(call), node_.system());
 }

@@ -6,6 +6,7 @@
 #include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/api/exchange.h"
 #include "goakt/server/api/loop_coroutine.h"
+#include "goakt/server/common/caller_quota.h"
 #include "goakt/server/common/gateway/message_body.h"
 #include "goakt/server/common/gateway/receiver_kinds.h"
 
@@ -29,10 +30,9 @@ namespace goakt::api {
 class Calls {
  public:
   static constexpr std::chrono::milliseconds kMaxTimeout{60'000};
-  // For all calls in flight. Each counts with its body, and then with its parsed message.
-  static constexpr std::size_t kMaxBytes = 256 << 20;
-  // A parsed message may take this many times the limit of its body.
+  // A parsed message may take this many times the limit of its body, up to kMaxParsedBytes.
   static constexpr std::size_t kMaxExpansion = 16;
+  static constexpr std::size_t kMaxParsedBytes = 256 << 20;
   // A larger body is parsed on a separate thread, so that it does not delay other connections.
   static constexpr std::size_t kMaxSmallBody = 16 << 10;
 
@@ -49,6 +49,8 @@ class Calls {
   // For a node that stops, which must not wait for deferred replies. After kLastWait, the asks to
   // classes that defer replies fail with an unknown outcome, so that clients retry elsewhere.
   void end_waits_soon() const;
+
+  std::size_t in_flight() const { return calls_.requests() + waits_.requests(); }
 
  private:
   struct Call;
@@ -72,12 +74,20 @@ class Calls {
   ResultOn<server::FoundActor> look_up(const Call& call) const;
   ResultOn<OrProblem<server::MessageBody::Converted>> convert(const Call& call,
                                                               const Kind* kind) const;
-  void send(std::unique_ptr<Call> call) const;
+  void send(std::unique_ptr<Call> call);
+  // Lets the call end with this node, and give up its places when its client leaves.
+  void begin_wait(Call& call);
 
   const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
   const RemoteAccess runtime_;
-  const std::size_t max_calls_;
+  // A call counts with its body, and then with its parsed message.
+  server::CallerQuota calls_;
+  // Asks whose replies may be deferred. They must not keep out the calls that complete them.
+  server::CallerQuota waits_;
+  // Waits without a client. They need a bound, because the ask occupies the receiver's mailbox or
+  // the connection to its node until the reply or the deadline.
+  server::CallerQuota abandoned_;
   const std::size_t max_body_;
   const std::size_t max_user_body_;
   const std::shared_ptr<server::KindCache> remote_kinds_;

@@ -1,13 +1,12 @@
 #pragma once
 
 #include "goakt/actor/span.h"
-#include "goakt/base/async/quota.h"
 #include "goakt/base/clock.h"
 #include "goakt/net/http/server/responder.h"
+#include "goakt/server/common/caller_quota.h"
 #include "goakt/server/common/request_metrics.h"
 #include "goakt/server/common/router.h"
 
-#include <atomic>
 #include <cstddef>
 #include <memory>
 #include <utility>
@@ -19,11 +18,9 @@ struct Counters {
   Counters(std::size_t max_streams, Logger problems)
       : log(std::move(problems)), streams(Limit::api_streams, max_streams) {}
 
-  const Logger log;  // of the requests that fail
-  Quota streams;     // of events and of replies
+  const Logger log;             // of the requests that fail
+  server::CallerQuota streams;  // of events and of replies
   server::RequestMetrics requests;
-  std::atomic<std::size_t> calls = 0;       // in flight
-  std::atomic<std::size_t> call_bytes = 0;  // of their bodies or messages
 };
 
 // A request that occupies no thread, and the obligation to answer it once. Move-only, for any

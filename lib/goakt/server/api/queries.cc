@@ -38,7 +38,7 @@ void Queries::start(Exchange&& exchange) {
   auto parameters = server::read_query_parameters(exchange.request, server::kApiQuerySyntax,
                                                   indexed_fields(node_.system(), kind));
   if (!parameters) return exchange.respond(problem(std::move(parameters).error()));
-  Quota::Share place = open_.take();
+  Quota::Share place = open_.take(server::Claimant::of(exchange.request));
   if (!place)
     return exchange.respond(problem(Problem::rate_limited, "too many queries wait on this node"));
   const auto open =

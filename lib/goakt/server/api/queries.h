@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/base/async/blocking_pool.h"
-#include "goakt/base/async/quota.h"
 #include "goakt/durable/query/query_access.h"
 #include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/api/exchange.h"
+#include "goakt/server/common/caller_quota.h"
 
 #include <cstddef>
 #include <memory>
@@ -41,7 +41,7 @@ class Queries {
 
   const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
-  Quota open_{Limit::api_queries, kMaxOpen};
+  server::CallerQuota open_{Limit::api_queries, kMaxOpen};
   // Shared, because a result can arrive after the server has stopped.
   const std::shared_ptr<BlockingPool> workers_ =
       std::make_shared<BlockingPool>("goakt-http-job", kThreads);

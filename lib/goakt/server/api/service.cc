@@ -3,7 +3,6 @@
 #include "goakt/base/metrics/exposition.h"
 #include "goakt/base/uuid.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/net/listener.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
 #include "goakt/plugin/kinds.h"
@@ -27,18 +26,13 @@ namespace {
 
 server::HttpServer::Options server_options(const config::Settings& settings) {
   server::HttpServer::Options options;
-  // Only the readiness and the OpenAPI document need a worker.
+  // Apart from probes, only the OpenAPI document needs a worker.
   options.threads = 1;
   options.limits.connections = static_cast<std::size_t>(settings.get(config::kApiMaxConnections));
   options.limits.body = static_cast<std::size_t>(settings.get(config::kApiMaxBody));
   options.body_hint = "api.max-body sets the limit, and api.jwt.max-body that of end users";
-  options.limits.unfinished = std::max(options.limits.unfinished, 2 * options.limits.body);
   options.limits.stop = Calls::kMaxTimeout + options.limits.write;
   return options;
-}
-
-std::size_t max_api_connections(const config::Settings& settings) {
-  return net::connection_limit(static_cast<std::size_t>(settings.get(config::kApiMaxConnections)));
 }
 
 // A stream keeps its connection, so an eighth of the connections is left for calls.
@@ -104,6 +98,7 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   auto socket = net::ServerSocket::tcp(at);
   if (!socket) return unexpected(std::move(socket).error().while_doing("api.listen"));
   server::HttpServer::Options options = server_options(settings);
+  options.limit_bytes(server::quota_bytes(node.local()));
   options.reactor = node.reactor();
   options.log = service->log_;
   options.tls = service->tls_;
@@ -176,7 +171,8 @@ void Service::add_routes() {
 void Service::add_webhooks(const config::Settings& settings) {
   for (const auto& webhook : node_.local().kinds().webhooks()) {
     WebhookEndpoint& endpoint =
-        webhooks_.emplace_back(*webhook, *admission_, calls_, max_api_connections(settings), log_);
+        webhooks_.emplace_back(*webhook, *admission_, calls_, max_api_connections(settings),
+                               server::quota_bytes(node_.local()), log_);
     const std::string path = std::string(kWebhookPrefix) + webhook->name;
     add_async("POST", path, std::bind_front(&WebhookEndpoint::start, &endpoint)).role = Role::none;
   }
@@ -262,11 +258,11 @@ server::HandlerResult Service::check_readiness() const {
 
 void Service::write_metrics(metrics::Exposition& out) const {
   out.gauge("goakt_api_calls_in_flight", "Calls of applications that have no response yet.",
-            static_cast<double>(counters_->calls));
+            static_cast<double>(calls_.in_flight()));
   out.gauge("goakt_api_connections", "Open connections of applications.",
             static_cast<double>(server_->connections()));
   out.gauge("goakt_api_followers", "Open streams of events and of replies.",
-            static_cast<double>(counters_->streams.used()));
+            static_cast<double>(counters_->streams.requests()));
   out.counter("goakt_api_event_reads_total", "Queries for pages of events and for their followers.",
               static_cast<double>(feed_.reads()));
   admission_->write_metrics(out);

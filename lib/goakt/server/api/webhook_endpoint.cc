@@ -37,16 +37,18 @@ ProblemDetails problem_of_webhook(const Error& error) {
 // The server cannot replace a connection that waits for its response, so strangers get few of them.
 WebhookEndpoint::WebhookEndpoint(const goakt::internal::Webhook& webhook,
                                  AdmissionControl& admission, Calls& calls, std::size_t connections,
-                                 Logger log)
+                                 std::size_t bytes, Logger log)
     : webhook_(webhook),
       admission_(admission),
       calls_(calls),
       log_(std::move(log)),
       unverified_(Limit::unverified_webhooks,
-                  std::clamp<std::size_t>(connections / 32, 1, kMaxUnverified)) {}
+                  std::clamp<std::size_t>(connections / 32, 1, kMaxUnverified), bytes) {}
 
 void WebhookEndpoint::start(Exchange&& exchange) {
-  Quota::Share share = unverified_.take();
+  // Only its address identifies a stranger.
+  Quota::Share share = unverified_.take({server::Claimant::Priority::normal, exchange.request.peer},
+                                        exchange.request.body.size());
   if (!share)
     return exchange.respond(
         problem(Problem::rate_limited, "too many requests to this webhook wait to be verified"));

@@ -1,12 +1,12 @@
 #pragma once
 
 #include "goakt/base/async/blocking_pool.h"
-#include "goakt/base/async/quota.h"
 #include "goakt/base/async/rate_limit.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/plugin/webhook/webhook.h"
 #include "goakt/server/api/exchange.h"
+#include "goakt/server/common/caller_quota.h"
 
 #include <cstddef>
 #include <string>
@@ -29,9 +29,10 @@ class WebhookEndpoint {
   // Requests that are being verified, or wait for that.
   static constexpr std::size_t kMaxUnverified = 128;
 
-  // `connections` is the limit of the port. The references must outlive this object.
+  // `connections` is the limit of the port, and `bytes` that of unverified bodies. The references
+  // must outlive this object.
   WebhookEndpoint(const goakt::internal::Webhook& webhook, AdmissionControl& admission,
-                  Calls& calls, std::size_t connections, Logger log);
+                  Calls& calls, std::size_t connections, std::size_t bytes, Logger log);
 
   // Requires: the request has its `head`. Never blocks.
   void start(Exchange&& exchange);
@@ -46,7 +47,7 @@ class WebhookEndpoint {
   AdmissionControl& admission_;
   Calls& calls_;
   const Logger log_;
-  Quota unverified_;
+  server::CallerQuota unverified_;
   // One line in ten seconds for each code, so that forgeries cannot hide a failure of `route`.
   RateLimit warnings_{0.1, 0.1, SystemClock::instance(), std::chrono::seconds(10)};
   BlockingPool pool_{"goakt-webhook", kThreads};  // last, because its tasks use the others

@@ -31,7 +31,7 @@ OrProblem<std::optional<Duration>> max_age_of(const Request& request) {
   return std::optional<Duration>(age);
 }
 
-OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, Quota& streams,
+OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, CallerQuota& streams,
                                            bool always_events) {
   ObjectWriter writer;
   if (always_events || wants_events(request)) writer.format_ = Format::events;
@@ -40,10 +40,10 @@ OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, Quota& stream
   const auto age = max_age_of(request);
   if (!age) return problem(age.error());
   if (*age) writer.end_ = Clock::now() + **age;
-  writer.share_ = streams.take();
+  writer.share_ = streams.take(Claimant::of(request));
   if (!writer.share_)
     return problem(Problem::too_many_streams,
-                   "all " + std::to_string(streams.capacity()) + " streams are in use");
+                   "too many streams are open, for this caller or in total");
   return writer;
 }
 

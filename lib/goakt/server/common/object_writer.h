@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/base/async/quota.h"
 #include "goakt/base/clock.h"
 #include "goakt/server/common/auth/credential.h"
+#include "goakt/server/common/caller_quota.h"
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/problem_response.h"
 
@@ -45,7 +45,7 @@ class ObjectWriter {
   ObjectWriter() = default;
   // The writer has one of the `streams` until its last copy is destroyed. Problems:
   // invalid_argument for `maxAge`, too_many_streams.
-  static OrProblem<ObjectWriter> open(const Request& request, Quota& streams,
+  static OrProblem<ObjectWriter> open(const Request& request, CallerQuota& streams,
                                       bool always_events = false);
 
   // Returns its place among the streams, for whatever holds the connection longer.

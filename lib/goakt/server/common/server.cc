@@ -103,12 +103,16 @@ void send_response(Response response, Request& request, http::server::Responder&
   responder.send(to_httpd(response, request));
 }
 
+void HttpServer::Options::limit_bytes(std::size_t bytes) {
+  max_request_bytes = bytes;
+  limits.unfinished = std::max(bytes, 2 * limits.body);
+}
+
 HttpServer::HttpServer(ListenerKind kind, Options options, Handle handle)
     : kind_(kind),
       options_(std::move(options)),
       handle_(std::move(handle)),
-      pool_("goakt-http-job", options_.threads, ThreadRole::application,
-            /*max_idle=*/std::chrono::seconds(2)) {}
+      pool_(options_.threads, options_.max_requests, options_.max_request_bytes) {}
 
 Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, Options options,
                                                       Handle handle) {
@@ -162,14 +166,18 @@ http::server::Server::Admission HttpServer::admit(const http::server::Request& h
     request.body = std::move(received.body);
     if (const Route* const route = request.route; route != nullptr && route->start)
       return route->start(std::move(request), std::move(responder));
-    Quota::Share share = in_pool_.take_request(request.body.size());
-    if (!share) {
-      const ProblemDetails busy(Problem::rate_limited, "too many requests wait for this node");
-      return respond(problem_response(busy, request), request, responder);
+    auto permit = pool_.admit(request);
+    if (!permit) {
+      Response busy = problem_response(permit.error(), request);
+      if (options_.on_overload) options_.on_overload(request, busy);
+      return respond(std::move(busy), request, responder);
     }
-    pool_.submit(
-        [this, admitted = std::move(request), responder = std::move(responder),
-         share = std::move(share)]() mutable { respond(answer(admitted), admitted, responder); });
+    permit->workers->submit([this, admitted = std::move(request), responder = std::move(responder),
+                             place = std::move(permit->place)]() mutable {
+      Response response = answer(admitted);
+      place.reset();  // First, because the client's next request may need it.
+      respond(std::move(response), admitted, responder);
+    });
   };
   return http::server::Server::Admitted{std::move(handler), max_body, is_anonymous};
 }

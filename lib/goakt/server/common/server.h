@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/net/http/server/server.h"
 #include "goakt/server/common/message.h"
+#include "goakt/server/common/request_pool.h"
 
 #include <functional>
 #include <memory>
@@ -22,8 +22,9 @@ class HttpServer {
   struct Options {
     std::shared_ptr<net::Reactor> reactor = {};  // see http::server::ServerOptions
     Role role = Role::none;                      // of every caller, before credentials are checked
-    std::size_t threads = 64;                    // workers
-    // The bytes of the requests that have a thread or wait for one. Further ones get status 429.
+    // These three are for the RequestPool.
+    std::size_t threads = RequestPool::kMaxRequests;
+    std::size_t max_requests = RequestPool::kCapacity;
     std::size_t max_request_bytes = Quota::kRequestBytes;
     http::server::Limits limits = {};
     std::string body_hint = {};                 // for a body that exceeds the limits
@@ -38,6 +39,11 @@ class HttpServer {
     // read, or an empty text.
     std::function<std::string(const http::server::InvalidRequest&)> allowed_origin = {};
     Logger log = {};  // for the problems of all but asynchronous routes; see log_problem()
+    // Gets each request that `admit` has accepted but the pool refuses. It must not block.
+    std::function<void(const Request&, const Response&)> on_overload = {};
+
+    // Bounds the memory of requests. Call it after `limits.body` is set.
+    void limit_bytes(std::size_t bytes);
   };
 
   using Handle = std::function<Response(Request&)>;
@@ -71,9 +77,7 @@ class HttpServer {
   const ListenerKind kind_;
   const Options options_;
   const Handle handle_;
-  // A request stays in the pool after its client has gone, so connections do not limit it.
-  Quota in_pool_{Limit::admin_requests, options_.max_request_bytes};
-  BlockingPool pool_;
+  RequestPool pool_;
   std::unique_ptr<http::server::Server> server_;
 };
 

@@ -58,7 +58,7 @@ class Hostile {
 
  private:
   Running running_;
-  AdminMetrics admin_metrics_{16, 16};
+  AdminMetrics admin_metrics_{16};
   StreamPump pump_{admin_metrics_.streams};
   Router router_;
 };

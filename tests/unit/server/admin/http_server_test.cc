@@ -351,7 +351,7 @@ TEST_CASE("an address in use is rejected, and the socket of a program that has e
 
 TEST_CASE("a request gets status 429 while too many wait for a thread") {
   HttpServer::Options options;
-  options.max_request_bytes = 0;
+  options.max_requests = 0;
   const ServerPtr server = serve_on(free_port(), std::move(options), echo);
   auto client = client_of(server);
   CHECK(must(client.send(get("/"))).status == 429);
@@ -376,7 +376,7 @@ struct LiveServer {
     while (changes->exchange(0) == 0) std::this_thread::sleep_for(1ms);
   }
 
-  Quota streams{Limit::admin_streams, 1};
+  server::CallerQuota streams{Limit::admin_streams, 1};
   std::shared_ptr<const void> revocation_token = std::make_shared<int>();
   const std::shared_ptr<std::atomic<int>> changes = std::make_shared<std::atomic<int>>(0);
   std::promise<server::LiveBody> begun;
@@ -407,7 +407,7 @@ TEST_CASE("a live body sends no object after its credential was revoked") {
   CHECK(!contains(rest, "secret"));
   live.await_change();
   CHECK(!live.body->is_open());
-  CHECK(live.streams.used() == 0);
+  CHECK(live.streams.requests() == 0);
 }
 
 }  // namespace http_server_test

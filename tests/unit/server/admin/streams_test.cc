@@ -179,7 +179,7 @@ TEST_CASE("a stream has each element of a ring once, or a gap in its place") {
 }
 
 TEST_CASE("too many streams are rejected, and open ones do not block other requests") {
-  Running running({{"admin.max-streams", "16"}});
+  Running running({{"admin.max-streams", "32"}});  // A viewer gets half of them.
   std::atomic<int> ended{0};
   std::vector<std::thread> readers;
   for (int i = 0; i < 16; ++i) {
@@ -218,7 +218,7 @@ TEST_CASE("the log can be read by level, and followed") {
   CHECK(contains(list.body, "careful"));
   CHECK(!contains(list.body, "quiet"));
   CHECK(status_of(client, get("/v1/logs?level=loud")) == 400);
-  CHECK(contains(call(client, get("/v1/logs?grep=quiet&logger=")).body, "quiet"));
+  CHECK(contains(call(client, get("/v1/logs?grep=quiet")).body, "quiet"));
   CHECK(contains(call(client, get("/v1/logs?follow&limit=1&maxAge=1ms")).body, "quiet"));
   auto port = running.by_port();
   CHECK(status_of(port, get("/v1/logs")) == 403);

@@ -84,6 +84,13 @@ Stream Responder::stream(Response head) {
   return stream;
 }
 
+void Responder::watch_client(net::Function<void()> gone) const {
+  if (session_->loop().is_current()) return session_->watch_client(std::move(gone));
+  session_->post([gone = std::move(gone)](Session& session) mutable {
+    session.watch_client(std::move(gone));
+  });
+}
+
 net::Loop Responder::loop() const {
   return session_->loop();
 }

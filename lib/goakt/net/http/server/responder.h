@@ -70,6 +70,10 @@ class GOAKT_INTERNAL_API Responder {
   // body as the first piece.
   Stream stream(Response head);
 
+  // Calls `gone` on the connection's loop if the client leaves before the response. That includes a
+  // client that only ends its half of the connection, which otherwise still gets its response.
+  void watch_client(net::Function<void()> gone) const;
+
   // The loop of the connection. It runs tasks until the server stops, also if the client has gone.
   net::Loop loop() const;
 

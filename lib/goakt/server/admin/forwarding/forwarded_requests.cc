@@ -54,22 +54,20 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
           forwarded, ProblemDetails(Problem::node_unreachable, "it belongs to another cluster")
                          .not_executed()));
     if (relayed == Relayed::probe) return respond(respond_to_probe(forwarded));
-    const bool is_relayed = relayed == Relayed::request;
     const bool converts = Converter::is_conversion(forwarded);
+    if (!converts && !is_for_relayed_stream(forwarded))
+      return submit(std::move(forwarded), relayed == Relayed::request, std::move(respond));
     Quota::Share share =
-        (converts ? in_conversion_ : in_pool_).take_request(bytes_of_forwarded(forwarded));
+        (converts ? in_conversion_ : in_polling_).take_request(bytes_of_forwarded(forwarded));
     if (!share)
       return respond(refusal_of_forwarded(
           forwarded,
           {Problem::rate_limited, "too many requests of other nodes wait for this node"}));
-    BlockingPool& workers = converts                    ? converters_
-                            : is_relayed                ? relayed_
-                            : forwarded.method == "GET" ? readers_
-                                                        : changers_;
-    workers.submit([this, &node, converts, is_relayed, forwarded = std::move(forwarded),
+    BlockingPool& workers = converts ? converters_ : pollers_;
+    workers.submit([this, &node, converts, forwarded = std::move(forwarded),
                     respond = std::move(respond), share = std::move(share)] {
       respond(converts ? Converter(node.local(), node.types().get()).serve(forwarded)
-                       : handle(forwarded, is_relayed));
+                       : serve_relayed_stream(forwarded, pump_));
     });
   });
   remoting_.set_token_handler([&pipeline](std::string_view header) -> remote::TokenHolder {
@@ -82,7 +80,9 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
 ForwardedRequests::~ForwardedRequests() {
   remoting_.set_admin_handler({});
   remoting_.set_token_handler({});
-  for (BlockingPool* pool : {&converters_, &relayed_, &changers_, &readers_}) pool->finish();
+  converters_.finish();
+  pool_.finish();
+  pollers_.finish();
 }
 
 remote::AdminResponse ForwardedRequests::respond_to_probe(const remote::AdminRequest& probe) const {
@@ -93,8 +93,8 @@ remote::AdminResponse ForwardedRequests::respond_to_probe(const remote::AdminReq
   return to_forwarded(no_content());
 }
 
-remote::AdminResponse ForwardedRequests::handle(remote::AdminRequest forwarded, bool is_relayed) {
-  if (is_for_relayed_stream(forwarded)) return serve_relayed_stream(forwarded, pump_);
+void ForwardedRequests::submit(remote::AdminRequest forwarded, bool is_relayed,
+                               std::function<void(remote::AdminResponse)> respond) {
   Request request;
   request.method = std::move(forwarded.method);
   request.path = std::move(forwarded.path);
@@ -110,6 +110,26 @@ remote::AdminResponse ForwardedRequests::handle(remote::AdminRequest forwarded, 
   const bool is_lowered = request.role > Role::viewer && !remoting_.trusts_nodes();
   if (is_lowered) request.role = Role::viewer;
 
+  // The pool needs the route. The pipeline matches it again, and reports any problem.
+  static_cast<void>(pipeline_.router().match(request));
+  request.params.clear();
+  auto permit = pool_.admit(request);
+  if (!permit) {
+    Response busy = problem_response(permit.error(), request);
+    pipeline_.record_refusal(request, busy);
+    return respond(to_forwarded(std::move(busy)));
+  }
+  permit->workers->submit([this, request = std::move(request), is_lowered,
+                           max_response = forwarded.max_response, respond = std::move(respond),
+                           place = std::move(permit->place)]() mutable {
+    remote::AdminResponse response = handle(request, is_lowered, max_response);
+    place.reset();  // First, because the caller's next request may need it.
+    respond(std::move(response));
+  });
+}
+
+remote::AdminResponse ForwardedRequests::handle(Request& request, bool is_lowered,
+                                                std::size_t max_response) {
   Response response = pipeline_.handle_forwarded(request);
   const bool lacks_trust = response.status == 403 && is_lowered;
   if (lacks_trust) {
@@ -127,14 +147,14 @@ remote::AdminResponse ForwardedRequests::handle(remote::AdminRequest forwarded, 
         ProblemDetails(Problem::peer_unsupported, "streams of another node are not supported")
             .with_hint("use the admin API of that node: goaktctl --endpoint"),
         request);
-  } else if (response.body.size() > forwarded.max_response) {
-    response = problem_response(
-        ProblemDetails(Problem::invalid_argument, "the response of " + node_.name() + " has " +
-                                                      std::to_string(response.body.size()) +
-                                                      " bytes; the limit is " +
-                                                      std::to_string(forwarded.max_response))
-            .with_hint("request fewer items"),
-        request);
+  } else if (response.body.size() > max_response) {
+    response =
+        problem_response(ProblemDetails(Problem::invalid_argument,
+                                        "the response of " + node_.name() + " has " +
+                                            std::to_string(response.body.size()) +
+                                            " bytes; the limit is " + std::to_string(max_response))
+                             .with_hint("request fewer items"),
+                         request);
   }
   return to_forwarded(std::move(response), lacks_trust || !pipeline_.is_open());
 }

@@ -3,8 +3,10 @@
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/server/admin/rest.h"
+#include "goakt/server/common/request_pool.h"
 
 #include <cstddef>
+#include <functional>
 #include <string>
 
 namespace goakt::operations {
@@ -42,21 +44,23 @@ class ForwardedRequests {
   ForwardedRequests& operator=(const ForwardedRequests&) = delete;
 
  private:
-  remote::AdminResponse handle(remote::AdminRequest forwarded, bool is_relayed);
+  void submit(remote::AdminRequest forwarded, bool is_relayed,
+              std::function<void(remote::AdminResponse)> respond);
+  // `is_lowered` says that the request has a lower role than the other node has assigned.
+  remote::AdminResponse handle(Request& request, bool is_lowered, std::size_t max_response);
   remote::AdminResponse respond_to_probe(const remote::AdminRequest& probe) const;
 
   node::Remoting& remoting_;
   const operations::LocalNode& node_;
   RequestPipeline& pipeline_;
   StreamPump& pump_;
-  Quota in_pool_{Limit::admin_requests, Quota::kRequestBytes};
-  // A change may wait for an actor for a minute, which must not make this node look silent.
-  BlockingPool readers_{"goakt-http-job", 8};
-  BlockingPool changers_{"goakt-http-job", 64};
-  // These wait for other members, whose readers must not all be waiting in turn.
-  BlockingPool relayed_{"goakt-http-job", 64};
+  const std::size_t max_bytes_ = quota_bytes(node_);
+  RequestPool pool_{RequestPool::kMaxRequests, RequestPool::kCapacity, max_bytes_};
+  // The caller of a stream has its place already, and a refused poll would end the stream.
+  Quota in_polling_{Limit::stream_polls, max_bytes_};
+  BlockingPool pollers_{"goakt-http-job", 1};
   // Applications cause these, and must not keep operators out.
-  Quota in_conversion_{Limit::conversions, Quota::kRequestBytes};
+  Quota in_conversion_{Limit::conversions, max_bytes_};
   BlockingPool converters_{"goakt-http-job", 4};
 };
 

@@ -12,8 +12,6 @@ class LocalNode;
 
 namespace goakt::admin {
 
-class AdminMetrics;
-
 // Returns true if this node is leaving its cluster.
 bool is_leaving(const operations::LocalNode& node);
 
@@ -34,12 +32,8 @@ class Forwarder {
  public:
   // The references must outlive it. For `trusts_nodes`, see node::Remoting.
   Forwarder(const operations::LocalNode& node, bool trusts_nodes, const Router& router,
-            AdminMetrics& admin_metrics, StreamPump& pump)
-      : node_(node),
-        trusts_nodes_(trusts_nodes),
-        router_(router),
-        admin_metrics_(admin_metrics),
-        relay_(node, pump) {}
+            StreamPump& pump)
+      : node_(node), trusts_nodes_(trusts_nodes), router_(router), relay_(node, pump) {}
 
   // Sets the `target_datacenter`, or the `target_node` and `actor`, of a request of a client.
   // Errors: node_not_found, feature_disabled if remoting is disabled, and those of check_scope()
@@ -64,7 +58,6 @@ class Forwarder {
   const operations::LocalNode& node_;
   const bool trusts_nodes_;
   const Router& router_;
-  AdminMetrics& admin_metrics_;
   mutable DatacenterRelay relay_;
 };
 

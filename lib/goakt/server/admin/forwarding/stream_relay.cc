@@ -85,7 +85,7 @@ HandlerResult relay_parked_stream(const Request& request, const Response& parked
 
 HandlerResult offer_stream(const Request& request, StreamPump::Source source, StreamPump& pump) {
   if (!request.is_forwarded) return pump.respond(request, std::move(source));
-  return pump.park(std::move(source));
+  return pump.park(request, std::move(source));
 }
 
 bool is_for_relayed_stream(const remote::AdminRequest& request) {

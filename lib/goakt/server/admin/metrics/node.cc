@@ -52,7 +52,7 @@ void add_administration_metrics(Exposition& out, const MetricSources& sources,
   add_losses("audit", sources.audit_log.file().get());
   add_losses("node", sources.log_output);
   out.gauge("goakt_admin_streams", "Open streams.",
-            static_cast<double>(admin_metrics.streams.used()));
+            static_cast<double>(admin_metrics.streams.requests()));
   out.counter("goakt_admin_unaudited_refusals_total",
               "Refused requests that exceeded the rate of the audit log.",
               static_cast<double>(admin_metrics.unaudited_refusals));

@@ -57,11 +57,11 @@ HandlerResult StreamPump::respond(const Request& request, Source source,
   if (preface) preface(*writer);
   if (request.is_relayed) {
     static_cast<void>(writer->take_place());
-    return park(
-        [first = writer->take_preceding(), source = std::move(source)](StreamBatch& batch) mutable {
-          batch.text = std::exchange(first, {});
-          return source(batch);
-        });
+    return park(request, [first = writer->take_preceding(),
+                          source = std::move(source)](StreamBatch& batch) mutable {
+      batch.text = std::exchange(first, {});
+      return source(batch);
+    });
   }
   // The first turn runs at once, so that the client gets it even with the shortest `maxAge`.
   auto begin = [source = std::move(source), turns = executor()](LiveBody body) mutable {
@@ -76,8 +76,8 @@ Executor StreamPump::executor() {
   return thread_->executor();
 }
 
-HandlerResult StreamPump::park(Source source) {
-  Quota::Share place = streams_.take();
+HandlerResult StreamPump::park(const Request& request, Source source) {
+  Quota::Share place = streams_.take(Claimant::of(request));
   if (!place)
     return problem(ProblemDetails(Problem::too_many_streams, "too many streams are open")
                        .with_hint("admin.max-streams sets the limit"));

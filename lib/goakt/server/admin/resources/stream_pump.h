@@ -41,7 +41,7 @@ class StreamPump {
   // What it refers to must outlive the pump.
   using Source = std::function<Duration(StreamBatch&)>;
 
-  explicit StreamPump(Quota& streams) : streams_(streams) {}
+  explicit StreamPump(CallerQuota& streams) : streams_(streams) {}
 
   // Returns a response whose body has what `preface` writes, followed by the objects of the source.
   // Both are parked for a request from another datacenter. Problems: those of ObjectWriter::open().
@@ -54,7 +54,7 @@ class StreamPump {
 
   // Keeps the source until it ends, or until it has not been polled for half a minute. Responds
   // with {"stream": ID}; the id cannot be guessed. Problem: too_many_streams.
-  HandlerResult park(Source source);
+  HandlerResult park(const Request& request, Source source);
   // Returns the next batch of a parked source, or nothing if that has ended.
   std::optional<StreamBatch> poll(const std::string& id, ObjectWriter::Format format);
   void drop(const std::string& id);
@@ -69,7 +69,7 @@ class StreamPump {
   Executor executor();
   void drop_if_idle(const std::string& id);
 
-  Quota& streams_;
+  CallerQuota& streams_;
   Mutex mutex_;
   std::map<std::string, Parked> parked_ GOAKT_GUARDED_BY(mutex_);
   std::once_flag has_thread_;

@@ -10,7 +10,6 @@
 #include "goakt/node/datacenter_role.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/metered_store.h"
-#include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/cursor.h"
 #include "goakt/server/admin/resources/grain_json.h"
@@ -93,10 +92,7 @@ Prepared with_missing_kind(Prepared prepared) {
 
 tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Request& request,
                                                     const operations::LocalNode& node,
-                                                    AdminMetrics& admin_metrics,
                                                     ProblemDetails (*describe)(const Error&)) {
-  const auto slot = admin_metrics.begin_wait();
-  if (!slot) return problem(too_many_waits());
   const auto reply = block_on_call<Message>([&](auto done) {
     node.system().ask_async<Message>(id, Message::make<ActivateGrain>(),
                                      time_for_peer(request, kGrainChangeTimeout), std::move(done));
@@ -105,15 +101,13 @@ tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Req
   return {};
 }
 
-Prepared activate_grain(const Request& request, const operations::LocalNode& node,
-                        AdminMetrics& admin_metrics, Rates& rates) {
+Prepared activate_grain(const Request& request, const operations::LocalNode& node, Rates& rates) {
   const GrainId id = requested_grain(request);
   if (const Status possible = check_can_activate(id, node); !possible)
     return problem(possible.error());
   // The request outlives the change.
-  const auto run = [id, &request, &node, &admin_metrics, &rates]() -> HandlerResult {
-    const auto active =
-        await_activation(id, request, node, admin_metrics, ProblemDetails::from_error);
+  const auto run = [id, &request, &node, &rates]() -> HandlerResult {
+    const auto active = await_activation(id, request, node, ProblemDetails::from_error);
     if (!active) return problem(active.error());
     if (const Pid actor = GrainAccess(node.system()).find(id))
       return json_response(grain_document(id, actor, node, rates));
@@ -143,14 +137,11 @@ Prepared remove_waiting_grain(const GrainId& id, const operations::LocalNode& no
                        "would deactivate " + id.to_string() + ", which waits for a node", run};
 }
 
-Prepared deactivate_grain(const Request& request, const operations::LocalNode& node,
-                          AdminMetrics& admin_metrics) {
+Prepared deactivate_grain(const Request& request, const operations::LocalNode& node) {
   const GrainId id = requested_grain(request);
   const auto actor = find_active_grain(id, request, node);
   if (!actor) return remove_waiting_grain(id, node, actor.error());
-  const auto run = [id, actor = *actor, &request, &node, &admin_metrics]() -> HandlerResult {
-    const auto slot = admin_metrics.begin_wait();
-    if (!slot) return problem(too_many_waits());
+  const auto run = [id, actor = *actor, &request, &node]() -> HandlerResult {
     const GrainAccess grains(node.system());
     grains.deactivate(id, node.ask_timeout());
     // The control queue closes before the grain is unregistered, so no task in it could report
@@ -246,11 +237,11 @@ Status check_can_activate(const GrainId& id, const operations::LocalNode& node) 
 }
 
 OrProblem<void> activate_for_tell(const GrainId& id, const Request& request,
-                                  const operations::LocalNode& node, AdminMetrics& admin_metrics) {
+                                  const operations::LocalNode& node) {
   if (GrainAccess(node.system()).find(id).is_running() ||
       find_grain_elsewhere(id, node).value_or(std::nullopt))
     return {};
-  return await_activation(id, request, node, admin_metrics, problem_of_ask);
+  return await_activation(id, request, node, problem_of_ask);
 }
 
 bool may_be_durable(const GrainId& id, const operations::LocalNode& node) {
@@ -261,7 +252,7 @@ bool may_be_durable(const GrainId& id, const operations::LocalNode& node) {
 }
 
 void add_grain_routes(Router& router, const operations::LocalNode& node,
-                      AdminMetrics& admin_metrics, const std::shared_ptr<Rates>& rates) {
+                      const std::shared_ptr<Rates>& rates) {
   router
       .add("GET", "/v1/grains", Role::viewer,
            [&node](const Request& request) { return list_grains(request, node); })
@@ -280,16 +271,16 @@ void add_grain_routes(Router& router, const operations::LocalNode& node,
       .or_from_records(
           [&node](const Request& request) { return get_registered_grain(request, node); });
   router.change("POST", "/v1/grains/{kind}/{name}/activate", Role::operate,
-                [&node, &admin_metrics, rates](const Request& request) -> Prepared {
+                [&node, rates](const Request& request) -> Prepared {
                   if (auto here = check_runs_here(request, node); !here)
                     return problem(here.error());
-                  return with_missing_kind(activate_grain(request, node, admin_metrics, *rates));
+                  return with_missing_kind(activate_grain(request, node, *rates));
                 });
   router
       .change("POST", "/v1/grains/{kind}/{name}/deactivate", Role::operate,
-              [&node, &admin_metrics](const Request& request) -> Prepared {
+              [&node](const Request& request) -> Prepared {
                 if (auto here = check_runs_here(request, node); !here) return problem(here.error());
-                return deactivate_grain(request, node, admin_metrics);
+                return deactivate_grain(request, node);
               })
       .about(Target::grain());
 }

@@ -41,12 +41,6 @@ constexpr std::int64_t kMaxAskMs = 300'000;
 constexpr std::size_t kMaxLines = 10'000;
 constexpr std::size_t kMaxAsksInFlight = 256;
 
-tl::unexpected<ProblemDetails> too_many_asks() {
-  return problem(
-      ProblemDetails(Problem::rate_limited, "too many requests are waiting for replies of actors")
-          .with_hint("POST /v1/messages sends many asks in one request"));
-}
-
 // How long a tell to a durable grain waits for its commit.
 Duration commit_timeout(const Request& request, const operations::LocalNode& node) {
   constexpr std::chrono::minutes kLongest{1};
@@ -123,7 +117,7 @@ class OperatorCall {
   }
 
   HandlerResult stream_of(const Message& reply, bool wants_bytes, const Request& request,
-                          Quota& streams) const {
+                          CallerQuota& streams) const {
     using Shape = server::ElementFormat::Shape;
     return server::respond_with_stream(reply, request, streams,
                                        {.shape = wants_bytes ? Shape::raw : Shape::wrapped},
@@ -203,14 +197,12 @@ OrProblem<Ref> receiver_of(const Request& request, Duration timeout,
 
 // A tell to a grain that may be durable succeeds only when its changes are committed.
 HandlerResult run_tell(OperatorCall& call, const Ref& to, const Request& request,
-                       const operations::LocalNode& node, AdminMetrics& admin_metrics) {
+                       const operations::LocalNode& node) {
   const GrainId* const grain = to.grain();
   if (grain != nullptr && !GrainAccess(node.system()).is_durable(grain->kind()))
-    if (auto active = activate_for_tell(*grain, request, node, admin_metrics); !active)
+    if (auto active = activate_for_tell(*grain, request, node); !active)
       return problem(std::move(active).error());
   const bool commits = grain != nullptr && may_be_durable(*grain, node);
-  const auto slot = commits ? admin_metrics.begin_wait() : nullptr;
-  if (commits && !slot) return too_many_asks();
   call.drop_reply();
   call.send(commits ? std::optional(commit_timeout(request, node)) : std::nullopt);
   if (auto sent = call.await_tell(); !sent) return problem(std::move(sent).error());
@@ -222,8 +214,6 @@ HandlerResult run_tell(OperatorCall& call, const Ref& to, const Request& request
 
 HandlerResult run_ask(OperatorCall& call, Duration timeout, bool wants_bytes,
                       const Request& request, AdminMetrics& admin_metrics) {
-  const auto slot = admin_metrics.begin_wait();
-  if (!slot) return too_many_asks();
   const auto begin = std::chrono::steady_clock::now();
   call.send(timeout);
   auto reply = call.await_reply();
@@ -236,8 +226,8 @@ HandlerResult run_ask(OperatorCall& call, Duration timeout, bool wants_bytes,
   return json_response(members->set("nanos", took.count()));
 }
 
-Prepared plan_call(bool asks, const Request& request, const operations::LocalNode& node,
-                   const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+Prepared plan_call(bool asks, AdminMetrics& admin_metrics, const Request& request,
+                   const operations::LocalNode& node, const schema::CurrentTypes& types) {
   std::optional<Duration> timeout;
   bool wants_bytes = false;
   auto body = MessageBody::of_operator(request.body, types.get(), [&](Fields& fields) {
@@ -264,10 +254,9 @@ Prepared plan_call(bool asks, const Request& request, const operations::LocalNod
   const std::string name =
       to->grain() != nullptr ? to->grain()->to_string() : std::string(request.param("name"));
   if (!asks)
-    return PlannedChange{noun + ".send", name, "would send a " + call->type() + " to " + name,
-                         [call, to = *to, &request, &node, &admin_metrics] {
-                           return run_tell(*call, to, request, node, admin_metrics);
-                         }};
+    return PlannedChange{
+        noun + ".send", name, "would send a " + call->type() + " to " + name,
+        [call, to = *to, &request, &node] { return run_tell(*call, to, request, node); }};
   return PlannedChange{
       noun + ".ask", name, "would ask " + name + " with a " + call->type(),
       [call, timeout = timeout.value_or(node.ask_timeout()), wants_bytes, &request,
@@ -417,7 +406,7 @@ void for_each_line(std::string_view text, Take take) {
 }
 
 Prepared send_lines(const Request& request, const operations::LocalNode& node,
-                    const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+                    const schema::CurrentTypes& types) {
   const auto first = query_number(request, "firstLine", 1, 1, INT64_MAX / 2);
   if (!first) return problem(first.error());
   const std::string_view text = request.body;
@@ -442,10 +431,7 @@ Prepared send_lines(const Request& request, const operations::LocalNode& node,
     return change;
   }
   // `text` refers to the request, which outlives this function.
-  change.run = [&node, &types, &admin_metrics, text, first = *first, key = *key,
-                timeout]() -> HandlerResult {
-    const auto slot = admin_metrics.begin_wait();
-    if (!slot) return too_many_asks();
+  change.run = [&node, &types, text, first = *first, key = *key, timeout]() -> HandlerResult {
     Batch batch(node, types, first, key, timeout);
     for_each_line(text, [&](std::string_view line) { batch.take(line, true); });
     Response response;
@@ -461,14 +447,14 @@ Prepared send_lines(const Request& request, const operations::LocalNode& node,
 void add_message_routes(Router& router, const operations::LocalNode& node,
                         const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const auto add_call = [&](std::string_view path, auto plan) -> Route& {
-    const auto prepare = [plan, &node, &types, &admin_metrics](const Request& request) {
-      return plan(request, node, types, admin_metrics);
+    const auto prepare = [plan, &node, &types](const Request& request) {
+      return plan(request, node, types);
     };
     return router.change("POST", path, Role::operate, prepare, Router::kMessageBody).as_call();
   };
   for (const bool asks : {false, true}) {
     const std::string verb = asks ? "/ask" : "/messages";
-    const auto plan = std::bind_front(plan_call, asks);
+    const auto plan = std::bind_front(plan_call, asks, std::ref(admin_metrics));
     add_call("/v1/actors/{name}" + verb, plan).about(Target::actor("name")).never_forwarded();
     add_call("/v1/grains/{kind}/{name}" + verb, plan);
   }

@@ -55,7 +55,7 @@ bool is_state_query(const Request& request) {
 }
 
 HandlerResult query_states(const Request& request, const operations::LocalNode& node,
-                           const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+                           const schema::CurrentTypes& types) {
   // Conditions reveal the contents of states.
   if (auto refusal = check_role(request, Role::operate)) return problem(*std::move(refusal));
   const std::string_view kind = request.query_value("kind");
@@ -65,8 +65,6 @@ HandlerResult query_states(const Request& request, const operations::LocalNode& 
   if (!parameters) return problem(parameters.error());
   if (auto known = check_query_parameter_names(request); !known)
     return problem(std::move(known).error());
-  const auto slot = admin_metrics.begin_wait();
-  if (!slot) return problem(too_many_waits());
   if (parameters->counts) return count_some_states(node, kind, parameters->query);
 
   const std::string id_prefix = stored_id(node, std::string(kind) + "/");

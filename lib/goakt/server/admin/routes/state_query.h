@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/plugin/schema/message_types.h"
-#include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/rest.h"
 
 namespace goakt::operations {
@@ -16,6 +15,6 @@ bool is_state_query(const Request& request);
 
 // Responds with a page or a count. Blocks.
 HandlerResult query_states(const Request& request, const operations::LocalNode& node,
-                           const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
+                           const schema::CurrentTypes& types);
 
 }  // namespace goakt::admin

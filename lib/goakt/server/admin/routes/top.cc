@@ -3,7 +3,6 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/base/mutex.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/resources/actor_filter.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/each_actor.h"
@@ -162,8 +161,7 @@ std::vector<Row> by_dead_letters(const operations::LocalNode& node, std::size_t 
   return rows;
 }
 
-HandlerResult top(const Request& request, const operations::LocalNode& node,
-                  AdminMetrics& admin_metrics, Sampler& sampler) {
+HandlerResult top(const Request& request, const operations::LocalNode& node, Sampler& sampler) {
   const auto rows_wanted = query_number(request, "rows", 20, 1, 1'000);
   if (!rows_wanted) return problem(rows_wanted.error());
   const auto window = query_number(request, "windowMs", 1'000, 10, 10'000);
@@ -179,8 +177,6 @@ HandlerResult top(const Request& request, const operations::LocalNode& node,
                        .with_hint("use by=rate or by=latency; with system.metrics, /metrics has "
                                   "goakt_message_processing_seconds by kind"));
   }
-  const auto slot = admin_metrics.begin_wait();
-  if (!slot) return problem(too_many_waits());
   const auto base = sampler.base(options.window);
   const auto age = Clock::now() - base->at;
   // An interval of nearly the requested length is sufficient, so that a client that repeats the
@@ -207,11 +203,11 @@ HandlerResult top(const Request& request, const operations::LocalNode& node,
 
 }  // namespace
 
-void add_top_routes(Router& router, const operations::LocalNode& node,
-                    AdminMetrics& admin_metrics) {
+void add_top_routes(Router& router, const operations::LocalNode& node) {
   router.add("GET", "/v1/top", Role::viewer,
-             [&node, &admin_metrics, sampler = std::make_shared<Sampler>(node)](
-                 const Request& request) { return top(request, node, admin_metrics, *sampler); });
+             [&node, sampler = std::make_shared<Sampler>(node)](const Request& request) {
+               return top(request, node, *sampler);
+             });
 }
 
 }  // namespace goakt::admin

@@ -27,8 +27,6 @@ namespace goakt::server {
 namespace {
 
 constexpr std::size_t kEventsPerFollowerRead = 256;
-// Of the pages that wait for slow followers. Beyond it, a page has one event.
-constexpr std::size_t kMaxUnsentEventBytes = 256 << 20;
 
 // A request that waits for its first page.
 struct FeedRequest {
@@ -167,14 +165,15 @@ class Feed::Reader {
   Feed& feed_;
   net::LoopThread thread_{{.name = "goakt-feed"}};  // has no sockets, so its tasks may block
   EventReader events_;
-  Quota unsent_{Limit::unsent_events, kMaxUnsentEventBytes};
+  // Of the pages that wait for slow followers. Beyond it, a page has one event.
+  Quota unsent_{Limit::unsent_events, quota_bytes(feed_.node_)};
   Waiting waiting_;
   ReadQueue queue_{thread_, std::bind_front(&Reader::perform, this)};
   std::optional<Followers> followers_;
 };
 
-Feed::Feed(const operations::LocalNode& node, const schema::CurrentTypes& types, Quota& streams,
-           EventCheck check)
+Feed::Feed(const operations::LocalNode& node, const schema::CurrentTypes& types,
+           CallerQuota& streams, EventCheck check)
     : node_(node), types_(types), streams_(streams), check_(std::move(check)) {}
 
 Feed::~Feed() = default;
@@ -194,7 +193,7 @@ void Feed::serve(const Request& request, net::Function<void(HandlerResult)> done
     waiting.writer = *std::move(writer);
     query->limit = kEventsPerFollowerRead;
   } else {
-    waiting.place = waiting_.take();
+    waiting.place = waiting_.take(Claimant::of(request));
     if (!waiting.place)
       return waiting.done(problem(Problem::rate_limited, "too many requests wait for the feed"));
   }

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/base/async/quota.h"
 #include "goakt/net/function.h"
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/common/caller_quota.h"
 #include "goakt/server/common/router.h"
 
 #include <atomic>
@@ -34,7 +34,7 @@ class Feed {
 
   // Each follower has one of the `streams`. A page with an event that fails the `check` fails with
   // that problem, because its readers would otherwise miss the event without knowing it.
-  Feed(const operations::LocalNode& node, const schema::CurrentTypes& types, Quota& streams,
+  Feed(const operations::LocalNode& node, const schema::CurrentTypes& types, CallerQuota& streams,
        EventCheck check = {});
   ~Feed();
 
@@ -51,9 +51,9 @@ class Feed {
 
   const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
-  Quota& streams_;
+  CallerQuota& streams_;
   const EventCheck check_;
-  Quota waiting_{Limit::feed_requests, kMaxWaiting};
+  CallerQuota waiting_{Limit::feed_requests, kMaxWaiting};
   std::atomic<std::uint64_t> reads_ = 0;
   // The first request starts the thread.
   std::once_flag has_reader_;

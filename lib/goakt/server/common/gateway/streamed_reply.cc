@@ -127,8 +127,8 @@ void discard_stream(const Message& reply, ActorSystem& system) {
 }
 
 OrProblem<Response> respond_with_stream(const Message& reply, const Request& request,
-                                        Quota& streams, ElementFormat format, Converter converter,
-                                        ActorSystem& system) {
+                                        CallerQuota& streams, ElementFormat format,
+                                        Converter converter, ActorSystem& system) {
   auto writer = ObjectWriter::open(request, streams, format.always_events);
   if (!writer) {
     discard_stream(reply, system);

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/message/envelope.h"
-#include "goakt/base/async/quota.h"
+#include "goakt/server/common/caller_quota.h"
 #include "goakt/server/common/gateway/converter.h"
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/problem_response.h"
@@ -40,7 +40,7 @@ void discard_stream(const Message& reply, ActorSystem& system);
 // client reads, and is cancelled when the body ends for another reason. Requires has_stream().
 // Problem: node_timeout if none of the `streams` is free, because the message has been handled.
 OrProblem<Response> respond_with_stream(const Message& reply, const Request& request,
-                                        Quota& streams, ElementFormat format, Converter converter,
-                                        ActorSystem& system);
+                                        CallerQuota& streams, ElementFormat format,
+                                        Converter converter, ActorSystem& system);
 
 }  // namespace goakt::server

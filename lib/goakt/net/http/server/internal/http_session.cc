@@ -63,11 +63,13 @@ void Session::drop() {
   shares_.clear();
   cancel_stream();
   call_once(on_ready_);
+  call_once(on_client_gone_);
 }
 
 void Session::enter(State state) {
   if (state_ == State::closed) return;
   state_ = state;
+  on_client_gone_ = {};
   if (is_waiting()) {
     waiting_since_ = SystemClock::instance().now();
     // New connections keep the order of their accepts, in whichever order their loops run.
@@ -119,6 +121,7 @@ void Session::advance() {
       break;
   }
   is_advancing_ = false;
+  if (on_client_gone_ && !parser_.has_begun()) return;
   // Not reading limits the requests that wait, and lets a client that has ended its half of the
   // connection get its response.
   if (!is_receiving()) return connection_.pause();
@@ -224,6 +227,13 @@ void Session::begin_response(const Request* request) {
   keep_alive_ = request != nullptr && request->keep_alive;
   sends_body_ = request == nullptr || request->method != "HEAD";
   has_chunks_ = request != nullptr && !request->is_http_1_0;
+}
+
+void Session::watch_client(net::Function<void()> gone) {
+  if (state_ == State::closed) return gone();
+  if (state_ != State::handling) return;
+  on_client_gone_ = std::move(gone);
+  if (!parser_.has_begun()) connection_.resume();
 }
 
 void Session::respond(Response response) {

@@ -54,6 +54,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   // Closes the connection at once.
   void drop();
 
+  void watch_client(net::Function<void()> gone);
   void respond(Response response);
   void begin_stream(Response head);
   void write(net::Bytes piece, net::Function<void()> ready);
@@ -138,6 +139,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   std::atomic<bool> is_canceled_ = false;
   net::Function<void()> on_wait_ended_;
   net::Function<void()> on_ready_;
+  net::Function<void()> on_client_gone_;  // only while it is handled
 };
 
 }  // namespace goakt::http::server::internal

@@ -1,0 +1,81 @@
+#pragma once
+
+#include "goakt/base/async/quota.h"
+#include "goakt/base/limits.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+namespace goakt::operations {
+class LocalNode;
+}
+
+namespace goakt::server {
+
+struct Request;
+
+// The caller to whom a quota charges a request.
+struct Claimant {
+  enum class Priority : std::uint8_t {
+    low,       // end users and viewers
+    normal,    // services and operators
+    reserved,  // verified webhooks and the unix socket
+  };
+
+  // Requires: the request is authenticated.
+  static Claimant of(const Request& request);
+
+  Priority priority;
+  std::string name;
+
+  auto operator<=>(const Claimant&) const = default;
+};
+
+// Divides the places of a resource among the callers of an HTTP port (docs/design/067-quotas.md).
+// In quarters of the capacity:
+//
+//   priority    one caller    all callers of this and lower priorities
+//   low         2             3
+//   normal      3             4
+//   reserved    4             5
+//
+// So each caller leaves a quarter to the others, and each priority to the next. Thread-safe.
+class CallerQuota {
+ public:
+  // The places have equal parts of `bytes`.
+  CallerQuota(Limit limit, std::size_t capacity, std::size_t bytes = SIZE_MAX);
+
+  CallerQuota(const CallerQuota&) = delete;
+  CallerQuota& operator=(const CallerQuota&) = delete;
+
+  static constexpr std::size_t with_reserve(std::size_t capacity) {
+    return capacity + capacity / 4;
+  }
+
+  // Returns true while a quota of that name has no place for any caller of some priority.
+  static bool is_exhausted(Limit limit);
+
+  // Takes the places for a request of that size, or returns null. The share may outlive the quota.
+  [[nodiscard]] Quota::Share take(Claimant claimant, std::size_t bytes = 0);
+  // Returns at most a quarter of the capacity, so that a request of any size can be served.
+  std::size_t places_for(std::size_t bytes) const;
+  // Sets a further limit for each caller. Callers keep the places that they have.
+  void limit_each_caller(std::size_t places);
+
+  // Returns the number of requests that have places.
+  std::size_t requests() const;
+  std::size_t capacity() const;
+
+ private:
+  struct State;
+
+  const std::shared_ptr<State> state_;
+  const std::size_t bytes_per_place_;
+};
+
+// Returns the bytes for each quota of the HTTP ports, which follow from the node's memory limit.
+std::size_t quota_bytes(const operations::LocalNode& node);
+
+}  // namespace goakt::server
