@@ -36,6 +36,19 @@ Flag Flag::excluding(std::vector<std::string_view> others) const {
   return flag;
 }
 
+Flag Flag::positive() const {
+  Flag flag = *this;
+  flag.refuses_zero = true;
+  return flag;
+}
+
+std::span<std::string> Flag::texts() const {
+  if (auto* const* text = std::get_if<std::string*>(&target); text && !(*text)->empty())
+    return {*text, 1};
+  if (auto* const* list = std::get_if<std::vector<std::string>*>(&target)) return **list;
+  return {};
+}
+
 std::string_view long_name(std::string_view names) {
   return names.substr(names.rfind(',') + 1);
 }

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -33,12 +34,17 @@ struct Flag {
   // `needs`, and without all of `excludes`.
   std::vector<std::string_view> needs = {};
   std::vector<std::string_view> excludes = {};
+  bool refuses_zero = false;  // for a number or duration of which 0 stands for an omitted flag
 
   bool is_argument() const { return !names.starts_with('-'); }
 
   // Return a copy with these rules.
   Flag needing(std::vector<std::string_view> one_of) const;
   Flag excluding(std::vector<std::string_view> others) const;
+  Flag positive() const;
+
+  // The parsed values of a flag that takes text; none if it was not given.
+  std::span<std::string> texts() const;
 };
 
 // Returns "--output" for "-o,--output".
@@ -67,6 +73,7 @@ struct Command {
   // Corrects uses() for the parsed flags, if it depends on them.
   std::function<void(Uses&)> adjust = {};
   std::string_view usage_hint = {};  // for a refused flag, instead of the reference to the help
+  bool only_observes = false;        // changes no node, although it sends a POST or writes a file
 
   std::string path() const;  // "schedule list"
   // What the command may do, as its other members declare it.

@@ -66,11 +66,7 @@ bool is_for_all_datacenters(const Session& session) {
 
 std::optional<int> check_datacenter_flag(const Command& command, const GivenNames& given,
                                          Session& session) {
-  const Setting& flag = session.settings().at("dc");
-  if (!command.parsed_uses().sends_requests || flag.values.empty()) return std::nullopt;
-  // It usually comes from a variable that is not set, and would select the endpoint's datacenter.
-  if (flag.origin == Origin::flag && flag.values.back().empty())
-    return session.usage("--dc must not be empty");
+  if (!command.parsed_uses().sends_requests) return std::nullopt;
   if (is_for_all_datacenters(session)) return check_all_datacenters(command, given, session);
   return std::nullopt;
 }

@@ -1,6 +1,8 @@
 #include "flag_rules.h"
 
 #include "command.h"
+#include "output/text.h"
+#include "requests/query.h"
 #include "session.h"
 
 #include <algorithm>
@@ -22,6 +24,7 @@ constexpr std::pair<std::string_view, std::string_view> kExclusiveFlags[] = {
     {"--detach", "--wait-timeout"},
     {"--watch", "--require-match"},
     {"--follow", "--require-match"}};
+constexpr std::string_view kCommaSeparatedFlags[] = {"--nodes", "--filter", "--kind", "--type"};
 constexpr std::string_view kTableFlags[] = {"--columns", "--no-headers", "--no-trunc", "--color"};
 constexpr std::string_view kTlsFlags[] = {"--tls", "--cacert",      "--cert",
                                           "--key", "--server-name", "--insecure-skip-verify"};
@@ -42,14 +45,20 @@ std::string no_effect(std::string_view name, const Command& command, bool depend
          (depends_on_arguments ? " and these arguments" : "") + ": it would have no effect";
 }
 
-// Commands take such a value for an omitted flag. It usually comes from a variable that is not set.
+bool is_zero(const Flag& flag) {
+  if (auto* const* number = std::get_if<std::int64_t*>(&flag.target)) return **number == 0;
+  return std::get<std::chrono::milliseconds*>(flag.target)->count() == 0;
+}
+
+// Commands would take these values for omitted ones.
 Refusal check_value(const Flag& flag) {
-  if (flag.is_argument()) return std::nullopt;
   const std::string name(long_name(flag.names));
-  if (auto* const* text = std::get_if<std::string*>(&flag.target); text && (*text)->empty())
-    return name + " must not be empty";
-  if (auto* const* number = std::get_if<std::int64_t*>(&flag.target); number && **number < 0)
-    return name + " must not be negative";
+  if (flag.refuses_zero && is_zero(flag)) return name + " must be greater than 0";
+  for (const std::string& text : flag.texts()) {
+    if (lacks_name(flag.completes, text)) return name + " must not be empty after " + text;
+    if (std::ranges::count(kCommaSeparatedFlags, name) != 0 && has_empty_item(text))
+      return name + " has an empty item";
+  }
   return std::nullopt;
 }
 
@@ -108,6 +117,27 @@ Refusal check_uses(const Command& command, const GivenNames& given, Session& ses
 }
 
 }  // namespace
+
+bool lacks_name(std::string_view source, std::string_view value) {
+  if (!source.starts_with('@') || source == "@file" || source == "@directory") return false;
+  if (source == "@receiver") return value == "actor/" || value == "grain/";
+  return value == std::string(source.substr(1)) + "/";
+}
+
+bool has_empty_item(std::string_view list) {
+  return list.starts_with(',') || list.ends_with(',') || list.find(",,") != std::string_view::npos;
+}
+
+void warn_of_unknown_kinds(const Command& command, Session& session) {
+  if (command.uses().makes_changes || session.quiet() || !session.out().is_empty()) return;
+  for (const Flag& flag : command.flags) {
+    if (flag.names != "--kind" || flag.texts().empty()) continue;
+    for (const std::string& kind : split_commas(flag.texts().front()))
+      if (const auto known = session.client().get(item_target("/v1/kinds", kind));
+          !known && known.error().code == "kind-not-found")
+        session.info("warning: no kind " + in_quotes(kind) + " is registered; see goaktctl kinds");
+  }
+}
 
 bool applies(const SettingRow& row, const Uses& uses) {
   const std::string_view key = row.key;

@@ -1,6 +1,8 @@
 #include "node_flag.h"
 
 #include "command.h"
+#include "goakt/base/host_port.h"
+#include "output/text.h"
 #include "requests/query.h"
 #include "session.h"
 
@@ -13,13 +15,17 @@ namespace goaktctl {
 
 namespace {
 
-// The values of a flag that takes text, and an empty text for a switch that is on.
-std::vector<std::string> given_values(const Flag& flag) {
-  if (auto* const* on = std::get_if<bool*>(&flag.target); on && **on) return {""};
-  if (auto* const* text = std::get_if<std::string*>(&flag.target); text && !(*text)->empty())
-    return {**text};
-  if (auto* const* list = std::get_if<std::vector<std::string>*>(&flag.target)) return **list;
-  return {};
+// The default endpoints are sockets, followed by a port that is another way to the same node.
+bool has_several_nodes(const goakt::admin::Endpoints& endpoints) {
+  return endpoints.addresses.size() > (endpoints.configured ? 1U : 2U);
+}
+
+bool names_self(const Flag& flag) {
+  if (flag.completes != "@node") return false;
+  for (const std::string& list : flag.texts())
+    for (const std::string& node : split_commas(list))
+      if (plain_id("node", node) == "self") return true;
+  return false;
 }
 
 bool is_node_argument(const Flag& flag) {
@@ -27,7 +33,8 @@ bool is_node_argument(const Flag& flag) {
 }
 
 bool determines_node(const Flag& flag) {
-  const std::vector<std::string> values = given_values(flag);
+  if (auto* const* on = std::get_if<bool*>(&flag.target)) return flag.excludes_node && **on;
+  const auto values = flag.texts();
   if (flag.excludes_node || is_node_argument(flag)) return !values.empty();
   return flag.is_argument() && (flag.completes == "@actor" || flag.completes == "@receiver") &&
          std::any_of(values.begin(), values.end(), is_actor_address);
@@ -48,6 +55,32 @@ std::optional<int> apply_node_flag(const Command& command, Session& session) {
     if (is_node_argument(flag) && !flag.excludes_node)
       *std::get<std::string*>(flag.target) = session.take_node();
   return std::nullopt;
+}
+
+std::optional<int> require_one_endpoint(Session& session) {
+  if (!session.datacenter().empty())
+    return session.usage("with --dc, this change could apply to any member of that datacenter",
+                         "name the node; see goaktctl members");
+  if (has_several_nodes(session.endpoints()))
+    return session.usage("this change would apply to whichever of several endpoints responds first",
+                         "name the node, or give only its own --endpoint");
+  return std::nullopt;
+}
+
+std::optional<int> require_local_endpoint(Session& session) {
+  if (const auto exit = require_one_endpoint(session)) return exit;
+  const goakt::http::Address& endpoint = session.endpoints().addresses.front();
+  if (endpoint.is_unix() || goakt::is_loopback(endpoint.host)) return std::nullopt;
+  return session.usage(
+      "in a change, self requires a local endpoint, not " + endpoint.to_string(),
+      "name the node, or use its socket: --endpoint unix:///run/goaktd/admin.sock");
+}
+
+std::optional<int> check_self(const Command& command, Session& session) {
+  if (!command.parsed_uses().makes_changes || command.only_observes) return std::nullopt;
+  if (session.node() != "self" && std::ranges::none_of(command.flags, names_self))
+    return std::nullopt;
+  return require_local_endpoint(session);
 }
 
 }  // namespace goaktctl

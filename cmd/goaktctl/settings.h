@@ -26,6 +26,8 @@ struct SettingRow {
   const char* group;        // section of the help: Connection, Output or Execution
   const char* completes;    // as Flag::completes
   bool in_context = false;  // may be set by a context
+
+  bool takes_value() const { return kind != SettingKind::toggle && kind != SettingKind::count; }
 };
 
 const std::vector<SettingRow>& setting_rows();
@@ -79,5 +81,10 @@ class Settings {
 };
 
 std::optional<std::string> process_environment(const char* name);
+
+// Parses true, yes, on and 1, or their opposites.
+std::optional<bool> parse_switch(std::string_view word);
+// Parses decimal digits. Returns nothing for any other text, and for a number that does not fit.
+std::optional<std::int64_t> parse_whole_number(std::string_view text);
 
 }  // namespace goaktctl

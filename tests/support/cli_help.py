@@ -12,6 +12,7 @@ class Command:
         self.exits = set()  # as documented in its help
         self.examples = []
         self.flags = {}     # {"--limit": "N", "--all": ""}
+        self.arguments = []  # ["NAME", "NODE"]
 
     @property
     def example(self):
@@ -26,6 +27,8 @@ class Tree:
         for line in text.splitlines():
             if found := re.match(r"\| `(?:-\w, ?)?(-[\w-]+) ?(\w*)", line):
                 (command or self).flags[found[1]] = found[2]
+            elif command and (found := re.match(r"\| `([A-Z]+)[.`]", line)):
+                command.arguments.append(found[1])
             if line.startswith("### "):
                 command = self.commands.setdefault(line[4:], Command(line[4:]))
             elif command is None and (found := re.match(r"\| `(-[^ `]*) (TEXT|DURATION|N)`", line)):

@@ -1,5 +1,6 @@
 #include "command.h"
 #include "exit_codes.h"
+#include "node_flag.h"
 #include "output/text.h"
 #include "requests/nodes.h"
 #include "requests/query.h"
@@ -166,10 +167,9 @@ Command down_unreachable_command() {
       .examples = {"goaktctl cluster down-unreachable",
                    "goaktctl cluster down-unreachable --dry-run"},
       .run = [](Session& session) -> int {
-        if (!session.datacenter().empty() &&
-            (session.node().empty() || session.node() == "self" || session.node() == "leader"))
-          return session.usage("with --dc, a member on either side of the split could respond",
-                               "name a member of the side that continues: --node NAME");
+        // Each side of the split has a leader, and the side that responds continues.
+        if (session.node().empty() || session.node() == "leader")
+          if (const auto refused = require_one_endpoint(session)) return *refused;
         if (const auto refused =
                 session.confirm("continue without the unreachable members", "unreachable"))
           return *refused;

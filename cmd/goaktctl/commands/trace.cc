@@ -50,6 +50,7 @@ std::vector<Command> trace_commands() {
         return exit;
       },
       .exits = {Exit::not_found, Exit::unsupported},
+      .only_observes = true,
   }};
 }
 

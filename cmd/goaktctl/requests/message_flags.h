@@ -26,4 +26,8 @@ struct MessageFlags {
   std::optional<Json> message(std::string& error) const;
 };
 
+// Adds the values of a flag KEY=VALUE to an object in the body. Says what is wrong with them.
+std::optional<std::string> add_pairs(Json& body, const char* member,
+                                     const std::vector<std::string>& pairs);
+
 }  // namespace goaktctl

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cmath>
 #include <re2/re2.h>
 
 namespace goakt::admin {
@@ -138,11 +139,18 @@ tl::expected<ActorFilter::Term, ProblemDetails> ActorFilter::parse(
       {"system", Field::system}};
   const auto* known = std::find_if(std::begin(kFields), std::end(kFields),
                                    [&](const auto& pair) { return pair.first == field; });
+  // Only a parent and a role can be absent.
+  if (term.text.empty() && (term.test == Test::matches || (field != "parent" && field != "role")))
+    return invalid_term(text, "needs a value");
+  if (field == "impl" && term.text != "cpp" && term.text != "go")
+    return invalid_term(text, "needs one of cpp,go");
   if (field == "node" || field == "impl") {
     const bool same =
         field == "impl" ? term.text == "cpp" : check_is_this_node(term.text, node).has_value();
     if (term.test != Test::equal && term.test != Test::unequal)
       return invalid_term(text, "supports only = and !=");
+    if (field == "node" && !same && !find_member(node, term.text))
+      return invalid_term(text, "names no member");
     term.field = Field::always;
     term.constant = same == (term.test == Test::equal);
     return term;
@@ -169,7 +177,8 @@ tl::expected<ActorFilter::Term, ProblemDetails> ActorFilter::parse(
   term.field = Field::metric;
   const char* const end = term.text.data() + term.text.size();
   const auto parsed = std::from_chars(term.text.data(), end, term.number);
-  if (term.test == Test::matches || parsed.ec != std::errc() || parsed.ptr != end)
+  if (term.test == Test::matches || parsed.ec != std::errc() || parsed.ptr != end ||
+      !std::isfinite(term.number))
     return invalid_term(text, "needs a number, and an operator other than ~");
   return term;
 }
