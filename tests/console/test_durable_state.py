@@ -67,6 +67,9 @@ def test_an_operator_finds_a_failed_transfer_from_the_overview_and_retries_it(pa
     opened = stored(node, bob)["value"]
     page.click("Retry", row_of(bob))
     page.shows(f"goaktctl state retry {bob}/", DIALOG)
+    page.shows("was told of its failure", DIALOG)
+    page.click("The sender has neither undone nor repeated it", DIALOG)
+    page.shows("would deliver", DIALOG)
     confirm(page, "Retry", "Done")
     eventually("the transfer arrives", lambda: stored(node, bob) == {"value": opened + 30, "padding": ""})
     shows(page, "No message has used up its attempts")

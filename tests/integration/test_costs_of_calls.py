@@ -1,4 +1,5 @@
 """Tests what a call may cost: the validation of its body, its size, and what is stored for it."""
+import base64
 import contextlib
 import dataclasses
 import socket
@@ -78,6 +79,21 @@ def check_validation(setting):
     assert ask(setting.service, "tally/a", {"colour": 7}).problem() == INVALID
 
 
+def check_room_for_wrapping(setting):
+    def statuses(levels):
+        sample, binary = {}, b""
+        for _ in range(levels - 2):
+            sample, binary = {"parts": [sample]}, field(PARTS, binary)
+        sample, binary = {"any": {"@type": SAMPLE_URL, **sample}}, in_any(binary)
+        unknown_groups = varint(99 << 3 | 3) * levels + varint(99 << 3 | 4) * levels
+        of_operator = [{"message": sample}, {"text": "parts {" * levels + "}" * levels},
+                       *({"raw": base64.b64encode(raw).decode()} for raw in (binary, unknown_groups))]
+        return ([ask(setting.service, "tally/a", body).status for body in (sample, binary)] +
+                [request(setting.node, "POST", "/v1/grains/tally/a/ask", {"type": "api.Sample", **body})[0] for body in of_operator])
+
+    assert (statuses(80), statuses(81)) == ([200] * 6, [400] * 6)
+
+
 def check_unknown_fields_are_not_applied(setting):
     for suffix in (b"\x7a\x00" * 520_000, b"\x78\x01"):
         assert ask(setting.service, "desk/unknown", field(1, 5) + suffix, message="api.Add").problem() == INVALID
@@ -142,6 +158,11 @@ def check_budgets(setting):
     assert [ask(setting.service, "desk/mallory", recorded).status for _ in range(3)] == [200] * 3
 
 
+def check_failures_are_charged(setting):
+    eve = setting.user("eve")
+    assert any(ask(eve, "desk/eve", {"error": "throw"}, message="api.Fail").status == 429 for _ in range(300))
+
+
 def test_calls_are_validated_and_their_costs_are_bounded(folder):
     issuer, ports, token_file = Issuer(folder), free_ports(2), f"--admin.token-file={folder}/tokens"
     token = run_goaktd(token_file, "token", "new", "--role", "caller", "--name", "shop").stdout.strip()
@@ -153,5 +174,5 @@ def test_calls_are_validated_and_their_costs_are_bounded(folder):
         cluster.settled()
         setting = Setting(nodes[0], ports, issuer, Api(ports[0], token))
         for check in (check_validation, check_unknown_fields_are_not_applied, check_sizes, check_reads, check_retries_in_another_encoding,
-                      check_budgets):
+                      check_budgets, check_room_for_wrapping, check_failures_are_charged):
             check(setting)

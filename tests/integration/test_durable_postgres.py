@@ -119,9 +119,12 @@ def test_while_the_database_is_down_asks_fail_and_tells_wait(folder, database, b
         bank.wait_until_unavailable(node)
         told = bank.tell(node, 3)
         assert bank.ask(node, "a").problem == "state-unavailable"
+        assert ask(node, "inactive", bank.new_transfer("b")).problem == "state-unavailable"
         database.start()
         database.wait_until_ready()
         bank.pay(node)
+        letters = eventually("a dead letter", lambda: node.ctl("deadletter", "list", "--to", f"grain/{KIND}/inactive", "-o", "name").split())
+        assert "its sender has got the error" in node.try_ctl("deadletter", "replay", *letters).stderr
         assert told < bank.audit(node, database)
         eventually("the node is healthy", lambda: node.try_ctl("health").returncode == 0)
 

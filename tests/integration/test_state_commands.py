@@ -108,7 +108,8 @@ def test_a_dead_letter_is_reported_retried_and_dropped_and_its_sender_is_told_on
         assert json.loads(node.ctl("state", "status", "-o", "json"))["deadLetters"] == 1
 
         [letter] = rows(node, "state", "messages", "--dead")[0]
-        node.ctl("state", "retry", letter["id"])
+        node.ctl("state", "retry", letter["id"], code=4)  # It would come on top of the refund.
+        node.ctl("state", "retry", letter["id"], "--force")
         eventually("it has failed again", lambda: dead_letters() == [(B, 2, 1, False)])
         node.ctl("state", "drop", letter["id"], "-y")
         # A second notice would be waiting, or would have been applied.

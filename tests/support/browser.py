@@ -60,11 +60,11 @@ class Browser:
         self.eventually(f"{within} shows {text}", lambda: text in self.text(within), deadline)
 
     def try_click(self, text, within=""):
-        """Clicks the link or the enabled button with this text, if there is one.
+        """Clicks the link, the label or the enabled button with this text, if there is one.
 
         A click at a position could hit another button, because a banner may move the page at any time.
         """
-        xpath = f"{within}//*[self::a or self::button][not(@disabled)][normalize-space() = '{text}']"
+        xpath = f"{within}//*[self::a or self::button or self::label[@class = 'check']][not(@disabled)][normalize-space() = '{text}']"
         return self.driver.execute_script(FIND + "element?.click(); return element !== null", xpath)
 
     def click(self, text, within=""):

@@ -178,6 +178,16 @@ TEST_CASE("letters can be sent again to an actor that has come back") {
   CHECK(system->dead_letters_count() == 3);
 }
 
+TEST_CASE("a message whose sender has got the error is not sent again") {
+  SeededSystem system;
+  const GrainId grain("worker/a");
+  CHECK_FALSE(system->tell(grain, Known{1}));
+  CHECK_FALSE(system->ask(grain, Known{2}, 1s));
+  REQUIRE(system->register_grain<Worker>("worker", {}));
+  CHECK(system->replay_dead_letters({}) == 0);
+  CHECK(system->dead_letters().size() == 2);
+}
+
 TEST_CASE("letters return to their own receiver if a later actor has the same short name") {
   Journal journal;
   Journal journal_of_child;

@@ -136,6 +136,20 @@ TEST_CASE_FIXTURE(Failing, "exceptions of coroutines and of starts have their pl
   CHECK(failure.place != "");
 }
 
+TEST_CASE("a failed activation is charged to the end user who waits for it") {
+  TestKit kit(1, {.state = {.user_budget = 256}});
+  kit.allow_failures();
+  kit.register_grain<Payer>();
+  const auto call = [&](const char* name, const char* user) {
+    return kit.ask_error(GrainOf<Payer>(name), Message::of(Read{}).with_caller(Caller::user(user)));
+  };
+  Payer::throws_at_start = true;
+  CHECK(call("a", "eve").is(ErrorCode::grain_activation_failure));
+  Payer::throws_at_start = false;
+  CHECK(call("b", "eve").is(ErrorCode::budget_exhausted));
+  CHECK(call("b", "bob").is(ErrorCode::panic));
+}
+
 TEST_CASE_FIXTURE(Failing, "failed messages, reminders and dead letters name their request") {
   Clerk::on_text = refuse;
   kit.ask<Ack>(clerk, as_request(Do{[](Clerk& self) {

@@ -31,6 +31,13 @@ std::string round_trip(std::string_view type, std::string_view json) {
 
 }  // namespace
 
+TEST_CASE("the response of a service leaves room for the state that keeps it") {
+  const auto lists = [](std::size_t n) { return std::string(n, '[') + std::string(n, ']'); };
+  google::protobuf::Value reply;
+  CHECK(parse_json_response(lists(40), reply));
+  CHECK_FALSE(parse_json_response(lists(41), reply));
+}
+
 TEST_CASE("printing reports the fields, types and enumerators that the node does not know") {
   const auto unknown_in = [](const char* type, std::string bytes) {
     const Message message = Message::make<UnknownMessage>(std::string(type), std::move(bytes));

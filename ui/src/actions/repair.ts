@@ -3,8 +3,12 @@ import type { Change } from "./change";
 
 // The changes of durable state.
 
-export function retryMessage(id: string): Change {
-  return { path: path`/v1/state/messages/${id}/retry`, command: ["state", "retry", id] };
+export function retryMessage(id: string, force: boolean): Change {
+  return {
+    path: path`/v1/state/messages/${id}/retry`,
+    query: force ? { force } : undefined,
+    command: ["state", "retry", id, force ? "--force" : undefined],
+  };
 }
 
 export function dropMessage(id: string): Change {

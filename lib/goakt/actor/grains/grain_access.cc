@@ -97,7 +97,7 @@ Result<Pid> GrainAccess::activate(const GrainId& id, const ActivationCause& caus
 }
 
 Status GrainAccess::tell_in_order(const GrainId& id, Message message) const {
-  GOAKT_CHECK(grains_.send(id, std::move(message)));
+  GOAKT_CHECK(grains_.send(id, std::move(message), internal::Refused::reported));
   grains_.system().dispatcher.normal().flush_lane();
   return {};
 }

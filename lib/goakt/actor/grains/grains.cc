@@ -175,10 +175,10 @@ Pid Grains::find_active(const GrainId& id) const {
   return actor;
 }
 
-Status Grains::send(const GrainId& id, Message message) {
+Status Grains::send(const GrainId& id, Message message, Refused then) {
   const auto now = [&]() -> Status {
-    if (const Pid actor = find_active(id)) return deliver_or_report(actor, message.release());
-    return route(id, std::move(message));
+    if (const Pid actor = find_active(id)) return deliver(actor, message.release(), then);
+    return route(id, std::move(message), then, /*uses_cache=*/true);
   };
   return emit(now, [&] { return Outgoing{id, std::move(message)}; });
 }
@@ -190,35 +190,35 @@ Duration Grains::activation_timeout(const GrainId& id) const {
 }
 
 Status Grains::route(const GrainId& id, Message message) {
-  return route(id, std::move(message), /*uses_cache=*/true);
+  return route(id, std::move(message), Refused::dead_letter, /*uses_cache=*/true);
 }
 
-Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
+Status Grains::route(const GrainId& id, Message message, Refused then, bool uses_cache) {
+  const auto refused = [&](Error error) {
+    return reject(id, std::move(message), std::move(error), then);
+  };
   GrainDirectory* const directory = system_.ports.grains.get();
-  if (Status valid = id.validate(); !valid)
-    return reject(id, std::move(message), std::move(valid).error());
+  if (Status valid = id.validate(); !valid) return refused(std::move(valid).error());
   if (GOAKT_UNLIKELY(id.has_datacenter())) {
     auto resolved =
         directory != nullptr ? directory->resolve_datacenter(id) : GrainDirectory::no_datacenters();
-    if (!resolved) return reject(id, std::move(message), std::move(resolved).error());
-    if (!resolved->has_datacenter()) return route(*resolved, std::move(message), uses_cache);
+    if (!resolved) return refused(std::move(resolved).error());
+    if (!resolved->has_datacenter()) return route(*resolved, std::move(message), then, uses_cache);
   }
   if (directory == nullptr && find_kind(GrainIdParts(id).kind) == nullptr)
-    return reject(id, std::move(message), Error(ErrorCode::grain_not_registered));
+    return refused(Error(ErrorCode::grain_not_registered));
   const bool locates_here = may_locate_here();
   const NonBlockingScope non_blocking;
   Shard& shard = shard_of(id);
   for (bool may_be_cached = uses_cache && directory != nullptr;;) {
-    if (!system_.running())
-      return reject(id, std::move(message), Error(ErrorCode::system_shutting_down));
+    if (!system_.running()) return refused(Error(ErrorCode::system_shutting_down));
     MutexLock lock(shard.mutex);
     const Pid actor = find(id);
     if (accepts_messages(actor)) {
       lock.unlock();
       Status sent = deliver_early(actor, message);
       if (sent || !message) return sent;
-      if (sent.error().code() != ErrorCode::dead)
-        return reject(id, std::move(message), std::move(sent).error());
+      if (sent.error().code() != ErrorCode::dead) return refused(std::move(sent).error());
     } else if (std::exchange(may_be_cached, false) && !actor && !shard.queues.contains(id)) {
       lock.unlock();
       const auto [owner, is_confirmed] = directory->cached(id);
@@ -231,11 +231,10 @@ Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
     } else if (Status admitted = admit_lookup(system_, find_kind(GrainIdParts(id).kind), message);
                !admitted) {
       lock.unlock();
-      return reject(id, std::move(message), std::move(admitted).error());
+      return refused(std::move(admitted).error());
     } else if (at_limit(Limit::grain_messages, !has_room_to_wait(shard, id))) {
       lock.unlock();
-      return reject(
-          id, std::move(message),
+      return refused(
           Error(ErrorCode::mailbox_full).with_hint("too many messages are waiting for grains"));
     } else {
       ++waiting_;
@@ -250,7 +249,7 @@ Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
 Status Grains::ask_unconfirmed(const RemoteActor& owner, Message ask) {
   const auto locate_again = [this](const Address& former, Message returned) {
     const GrainId id = GrainId::from_path(former.qualified_name()).value_or(GrainId());
-    static_cast<void>(route(id, std::move(returned), /*uses_cache=*/false));
+    static_cast<void>(route(id, std::move(returned), Refused::dead_letter, /*uses_cache=*/false));
   };
   Status sent = owner.route->deliver_or_return(owner.address, ask, locate_again);
   if (sent) return sent;
@@ -259,9 +258,10 @@ Status Grains::ask_unconfirmed(const RemoteActor& owner, Message ask) {
   return sent;
 }
 
-Status Grains::reject(const GrainId& id, Message message, Error error) {
+Status Grains::reject(const GrainId& id, Message message, Error error, Refused then) {
   fail_ask(*message.get(), error.clone());
-  dead_letter(system_, system_.address_prefix() + id.path(), message.release(), error.message());
+  dead_letter(system_, system_.address_prefix() + id.path(), message.release(), error.message(),
+              then);
   return unexpected(std::move(error));
 }
 

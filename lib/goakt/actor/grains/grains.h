@@ -50,7 +50,7 @@ class Grains final : public GrainHooks {
   // Returns the actor of a grain of this node in any state, or an empty handle.
   Pid find(const GrainId& id) const;
   Pid find_active(const GrainId& id) const override;
-  Status send(const GrainId& id, Message message) override;
+  Status send(const GrainId& id, Message message, Refused then) override;
   Status route(const GrainId& id, Message message) override;
   Duration activation_timeout(const GrainId& id) const override;
 
@@ -111,7 +111,7 @@ class Grains final : public GrainHooks {
 
   Shard& shard_of(const GrainId& id) { return shards_[id.hash() % shards_.size()]; }
 
-  Status route(const GrainId& id, Message message, bool uses_cache);
+  Status route(const GrainId& id, Message message, Refused then, bool uses_cache);
   // Sends an ask to a node that may no longer have the grain, and then returns it.
   Status ask_unconfirmed(const RemoteActor& owner, Message ask);
   // Returns the waiting messages of the grain, without the asks that are over.
@@ -132,7 +132,8 @@ class Grains final : public GrainHooks {
   void on_located(const GrainId& id, LookupBacklog& backlog, const ActivationCause& cause,
                   const Result<GrainDirectory::Owner>& owner);
   void pass_on(const RemoteActor& owner, Message message);
-  Status reject(const GrainId& id, Message message, Error error);
+  Status reject(const GrainId& id, Message message, Error error,
+                Refused then = Refused::dead_letter);
 
   System& system_;
   Mutex kinds_mutex_;

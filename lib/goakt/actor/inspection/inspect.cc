@@ -123,12 +123,25 @@ void replay_dead_letters_if(ActorSystem& system,
       internal::System::of(system).dead_letters.put_back(std::move(letter));
 }
 
+Status check_replayable(const DeadLetter& letter) {
+  const auto refusal = [](const char* why) { return fail(ErrorCode::invalid_message, why); };
+  const Message* const message = letter.message.get();
+  if (message == nullptr || !*message || message->is<NoMessage>())
+    return refusal("the message itself is not kept");
+  if (message->type().copy_construct == nullptr) return refusal("the message cannot be copied");
+  if (internal::was_reported(letter))
+    return refusal("its sender has got the error and may have retried, so it is not replayed");
+  if (letter.reason.starts_with(error_text(ErrorCode::state_outcome_unknown)) &&
+      message->idempotency_key().empty())
+    return refusal("it may have been committed and has no idempotency key, so it is not replayed");
+  return {};
+}
+
 Status tell_again(const ActorSystem& system, const DeadLetter& letter) {
   const auto named = [&](std::string_view address) {
     return find_actor(system, address, NameMatch::exact, ActorScope::user).value_or(Pid());
   };
-  if (!letter.message || letter.message->is<NoMessage>())
-    return fail(ErrorCode::invalid_message, "the message itself is not kept");
+  GOAKT_CHECK(check_replayable(letter));
   const auto grain = GrainId::from_path(exact_name(letter.receiver));
   const Pid to = named(letter.receiver);
   if (!to && !grain)
@@ -142,7 +155,8 @@ Status tell_again(const ActorSystem& system, const DeadLetter& letter) {
     return fail(ErrorCode::grain_not_registered);
   copy.get()->origin = internal::origin_of_actor(named(letter.sender));
   // A message that does not reach the grain becomes a new letter, so this one must not be kept.
-  static_cast<void>(grains_of(runtime).send(*grain, std::move(copy)));
+  static_cast<void>(
+      grains_of(runtime).send(*grain, std::move(copy), internal::Refused::dead_letter));
   return {};
 }
 

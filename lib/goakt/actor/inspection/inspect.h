@@ -71,6 +71,8 @@ GOAKT_INTERNAL_API RingPage<DeadLetter> dead_letters_after(ActorSystem& system, 
 GOAKT_INTERNAL_API void replay_dead_letters_if(
     ActorSystem& system, const std::function<bool(const DeadLetter&)>& chosen,
     const std::function<bool(const DeadLetter&)>& replay);
+// Fails with invalid_message if the message is not kept, or if a replay could apply it twice.
+[[nodiscard]] GOAKT_INTERNAL_API Status check_replayable(const DeadLetter& letter);
 // Sends a copy of a dead letter's message as a tell to the actor that now has the receiver's
 // address, or to its grain. After an error, the caller keeps the letter. Errors: invalid_message,
 // actor_not_found, grain_not_registered, and those of a tell.

@@ -161,7 +161,8 @@ void dead_letter(Cell& cell, Envelope* message, std::string_view reason) {
   dead_letter(*cell.system, path_of(cell), message, reason);
 }
 
-void dead_letter(System& system, std::string receiver, Envelope* message, std::string_view reason) {
+void dead_letter(System& system, std::string receiver, Envelope* message, std::string_view reason,
+                 Refused then) {
   if (origin_kind(message->origin) == OriginKind::slot)
     complete_with_error(
         message->origin,
@@ -175,6 +176,8 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
   letter.sender = sender ? sender.path() : path_of(*system.no_sender);
   letter.receiver = std::move(receiver);
   message->next = nullptr;
+  // A tell that has returned its error is kept like an ask that is over; see was_reported().
+  if (then != Refused::dead_letter) message->origin = static_cast<std::uint64_t>(OriginKind::slot);
   auto kept = std::make_shared<Message>(message);
   letter.type = kept->type_name();
   if (is_too_large(*kept)) kept = std::make_shared<Message>(Message::make<NoMessage>());
@@ -196,6 +199,10 @@ void dead_letter(System& system, std::string_view sender, std::string_view recei
   letter.send_time = system.clock.wall();
   letter.reason = reason;
   record(system, std::move(letter));
+}
+
+bool was_reported(const DeadLetter& letter) {
+  return origin_kind(letter.message->get()->origin) == OriginKind::slot;
 }
 
 }  // namespace goakt::internal

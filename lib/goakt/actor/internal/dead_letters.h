@@ -2,6 +2,7 @@
 
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/sequence_ring.h"
 
@@ -17,8 +18,9 @@
 
 // Messages that no handler has got or accepted.
 //
-// Invariant: an ask that becomes a dead letter is completed, so its caller does not wait for the
-// timeout.
+// Invariants:
+// - An ask that becomes a dead letter is completed, so its caller does not wait for the timeout.
+// - A failure has one owner. A sender that has got the error may retry, so nobody else may.
 namespace goakt::internal {
 
 // Keeps the most recent dead letters and counts all of them. Thread-safe.
@@ -72,9 +74,13 @@ inline constexpr std::string_view kNoReplyInTime =
 // error. Takes ownership.
 void dead_letter(Cell& cell, Envelope* message, std::string_view reason);
 // As above, for a receiver that may not exist.
-void dead_letter(System& system, std::string receiver, Envelope* message, std::string_view reason);
+void dead_letter(System& system, std::string receiver, Envelope* message, std::string_view reason,
+                 Refused then = Refused::dead_letter);
 // Records a dead letter whose message no longer exists, for example of an ask that timed out.
 void dead_letter(System& system, std::string_view sender, std::string_view receiver,
                  std::string_view type, std::string_view reason);
+
+// Returns true if the sender of the letter has got an error. Requires that its message is kept.
+bool was_reported(const DeadLetter& letter);
 
 }  // namespace goakt::internal

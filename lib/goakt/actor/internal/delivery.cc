@@ -19,9 +19,9 @@ namespace {
 Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
   if (follow_grain(to, message, error)) return {};
   System& system = *PidAccess::cell(to)->system;
-  if (then == Refused::dead_letter || error.code() == ErrorCode::system_shutting_down) {
+  if (then != Refused::destroyed || error.code() == ErrorCode::system_shutting_down) {
     fail_ask(*message, error.clone());
-    dead_letter(system, to.path(), message, error.message());
+    dead_letter(system, to.path(), message, error.message(), then);
   } else {
     delete_envelope(message);
   }
@@ -45,21 +45,20 @@ Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, 
   return {};
 }
 
-template <Refused kThen>
-[[gnu::always_inline]] inline Status deliver_now(const Pid& to, Envelope* message) {
+[[gnu::always_inline]] inline Status deliver_now(const Pid& to, Envelope* message, Refused then) {
   Cell* cell = PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
   const std::uint32_t flags = cell->flags.load(std::memory_order_acquire);
   if (GOAKT_UNLIKELY((flags & kAcceptMask) != kRunning || !cell->is(generation) ||
                      message->type->is_control))
-    return deliver_specially(to, flags, message, kThen);
+    return deliver_specially(to, flags, message, then);
   if (this_thread.worker == nullptr && (flags & kDirectTell) == 0) {
     WorkerPool& pool = cell->system->dispatcher.normal();
     if (SubmissionLane* lane = pool.lane()) {
       if (GOAKT_UNLIKELY((flags & kAdmission) != 0)) {
         bool accepted;
         if (Status room = reserve_room(*cell, generation, message, accepted); !room)
-          return refuse(to, message, std::move(room).error(), kThen);
+          return refuse(to, message, std::move(room).error(), then);
         if (!accepted) return {};  // the overflow policy made it a dead letter
       }
       while (GOAKT_UNLIKELY(!lane->append(message, cell, generation)))
@@ -71,14 +70,13 @@ template <Refused kThen>
     return {};
   }
   if (Status sent = enqueue(*cell, generation, message); GOAKT_UNLIKELY(!sent))
-    return refuse(to, message, std::move(sent).error(), kThen);
+    return refuse(to, message, std::move(sent).error(), then);
   return {};
 }
 
-template <Refused kThen>
-[[gnu::always_inline]] inline Status deliver_or(const Pid& to, Envelope* message) {
+[[gnu::always_inline]] inline Status deliver_or(const Pid& to, Envelope* message, Refused then) {
   const auto now = [&]() __attribute__((always_inline)) {
-    return deliver_now<kThen>(to, message);
+    return deliver_now(to, message, then);
   };
   return emit(now, [&to, message] { return Outgoing{to, Message(message)}; });
 }
@@ -149,8 +147,8 @@ Result<Pid> find_by_name(const System& system, std::string_view name, NameUse us
   return find_actor(*system.facade, name, NameMatch::unambiguous, ActorScope::user);
 }
 
-Status deliver_or_report(const Pid& to, Envelope* message) {
-  return deliver_or<Refused::dead_letter>(to, message);
+Status deliver(const Pid& to, Envelope* message, Refused then) {
+  return deliver_or(to, message, then);
 }
 
 bool follow_grain(const Pid& to, Envelope* message, const Error& refusal) {
@@ -173,12 +171,12 @@ Status deliver(const Pid& to, Envelope* message) {
     delete_envelope(message);
     return fail(ErrorCode::undefined_actor);
   }
-  return deliver_or<Refused::destroyed>(to, message);
+  return deliver_or(to, message, Refused::destroyed);
 }
 
 void deliver_or_dead_letter(System& system, const Pid& to, Envelope* message) {
   if (GOAKT_LIKELY(static_cast<bool>(to))) {
-    static_cast<void>(deliver_or<Refused::dead_letter>(to, message));
+    static_cast<void>(deliver_or(to, message, Refused::dead_letter));
     return;
   }
   fail_ask(*message, Error(ErrorCode::undefined_actor));
@@ -227,7 +225,8 @@ std::string path_of(const System& system, RefView to) {
 Status deliver(System& system, RefView to, Envelope* message) {
   if (to.handle() != nullptr) return deliver(*to.handle(), message);
   Message owned(message);
-  if (to.grain() != nullptr) return system.hooks.grains->send(*to.grain(), std::move(owned));
+  if (to.grain() != nullptr)
+    return system.hooks.grains->send(*to.grain(), std::move(owned), Refused::reported);
   GOAKT_TRY(const Pid actor, current_receiver(system, to));
   return deliver(actor, owned.release());
 }
@@ -243,7 +242,8 @@ void deliver_or_dead_letter(System& system, RefView to, Envelope* envelope) {
   if (to.handle() != nullptr) return deliver_or_dead_letter(system, *to.handle(), envelope);
   Message message(envelope);
   if (to.grain() != nullptr)
-    return static_cast<void>(system.hooks.grains->send(*to.grain(), std::move(message)));
+    return static_cast<void>(
+        system.hooks.grains->send(*to.grain(), std::move(message), Refused::dead_letter));
   emit([&] { deliver_by_name(system, to.name(), std::move(message)); },
        [&] {
          return Outgoing{Ref(to), std::move(message)};

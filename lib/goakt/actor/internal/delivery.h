@@ -67,8 +67,8 @@ inline bool is_starting(const Pid& actor) {
 // dead letter. Errors: dead, mailbox_full.
 Status deliver_early(const Pid& to, Message& message);
 
-// As deliver_or_dead_letter() for a handle that is not empty, but also returns the error.
-Status deliver_or_report(const Pid& to, Envelope* message);
+// As deliver() for a handle that is not empty, with a choice of what becomes of a refused message.
+Status deliver(const Pid& to, Envelope* message, Refused then);
 
 // If `to` is a grain that has refused a message because it is ending, sends the message to its next
 // activation and returns true. Takes ownership in that case only.

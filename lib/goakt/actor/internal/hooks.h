@@ -123,6 +123,13 @@ class ScheduleHooks : public Feature {
   std::atomic<std::size_t> count_{0};  // of the schedules
 };
 
+// What happens to a message that its receiver does not accept.
+enum class Refused : std::uint8_t {
+  destroyed,    // The sender gets the error.
+  reported,     // Likewise, and a dead letter that cannot be replayed records it.
+  dead_letter,  // The sender of a tell gets no error, so its dead letter can be replayed.
+};
+
 // -- Grains: messages to a GrainId, and cells with the flag kGrain
 
 // The interface through which the core finds grains and sends messages to them.
@@ -132,8 +139,8 @@ class GrainHooks : public Feature {
   virtual Pid find_active(const GrainId& id) const = 0;
   // Sends a message whose origin is set, and activates the grain if necessary. After an error, the
   // message has become a dead letter, and its ask has failed.
-  virtual Status send(const GrainId& id, Message message) = 0;
-  // As send(), for a grain that was not found to be active. Never blocks.
+  virtual Status send(const GrainId& id, Message message, Refused then) = 0;
+  // As send() with Refused::dead_letter, for a grain that was not found to be active. Never blocks.
   virtual Status route(const GrainId& id, Message message) = 0;
   // Returns how long an activation may take. For a kind that this node lacks, that is the default.
   virtual Duration activation_timeout(const GrainId& id) const = 0;
@@ -226,9 +233,6 @@ class ActivityHooks : public Feature {
 };
 
 // -- Actors on other nodes: handles whose cells have the flag kRemote
-
-// What happens to a message that its receiver does not accept.
-enum class Refused : std::uint8_t { destroyed, dead_letter };
 
 // The interface through which the core uses handles to the actors of other nodes. A handle may have
 // been evicted. It then behaves like that of an actor that has stopped.

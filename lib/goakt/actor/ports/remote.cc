@@ -63,6 +63,10 @@ void RemoteAccess::reject_tell(std::string to, Message message, const Pid& from,
 Status RemoteAccess::tell(RefView to, Message message, const Pid& from) const {
   const internal::NonBlockingScope non_blocking;
   message.get()->origin = internal::origin_of_actor(from);
+  // The error does not travel to a sender on another node.
+  if (to.grain() != nullptr)
+    return system_.hooks.grains->send(*to.grain(), std::move(message),
+                                      internal::Refused::dead_letter);
   return internal::deliver(system_, to, message.release());
 }
 

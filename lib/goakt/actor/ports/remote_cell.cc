@@ -140,11 +140,11 @@ Status Remotes::deliver(const Pid& to, Envelope* message, Refused then) {
       delete_envelope(message);
     } else {
       fail_ask(*message, Error(ErrorCode::dead));
-      dead_letter(system_, to.path(), message, error_text(ErrorCode::dead));
+      dead_letter(system_, to.path(), message, error_text(ErrorCode::dead), then);
     }
     return fail(ErrorCode::dead);
   }
-  if (then == Refused::dead_letter)
+  if (then != Refused::destroyed)
     return route_or_dead_letter(system_, *remote->route, remote->address, message, false);
   // With many remote actors the address is not in the cache, and it is needed last: prefetch it.
   __builtin_prefetch(remote->address.text().data());

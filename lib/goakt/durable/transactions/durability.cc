@@ -317,9 +317,7 @@ Envelope* Durability::begin_message(Envelope* envelope) {
 Envelope* Durability::begin_handler(Message message, std::optional<Key> key) {
   const std::uint64_t origin = message.get()->origin;
   const Caller& caller = message.attributes().caller;
-  if (caller.is_user() && origin_kind(origin) == OriginKind::slot &&
-      at_limit(Limit::user_budget,
-               client_->user_budgets().take(id_view(caller), false) > Duration::zero())) {
+  if (origin_kind(origin) == OriginKind::slot && is_over_budget(caller)) {
     fail_ask(*message.get(),
              Error(ErrorCode::budget_exhausted).with_hint("state.user-budget sets the limit"));
     return nullptr;
@@ -586,6 +584,12 @@ void Durability::add_step(storage::Transaction changes) {
 }
 
 // -- Budgets of end users
+
+bool Durability::is_over_budget(const Caller& caller) {
+  return caller.is_user() &&
+         at_limit(Limit::user_budget,
+                  client_->user_budgets().take(id_view(caller), false) > Duration::zero());
+}
 
 // A state replaces the previous one, so only its growth counts. Nothing is refunded, because a user
 // could otherwise gain by removing the data of others.

@@ -204,6 +204,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void on_looked_up(const storage::Lookups& lookups, std::vector<storage::Found> replies);
   Envelope* begin_handler(Message message, std::optional<Key> key);
   bool is_read(const Handling& handling, const Message& message) const;
+  bool is_over_budget(const Caller& caller);
   void charge(const Caller& caller, const storage::Transaction& changes);
   std::size_t size_of_rows(std::size_t rows, std::size_t content) const;
   std::size_t size_of_state(std::string_view bytes, const storage::Indexed& indexed) const;

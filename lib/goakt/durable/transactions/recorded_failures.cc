@@ -1,3 +1,5 @@
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/message/trace_parent.h"
 #include "goakt/base/host_port.h"
@@ -28,13 +30,31 @@ void Durability::record_failure(storage::Failure failure, const Error& error,
     const WallTime earliest = database_time();
     at = std::clamp<WallTime>(at, earliest, earliest + std::chrono::seconds(1));
   }
+  if (context != nullptr && context->caller.is_user()) {
+    // Tells and activations are not refused for a debt, so their failures must be.
+    if (is_over_budget(context->caller)) return;
+    // The frames get their names later, on another thread.
+    constexpr std::size_t kFrameSize = 128;
+    const std::size_t stack =
+        std::min(kFrameSize * error.stack().size(), storage::Failure::kMaxStack);
+    failure.sanitize();
+    client_->user_budgets().charge(
+        id_view(context->caller),
+        static_cast<double>(size_of_rows(1, storage::encode(failure).size() + stack)));
+  }
   client_->failures().record(id_, std::move(failure), error.stack(), at);
 }
 
 void Durability::on_failed_start(const Error& error) {
   // A stop has interrupted the start, or the grain leaves for a member that can read its state.
   if (error.is(ErrorCode::request_canceled) || cell_.has(kPassivating)) return;
-  record_failure({}, error, nullptr);
+  // An activation is on behalf of the first message that waits for it. The stash puts that back.
+  CellExtension& extension = extension_of(cell_);
+  Envelope* const first = extension.start->is_activation ? take_next(cell_) : nullptr;
+  record_failure({}, error, first != nullptr ? first->context : nullptr);
+  if (first == nullptr) return;
+  extension.stash.push_back(first);
+  return_stash(cell_);
 }
 
 // `handled` is null if the message has not reached a handler. `settled` has the effects of

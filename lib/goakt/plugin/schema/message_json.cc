@@ -208,6 +208,14 @@ Result<Message> message_from_bytes(std::string_view type, std::string_view bytes
   return Message::parse(type, bytes);
 }
 
+Status check_depth(const Message& message, const MessageTypes* types) {
+  if (types == nullptr) types = &compiled_in_types();
+  const auto* const type = types->find(message.type_name());
+  if (type == nullptr) return {};
+  GOAKT_TRY(const std::string bytes, message.serialize());
+  return check_wire_depth(*types, *type, bytes);
+}
+
 Result<Validated> validated_message(const MessageTypes& types, std::string_view type,
                                     std::string_view content, Encoding encoding,
                                     std::size_t max_size, const Kind* receiver) {
@@ -252,6 +260,9 @@ Status parse_json_response(std::string_view json, google::protobuf::Message& rep
   const auto bytes =
       json_to_wire(compiled_in_types(), *reply.GetDescriptor(), json, JsonSource::service);
   if (!bytes) return invalid(bytes.error().message());
+  if (const Status fits = check_wire_depth(compiled_in_types(), *reply.GetDescriptor(), *bytes);
+      !fits)
+    return invalid(fits.error().message());
   if (!reply.ParseFromString(*bytes))
     return invalid("not a valid " + std::string(reply.GetTypeName()));
   return {};

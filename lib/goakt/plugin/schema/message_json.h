@@ -36,6 +36,12 @@ namespace goakt::schema {
                                                                     std::string_view bytes,
                                                                     const Kind* receiver = nullptr);
 
+// Fails with invalid_message if a message from outside is nested so deeply that an application has
+// no room to wrap it. validated_message() includes this check. `types` defaults to the compiled
+// ones.
+[[nodiscard]] GOAKT_INTERNAL_API Status check_depth(const Message& message,
+                                                    const MessageTypes* types = nullptr);
+
 // How an application has encoded a message.
 enum class Encoding : std::uint8_t { json, binary };
 

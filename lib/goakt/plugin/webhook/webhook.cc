@@ -2,6 +2,7 @@
 
 #include "goakt/actor/message/context.h"
 #include "goakt/base/errors.h"
+#include "goakt/plugin/schema/message_json.h"
 
 namespace goakt::internal {
 
@@ -26,6 +27,7 @@ Status run_verify(const Webhook& webhook, const WebhookRequest& request) {
 Status check_webhook_call(const WebhookCall& call) {
   if (!call.message) return {};
   GOAKT_CHECK(call.grain.validate());
+  GOAKT_CHECK(schema::check_depth(call.message));
   if (!call.key) return {};
   // The field with the id of the event is probably misnamed, and duplicates would take effect.
   if (call.key->empty()) return fail(ErrorCode::invalid_argument, "the idempotency key is empty");

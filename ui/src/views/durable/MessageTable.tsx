@@ -1,3 +1,4 @@
+import { useState } from "preact/hooks";
 import { ActionButton } from "../../actions/ActionButton";
 import { Confirm } from "../../actions/Confirm";
 import { cancelReminder, dropMessage, retryMessage } from "../../actions/repair";
@@ -47,14 +48,25 @@ function Removal({ row }: { row: StoredMessage }) {
   return <ActionButton label={label} role="admin" opens={dialog} />;
 }
 
+function RetryDialog({ row }: { row: StoredMessage }) {
+  const [isForced, setForced] = useState(false);
+  return (
+    <Confirm verb="Retry" subject={row.id} change={retryMessage(row.id, isForced)}>
+      {!row.due && row.maxAttempts !== undefined && (
+        <label class="check">
+          <input type="checkbox" checked={isForced} onChange={() => setForced(!isForced)} />
+          The sender has neither undone nor repeated it
+        </label>
+      )}
+    </Confirm>
+  );
+}
+
 function Buttons({ row }: { row: StoredMessage }) {
   return (
     <div class="buttons">
       {row.error && !row.activity?.running && (
-        <ActionButton
-          label="Retry"
-          opens={<Confirm verb="Retry" subject={row.id} change={retryMessage(row.id)} />}
-        />
+        <ActionButton label="Retry" opens={<RetryDialog row={row} />} />
       )}
       {row.reminder !== POSITION && <Removal row={row} />}
     </div>

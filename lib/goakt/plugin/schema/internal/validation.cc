@@ -1,6 +1,5 @@
 #include "goakt/plugin/schema/internal/validation.h"
 
-#include "goakt/plugin/schema/internal/json_mapping.h"
 #include "goakt/plugin/schema/internal/well_known_types.h"
 #include "goakt/plugin/schema/internal/wire_reader.h"
 #include "goakt/remote/wire/protobuf_compat.h"
@@ -36,13 +35,35 @@ std::size_t size_of_empty(const Descriptor& type) {
   return size;
 }
 
+std::string too_deep_text() {
+  return "is nested deeper than " + std::to_string(kMaxInputDepth) + " messages";
+}
+
+bool is_deeper_than(int levels, const MessageTypes& types, const Descriptor& type,
+                    std::string_view bytes) {
+  if (levels < 0) return true;
+  WireReader in(bytes);
+  in.limit_groups(levels);  // A message also keeps those that its type lacks.
+  std::string_view url, content;
+  for (WireRecord record; !in.is_at_end();) {
+    if (!in.read_field(type, record)) return in.has_too_deep_group();
+    if (record.field == nullptr) continue;
+    const Descriptor* const inner = record.field->message_type();
+    if (inner != nullptr && is_deeper_than(levels - 1, types, *inner, record.bytes)) return true;
+    (in.number() == 1 ? url : content) = record.bytes;
+  }
+  const Descriptor* const packed =
+      json_form_of(type) == JsonForm::any ? type_of_url(types, url) : nullptr;
+  return packed != nullptr && is_deeper_than(levels - 1, types, *packed, content);
+}
+
 // Checks one message. Its errors quote only names from the schema, and numbers.
 class Validator {
  public:
   Validator(const MessageTypes& types, std::size_t max_size) : types_(types), max_size_(max_size) {}
 
   Status message(const Descriptor& type, std::string_view bytes, int depth) {
-    if (depth > kMaxMessageDepth) return refuse(type, "is nested too deeply");
+    if (depth > kMaxInputDepth) return refuse(type, too_deep_text());
     GOAKT_CHECK(count(size_of_empty(type)));
     const JsonForm form = json_form_of(type);
     std::vector<const FieldDescriptor*> present;  // those that are required or are single messages
@@ -140,6 +161,12 @@ class Validator {
 };
 
 }  // namespace
+
+Status check_wire_depth(const MessageTypes& types, const Descriptor& type, std::string_view bytes) {
+  if (!is_deeper_than(kMaxInputDepth, types, type, bytes)) return {};
+  return fail(ErrorCode::invalid_message,
+              "not a valid " + std::string(type.full_name()) + ": it " + too_deep_text());
+}
 
 Result<std::size_t> validate_wire(const MessageTypes& types, const Descriptor& type,
                                   std::string_view bytes, std::size_t max_size) {

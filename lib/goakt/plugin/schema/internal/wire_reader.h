@@ -33,6 +33,11 @@ class WireReader {
   // Reads a number, a boolean or an enumerator of `record.field`.
   bool read_bits(WireRecord& record);
 
+  // Makes read_field() fail at groups that are nested more deeply.
+  void limit_groups(int levels) { in_.SetRecursionLimit(levels); }
+
+  bool has_too_deep_group() { return in_.RecursionBudget() < 0; }
+
   // Returns the number of the field that was read last.
   int number() const { return number_; }
 

@@ -11,6 +11,7 @@
 #include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/rule_check.h"
 #include "goakt/node/operations/stored_schedules.h"
+#include "goakt/plugin/schema/message_json.h"
 
 #include <algorithm>
 #include <chrono>
@@ -179,6 +180,8 @@ class RulesReader {
       refuse(at + "/cron", "matches no date in the future");
     if (const auto message = Message::parse(schedule.type, bytes.value_or("")); !message)
       check(at + "/raw", problem(message.error()));
+    else if (const Status fits = schema::check_depth(*message, &*context_.types); !fits)
+      check(at + "/raw", problem(fits.error()));
     else if (message->is<UnknownMessage>() && context_.types->find(schedule.type) == nullptr)
       check(at + "/type", problem(Problem::invalid_message,
                                   "the message type \"" + schedule.type + "\" is unknown"));

@@ -57,7 +57,7 @@ Json letter_json(const DeadLetter& letter, const operations::LocalNode& node,
     if (may_read_payloads(role))
       json.set_raw("message", schema::json_from_message(*types.get(), *letter.message));
   }
-  json.set("replayable", has_body(letter) && letter.message->type().copy_construct != nullptr);
+  json.set("replayable", check_replayable(letter).has_value());
   return json;
 }
 
@@ -154,8 +154,7 @@ std::size_t count_sendable(const operations::LocalNode& node, const std::vector<
   const std::unordered_set<std::string> wanted(ids.begin(), ids.end());
   std::size_t count = 0;
   for (const DeadLetter& letter : all_letters(node)) {
-    const bool can_send = has_body(letter) && letter.message->type().copy_construct != nullptr;
-    if (!can_send || !wanted.contains(id_of(letter))) continue;
+    if (!check_replayable(letter) || !wanted.contains(id_of(letter))) continue;
     if (GrainId::from_path(exact_name(letter.receiver)) ||
         find_actor(node.system(), letter.receiver, NameMatch::exact, ActorScope::user))
       ++count;
@@ -211,12 +210,13 @@ bool may_be_for_other_datacenter(const DeadLetter& letter, const operations::Loc
 tl::expected<void, ProblemDetails> replay_letter(const DeadLetter& letter,
                                                  const operations::LocalNode& node,
                                                  ReplayKeys& keys) {
+  if (const Status allowed = check_replayable(letter); !allowed) return problem(allowed.error());
   const auto grain = GrainId::from_path(exact_name(letter.receiver));
   if (grain && may_be_for_other_datacenter(letter, node))
     return problem(Problem::invalid_argument,
                    "the message was for a grain on a node that is not known as a member",
                    "send it again, and name the datacenter: goaktctl send KIND@DATACENTER/NAME");
-  if (!has_body(letter) || !grain || !may_be_durable(*grain, node))
+  if (!grain || !may_be_durable(*grain, node))
     return tell_again(node.system(), letter).map_error(&ProblemDetails::from_error);
   auto copy = letter.message->copy();
   if (!copy) return problem(copy.error());
