@@ -135,6 +135,8 @@ def check_keys_and_audit_cover_the_query(first, second, ids):
 
     def audited_query(node, request_id):
         return eventually("the audit log", lambda: [line for line in node.lines("request") if line["requestId"] == request_id])[0]["query"]
+    for misspelt in (f"nod={ids[1]}", "dryrun=true", "dryRn=true"):
+        assert post(misspelt, {}) == 400, misspelt
     key, there = {"Idempotency-Key": "k"}, f"node={ids[1]}&force=true"
     assert post(there, {**key, "X-Request-Id": "first"}) == post(f"force=true&dryRun=false&node={ids[1]}", key) == 201
     for query in (f"node={ids[0]}&force=true", f"node={ids[1]}", f"{there}&dc=nyc"):

@@ -111,8 +111,12 @@ std::string verification_error(long error, const STACK_OF(X509) * chain) {
 
 Result<TlsPeer> TlsState::admit(const SSL* ssl, Dates dates) const {
   X509* const certificate = SSL_get0_peer_certificate(ssl);
-  // The handshake has failed if a certificate is required.
-  if (certificate == nullptr) return TlsPeer{.is_guest = without_guests != nullptr};
+  if (certificate == nullptr) {
+    // The handshake may have preceded the reload that added this requirement.
+    if ((SSL_CTX_get_verify_mode(context.get()) & SSL_VERIFY_FAIL_IF_NO_PEER_CERT) != 0)
+      return fail(ErrorCode::permission_denied, "a client certificate is required");
+    return TlsPeer{.is_guest = without_guests != nullptr};
+  }
   TlsPeer peer{.subject = subject_of(certificate)};
   if (!is_server && !options.verify) return peer;
   const auto verify = [&](X509_STORE* store) {

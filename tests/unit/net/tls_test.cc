@@ -245,6 +245,19 @@ TEST_CASE("a reload applies to new connections, and a failed one changes nothing
   std::filesystem::remove_all(folder);
 }
 
+TEST_CASE("a reload that requires certificates ends the connections without one") {
+  const auto tls = server_tls();
+  Server server(echo, as_server(tls));
+  LoopThread loop;
+  const auto end = must(dial(loop, server.endpoint(), as_client({.verify = false})));
+  CHECK(end->send("a"));
+  CHECK(end->wait_for_bytes(1) == "a");
+  tls->replace(*server_tls(/*asks_clients=*/true));
+  end->send("b");
+  end->wait_for_close();
+  CHECK(end->is_closed());
+}
+
 TEST_CASE("errors name the file that cannot be used and the reason") {
   const auto refusal = [](const TlsOptions& options) {
     const auto made = TlsContext::server(options);

@@ -266,7 +266,8 @@ Calls::Calls(const operations::LocalNode& node, const schema::CurrentTypes& type
       calls_(Limit::api_calls, static_cast<std::size_t>(settings.get(config::kApiMaxCalls)),
              server::quota_bytes(node)),
       waits_(Limit::api_waits, calls_.capacity(), server::quota_bytes(node)),
-      abandoned_(Limit::abandoned_waits, 4 * calls_.capacity(), server::quota_bytes(node)),
+      abandoned_(std::make_shared<server::CallerQuota>(
+          Limit::abandoned_waits, 4 * calls_.capacity(), server::quota_bytes(node))),
       max_body_(static_cast<std::size_t>(settings.get(config::kApiMaxBody))),
       max_user_body_(
           std::min(max_body_, static_cast<std::size_t>(settings.get(config::kApiJwtMaxBody)))),
@@ -417,11 +418,12 @@ void Calls::begin_wait(Call& call) {
     call.wait->of_call = std::move(call.place);
     call.wait->of_request = std::move(call.exchange.request.place);
   }
-  call.exchange.responder().watch_client([this, wait = call.wait, bytes = call.body.parsed_size,
+  call.exchange.responder().watch_client([abandoned = abandoned_, wait = call.wait,
+                                          bytes = call.body.parsed_size,
                                           claimant = server::Claimant::of(call.exchange.request)] {
     MutexLock lock(wait->mutex);
     // Without room there, the wait still counts against its caller.
-    Quota::Share place = wait->of_call ? abandoned_.take(claimant, bytes) : nullptr;
+    Quota::Share place = wait->of_call ? abandoned->take(claimant, bytes) : nullptr;
     if (!place) return;
     wait->of_call = std::move(place);
     wait->of_request.reset();

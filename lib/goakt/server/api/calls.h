@@ -86,8 +86,9 @@ class Calls {
   // Asks whose replies may be deferred. They must not keep out the calls that complete them.
   server::CallerQuota waits_;
   // Waits without a client. They need a bound, because the ask occupies the receiver's mailbox or
-  // the connection to its node until the reply or the deadline.
-  server::CallerQuota abandoned_;
+  // the connection to its node until the reply or the deadline. Shared, because a loop can
+  // report a departure after the server has stopped.
+  const std::shared_ptr<server::CallerQuota> abandoned_;
   const std::size_t max_body_;
   const std::size_t max_user_body_;
   const std::shared_ptr<server::KindCache> remote_kinds_;

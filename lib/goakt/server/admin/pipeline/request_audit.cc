@@ -2,6 +2,7 @@
 
 #include "goakt/base/text.h"
 #include "goakt/node/telemetry/audit_log.h"
+#include "goakt/server/admin/resources/query_check.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/tokens.h"
 
@@ -14,16 +15,12 @@ namespace goakt::admin {
 
 namespace {
 
-// The parameters that choose a node or affect a change. Any other may hold a token or data of the
-// application, even in its name.
-constexpr std::string_view kAuditedParameters[] = {"dc",       "dryRun", "firstLine", "force",
-                                                   "ifExists", "node",   "nodes"};
-
 std::string audited_query(const Request& request) {
   std::string text;
   for (const auto& [name, value] : request.query) {
     if (!text.empty()) text += '&';
-    if (std::ranges::count(kAuditedParameters, name) == 0) {
+    // Any other may hold a token or data of the application, even in its name.
+    if (std::ranges::count(kChangeParameters, name) == 0) {
       text += "<masked>";
       continue;
     }

@@ -6,6 +6,7 @@
 #include "goakt/server/admin/resources/openapi.h"
 
 #include <algorithm>
+#include <iterator>
 #include <string_view>
 
 namespace goakt::admin {
@@ -55,6 +56,27 @@ std::optional<ProblemDetails> check_selectors(const Request& request) {
   return std::nullopt;
 }
 
+// A change that ignored a misspelt parameter would do something else than its sender meant. Only
+// the node that the client has reached checks this, so that other releases can forward any request.
+std::optional<ProblemDetails> check_names_of_change(const Request& request) {
+  // Clients may add these to every request. They affect at most the response.
+  constexpr std::string_view kHarmless[] = {"consistency", "fields", "follow", "maxAge"};
+  if (request.is_safe() || request.is_forwarded || request.is_relayed) return std::nullopt;
+  for (const auto& [key, value] : request.query) {
+    const std::string name = key.substr(0, key.find(Request::kRepetitionMark));
+    if (std::ranges::count(kChangeParameters, name) != 0 ||
+        std::ranges::count(kHarmless, name) != 0)
+      continue;
+    // The name is not quoted, because it may be a token, and problems are logged.
+    const std::vector<std::string> known(std::begin(kChangeParameters),
+                                         std::end(kChangeParameters));
+    const std::string near = nearest(name, known);
+    return ProblemDetails(Problem::invalid_argument, "the query has an unknown parameter")
+        .with_hint("did you mean " + (near.empty() ? alternatives(known) : near) + "?");
+  }
+  return std::nullopt;
+}
+
 std::optional<ProblemDetails> check_selected_fields(const Request& request) {
   // Each of them is looked up in every item of a list.
   constexpr std::ptrdiff_t kMaxSelectedFields = 64;
@@ -81,6 +103,7 @@ std::optional<ProblemDetails> check_selected_fields(const Request& request) {
 std::optional<ProblemDetails> check_query_words(const Request& request) {
   if (request.route == nullptr) return std::nullopt;
   if (auto details = check_selectors(request)) return details;
+  if (auto details = check_names_of_change(request)) return details;
   if (auto details = check_selected_fields(request)) return details;
   const auto known = query_words().find(request.route->method + " " + request.route->path);
   if (known == query_words().end()) return std::nullopt;

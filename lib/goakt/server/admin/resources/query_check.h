@@ -3,13 +3,17 @@
 #include "goakt/server/admin/rest.h"
 
 #include <optional>
-#include <string>
+#include <string_view>
 
 namespace goakt::admin {
 
+// The parameters that choose a node or affect a change.
+inline constexpr std::string_view kChangeParameters[] = {"dc",       "dryRun", "firstLine", "force",
+                                                         "ifExists", "node",   "nodes"};
+
 // Checks the query parameters that have a fixed set of values according to docs/openapi.yaml. A
 // wrong value must not look like an empty result. Also refuses selectors that are empty or
-// repeated, and `fields` that the resource does not have.
+// repeated, `fields` that the resource does not have, and unknown parameters of changes.
 std::optional<ProblemDetails> check_query_words(const Request& request);
 
 }  // namespace goakt::admin
