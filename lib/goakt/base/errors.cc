@@ -1,5 +1,7 @@
 #include "goakt/base/errors.h"
 
+#include "goakt/base/formats/safe_text.h"
+
 #include <algorithm>
 #include <cstdlib>
 #include <cxxabi.h>
@@ -136,7 +138,8 @@ Thrown Thrown::current() {
     thrown.error = &error;
     thrown.what = error.message();
   } catch (const std::exception& exception) {
-    thrown.what = exception.what();
+    // Libraries quote URLs and connection strings, and the text reaches callers and viewers.
+    thrown.what = mask_credentials(exception.what());
   } catch (...) {
     // It does not derive from std::exception, so it has no message.
   }

@@ -289,6 +289,22 @@ TEST_CASE_FIXTURE(Fixture, "the outcome is unknown once a handler's ask has left
   database->resume();
 }
 
+TEST_CASE_FIXTURE(Fixture, "a tell without a key is not replayed if it may have been committed") {
+  const auto actor = start();
+  database->hold();
+  for (const char* text : {"in flight", "unsent"}) {
+    kit.tell(actor, text_of(text));
+    kit.run();
+  }
+  REQUIRE(discard_activation(actor));
+  kit.run();
+  database->resume();
+  kit.run();
+  REQUIRE(kit.system().dead_letters().size() == 2);
+  CHECK(kit.system().replay_dead_letters({}) == 1);
+  CHECK(read(actor).ends_with("unsent"));
+}
+
 TEST_CASE_FIXTURE(Fixture, "a message is not applied if its handler's ask has never left") {
   const auto actor = start();
   TestProbe oracle = kit.probe();

@@ -110,6 +110,14 @@ TEST_CASE_FIXTURE(Failing, "an exception is stored with its stack and ids until 
   CHECK(failures("clerk/a").empty());
 }
 
+TEST_CASE_FIXTURE(Failing, "credentials are masked in exceptions and in stored failures") {
+  const Job connect = [](Clerk&) -> Status { throw std::runtime_error("x://u:hunter2@h"); };
+  CHECK(kit.ask_error(clerk, Do{connect}).message().find("x://<masked>@h") != std::string::npos);
+
+  recorder().record("clerk/b", {.error = "x://u:hunter2@h"}, {}, kit.clock().wall());
+  CHECK(only_failure("clerk/b").error == "x://<masked>@h");
+}
+
 TEST_CASE_FIXTURE(Failing, "a failure that is in flight does not outlast the state") {
   for (const bool fails_again : {false, true}) {
     database->hold();
