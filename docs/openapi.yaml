@@ -616,10 +616,10 @@ components:
         remotingPort: {type: integer, minimum: 0, maximum: 65535}
         adminPort: {type: integer}
         roles: {type: array, items: {type: string}}
-        state: {type: string, examples: [starting, active, paused, cordoned, draining, drained, leaving, stopping, suspect, failed, left, forgotten]}
+        state: {type: string, x-extensible-enum: [starting, active, paused, cordoned, draining, drained, leaving, stopping, suspect, failed, left, forgotten]}
         ready: {type: boolean, description: "the result of GET /readyz on that node; absent if it has not responded, or was not asked"}
         leader: {type: boolean}
-        impl: {type: string, examples: [cpp, go, unknown]}
+        impl: {type: string, x-extensible-enum: [cpp, go, unknown]}
         gossip: {type: string, description: the address of the gossip protocol}
         incarnation: {type: integer, minimum: 0, maximum: 4294967295, description: "a counter that orders updates about the member, as in SWIM"}
         since: {$ref: "#/components/schemas/Time", description: when this node learned of the state}
@@ -917,7 +917,7 @@ components:
         datacenter: {type: string, description: set if the actor runs in another datacenter}
         impl: {type: string}
         parent: {type: string}
-        state: {type: string, examples: [running, paused, suspended, stopping, stopped]}
+        state: {type: string, x-extensible-enum: [running, paused, suspended, stopping, stopped]}
         relocatable: {type: boolean}
         system: {type: boolean}
         metrics: {$ref: "#/components/schemas/ActorMetrics"}
@@ -934,7 +934,7 @@ components:
         node: {type: string}
         impl: {type: string}
         parent: {type: string}
-        state: {type: string, examples: [running, paused, suspended, stopping, stopped, passivated]}
+        state: {type: string, x-extensible-enum: [running, paused, suspended, stopping, stopped, passivated]}
         stateSince: {$ref: "#/components/schemas/Time"}
         stateReason: {type: string, description: why the actor is suspended}
         partition: {type: integer, minimum: 0, description: the partition that holds its record; absent without a cluster}
@@ -966,7 +966,7 @@ components:
         id: {type: string, description: KIND/NAME}
         grainKind: {type: string}
         name: {type: string}
-        state: {type: string, examples: [activating, active, paused, deactivating, deactivated, inactive]}
+        state: {type: string, x-extensible-enum: [activating, active, paused, deactivating, deactivated, inactive]}
         node: {type: string}
         impl: {type: string}
         address: {type: string, description: "of its actor, as in events and dead letters; the name is escaped"}
@@ -1390,7 +1390,7 @@ components:
       properties:
         kind: {const: Operation}
         id: {type: string, pattern: "^op-"}
-        type: {type: string, examples: [deadletter.replay, debug.bundle]}
+        type: {type: string, x-extensible-enum: [actor.move, dc.evacuate, dc.promote, deadletter.replay, debug.bundle, grain.move, index.backfill, node.drain, node.leave, placement.move, placement.rebalance, state.backup, state.erase, state.prune]}
         target: {type: string}
         state: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled]}
         phase: {type: string}

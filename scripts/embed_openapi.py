@@ -3,7 +3,7 @@
 
 Each schema becomes a document of its own: what it refers to comes along under $defs. Of the query parameters,
 those with a fixed set of values are included, so that the server checks what the document promises. For the same
-purpose, the server gets the fields of each response. goaktctl gets only the fields of each schema.
+purpose, the server gets the fields of each response. goaktctl gets only the fields of each schema, and their values.
 """
 import json
 import pathlib
@@ -100,6 +100,19 @@ def field_paths(document, schema, prefix=""):
         yield prefix + "*"
 
 
+def field_values(document, schema, path):
+    """Yields path -> values for each field that has a fixed set of them in this release."""
+    schema = resolved(document, schema)
+    for part in schema.get("allOf", []):
+        yield from field_values(document, part, path)
+    for name, member in schema.get("properties", {}).items():
+        yield from field_values(document, member, f"{path}.{name}")
+    if schema.get("type") == "boolean":
+        yield path, "true,false"
+    elif values := schema.get("enum") or schema.get("x-extensible-enum"):
+        yield path, ",".join(values)
+
+
 def response_schemas(document):
     """Yields path -> schema for each GET of a JSON document."""
     for path, item in document["paths"].items():
@@ -109,7 +122,11 @@ def response_schemas(document):
 
 
 def fields_function(name, document, schemas):
-    entries = "".join(f'      {{"{key}", "{" ".join(dict.fromkeys(field_paths(document, schema)))}"}},\n' for key, schema in schemas)
+    return map_function(name, ((key, " ".join(dict.fromkeys(field_paths(document, schema)))) for key, schema in schemas))
+
+
+def map_function(name, pairs):
+    entries = "".join(f'      {{"{key}", "{text}"}},\n' for key, text in pairs)
     return f'''const std::map<std::string_view, std::string_view>& {name}() {{
   static const std::map<std::string_view, std::string_view> kFields{{
 {entries}  }};
@@ -120,8 +137,10 @@ def fields_function(name, document, schemas):
 
 def write_for_goaktctl(source, target):
     document = yaml.load(pathlib.Path(source).read_text(), LOADER)
-    function = fields_function("api_fields", document, document["components"]["schemas"].items())
-    pathlib.Path(target).write_text(f'#include "output/api_fields.h"\n\nnamespace goaktctl {{\n\n{function}\n}}  // namespace goaktctl\n')
+    schemas = document["components"]["schemas"].items()
+    fields = fields_function("api_fields", document, schemas)
+    values = map_function("api_values", (pair for name, schema in schemas for pair in field_values(document, schema, name)))
+    pathlib.Path(target).write_text(f'#include "output/api_fields.h"\n\nnamespace goaktctl {{\n\n{fields}\n{values}\n}}  // namespace goaktctl\n')
 
 
 def literal(text):

@@ -120,8 +120,9 @@ Refusal check_uses(const Command& command, const GivenNames& given, Session& ses
 
 bool lacks_name(std::string_view source, std::string_view value) {
   if (!source.starts_with('@') || source == "@file" || source == "@directory") return false;
-  if (source == "@receiver") return value == "actor/" || value == "grain/";
-  return value == std::string(source.substr(1)) + "/";
+  if (source == "@receiver") return lacks_name("@actor", value) || lacks_name("@grain", value);
+  const std::string noun(source == "@grain-kind" ? "kind" : source.substr(1));
+  return value == noun + "/" || value == noun + "%/";
 }
 
 bool has_empty_item(std::string_view list) {

@@ -1,7 +1,6 @@
 #include "node_flag.h"
 
 #include "command.h"
-#include "goakt/base/host_port.h"
 #include "output/text.h"
 #include "requests/query.h"
 #include "session.h"
@@ -70,7 +69,7 @@ std::optional<int> require_one_endpoint(Session& session) {
 std::optional<int> require_local_endpoint(Session& session) {
   if (const auto exit = require_one_endpoint(session)) return exit;
   const goakt::http::Address& endpoint = session.endpoints().addresses.front();
-  if (endpoint.is_unix() || goakt::is_loopback(endpoint.host)) return std::nullopt;
+  if (is_local_endpoint(endpoint)) return std::nullopt;
   return session.usage(
       "in a change, self requires a local endpoint, not " + endpoint.to_string(),
       "name the node, or use its socket: --endpoint unix:///run/goaktd/admin.sock");

@@ -52,6 +52,10 @@ void complete_from_directory(goakt::http::Tls& tls, const std::string& directory
 
 }  // namespace
 
+bool is_local_endpoint(const goakt::http::Address& address) {
+  return address.is_unix() || goakt::is_loopback(address.host);
+}
+
 void to_stderr(std::string_view text) {
   std::fprintf(stderr, "%s\n", printable(text, "\n\t").c_str());
 }
@@ -156,7 +160,7 @@ std::optional<int> Session::read_token() {
 std::optional<int> Session::refuse_exposed_token() {
   if (settings_.on("insecure-plain-http")) return std::nullopt;
   for (const goakt::http::Address& address : endpoints_.addresses)
-    if (!address.tls && !address.is_unix() && !goakt::is_loopback(address.host))
+    if (!address.tls && !is_local_endpoint(address))
       return usage("the token would be sent unencrypted to " + address.to_string(),
                    "use https://, or --insecure-plain-http if you trust that host and the network");
   return std::nullopt;

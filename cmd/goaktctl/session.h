@@ -143,6 +143,9 @@ struct TerminalSize {
 // The size of the terminal on stdout; nothing if stdout is not a terminal.
 std::optional<TerminalSize> terminal_size();
 
+// Returns true for a socket or a loopback address.
+bool is_local_endpoint(const goakt::http::Address& address);
+
 // Writes a line to stderr. Control characters other than line feeds and tabs are replaced.
 void to_stderr(std::string_view text);
 

@@ -1,6 +1,7 @@
 #include "commands/condition.h"
 
 #include "goakt/base/text.h"
+#include "output/schema.h"
 #include "output/text.h"
 
 #include <algorithm>
@@ -50,12 +51,6 @@ int compare(const std::string& a, const std::string& b) {
 }
 
 }  // namespace
-
-std::string joined_words(const std::vector<std::string>& words) {
-  std::string all;
-  for (const std::string& word : words) all.append(all.empty() ? "" : ", ").append(word);
-  return all;
-}
 
 std::optional<Condition> Condition::parse(std::string_view text,
                                           const std::vector<std::string>& words,
@@ -113,7 +108,7 @@ std::optional<Condition> Condition::parse(std::string_view text,
   return condition;
 }
 
-std::string Condition::check(const goakt::FieldNames& fields) const {
+std::string Condition::check(const goakt::FieldNames& fields, std::string_view api_schema) const {
   if (kind_ == Kind::word) return "";
   if (!fields.contains(path_))
     return in_quotes(path_) + " is not a field of this target; " + fields.suggest(path_);
@@ -121,7 +116,7 @@ std::string Condition::check(const goakt::FieldNames& fields) const {
   for (const std::string& path : fields.paths())
     if (path.starts_with(path_ + "."))
       return in_quotes(path_) + " is an object; compare one of its fields, such as " + path;
-  return "";
+  return field_value_error(api_schema, path_, value_).value_or("");
 }
 
 bool Condition::is_state_reached(const Json* object) const {

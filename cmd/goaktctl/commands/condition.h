@@ -28,8 +28,8 @@ class Condition {
   const std::string& subject() const { return path_; }
 
   // Returns an error if the condition cannot apply to objects with these fields, and otherwise an
-  // empty text.
-  std::string check(const goakt::FieldNames& fields) const;
+  // empty text. `api_schema` describes their values.
+  std::string check(const goakt::FieldNames& fields, std::string_view api_schema) const;
 
   // `object` is null if the observed object does not exist. Comparisons with a missing member are
   // never met, not even with !=, because the member may appear later.
@@ -48,8 +48,5 @@ class Condition {
   std::string path_;  // or the word
   std::string value_;
 };
-
-// Returns "ready, exists, gone".
-std::string joined_words(const std::vector<std::string>& words);
 
 }  // namespace goaktctl

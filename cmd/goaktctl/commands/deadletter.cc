@@ -32,7 +32,7 @@ Command deadletter_list_command() {
           {{"--to", &o->to, "only messages sent to this actor or grain", false, "@receiver"},
            {"--from", &o->from, "only messages sent by this actor or grain", false, "@receiver"},
            {"--type", &o->type, "only messages of this type", false, "@type"},
-           {"--reason", &o->reason, "only dead letters with this reason"},
+           {"--reason", &o->reason, "only dead letters whose reason contains this text"},
            {"--since", &o->since,
             "only entries since this time: a duration such as 10m, or an RFC 3339 timestamp"},
            nodes_flag(o->paging.nodes)},
@@ -42,7 +42,12 @@ Command deadletter_list_command() {
         query.add("to", actor_or_grain(o->to)).add("from", actor_or_grain(o->from));
         query.add("type", o->type).add("reason", o->reason);
         if (const auto exit = add_since(session, query, o->since)) return *exit;
-        return print_cluster_pages(session, schema_of("deadletter"), query, o->paging);
+        const int exit = print_cluster_pages(session, schema_of("deadletter"), query, o->paging);
+        // A reason is the text of any error, so a misspelt one cannot be refused.
+        if (exit == Exit::ok && !o->reason.empty() && session.out().is_empty() &&
+            !session.out().unknown_column())
+          session.info("no dead letter matches; for the reasons, see goaktctl deadletter stats");
+        return exit;
       },
       .exits = {Exit::partial},
   };

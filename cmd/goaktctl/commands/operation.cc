@@ -39,6 +39,9 @@ Command operation_list_command() {
                            nodes_flag(o->paging.nodes)},
                           o->paging),
       .run = [o](Session& session) -> int {
+        if (!o->type.empty())
+          if (const auto error = field_value_error("Operation", "type", o->type))
+            return session.usage("--type: " + *error);
         Query query("/v1/operations");
         query.add_switch("running", o->running).add("type", o->type);
         return print_cluster_pages(session, schema_of("op"), query, o->paging);

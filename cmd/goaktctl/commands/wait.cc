@@ -41,6 +41,11 @@ struct Target {
     const std::string described = schema.empty() ? "" : std::string(api_fields().at(schema)) + " ";
     return goakt::FieldNames(described + std::string(added));
   }
+
+  std::string check(const Condition& condition) const {
+    // The combined members have the values of a single one.
+    return condition.check(fields(), noun == "nodes" ? "Node" : schema);
+  }
 };
 
 const std::vector<Target>& targets() {
@@ -203,7 +208,7 @@ class WaitLoop {
       for (const std::string& text : *texts) {
         std::string error;
         auto condition = Condition::parse(text, words, error);
-        if (condition) error = condition->check(find_target(o_.target)->fields());
+        if (condition) error = find_target(o_.target)->check(*condition);
         if (!error.empty()) return session_.usage(error);
         subjects_.insert(condition->subject());
         conditions->push_back(std::move(*condition));

@@ -9,4 +9,7 @@ namespace goaktctl {
 // scripts/embed_openapi.py.
 const std::map<std::string_view, std::string_view>& api_fields();
 
+// The values, separated by commas, of each field that has a fixed set of them, by "SCHEMA.PATH".
+const std::map<std::string_view, std::string_view>& api_values();
+
 }  // namespace goaktctl

@@ -199,6 +199,7 @@ void Printer::raw(std::string_view text) {
 }
 
 void Printer::verbatim(std::string_view data) {
+  if (unknown_column_) return;
   static const bool is_shown = ::isatty(STDOUT_FILENO) == 1;
   if (is_shown) return raw(printable(data, "\n\t"));
   if (!data.empty()) has_printed_ = true;

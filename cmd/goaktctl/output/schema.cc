@@ -100,6 +100,15 @@ goakt::FieldNames field_names(const Schema& schema) {
   return goakt::FieldNames(all);
 }
 
+std::optional<std::string> field_value_error(std::string_view api_schema, const std::string& path,
+                                             const std::string& value) {
+  const auto described = api_values().find(std::string(api_schema) + "." + path);
+  if (described == api_values().end()) return std::nullopt;
+  const std::vector<std::string> values = split_commas(described->second);
+  if (std::ranges::count(values, value) != 0) return std::nullopt;
+  return in_quotes(value) + " is not a value of " + path + "; use one of " + joined_words(values);
+}
+
 std::optional<Field> find_column(const Schema& schema, const std::string& name,
                                  std::span<const Json> objects) {
   if (const Field* const field = find_field(schema, name)) return *field;

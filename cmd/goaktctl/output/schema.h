@@ -68,6 +68,9 @@ std::optional<Field> find_column(const Schema& schema, const std::string& name,
 bool is_any_column(const std::string& name);
 // The fields that objects of this type can have.
 goakt::FieldNames field_names(const Schema& schema);
+// Returns an error if that field of a schema of the admin API never has this value.
+std::optional<std::string> field_value_error(std::string_view api_schema, const std::string& path,
+                                             const std::string& value);
 
 // What identifies an object on its node, as commands take it: "order-7", or "orders/order-7" for
 // the child of another actor.

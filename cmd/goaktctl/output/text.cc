@@ -82,6 +82,12 @@ std::string printable_with_colors(std::string_view text) {
   return shown;
 }
 
+std::string joined_words(const std::vector<std::string>& words) {
+  std::string all;
+  for (const std::string& word : words) all.append(all.empty() ? "" : ", ").append(word);
+  return all;
+}
+
 std::string in_quotes(std::string_view text) {
   return '"' + printable(text) + '"';
 }

@@ -26,6 +26,8 @@ using goakt::printable;
 std::string printable_with_colors(std::string_view text);
 // The printable text in double quotes, for values in error messages.
 std::string in_quotes(std::string_view text);
+// Returns "ready, exists, gone".
+std::string joined_words(const std::vector<std::string>& words);
 
 // Formats 1204 as "1 204".
 std::string with_thousands(std::uint64_t number);

@@ -61,9 +61,7 @@ std::optional<Json> json_argument(const std::string& argument, std::string& erro
   }
   auto document = Json::parse(*text, Json::Duplicates::refuse);
   if (document) return *std::move(document);
-  // The parser goes on to quote the input, which may be secret.
-  const std::string reason = document.error().message();
-  error = "not valid JSON: " + printable(reason.substr(0, reason.find("; last read")));
+  error = "not valid JSON: " + printable(document.error().message());
   return std::nullopt;
 }
 

@@ -63,7 +63,7 @@ std::optional<int> resolve_receiver(Session& session, std::string& name) {
   if (child)
     return session.fail(Exit::conflict, "ambiguous-name",
                         in_quotes(name) + " is both a grain and the child of an actor",
-                        "write " + grain + " or actor/" + name);
+                        "write " + grain + " or " + goakt::name_word("actor", name));
   name.insert(0, goakt::GrainId::kTextPrefix);
   return std::nullopt;
 }
