@@ -177,7 +177,7 @@ Command replay_command() {
         if (!nodes.empty()) return replay_in_cluster(session, *ids);
         return start_operation(session, "/v1/deadletters/replay", {{"ids", *ids}});
       },
-      .exits = {Exit::not_found, Exit::wait_timeout, Exit::partial},
+      .exits = {Exit::not_found, Exit::wait_timeout, Exit::impossible, Exit::partial},
   };
 }
 

@@ -18,6 +18,10 @@ TEST_CASE("credentials are recognized by their form") {
   CHECK(mask_credentials("nats://a:1,nats://t0ken@b") == "nats://a:1,nats://<masked>@b");
   CHECK(mask_credentials("x://u:a/b@c@h?apiKey=1&n=2") == "x://<masked>@h?apiKey=<masked>&n=2");
   CHECK(mask_credentials("h;Password='a b' n=2") == "h;Password='<masked>' n=2");
+  CHECK(mask_credentials("PASSWORD = a n=2") == "PASSWORD = <masked> n=2");
+  CHECK(mask_credentials(R"({"password":"$a b","token": "c"})") ==
+        R"({"password":"<masked>","token": "<masked>"})");
+  CHECK(mask_credentials(R"(file "token": not found)") == R"(file "token": not found)");
   CHECK(mask_credentials("bad eyJ" + std::string(50, 'a') + ".b.c") == "bad <masked>");
   for (const char* text :
        {"", "goakt://shop@10.0.0.1:3321/a", "https://h/jwk/me@example.com", "KEY=VALUE",

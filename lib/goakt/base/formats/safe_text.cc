@@ -33,8 +33,21 @@ std::string_view userinfo_in(std::string_view rest) {
   return userinfo.ends_with("USER:PASSWORD") ? std::string_view() : userinfo;
 }
 
-// `before` precedes the name, and `rest` follows its equals sign.
+// Returns the length of what stands between a name and its value in a query, in the keywords of
+// libpq, in TOML or in JSON, or 0.
+std::size_t assignment_at(std::string_view text) {
+  for (const std::string_view sign : {" = ", " =", "="})
+    if (text.starts_with(sign)) return sign.size();
+  // The value must be a string, because an error can also have a colon after a quoted name.
+  for (const std::string_view sign : {R"(":")", R"(": ")"})
+    if (text.starts_with(sign)) return sign.size() - 1;
+  return 0;
+}
+
+// `rest` follows the name, and `before` precedes it.
 std::string_view assigned_credential(char before, std::string_view name, std::string_view rest) {
+  const bool has_bare_sign = rest.starts_with('=');
+  rest.remove_prefix(assignment_at(rest));
   if (before == '/') return {};  // the name of an actor or a grain
   const bool is_in_query = before == '?' || before == '&';
   if (!ends_with_any(name, {"password", "passwd", "pwd", "secret", "token"}) &&
@@ -42,7 +55,8 @@ std::string_view assigned_credential(char before, std::string_view name, std::st
         ends_with_any(name, {"auth", "credential", "key", "pass", "sig", "signature"})))
     return {};
   // A double quote can also be the end of a quotation that has an empty value.
-  if (rest.starts_with('\'') || (rest.size() > 1 && rest[0] == '"' && is_part_of_word(rest[1])))
+  if (rest.starts_with('\'') ||
+      (rest.size() > 1 && rest[0] == '"' && (!has_bare_sign || is_part_of_word(rest[1]))))
     return rest.substr(1, rest.find(rest[0], 1) - 1);
   return rest.substr(0, rest.find_first_of(is_in_query ? " \"\n&" : " \"\n"));
 }
@@ -106,8 +120,8 @@ std::string_view find_credential(std::string_view text) {
       found = word;
     else if (rest.starts_with("://") && word != "goakt")  // goakt://SYSTEM@HOST is an actor
       found = userinfo_in(rest.substr(3));
-    else if (rest.starts_with('='))
-      found = assigned_credential(before, word, rest.substr(1));
+    else if (assignment_at(rest) != 0)
+      found = assigned_credential(before, word, rest);
     else
       found = private_key_in(text);
     if (!found.empty() || rest.empty()) return found;
