@@ -12,7 +12,7 @@ from support.cursors import position_of
 from support.findings import check_says
 from support.node import Node
 from support.postgres import Postgres
-from support.projections import NAME, NEWER, plugin_flag, record, record_ones, status, total, wait_for_position
+from support.projections import NAME, NEWER, ask, plugin_flag, record, record_ones, status, total, wait_for_position
 from support.waiting import becomes, eventually
 
 
@@ -174,3 +174,19 @@ def test_an_old_node_leaves_the_events_that_only_a_newer_version_handles_to_it(f
         wait_for_position(old, 2)
         assert total(old) == 8
         assert host_among([old, new]) is new
+
+
+@pytest.mark.slow
+def test_a_projection_can_keep_the_deepest_document_that_is_accepted(folder):
+    def start():
+        return Node(folder / "node", plugin_flag(), f"--state.sqlite.path={folder}/state.db", environment={"PROJECTION_KEEPS_DOCUMENTS": "1"})
+
+    def is_accepted(document):
+        return request(node, "POST", "/v1/grains/source/a/ask", {"type": "google.protobuf.Struct", "message": document})[0] != 400
+
+    with start() as node:
+        node.ready()
+        deepest = next(filter(is_accepted, ({"a": json.loads("[" * depth + "]" * depth)} for depth in range(50, 30, -1))))
+        wait_for_position(node, 1)
+    with start() as node:
+        assert ask(node.ready(), f"{NAME}/main", "Empty", {}) == [deepest]

@@ -4,6 +4,9 @@
 #include "goakt/streams.h"
 #include "goakt/webhooks.h"
 
+#include <google/protobuf/any.pb.h>
+#include <google/protobuf/wrappers.pb.h>
+
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -78,6 +81,18 @@ class Sink final : public goakt::Actor {
   }
 
   static constexpr auto exposes = goakt::messages<Add, Bump, Sample>();
+};
+
+// Replies with the Any whose bytes it gets, which may be deeper than the ports accept.
+class Parser final : public goakt::Actor {
+  google::protobuf::Any parse(const google::protobuf::BytesValue& bytes) {
+    google::protobuf::Any any;
+    if (!any.ParseFromString(bytes.value())) throw std::invalid_argument("not an Any");
+    return any;
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Parser::parse);
 };
 
 // Declares nothing about callers.
@@ -339,6 +354,7 @@ GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Room>();
   plugin.grain<Fountain>();
   plugin.actor<Sink>("api.sink");
+  plugin.actor<Parser>("api.parser");
   plugin.grain<Vault>();
   plugin.grain<Desk>();
   plugin.grain<Shipment>();

@@ -1,8 +1,10 @@
 // A projection and the source of its events, for tests/support/projections.py. With the variable
 // PROJECTION_IS_NEWER, it is a later version, which accepts negative numbers and follows texts.
+// PROJECTION_KEEPS_DOCUMENTS selects a projection that stores the events in its state.
 #include <goakt/goakt.h>
 
 #include <google/protobuf/empty.pb.h>
+#include <google/protobuf/struct.pb.h>
 #include <google/protobuf/wrappers.pb.h>
 
 #include <chrono>
@@ -18,7 +20,9 @@ using google::protobuf::DoubleValue;
 using google::protobuf::Empty;
 using google::protobuf::Int32Value;
 using google::protobuf::Int64Value;
+using google::protobuf::ListValue;
 using google::protobuf::StringValue;
+using google::protobuf::Struct;
 using google::protobuf::UInt32Value;
 
 // Its event ends the process without a signal, as a lack of memory would.
@@ -28,6 +32,8 @@ class Source final : public goakt::Durable<Empty> {
   void record_number(const Int32Value& number) { record(number); }
 
   void record_text(const StringValue& text) { record(text); }
+
+  void record_document(const Struct& document) { record(document); }
 
   void record_ones(const UInt32Value& count) {
     Int32Value one;
@@ -47,8 +53,9 @@ class Source final : public goakt::Durable<Empty> {
 
  public:
   static constexpr std::string_view kind = "source";
-  static constexpr auto handles = goakt::handlers(&Source::record_number, &Source::record_text,
-                                                  &Source::record_ones, &Source::record_until);
+  static constexpr auto handles =
+      goakt::handlers(&Source::record_number, &Source::record_text, &Source::record_document,
+                      &Source::record_ones, &Source::record_until);
   static constexpr auto exposes = goakt::messages<UInt32Value>();
 };
 
@@ -78,12 +85,26 @@ class NewerSum final : public Sum {
   static constexpr auto handles = goakt::handlers(&NewerSum::add, &NewerSum::add_length, &Sum::get);
 };
 
+class Archive final : public goakt::Projection<ListValue> {
+  void add(const Recorded<Struct>& document) {
+    *change().add_values()->mutable_struct_value()->mutable_fields() = document->fields();
+  }
+
+  ListValue get(const Empty&) const { return state(); }
+
+ public:
+  static constexpr std::string_view kind = Sum::kind;
+  static constexpr auto handles = goakt::handlers(&Archive::add, &Archive::get);
+};
+
 }  // namespace
 
 GOAKT_PLUGIN("projection", plugin) {
   plugin.grain<Source>();
   if (std::getenv("PROJECTION_IS_NEWER") != nullptr)
     plugin.grain<NewerSum>();
+  else if (std::getenv("PROJECTION_KEEPS_DOCUMENTS") != nullptr)
+    plugin.grain<Archive>();
   else
     plugin.grain<Sum>();
 }
