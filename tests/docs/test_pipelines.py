@@ -81,6 +81,9 @@ def stored_dead_letters(site):
     for grain in site.grains:
         site.ask(grain, "Add", amount=1)
     # Their sender was told of the failures. Other dead letters would have to wait for a time to live.
+    refused = site.shell.run("goaktctl state messages --dead --all -o name | xargs -r goaktctl state retry")
+    assert refused.returncode != 0 and refused.stderr.count("was told of its failure") == len(site.names), refused.stderr
+    assert site.count("state", "messages", "--dead") == len(site.names)
     yield {"retry$": "retry --force"}
     becomes(lambda: {site.ask(grain, "Get") for grain in site.grains}, {2})
 

@@ -337,13 +337,22 @@ def version_that_was_read(site):
     yield {"17": str(json.loads((site.folder / "row.json").read_text(encoding="utf-8"))["version"])}
 
 
-@needed_by(r"4711/17|state messages --(failed|dead)")
+def failed_message(site, max_attempts, selection):
+    site.call("Transfer", "sender", to="4711", amount=1, then="reject", maxAttempts=max_attempts)
+    [message] = eventually("the failure", lambda: rows(site.first, "state", "messages", selection)[0])
+    yield {"account/4711/17": message["id"]}
+    eventually("it is gone", lambda: site.first.try_ctl("state", "drop", message["id"], "-y").returncode in (0, EXIT_NOT_FOUND))
+
+
+@needed_by(r"retry account/4711/17$")
+def retried_message(site):
+    yield from failed_message(site, 0, "--failed")
+
+
+@needed_by(r"(?<!retry account/)4711/17|4711/17 --force|state messages --(failed|dead)")
 def dead_letter(site):
     """It has failed too, and unlike a message with further attempts, it does not change meanwhile."""
-    site.call("Transfer", "sender", to="4711", amount=1, then="reject", maxAttempts=1)
-    [letter] = eventually("the dead letter", lambda: rows(site.first, "state", "messages", "--dead")[0])
-    yield {"account/4711/17": letter["id"]}
-    eventually("it is gone", lambda: site.first.try_ctl("state", "drop", letter["id"], "-y").returncode in (0, EXIT_NOT_FOUND))
+    yield from failed_message(site, 1, "--dead")
 
 
 @needed_by(r"reminder \w+ \w+/4711")

@@ -41,13 +41,18 @@ std::string actor_text(const std::string& address) {
 
 // "member failed  node=n2 id=10.0.0.4:3320"
 std::string message_text(const Json& line) {
-  constexpr std::string_view kOwnColumns[] = {"kind",   "ts",  "level",   "logger",
-                                              "caller", "msg", "loggedBy"};
+  // Except in the audit log, the caller is a line of the source code.
+  const std::string_view omitted[] = {"kind",
+                                      "ts",
+                                      "level",
+                                      "logger",
+                                      "msg",
+                                      "loggedBy",
+                                      line.text("logger") == "audit" ? "" : "caller"};
   std::string text = cell_at(line, "msg");
   const char* separator = "  ";
   for (const auto& [key, value] : line.members()) {
-    if (std::find(std::begin(kOwnColumns), std::end(kOwnColumns), key) != std::end(kOwnColumns))
-      continue;
+    if (std::ranges::count(omitted, key) != 0) continue;
     const std::string plain = value.text();
     if (plain.empty()) continue;
     const bool is_quoted = plain.find_first_of(" \"=") != std::string::npos;
