@@ -61,7 +61,8 @@ def test_a_reply_with_a_deep_any_is_returned_as_bytes(folder):
         content = b"\x0a" + varint(len(url)) + url + b"\x12" + varint(len(content)) + content
     raw = base64.b64encode(content).decode()
     with serving(folder) as (node, _):
-        assert request(node, "POST", "/v1/actors/echo/ask", {"type": "google.protobuf.Any", "raw": raw})[0] == 400
+        node.ctl("spawn", "sink", "--kind", "api.sink")
+        assert "nested deeper" in request(node, "POST", "/v1/actors/sink/ask", {"type": "google.protobuf.Any", "raw": raw})[1]["detail"]
         node.ctl("spawn", "parser", "--kind", "api.parser")
         reply = request(node, "POST", "/v1/actors/parser/ask", {"type": "google.protobuf.BytesValue", "message": raw})[1]
         assert reply["message"] == {"@type": "google.protobuf.Any", "@raw": raw}
