@@ -1,6 +1,7 @@
 #include "commands/secrets.h"
 
 #include "goakt/base/formats/safe_text.h"
+#include "goakt/base/formats/secret_names.h"
 #include "goakt/base/text.h"
 
 #include <string>
@@ -8,11 +9,13 @@
 namespace goaktctl {
 
 bool is_secret_key(std::string_view key) {
-  const std::string lower = goakt::lower_case(key);
-  for (const char* word : {"password", "token", "secret", "passphrase", "private"})
-    if (lower.find(word) != std::string::npos) return true;
+  const std::string plain = goakt::plain_spelling(key);
+  for (const std::string_view word : goakt::kSecretWords)
+    if (plain.find(word) != std::string::npos) return true;
   // "tls.key" is secret; "key" itself is the name of a setting in a list.
-  return lower.ends_with(".key") || lower.ends_with("-key") || lower == "authorization";
+  const std::string lower = goakt::lower_case(key);
+  return lower.ends_with(".key") || lower.ends_with("-key") ||
+         lower.find("private") != std::string::npos;
 }
 
 void mask_secrets(Json& document) {
@@ -23,7 +26,7 @@ void mask_secrets(Json& document) {
     const bool is_secret =
         is_secret_key(key) || (is_secret_row && (key == "value" || key == "default"));
     if (is_secret && !value.text().empty())
-      value = "<masked>";
+      value = std::string(goakt::kMasked);
     else
       mask_secrets(value);
   }

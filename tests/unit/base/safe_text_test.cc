@@ -29,6 +29,33 @@ TEST_CASE("credentials are recognized by their form") {
     CHECK(mask_credentials(text) == text);
 }
 
+TEST_CASE("credentials are recognized in headers and after a colon") {
+  CHECK(mask_credentials("Authorization: Bearer sk_live_x is bad") ==
+        "Authorization: Bearer <masked> is bad");
+  CHECK(mask_credentials("authorization=basic dTpw") == "authorization=basic <masked>");
+  CHECK(mask_credentials(R"({"Authorization":"Bearer x"})") ==
+        R"({"Authorization":"Bearer <masked>"})");
+  CHECK(mask_credentials("api_key=x n=2 AccessKey=y") == "api_key=<masked> n=2 AccessKey=<masked>");
+  CHECK(mask_credentials("password: x") == "password: <masked>");
+  CHECK(mask_credentials("X-Api-Key: x\nsecret: 'a b' c") ==
+        "X-Api-Key: <masked>\nsecret: '<masked>' c");
+  CHECK(mask_credentials("the token: a1b2 has expired") == "the token: <masked> has expired");
+  for (const char* text :
+       {"token: expired", "authorization: denied", "token: 401 Unauthorized",
+        "unexpected token: '}'", "token: /run/1 is empty", "etcd.password: cannot be read",
+        "password: ", "cart/secret: gone", "key: a1", "Idempotency-Key: a1",
+        "send Authorization: Bearer TOKEN, or a certificate", "Authorization: Bearer <masked>",
+        "Authorization: Bearer "})
+    CHECK(mask_credentials(text) == text);
+}
+
+TEST_CASE("a name that is masked in a text is also that of a credential") {
+  for (const std::string name : {"pwd", "passphrase", "private_key", "jwt", "session"}) {
+    CHECK(is_credential_name(name));
+    CHECK(mask_credentials("?" + name + "=x") == "?" + name + "=<masked>");
+  }
+}
+
 TEST_CASE("a line of the log has neither control characters nor credentials") {
   const char* const text = "\xc2\x9b\u2028 http://u:hunter2@h";
   const LogField fields[] = {{"error", text}, {"query", "token='&force=true"}};

@@ -129,7 +129,7 @@ TEST_CASE("secrets are masked at every depth and in lists of settings") {
               {"key": "tls.key", "value": "hunter2"},
               {"key": "log.level", "value": "info"}],
     "nested": {"apiToken": "hunter2", "client-secret": ["hunter2"], "PASSWORD": {"a": "hunter2"}},
-    "Authorization": "hunter2"})");
+    "api_key": "hunter2", "pwd": "hunter2", "Authorization": "hunter2"})");
   REQUIRE(document);
   mask_secrets(*document);
   const std::string text = document->dump();

@@ -1,9 +1,10 @@
 #include "goakt/base/formats/safe_text.h"
 
+#include "goakt/base/formats/secret_names.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
-#include <initializer_list>
+#include <span>
 
 namespace goakt {
 
@@ -15,11 +16,9 @@ bool is_part_of_word(char c) {
   return is_letter_or_digit(c) || c == '_' || c == '-' || c == '.';
 }
 
-bool ends_with_any(std::string_view word, std::initializer_list<std::string_view> endings) {
-  return std::ranges::any_of(endings, [word](std::string_view end) {
-    return word.size() >= end.size() &&
-           equal_ignoring_case(word.substr(word.size() - end.size()), end);
-  });
+bool ends_with_any(std::string_view name, std::span<const std::string_view> endings) {
+  const std::string plain = plain_spelling(name);
+  return std::ranges::any_of(endings, [&](std::string_view end) { return plain.ends_with(end); });
 }
 
 // `rest` follows the "://" of a URL. A password that is not encoded can contain "/" and "@".
@@ -34,9 +33,9 @@ std::string_view userinfo_in(std::string_view rest) {
 }
 
 // Returns the length of what stands between a name and its value in a query, in the keywords of
-// libpq, in TOML or in JSON, or 0.
+// libpq, in TOML, in a header, in YAML or in JSON, or 0.
 std::size_t assignment_at(std::string_view text) {
-  for (const std::string_view sign : {" = ", " =", "="})
+  for (const std::string_view sign : {" = ", " =", "=", ": "})
     if (text.starts_with(sign)) return sign.size();
   // The value must be a string, because an error can also have a colon after a quoted name.
   for (const std::string_view sign : {R"(":")", R"(": ")"})
@@ -44,21 +43,53 @@ std::size_t assignment_at(std::string_view text) {
   return 0;
 }
 
+// Returns the length of the scheme before the credential in the header Authorization, or 0.
+std::size_t scheme_at(std::string_view text) {
+  for (const std::string_view scheme : {"Bearer ", "Basic "})
+    if (equal_ignoring_case(text.substr(0, scheme.size()), scheme)) return scheme.size();
+  return 0;
+}
+
+bool looks_generated(std::string_view value) {
+  const auto is_a_letter = [](char c) { return is_letter_or_digit(c) && !is_digit(c); };
+  return std::ranges::any_of(value, is_a_letter) &&
+         std::ranges::any_of(value, [](char c) { return is_digit(c); }) &&
+         !value.starts_with('/') && value.find("://") == kNowhere;
+}
+
+// Errors also have the form "NAME: TEXT", so this tells a value from the first word of such a text.
+// `after` follows the word.
+bool is_value_after_colon(std::string_view name, std::string_view word, std::string_view after) {
+  if (looks_generated(word)) return true;
+  // These are often followed by a single word, as in "token: expired".
+  constexpr std::string_view kSubjectsOfErrors[] = {"authorization", "token"};
+  return !ends_with_any(name, kSubjectsOfErrors) &&
+         (!after.starts_with(' ') || word.ends_with(','));
+}
+
 // `rest` follows the name, and `before` precedes it.
 std::string_view assigned_credential(char before, std::string_view name, std::string_view rest) {
   const bool has_bare_sign = rest.starts_with('=');
+  const bool has_colon = rest.starts_with(':');
   rest.remove_prefix(assignment_at(rest));
   if (before == '/') return {};  // the name of an actor or a grain
-  const bool is_in_query = before == '?' || before == '&';
-  if (!ends_with_any(name, {"password", "passwd", "pwd", "secret", "token"}) &&
-      !(is_in_query &&
-        ends_with_any(name, {"auth", "credential", "key", "pass", "sig", "signature"})))
+  const bool is_in_query = !has_colon && (before == '?' || before == '&');
+  if (!ends_with_any(name, kSecretWords) && !(is_in_query && ends_with_any(name, kHttpSecretWords)))
     return {};
   // A double quote can also be the end of a quotation that has an empty value.
-  if (rest.starts_with('\'') ||
-      (rest.size() > 1 && rest[0] == '"' && (!has_bare_sign || is_part_of_word(rest[1]))))
-    return rest.substr(1, rest.find(rest[0], 1) - 1);
-  return rest.substr(0, rest.find_first_of(is_in_query ? " \"\n&" : " \"\n"));
+  const bool is_quoted = rest.starts_with('\'') || (rest.size() > 1 && rest[0] == '"' &&
+                                                    (!has_bare_sign || is_part_of_word(rest[1])));
+  const std::size_t scheme = scheme_at(rest.substr(is_quoted ? 1 : 0));
+  const std::string_view value =
+      is_quoted ? rest.substr(1, rest.find(rest[0], 1) - 1)
+                : rest.substr(0, rest.find_first_of(is_in_query ? " \"\n&" : " \"\n", scheme));
+  if (scheme != 0) {
+    const std::string_view credential = value.substr(scheme);
+    // Hints explain the syntax with this placeholder.
+    return credential.starts_with("TOKEN") ? std::string_view() : credential;
+  }
+  if (has_colon && !is_value_after_colon(name, value, {value.end(), rest.end()})) return {};
+  return value;
 }
 
 bool is_bearer_token(std::string_view word) {
@@ -105,10 +136,9 @@ std::string printable(std::string_view text, std::string_view kept) {
 
 bool is_credential_name(std::string_view name) {
   const std::string lower = lower_case(name);
-  for (const char* word :
-       {"auth", "cookie", "credential", "jwt", "key", "pass", "secret", "session", "sig", "token"})
-    if (lower.find(word) != kNowhere) return lower != "idempotency-key";
-  return false;
+  const auto is_in_name = [&](std::string_view word) { return lower.find(word) != kNowhere; };
+  return lower != "idempotency-key" && (std::ranges::any_of(kSecretWords, is_in_name) ||
+                                        std::ranges::any_of(kHttpSecretWords, is_in_name));
 }
 
 std::string_view find_credential(std::string_view text) {

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/pipeline/request_audit.h"
 
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/text.h"
 #include "goakt/node/telemetry/audit_log.h"
 #include "goakt/server/admin/resources/query_check.h"
@@ -21,12 +22,12 @@ std::string audited_query(const Request& request) {
     if (!text.empty()) text += '&';
     // Any other may hold a token or data of the application, even in its name.
     if (std::ranges::count(kChangeParameters, name) == 0) {
-      text += "<masked>";
+      text += kMasked;
       continue;
     }
     // Such a value has swallowed another parameter, or is a URL with a password.
     const bool is_suspect = value.find_first_of("&=@") != std::string::npos;
-    text += name + '=' + (is_suspect ? "<masked>" : value);
+    text.append(name).append("=").append(is_suspect ? kMasked : std::string_view(value));
   }
   return text;
 }
