@@ -21,27 +21,6 @@ constexpr std::string_view kCommandsForAll[] = {
 // These never end, or refer to something that exists in one datacenter only.
 constexpr std::string_view kFlagsForOne[] = {"--watch", "--follow", "--page"};
 
-std::optional<int> check_all_datacenters(const Command& command, const GivenNames& given,
-                                         Session& session) {
-  const auto refuse = [&](const std::string& what) {
-    return session.usage("--dc all cannot be used with " + what, "name one datacenter: --dc NAME");
-  };
-  if (std::ranges::count(kCommandsForAll, command.path()) == 0) {
-    std::string commands;
-    for (const std::string_view each : kCommandsForAll)
-      commands.append(commands.empty() ? "" : ", ").append(each);
-    return refuse(command.path() + (command.uses().makes_changes
-                                        ? ", which makes changes"
-                                        : "; it applies to these commands: " + commands));
-  }
-  for (const std::string_view flag : kFlagsForOne)
-    if (given.contains(flag)) return refuse(std::string(flag));
-  if (session.settings().on("require-match")) return refuse("--require-match");
-  if (session.out().format() == Format::name)
-    return refuse("--output name, because names do not show their datacenter");
-  return session.refuse_node("with --dc all, because a node belongs to one datacenter");
-}
-
 // The endpoint's own datacenter is included even if its leader has not registered it.
 std::optional<std::vector<Json>> datacenters_to_visit(Session& session, int& exit) {
   const auto list = session.get("/v1/dcs", exit);
@@ -66,9 +45,25 @@ bool is_for_all_datacenters(const Session& session) {
 
 std::optional<int> check_datacenter_flag(const Command& command, const GivenNames& given,
                                          Session& session) {
-  if (!command.parsed_uses().sends_requests) return std::nullopt;
-  if (is_for_all_datacenters(session)) return check_all_datacenters(command, given, session);
-  return std::nullopt;
+  if (!command.parsed_uses().sends_requests || !is_for_all_datacenters(session))
+    return std::nullopt;
+  const auto refuse = [&](const std::string& what) {
+    return session.usage("--dc all cannot be used with " + what, "name one datacenter: --dc NAME");
+  };
+  if (std::ranges::count(kCommandsForAll, command.path()) == 0) {
+    std::string commands;
+    for (const std::string_view each : kCommandsForAll)
+      commands.append(commands.empty() ? "" : ", ").append(each);
+    return refuse(command.path() + (command.uses().makes_changes
+                                        ? ", which makes changes"
+                                        : "; it applies to these commands: " + commands));
+  }
+  for (const std::string_view flag : kFlagsForOne)
+    if (given.contains(flag)) return refuse(std::string(flag));
+  if (session.settings().on("require-match")) return refuse("--require-match");
+  if (session.out().format() == Format::name)
+    return refuse("--output name, because names do not show their datacenter");
+  return session.refuse_node("with --dc all, because a node belongs to one datacenter");
 }
 
 int run_in_all_datacenters(Session& session, const std::function<int(Session&)>& run) {

@@ -270,36 +270,62 @@ Command listing_messages(Command command, bool of_reminders) {
   return command;
 }
 
-// Completes `state retry` and `state drop`. `question` is null if no confirmation is needed.
-Command changing_messages(Command command, const char* method, const char* rest,
-                          const char* outcome, const char* question) {
+// Sends a request about each of these messages. `rest` follows the id in its target.
+int change_messages(Session& session, const std::vector<std::string>& ids, const char* method,
+                    const char* rest, const char* outcome, bool force = false) {
+  return change_each(
+      session, ids,
+      {.objects = "messages",
+       .schema = schema_of("message"),
+       .request = [&](const std::string& id) -> goakt::admin::Call {
+         Query query(item_target("/v1/state/messages", message_id(id), rest));
+         return {method, query.add_switch("force", force).target(), {}, {}, {}};
+       },
+       .result = [&](const std::string& id, const Json&) -> Json {
+         return {{"id", message_id(id)}, {"state", outcome}};
+       },
+       .line = [](const Json& row) { return row.text("id") + " is " + row.text("state"); }});
+}
+
+Flag message_ids_argument(std::vector<std::string>* ids) {
+  return {"ID", ids, "KIND/NAME/NUMBER of messages", true, "@message"};
+}
+
+Command state_retry_command() {
   auto ids = std::make_shared<std::vector<std::string>>();
-  command.noun = "state";
-  command.flags = {{"ID", ids.get(), "KIND/NAME/NUMBER of messages", true, "@message"}};
   auto force = std::make_shared<bool>();
-  if (question == nullptr)
-    command.flags.push_back(
-        {"--force", force.get(), "also retry dead letters whose senders were told of the failure"});
-  command.run = [=](Session& session) -> int {
-    if (question != nullptr)
-      if (const auto exit = confirm_each(session, question, "messages", *ids)) return *exit;
-    return change_each(
-        session, *ids,
-        {.objects = "messages",
-         .schema = schema_of("message"),
-         .request = [&](const std::string& id) -> goakt::admin::Call {
-           Query query(item_target("/v1/state/messages", message_id(id), rest));
-           return {method, query.add_switch("force", *force).target(), {}, {}, {}};
-         },
-         .result = [&](const std::string& id, const Json&) -> Json {
-           return {{"id", message_id(id)}, {"state", outcome}};
-         },
-         .line = [](const Json& row) { return row.text("id") + " is " + row.text("state"); }});
+  return {
+      .noun = "state",
+      .verb = "retry",
+      .summary = "Retry waiting durable messages, reminders or dead letters now",
+      .http = "POST /v1/state/messages/{id}/retry",
+      .examples = {"goaktctl state retry account/4711/17"},
+      .flags = {message_ids_argument(ids.get()),
+                {"--force", force.get(),
+                 "also retry dead letters whose senders were told of the failure"}},
+      .run = [ids, force](Session& session) -> int {
+        return change_messages(session, *ids, "POST", "/retry", "due", *force);
+      },
+      .exits = {Exit::not_found, Exit::partial, Exit::conflict},
   };
-  command.exits = {Exit::not_found, Exit::partial};
-  if (question == nullptr) command.exits.push_back(Exit::conflict);
-  command.confirms = question != nullptr;
-  return command;
+}
+
+Command state_drop_command() {
+  auto ids = std::make_shared<std::vector<std::string>>();
+  return {
+      .noun = "state",
+      .verb = "drop",
+      .summary = "Delete waiting messages; if their receivers run, they restart",
+      .http = "DELETE /v1/state/messages/{id}",
+      .examples = {"goaktctl state drop account/4711/17 -y"},
+      .flags = {message_ids_argument(ids.get())},
+      .run = [ids](Session& session) -> int {
+        if (const auto exit = confirm_each(session, "Drop", "messages", *ids)) return *exit;
+        return change_messages(session, *ids, "DELETE", "", "dropped");
+      },
+      .exits = {Exit::not_found, Exit::partial},
+      .confirms = true,
+  };
 }
 
 Command state_backup_command() {
@@ -372,16 +398,8 @@ std::vector<Command> state_commands() {
                         "goaktctl state messages account/4711 -o wide",
                         "goaktctl state messages --activities --failed"}},
           false),
-      changing_messages({.verb = "retry",
-                         .summary = "Retry waiting durable messages, reminders or dead letters now",
-                         .http = "POST /v1/state/messages/{id}/retry",
-                         .examples = {"goaktctl state retry account/4711/17"}},
-                        "POST", "/retry", "due", nullptr),
-      changing_messages({.verb = "drop",
-                         .summary = "Delete waiting messages; if their receivers run, they restart",
-                         .http = "DELETE /v1/state/messages/{id}",
-                         .examples = {"goaktctl state drop account/4711/17 -y"}},
-                        "DELETE", "", "dropped", "Drop"),
+      state_retry_command(),
+      state_drop_command(),
       state_history_command(),
       state_backup_command(),
       state_reassign_command(),
