@@ -17,6 +17,8 @@ from support.waiting import DEADLINE, becomes, eventually
 from support.webhooks import signed
 
 IN_FLIGHT = "goakt_api_calls_in_flight"
+# Each quota has 4 MiB, and the node does not act on the memory that it really uses.
+SMALL_MEMORY = "--system.memory.limit=64MiB", "--system.memory.refuse-percent=0", "--system.memory.evict-percent=0"
 
 
 @contextlib.contextmanager
@@ -57,6 +59,71 @@ def test_waits_leave_room_for_calls_and_end_with_their_clients(folder):
         assert 'code="504"' not in node.ctl("api", "/metrics"), "the waits have ended only with their timeouts"
 
 
+def post_with_rest(api, path, rest):
+    """Sends a call, and further bytes behind it. Returns the socket."""
+    client = socket.create_connection(("127.0.0.1", api.port), DEADLINE)
+    client.sendall(f"POST {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {api.token}\r\nContent-Length: 2\r\n\r\n{{}}".encode() + rest)
+    return client
+
+
+def test_a_wait_ends_with_its_client_whatever_that_has_sent_meanwhile(folder):
+    with serving(folder, service_flag(folder)) as (node, stranger):
+        api = Api(stranger.port, SERVICE_TOKEN)
+        for number, (at_once, later) in enumerate(((b"P", b""), (b"", b"P"), (b"", b"P" * 200_000))):
+            with post_with_rest(api, f"/v1/grains/lobby/{number}/ask/api.Add", at_once) as client:
+                becomes(lambda: metric(node, IN_FLIGHT), 1)
+                client.sendall(later)
+            becomes(lambda: metric(node, IN_FLIGHT), 0)
+        assert 'code="504"' not in node.ctl("api", "/metrics"), "the waits have ended only with their timeouts"
+
+
+def test_a_request_behind_a_wait_is_served_unless_it_is_too_long_to_keep(folder):
+    with serving(folder, service_flag(folder)) as (node, stranger):
+        api = Api(stranger.port, SERVICE_TOKEN)
+        for size, responses in ((10, 2), (200_000, 1)):
+            with post_with_rest(api, f"/v1/grains/lobby/{size}/ask/api.Add", b"") as client:
+                becomes(lambda: request(node, "GET", f"/v1/state/actors/lobby%2F{size}")[0], 200)
+                client.sendall(b"GET /livez HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nPadding: %s\r\n\r\n" % (b"x" * size))
+                assert api.ask(f"lobby/{size}", "api.Bump").status == 204
+                received = b"".join(iter(lambda: client.recv(4096), b""))
+            assert (received.count(b"HTTP/1.1 "), received.count(b"HTTP/1.1 200")) == (responses, responses), received
+
+
+def test_the_limit_of_a_parsed_message_follows_from_the_memory(folder):
+    issuer = Issuer(folder)
+    with serving(folder, *issuer.flags, service_flag(folder), *SMALL_MEMORY) as (_, stranger):
+        for token, text, parts, limit in ((SERVICE_TOKEN, 1_000_000, 20_000, 2 << 20), (issuer.token("ann", desks=["a"]), 65_000, 2_000, 256 << 10)):
+            api, grain = Api(stranger.port, token), "tally/a" if token == SERVICE_TOKEN else "desk/a"
+            assert api.ask(grain, "api.Sample", firstName="x" * text).status == 200
+            refused = api.ask(grain, "api.Sample", parts=[{}] * parts)
+            assert refused.status == 400 and f"{limit} bytes of memory" in refused.json()["detail"]
+
+
+def test_an_end_user_gets_a_sixteenth_of_the_waits_for_large_messages(folder):
+    issuer = Issuer(folder)
+    with serving(folder, *issuer.flags, *SMALL_MEMORY) as (node, stranger), contextlib.ExitStack() as stack:
+        # Four of these fit into 256 KiB.
+        large = {"firstName": "x" * 60_000}
+        for count, name in enumerate(("ann", "bob", "eve"), 1):
+            user = Api(stranger.port, issuer.token(name))
+            for number in range(4):
+                stack.callback(user.send("POST", f"/v1/grains/lobby/{name}-{number}/ask/api.Sample", large).close)
+                becomes(lambda: request(node, "GET", f"/v1/state/actors/lobby%2F{name}-{number}")[0], 200)
+            assert metric(node, IN_FLIGHT) == 4 * count
+            refused = user.post("/v1/grains/lobby/other/ask/api.Sample", large, {"Request-Timeout": "5000"})
+            assert refused.status == 429 and "wait for deferred replies" in refused.json()["detail"]
+
+
+def test_probes_are_not_subject_to_the_rate_limit(folder):
+    (port,) = free_ports(1)
+    local = Api(port)
+    with Node(folder, f"--admin.listen=127.0.0.1:{port}", "--admin.rate=1") as node:
+        node.ready()
+        for path in ("/v1/version", "/v1/openapi.yaml"):
+            eventually("the limit is reached", lambda: local.get(path).status == 429)
+        assert [local.get(path).status for path in ("/livez", "/readyz", "/healthz", "/startupz") * 3] == [200] * 12
+
+
 def test_a_service_leaves_calls_to_others_and_webhooks_have_a_reserve(folder):
     with serving(folder, token_file_flag(folder / "tokens", {"caller:other": "other"}), "--api.max-calls=4") as (node, service):
         calls = []
@@ -71,8 +138,7 @@ def test_a_service_leaves_calls_to_others_and_webhooks_have_a_reserve(folder):
 
 def test_incomplete_bodies_get_a_sixteenth_of_the_memory(folder):
     head = b"POST /v1/webhooks/adds HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1048576\r\n\r\n"
-    with serving(folder, "--system.memory.limit=64MiB", "--system.memory.refuse-percent=0", "--system.memory.evict-percent=0") as (node, api), \
-            contextlib.ExitStack() as stack:
+    with serving(folder, *SMALL_MEMORY) as (node, api), contextlib.ExitStack() as stack:
         clients = [stack.enter_context(socket.create_connection(("127.0.0.1", api.port), DEADLINE)) for _ in range(24)]
         for client in clients:
             with contextlib.suppress(ConnectionError):

@@ -204,13 +204,15 @@ class Till final : public goakt::Durable<Tab> {
 class Lobby final : public goakt::Durable<Tab> {
   goakt::Deferred<Count> add(const Add&) { return defer_reply(change().mutable_reply()); }
 
+  goakt::Deferred<Count> keep(const Sample&) { return defer_reply(change().mutable_reply()); }
+
   void bump(const Bump&) { complete_reply(change().mutable_reply(), Count()); }
 
  public:
   static constexpr std::string_view kind = "lobby";
   static constexpr goakt::Timespan max_deferral = std::chrono::hours(1);
-  static constexpr auto handles = goakt::handlers(&Lobby::add, &Lobby::bump);
-  static constexpr auto exposes = goakt::messages<Add, Bump>();
+  static constexpr auto handles = goakt::handlers(&Lobby::add, &Lobby::keep, &Lobby::bump);
+  static constexpr auto exposes = goakt::messages<Add, Sample, Bump>();
 
   static bool authorize(const goakt::Caller&, std::string_view) { return true; }
 };

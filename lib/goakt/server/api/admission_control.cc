@@ -8,6 +8,7 @@
 #include "goakt/server/common/auth/cors.h"
 #include "goakt/server/common/auth/request_guard.h"
 
+#include <cstdint>
 #include <string_view>
 #include <utility>
 
@@ -49,9 +50,8 @@ AdmissionControl::AdmissionControl(const config::Settings& settings,
       user_rate_(rate_limit_of(settings, config::kApiJwtRate)),
       // The rest is for probes and webhooks.
       open_requests_(Limit::api_requests,
-                     max_api_connections(settings) - max_api_connections(settings) / 16) {
-  user_places_.limit_each_caller(static_cast<std::size_t>(settings.get(config::kApiJwtMaxOpen)));
-}
+                     max_api_connections(settings) - max_api_connections(settings) / 16),
+      max_open_of_user_(static_cast<std::size_t>(settings.get(config::kApiJwtMaxOpen))) {}
 
 Result<std::unique_ptr<AdmissionControl>> AdmissionControl::open(const config::Settings& settings,
                                                                  operations::Health& health,
@@ -73,7 +73,7 @@ Result<std::function<void()>> AdmissionControl::prepare_reload(const config::Set
     origins_.set(origins);
     service_rate_.set_rates(service_rate, service_rate);
     user_rate_.set_rates(user_rate, user_rate);
-    user_places_.limit_each_caller(places);
+    max_open_of_user_ = places;
   };
 }
 
@@ -128,19 +128,15 @@ OrProblem<void> AdmissionControl::apply_limits(server::Request& request) {
   if (wait > Duration::zero())
     return problem(refuse(request, is_user ? "api.jwt.rate" : "api.rate",
                           "too many requests from this caller"));
-  Quota::Share place = open_requests_.take(server::Claimant::of(request));
+  auto place = open_requests_.take_one_of(is_user ? max_open_of_user_.load() : SIZE_MAX,
+                                          server::Claimant::of(request));
+  if (!place && place.error() == Limit::user_requests)
+    return problem(
+        refuse(request, "api.jwt.max-open", "this caller has too many open calls and streams"));
   if (!place)
     return problem(refuse(request, "api.max-connections",
                           "too many calls and streams are open, for this caller or in total"));
-  if (is_user) {
-    Quota::Share own = user_places_.take(server::Claimant::of(request));
-    if (!own)
-      return problem(
-          refuse(request, "api.jwt.max-open", "this caller has too many open calls and streams"));
-    place =
-        std::make_shared<std::pair<Quota::Share, Quota::Share>>(std::move(place), std::move(own));
-  }
-  request.place = std::move(place);
+  request.place = *std::move(place);
   return {};
 }
 

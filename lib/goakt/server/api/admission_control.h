@@ -10,8 +10,8 @@
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/problem_response.h"
 
+#include <atomic>
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -77,7 +77,7 @@ class AdmissionControl {
   RateLimit user_rate_;
   // The server cannot replace a connection that has an open request, whatever that waits for.
   server::CallerQuota open_requests_;
-  server::CallerQuota user_places_{Limit::user_requests, UINT32_MAX};  // limits only each user
+  std::atomic<std::size_t> max_open_of_user_;
   // One line in two seconds for each caller, so that one of them cannot hide the others.
   RateLimit warnings_{0.5, 0.5, SystemClock::instance()};
   std::unique_ptr<server::Authenticator> authenticator_;

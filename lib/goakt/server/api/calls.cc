@@ -263,11 +263,12 @@ Calls::Calls(const operations::LocalNode& node, const schema::CurrentTypes& type
     : node_(node),
       types_(types),
       runtime_(node.system()),
+      quota_bytes_(server::quota_bytes(node)),
       calls_(Limit::api_calls, static_cast<std::size_t>(settings.get(config::kApiMaxCalls)),
-             server::quota_bytes(node)),
-      waits_(Limit::api_waits, calls_.capacity(), server::quota_bytes(node)),
-      abandoned_(std::make_shared<server::CallerQuota>(
-          Limit::abandoned_waits, 4 * calls_.capacity(), server::quota_bytes(node))),
+             quota_bytes_),
+      waits_(Limit::api_waits, calls_.capacity(), quota_bytes_),
+      abandoned_(std::make_shared<server::CallerQuota>(Limit::abandoned_waits,
+                                                       4 * calls_.capacity(), quota_bytes_)),
       max_body_(static_cast<std::size_t>(settings.get(config::kApiMaxBody))),
       max_user_body_(
           std::min(max_body_, static_cast<std::size_t>(settings.get(config::kApiJwtMaxBody)))),
@@ -367,9 +368,13 @@ bool Calls::has_queued_too_long(const Call& call) const {
 }
 
 OrProblem<void> Calls::read_body(Call& call) const {
-  const std::size_t max_parsed =
-      std::min(kMaxExpansion * max_body_of(call.exchange.request), kMaxParsedBytes);
-  auto body = MessageBody::of_caller(call.exchange.request, types_.get(), max_parsed);
+  using enum server::Claimant::Priority;
+  const server::Request& request = call.exchange.request;
+  const std::size_t max_body = max_body_of(request);
+  const std::size_t max_parsed = std::clamp(
+      server::CallerQuota::largest_request(request.identity.is_user() ? low : normal, quota_bytes_),
+      kMinExpansion * max_body, kMaxExpansion * max_body);
+  auto body = MessageBody::of_caller(request, types_.get(), max_parsed);
   if (!body) return problem(std::move(body).error());
   call.body = *std::move(body);
   call.body.context = call.exchange.span.context();

@@ -30,9 +30,10 @@ namespace goakt::api {
 class Calls {
  public:
   static constexpr std::chrono::milliseconds kMaxTimeout{60'000};
-  // A parsed message may take this many times the limit of its body, up to kMaxParsedBytes.
+  // A parsed message may take between these multiples of the limit of its body, depending on the
+  // bytes of the quotas. The lower one leaves room for the longest text that a body can have.
+  static constexpr std::size_t kMinExpansion = 2;
   static constexpr std::size_t kMaxExpansion = 16;
-  static constexpr std::size_t kMaxParsedBytes = 256 << 20;
   // A larger body is parsed on a separate thread, so that it does not delay other connections.
   static constexpr std::size_t kMaxSmallBody = 16 << 10;
 
@@ -81,6 +82,7 @@ class Calls {
   const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
   const RemoteAccess runtime_;
+  const std::size_t quota_bytes_;  // of each of the three quotas
   // A call counts with its body, and then with its parsed message.
   server::CallerQuota calls_;
   // Asks whose replies may be deferred. They must not keep out the calls that complete them.

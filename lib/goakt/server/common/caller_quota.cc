@@ -18,6 +18,8 @@ namespace goakt::server {
 namespace {
 
 constexpr std::size_t kQuotaPriorities = 3;
+// For large requests, a caller of low priority gets one of this many parts of a quota.
+constexpr std::size_t kPartsForLowPriority = 16;
 
 // The number of exhausted quotas with that name. It belongs to the process, as in count_limit().
 std::atomic<int>& exhausted_quotas(Limit limit) {
@@ -54,6 +56,14 @@ struct CallerQuota::State {
     return capacity - (kQuotaPriorities - 1 - priority) * (capacity / 4);
   }
 
+  // Returns true if a caller that has `held` places may have `places` more.
+  bool is_within_share(std::size_t priority, std::size_t held, std::size_t places) const {
+    // A caller's only request is served whatever its size.
+    const bool is_large_and_low = priority == 0 && places > 1 && held != 0;
+    return held + places <=
+           (is_large_and_low ? capacity / kPartsForLowPriority : for_one(priority));
+  }
+
   bool has_room(std::size_t priority, std::size_t places) const GOAKT_REQUIRES(mutex) {
     for (std::size_t each = 0; each < kQuotaPriorities; ++each) {
       places += used[each];
@@ -73,7 +83,6 @@ struct CallerQuota::State {
   const Limit limit;
   const std::size_t capacity;
   Mutex mutex;
-  std::size_t max_of_caller GOAKT_GUARDED_BY(mutex) = SIZE_MAX;
   std::size_t requests GOAKT_GUARDED_BY(mutex) = 0;
   std::array<std::size_t, kQuotaPriorities> used GOAKT_GUARDED_BY(mutex) = {};
   Callers callers GOAKT_GUARDED_BY(mutex);
@@ -83,21 +92,37 @@ CallerQuota::CallerQuota(Limit limit, std::size_t capacity, std::size_t bytes)
     : state_(std::make_shared<State>(limit, capacity)),
       bytes_per_place_(std::max<std::size_t>(bytes / std::max<std::size_t>(capacity, 1), 1)) {}
 
+std::size_t CallerQuota::largest_request(Claimant::Priority priority, std::size_t bytes) {
+  return bytes / (priority == Claimant::Priority::low ? kPartsForLowPriority : 4);
+}
+
 bool CallerQuota::is_exhausted(Limit limit) {
   return exhausted_quotas(limit) != 0;
 }
 
 Quota::Share CallerQuota::take(Claimant claimant, std::size_t bytes) {
+  auto share = take_places(std::move(claimant), places_for(bytes), SIZE_MAX);
+  return share ? *std::move(share) : Quota::Share();
+}
+
+tl::expected<Quota::Share, Limit> CallerQuota::take_one_of(std::size_t most, Claimant claimant) {
+  return take_places(std::move(claimant), 1, most);
+}
+
+tl::expected<Quota::Share, Limit> CallerQuota::take_places(Claimant claimant, std::size_t places,
+                                                           std::size_t most) {
   const auto priority = static_cast<std::size_t>(claimant.priority);
-  const std::size_t places = places_for(bytes);
   State& state = *state_;
   MutexLock lock(state.mutex);
   const auto caller = state.callers.try_emplace(std::move(claimant), 0).first;
+  const std::size_t held = caller->second;
   const bool fits =
-      caller->second + places <= std::min(state.for_one(priority), state.max_of_caller) &&
-      state.has_room(priority, places);
-  state.set_places(caller, caller->second + (fits ? places : 0));
-  if (at_limit(state.limit, !fits)) return nullptr;
+      state.is_within_share(priority, held, places) && state.has_room(priority, places);
+  const bool is_allowed = held + places <= most;
+  state.set_places(caller, held + (fits && is_allowed ? places : 0));
+  if (at_limit(state.limit, !fits)) return tl::unexpected<Limit>(state.limit);
+  if (at_limit(Limit::user_requests, !is_allowed))
+    return tl::unexpected<Limit>(Limit::user_requests);
   ++state.requests;
   lock.unlock();
   return Quota::Share(&state, [kept = state_, caller, places](void*) {
@@ -109,11 +134,6 @@ Quota::Share CallerQuota::take(Claimant claimant, std::size_t bytes) {
 
 std::size_t CallerQuota::places_for(std::size_t bytes) const {
   return std::min(1 + bytes / bytes_per_place_, std::max<std::size_t>(capacity() / 4, 1));
-}
-
-void CallerQuota::limit_each_caller(std::size_t places) {
-  MutexLock lock(state_->mutex);
-  state_->max_of_caller = places;
 }
 
 std::size_t CallerQuota::requests() const {

@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/quota.h"
 #include "goakt/base/limits.h"
+#include "goakt/base/result.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -41,7 +42,8 @@ struct Claimant {
 //   normal      3             4
 //   reserved    4             5
 //
-// So each caller leaves a quarter to the others, and each priority to the next. Thread-safe.
+// So each caller leaves a quarter to the others, and each priority to the next. Callers of low
+// priority are many, so each gets only a sixteenth for large requests. Thread-safe.
 class CallerQuota {
  public:
   // The places have equal parts of `bytes`.
@@ -54,15 +56,20 @@ class CallerQuota {
     return capacity + capacity / 4;
   }
 
+  // Returns the size up to which a request of that priority is charged in full, and is within its
+  // caller's share, in a quota of that many bytes.
+  static std::size_t largest_request(Claimant::Priority priority, std::size_t bytes);
+
   // Returns true while a quota of that name has no place for any caller of some priority.
   static bool is_exhausted(Limit limit);
 
   // Takes the places for a request of that size, or returns null. The share may outlive the quota.
   [[nodiscard]] Quota::Share take(Claimant claimant, std::size_t bytes = 0);
+  // Takes one place for a caller that may have at most `most`. The error is the limit that has been
+  // reached: that of the quota, or user_requests for `most`.
+  [[nodiscard]] tl::expected<Quota::Share, Limit> take_one_of(std::size_t most, Claimant claimant);
   // Returns at most a quarter of the capacity, so that a request of any size can be served.
   std::size_t places_for(std::size_t bytes) const;
-  // Sets a further limit for each caller. Callers keep the places that they have.
-  void limit_each_caller(std::size_t places);
 
   // Returns the number of requests that have places.
   std::size_t requests() const;
@@ -70,6 +77,9 @@ class CallerQuota {
 
  private:
   struct State;
+
+  tl::expected<Quota::Share, Limit> take_places(Claimant claimant, std::size_t places,
+                                                std::size_t most);
 
   const std::shared_ptr<State> state_;
   const std::size_t bytes_per_place_;

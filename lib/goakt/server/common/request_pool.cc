@@ -16,14 +16,6 @@ constexpr std::size_t kProbeThreads = 8;
 constexpr std::size_t kMaxQueuedProbes = 65'536;
 constexpr std::chrono::seconds kMaxWorkerIdle{2};
 
-// Returns true for the health checks and the static documents of this node.
-bool is_local_probe(const Request& request) {
-  const std::string_view node = request.query_value("node");
-  return request.route != nullptr && request.route->role == Role::none &&
-         (node.empty() || node == "self") && !request.has_query("nodes") &&
-         !request.has_query("dc");
-}
-
 // Changes count separately, because a caller's asks that wait for a stuck actor must not keep out
 // its command that stops this actor.
 Claimant claimant_of_thread(const Request& request) {
@@ -45,6 +37,13 @@ std::size_t bytes_of_request(const Request& request) {
 }
 
 }  // namespace
+
+bool is_local_probe(const Request& request) {
+  const std::string_view node = request.query_value("node");
+  return request.route != nullptr && request.route->role == Role::none &&
+         (node.empty() || node == "self") && !request.has_query("nodes") &&
+         !request.has_query("dc");
+}
 
 RequestPool::RequestPool(std::size_t threads, std::size_t capacity, std::size_t bytes)
     : requests_(Limit::admin_requests, capacity, bytes),

@@ -9,6 +9,10 @@
 
 namespace goakt::server {
 
+// Returns true for the health checks and the static documents of this node. Requires: the request
+// is matched to its route, if it has one.
+bool is_local_probe(const Request& request);
+
 // The threads for the requests of one listener, or for those of other nodes. Any handler may wait
 // for long, so each request counts against the quota of its caller. Changes may use the reserve,
 // and probes have threads of their own. Thread-safe.

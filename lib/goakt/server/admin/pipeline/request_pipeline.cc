@@ -8,6 +8,7 @@
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/gateway/grain_address.h"
+#include "goakt/server/common/request_pool.h"
 
 #include <algorithm>
 #include <chrono>
@@ -32,6 +33,14 @@ std::optional<ProblemDetails> read_common_parameters(Request& request) {
   if (auto details = read_dry_run(request)) return details;
   if (auto local = server::check_grains_are_local(request); !local) return std::move(local).error();
   return check_query_words(request);
+}
+
+// All clients without credentials at one address are one caller, so any of them could make the
+// health checks of the others fail. The documents below /v1 are larger, and stay limited.
+bool has_rate_limit(const Request& request) {
+  const bool is_health_check =
+      server::is_local_probe(request) && !request.route->path.starts_with("/v1");
+  return request.listener != ListenerKind::socket && !is_health_check;
 }
 
 std::string seconds_text(Duration wait) {
@@ -83,7 +92,8 @@ std::optional<Response> RequestPipeline::find_refusal(Request& request) {
   request.validity = credential.validity;
   // Not limited, because a page without its script could not report the limit.
   if (is_console_path(request.path)) return refusal_of(console_routes_, request);
-  if (request.listener != ListenerKind::socket) {
+  auto refusal = authorize(request);
+  if (has_rate_limit(request)) {
     const Duration wait = rate_limit_.take(request.caller, !request.is_safe());
     if (wait.count() > 0) {
       return problem_response(
@@ -93,7 +103,6 @@ std::optional<Response> RequestPipeline::find_refusal(Request& request) {
           request);
     }
   }
-  auto refusal = authorize(request);
   if (refusal && token_problem && is_denial(*refusal))
     return problem_response(*token_problem, request);
   return refusal;

@@ -95,6 +95,12 @@ void Session::check_time_limit() {
 }
 
 std::size_t Session::on_data(std::string_view bytes) {
+  // A session that watches its client cannot pause, because the end of the connection comes after
+  // all data. It gives up the further requests instead, and closes after this response.
+  if (on_client_gone_) {
+    keep_alive_ = keep_alive_ && parser_.size() + bytes.size() <= shared_.options.limits.head;
+    if (!keep_alive_) return bytes.size();
+  }
   parser_.feed(bytes);
   advance();
   return bytes.size();
@@ -121,7 +127,7 @@ void Session::advance() {
       break;
   }
   is_advancing_ = false;
-  if (on_client_gone_ && !parser_.has_begun()) return;
+  if (on_client_gone_) return;
   // Not reading limits the requests that wait, and lets a client that has ended its half of the
   // connection get its response.
   if (!is_receiving()) return connection_.pause();
@@ -233,7 +239,7 @@ void Session::watch_client(net::Function<void()> gone) {
   if (state_ == State::closed) return gone();
   if (state_ != State::handling) return;
   on_client_gone_ = std::move(gone);
-  if (!parser_.has_begun()) connection_.resume();
+  connection_.resume();
 }
 
 void Session::respond(Response response) {
