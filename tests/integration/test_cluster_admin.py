@@ -150,7 +150,7 @@ def check_keys_and_audit_cover_the_query(first, second, ids):
                   for parameter in item.get(method, {}).get("parameters", []) if parameter.get("in") == "query"}
     query = "&".join(f"{name}=1" for name in sorted(of_changes | {"dc", "dryRun"}))
     post(query, {"X-Request-Id": "all"})
-    assert audited_query(first, "all") == query, "extend kAuditedParameters"
+    assert audited_query(first, "all") == query, "kChangeParameters lacks a parameter of docs/openapi.yaml"
 
 
 def test_trusted_members_change_each_other(folder):

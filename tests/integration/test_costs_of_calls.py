@@ -160,7 +160,8 @@ def check_budgets(setting):
 
 def check_failures_are_charged(setting):
     eve = setting.user("eve")
-    assert any(ask(eve, "desk/eve", {"error": "throw"}, message="api.Fail").status == 429 for _ in range(300))
+    responses = (ask(eve, "desk/eve", {"error": "throw"}, message="api.Fail") for _ in range(300))
+    assert any(one.status == 429 and one.json()["detail"] == "the caller has stored too much data recently" for one in responses)
 
 
 def test_calls_are_validated_and_their_costs_are_bounded(folder):

@@ -99,6 +99,8 @@ def test_one_endpoint_operates_another_datacenter_with_tls(folder, kind):
         nyc = Site(folder, stack, plane, "nyc", 2, *flags)
         first, second = (nyc.start(number, f"--node.name=nyc-{number}") for number in range(2))
         wait_for(here, fra=1, nyc=2)
+        unsafe = check_says(here, {"security": "neither TLS nor a password; anyone who reaches it can forge the records of the control plane"})
+        assert unsafe["security"]["subject"] == {EtcdPlane: "etcd.endpoints", NatsPlane: "nats.servers"}[kind]
         check_commands(here, first, second)
         check_stream(first, here)
         check_all_datacenters(here)

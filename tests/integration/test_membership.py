@@ -1,4 +1,5 @@
 """Tests how nodes join a cluster, leave it and fail."""
+import concurrent.futures
 import contextlib
 import json
 import signal
@@ -18,10 +19,14 @@ from support.waiting import DEADLINE, becomes, eventually
 def test_three_nodes_join_and_leave(folder):
     cluster = Cluster(folder, 3, "--system.name=Orders")
     ids = [cluster.id(number) for number in range(3)]
-    with cluster.start(0, "--cluster.roles=web,api") as first:
+    with concurrent.futures.ThreadPoolExecutor() as pool, cluster.start(0, "--cluster.roles=web,api") as first:
         first.ready()
+        # This wait begins before its node exists, and lasts through the join.
+        joined = pool.submit(first.ctl, "wait", f"node/{ids[2]}", "--for", "ready")
+        eventually("the wait has begun", lambda: 'code="404"' in first.ctl("api", "/metrics"))
         with cluster.start(1) as second, cluster.start(2) as third:
             second.ready(), third.ready()
+            joined.result()
             for node in (first, second, third):
                 found = wait_for_members(node, ids)
                 assert [one["id"] for one in found.values() if one["leader"]] == [ids[0]]

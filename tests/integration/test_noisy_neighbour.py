@@ -25,7 +25,9 @@ def small(name):
 def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_fail_over(folder):
     with contextlib.ExitStack() as stack:
         plugins = [flag for workload in WORKLOADS.values() for flag in workload.plugin_flags()]
-        cluster = SharedCluster(stack, folder, "etcd", (SHORT_LEASE, "--state.timeout=20s", "--cluster.grain-rebalance-rate=0", *plugins))
+        # Fewer callers fill a smaller quota.
+        flags = SHORT_LEASE, "--state.timeout=20s", "--cluster.grain-rebalance-rate=0", "--api.max-calls=512", *plugins
+        cluster = SharedCluster(stack, folder, "etcd", flags)
         plan = Plan(duration=1.5, limit=DEADLINE, load=0.02, rate=30, timeout=DEADLINE / 2)
         # test_crashing_actors.py has the request that ends a node.
         workloads = [small(name) for name, workload in WORKLOADS.items() if workload.fault == plan.fault]
@@ -36,4 +38,5 @@ def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_f
     assert all(outcome.tally.get(what) for what in ("tells", "calls given up", "runs fired", "api 400", "admin 400", "reminders due",
                                                     "messages queued", "large transactions", "calls to the locked row", "new names",
                                                     "followers that stall", "followers that reconnect", "slow requests", "replays",
-                                                    "queries 200", "waits begun", "streams 200", "probes")), outcome.tally
+                                                    "queries 200", "waits beyond the share", "streams 200", "streams beyond the share",
+                                                    "tops beyond the share", "probes")), outcome.tally

@@ -313,30 +313,40 @@ async def queries(cluster, load, tally):
 
 
 async def waiting_callers(cluster, load, tally):
-    """On the first node, 4,096 callers wait for deferred replies that never come. Each disconnects after ten seconds, and calls again."""
+    """On the first node, `api.max-calls` callers (4,096) wait for deferred replies that never come, which exceeds their share.
+
+    Each disconnects after ten seconds, and calls again. With less load, up to 32 of them wait for the same reply.
+    """
+    _, settings = await asyncio.to_thread(request, cluster.nodes[0], "GET", "/v1/nodes/self/config")
+    callers = next(int(one["value"]) for one in settings["items"] if one["key"] == "api.max-calls")
+    grains = math.ceil(callers * max(load, 1 / 32))
+
     async def keep_waiting(number):
         await asyncio.sleep(number / 1000)
         while True:
             tally["waits begun"] += 1
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(10):
-                    status, _ = await cluster.api[0].post(f"/v1/grains/till/{number}/ask/api.Add",
-                                                          {"Request-Timeout": 60_000, "Idempotency-Key": "wait"}, b"{}")
-                    tally[f"waits {status}"] += 1
+                    status, problem = await cluster.api[0].post(f"/v1/grains/till/{number % grains}/ask/api.Add",
+                                                                {"Request-Timeout": 60_000, "Idempotency-Key": "wait"}, b"{}")
+                    is_beyond_share = status == 429 and "wait for deferred replies" in problem["detail"]
+                    tally["waits beyond the share" if is_beyond_share else f"waits {status}"] += 1
                     await asyncio.Future()
-    callers = math.ceil(4096 * load)
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     for number in range(callers):
         cluster.in_background(keep_waiting(number))
-    await until(lambda: tally["waits begun"] >= callers)
+    await until(lambda: tally["waits begun"] >= callers and tally["waits beyond the share"])
     yield
 
 
-async def viewers(cluster, load, tally):
-    """A viewer keeps 16 streams and 64 requests for the `top` of all nodes open on the first node, whose probes must succeed."""
+async def viewers(cluster, _load, tally):
+    """A viewer wants 16 streams and 72 requests for the `top` of all nodes on the first node, whose probes must succeed.
+
+    Its shares are 8 and 64.
+    """
     admin = cluster.admin[0]
 
-    async def keep_open(what, path):
+    async def keep_open(what, path, refusal):
         while True:
             reader, writer = await admin.take()
             with contextlib.closing(writer):
@@ -345,18 +355,22 @@ async def viewers(cluster, load, tally):
                              f"Authorization: Bearer {VIEWER_TOKEN}\r\nConnection: close\r\n\r\n".encode())
                 status = int((await reader.readline()).split()[1])
                 tally[f"{what} {status}"] += 1
-                await reader.read()
+                rest = await reader.read()
+                if status == 429 and refusal in rest:
+                    tally[f"{what} beyond the share"] += 1
             await asyncio.sleep(0.1 if status == 200 else 1)
 
     async def probe(_):
         status, problem = await admin.get("/startupz?verbose")
         assert status == 200, (status, problem)
         tally["probes"] += 1
-    for what, path, count in (("streams", "/v1/events?follow", 16), ("tops", "/v1/top?windowMs=5000&nodes=all", 64)):
-        for _ in range(math.ceil(count * load)):
-            cluster.in_background(keep_open(what, path))
     cluster.repeat(2, probe)
-    await until(lambda: tally["streams 200"] and tally["probes"])
+    # The streams come first, because they can be opened only while the viewer may have further requests.
+    for what, path, count, refusal in (("streams", "/v1/events?follow", 16, b"streams"),
+                                       ("tops", "/v1/top?windowMs=5000&nodes=all", 72, b"requests are in progress")):
+        for _ in range(count):
+            cluster.in_background(keep_open(what, path, refusal))
+        await until(lambda: tally[f"{what} beyond the share"] and tally["probes"])
     yield
 
 
