@@ -15,10 +15,12 @@ def run_goaktd(*words, **process):
 
 class Client:
     """goaktctl for one node, which the `environment` of a subclass names."""
+    # Replaces the goaktctl of the build under test.
+    goaktctl = None
 
     def try_ctl(self, *words, stdin=None):
         """Runs goaktctl, and returns the CompletedProcess."""
-        return subprocess.run([build.goaktctl(), *words], env=self.environment, capture_output=True, text=True,
+        return subprocess.run([self.goaktctl or build.goaktctl(), *words], env=self.environment, capture_output=True, text=True,
                               timeout=DEADLINE, check=False, input=stdin)
 
     def ctl(self, *words, code=0, stdin=None):

@@ -1,0 +1,107 @@
+"""A cluster of release 3.0.0 is updated to the current build and rolled back, under load. build_old_release.sh builds that release."""
+import asyncio
+import functools
+import itertools
+import random
+
+import pytest
+
+from faults.durable_checker import violations
+from faults.runs import RECOVERY, keeping_evidence
+from faults.test_replaced_nodes import SLOTS, Phase
+from support import build, ledger
+from support.cluster import Cluster, members
+from support.findings import check_says_healthy
+from support.ports import free_ports
+from support.postgres import Postgres
+from support.tokens import service_flag
+from support.waiting import eventually
+
+ACCOUNTS = [f"user-{number}" for number in range(24)]
+# The clients pause between their calls, because the nodes have the default timeouts, which a saturated machine would miss.
+CLIENTS, PAUSE = 8, 0.05
+
+
+class MixedCluster(Cluster):
+    """The nodes find each other through the database, and keep their names and ports. Each gets the goaktctl of the other release."""
+    # Phase reads this to find the calls that a stopping node has not answered. Here, any call may need a retry.
+    stopping = None
+
+    def __init__(self, folder, database, old, new):
+        super().__init__(folder, len(SLOTS), f"--database={database.url}", service_flag(folder))
+        self.seeds, self.ports = [], free_ports(len(SLOTS))
+        self.other, self.releases = {old: new, new: old}, {}
+
+    def join(self, slot, release):
+        self.releases[slot] = release
+        node = self.start(slot, f"--node.name=n{slot}", f"--api.listen=127.0.0.1:{self.ports[slot]}",
+                          f"--plugin={release}/plugins/ledger_plugin.so", program=release / "bin/goaktd")
+        node.goaktctl = self.other[release] / "bin/goaktctl"
+        self.settled()
+        check_says_healthy(*self.started.values())
+
+    def replace(self, slot):
+        """Follows docs/operations/rolling-update.md."""
+        self.started[slot].ctl("drain", "self", "-y")
+        self.started[slot].stop()
+        self.join(slot, self.other[self.releases[slot]])
+
+    def crash(self, slot):
+        """The node is restarted at once, so it meets its predecessor among the members and in the store lease."""
+        self.started[slot].kill()
+        self.join(slot, self.releases[slot])
+
+    def crash_leader(self, slot):
+        """The node is restarted only when the others have taken over."""
+        leader, successor = self.started[slot], self.started[(slot + 1) % len(SLOTS)]
+        assert members(successor)[self.id(slot)]["leader"]
+        leader.kill()
+        self.settled()
+        for account in ACCOUNTS:
+            eventually(f"{account} replies", lambda account=account: ledger.ask(successor, account).balance)
+        self.join(slot, self.releases[slot])
+
+
+async def call_during(phase, event, transfers):
+    running = asyncio.get_running_loop().run_in_executor(None, event)
+
+    async def client():
+        while not running.done():
+            await phase.call(*next(transfers))
+            await asyncio.sleep(PAUSE)
+
+    await asyncio.gather(running, *(client() for _ in range(CLIENTS)))
+
+
+async def retry(phase, calls):
+    """A node must find the reply that a node of the other release has stored for the key."""
+    for call in calls:
+        await phase.call(call.account, call.transfer)
+        assert (phase.calls[-1].outcome, phase.calls[-1].balance) == (call.outcome, call.balance), f"the retry of {call}"
+
+
+@pytest.mark.mixed_releases
+def test_no_write_is_lost_or_doubled_while_a_cluster_is_updated_and_rolled_back(folder, pytestconfig):
+    old, new = pytestconfig.getoption("old_build").absolute(), build.folder
+    assert (old / "plugins/ledger_plugin.so").exists(), f"{old} is not built; run tests/faults/build_old_release.sh, or use --old-build"
+    chance = random.Random(1)
+    transfers = ((account, ledger.Transfer(f"transfer-{number}", chance.choice(ACCOUNTS), chance.randint(1, 60)))
+                 for number, account in enumerate(itertools.cycle(ACCOUNTS)))
+    with Postgres(folder) as database, keeping_evidence(folder, "mixed-releases"):
+        cluster, bank = MixedCluster(folder, database, old, new), ledger.Ledger(*ACCOUNTS)
+        for slot in SLOTS:
+            cluster.join(slot, old)
+        # The leader is the oldest member. When it crashes, it is the last node of its release.
+        steps = (cluster.replace, 0), (cluster.crash, 0), (cluster.replace, 1), (cluster.crash_leader, 2), (cluster.replace, 2)
+        for direction, (step, slot) in itertools.product(("update", "rollback"), steps):
+            name = f"{direction}, {step.__name__} n{slot}"
+            phase, retries = Phase(name, cluster), Phase(f"{name}, earlier keys", cluster)
+            phase.run(call_during(phase, functools.partial(step, slot), transfers))
+            assert any(each.slot == slot for each in phase.retries), "no call has met the restart"
+            bank.calls += phase.calls
+            retries.run(retry(retries, chance.choices(bank.calls, k=2 * len(ACCOUNTS))))
+
+        feed, balances = eventually("all credits arrive", lambda: bank.final_state(cluster.started[0], database), RECOVERY)
+        if found := violations(bank.calls, feed, bank.followed, balances):
+            pytest.fail("\n".join(found[:20]), pytrace=False)
+    assert {call.outcome for call in bank.calls if call.transfer} == {ledger.Outcome.DONE, ledger.Outcome.REFUSED}, "the run proves little"
