@@ -101,7 +101,7 @@ def field_paths(document, schema, prefix=""):
 
 
 def field_values(document, schema, path):
-    """Yields path -> values for each field that has a fixed set of them in this release."""
+    """Yields path -> values for each field that has a fixed set of them in this release, and path -> "" for each number."""
     schema = resolved(document, schema)
     for part in schema.get("allOf", []):
         yield from field_values(document, part, path)
@@ -109,6 +109,8 @@ def field_values(document, schema, path):
         yield from field_values(document, member, f"{path}.{name}")
     if schema.get("type") == "boolean":
         yield path, "true,false"
+    elif schema.get("type") in ("integer", "number"):
+        yield path, ""
     elif values := schema.get("enum") or schema.get("x-extensible-enum"):
         yield path, ",".join(values)
 

@@ -10,6 +10,7 @@ namespace goaktctl {
 const std::map<std::string_view, std::string_view>& api_fields();
 
 // The values, separated by commas, of each field that has a fixed set of them, by "SCHEMA.PATH".
+// A field that is a number has an empty text.
 const std::map<std::string_view, std::string_view>& api_values();
 
 }  // namespace goaktctl

@@ -109,6 +109,10 @@ std::optional<std::string> field_value_error(std::string_view api_schema, const 
                                              const std::string& value) {
   const auto described = api_values().find(std::string(api_schema) + "." + path);
   if (described == api_values().end()) return std::nullopt;
+  if (described->second.empty()) {
+    if (goakt::parse_real(value)) return std::nullopt;
+    return in_quotes(value) + " is not a value of " + path + ", which is a number";
+  }
   const std::vector<std::string> values = split_commas(described->second);
   if (std::ranges::count(values, value) != 0) return std::nullopt;
   return in_quotes(value) + " is not a value of " + path + "; use one of " + joined_words(values);
