@@ -1,5 +1,6 @@
 """Tests the effects of the settings that the tests of their features leave at the defaults, and the refusal of removed settings."""
 import contextlib
+import itertools
 import json
 import os
 import pathlib
@@ -359,20 +360,21 @@ def test_the_losing_side_keeps_its_actors_until_the_split_is_stable(folder):
 
 @pytest.mark.long
 def test_changes_for_another_datacenter_wait_for_the_interval(folder):
-    """Only the first batch and the first digest of each side can bring a value. By default, one arrives every five seconds."""
-    def values_that_arrived():
+    """By default, a new value arrives every five seconds."""
+    def has_arrived_after_a_pause():
         replica.write("counter-visits", 1)
-        seen.add(value(nyc, "counter-visits"))
-        return seen - {None}
+        if (seen := value(nyc, "counter-visits")) is not None:
+            arrivals.setdefault(seen, time.monotonic())
+        return any(later - earlier > 8 for earlier, later in itertools.pairwise(arrivals.values()))
 
-    seen = set()
+    arrivals = {}
     flags = (plugin_flag(), *PATIENT_MAP, *LONG_LEASES, "--replication.datacenters=true", "--replication.anti-entropy-interval=1h",
-             "--replication.datacenter-interval=1h")
+             "--replication.datacenter-interval=10s")
     with NatsPlane(folder) as plane, contextlib.ExitStack() as stack:
         nyc, fra = (Site(folder, stack, plane, name, 1, *flags).start(0) for name in ("nyc", "fra"))
         wait_for(fra, fra=1, nyc=1)
         replica = Replica(fra)
-        holds_for(28, "few values arrive", lambda: len(values_that_arrived()) <= 3)
+        eventually("a value arrives after the interval", has_arrived_after_a_pause, deadline=30 + DEADLINE)
 
 
 @pytest.mark.slow
@@ -389,4 +391,7 @@ def test_a_drained_node_lingers(folder):
     with two_members(folder, *PATIENT_MAP, "--shutdown.linger=1h") as (_, _, second):
         create_actor(second, {"name": "echo", "kind": "demo.echo", "placement": "local", "ifAbsent": True})
         second.send(signal.SIGTERM)
+        eventually("the node has been drained", lambda: request(second, "GET", "/v1/nodes/self")[1]["state"] == "leaving")
         holds_for(6, "the node runs", lambda: second.process.poll() is None)
+        second.send(signal.SIGTERM)
+        eventually("a second signal ends the wait", lambda: second.process.poll() is not None)
