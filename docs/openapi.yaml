@@ -816,7 +816,7 @@ components:
         local: {type: boolean, description: this node belongs to it}
         stale: {type: boolean, description: this node has not read the records within datacenter.max-staleness}
         store: {type: string, description: the id of its PostgreSQL store}
-        role: {enum: [serving, standby], description: "serving if it has published the latest epoch of that store; absent without a store"}
+        role: {enum: [serving, standby], description: "serving if it renews the lease of that store or, seen from elsewhere, has published its latest epoch; absent without a store"}
         replicas:
           type: array
           description: "up to 16 standbys of the primary, if it serves the store; up to a minute old"

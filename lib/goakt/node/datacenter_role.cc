@@ -43,6 +43,13 @@ bool says_it_serves(const datacenter::Snapshot& known, const std::string& name) 
 
 }  // namespace
 
+std::string RoleStatus::why_unserved() const {
+  if (role != StoreRole::taking_over || unheard.empty())
+    return "no member of " + owner + " confirms that it serves the store";
+  return "the store knows the datacenter " + *unheard.begin() +
+         ", which may have been promoted; this one waits for its record in the control plane";
+}
+
 // Until start(), messages for durable grains wait.
 DatacenterRole::DatacenterRole(Parts parts)
     : parts_(std::move(parts)),
@@ -78,7 +85,10 @@ void DatacenterRole::stop() {
 }
 
 RoleStatus DatacenterRole::status() const {
-  return {router_->routing(), router_->reaches_store()};
+  RoleStatus status{router_->routing(), router_->reaches_store()};
+  MutexLock lock(mutex_);
+  status.unheard = unheard_;
+  return status;
 }
 
 std::string DatacenterRole::store_id() const {
@@ -143,12 +153,13 @@ Status DatacenterRole::check_promotion() const {
 
 Status DatacenterRole::promote(std::stop_token cancelled) {
   GOAKT_CHECK(check_promotion());
+  has_waited_ = true;
   const LeaseStatus begun = parts_.lease->status();
   // After a failover, the members get one lease to reconnect, and expire in the next.
   const Duration timeout = 3 * begun.record.duration + kTakeOverTime;
   return transfer({begun.owner, name_}, timeout, std::move(cancelled),
                   [&](const LeaseStatus& lease) -> Result<bool> {
-                    if (lease.serves()) return true;
+                    if (lease.serves()) return router_->routing().role == StoreRole::serving;
                     if (lease.owner != begun.owner && lease.owner != name_)
                       return fail(ErrorCode::state_conflict,
                                   "the datacenter " + lease.owner + " has taken the store first");
@@ -156,6 +167,13 @@ Status DatacenterRole::promote(std::stop_token cancelled) {
                     if (lease.error.empty()) GOAKT_CHECK(check_promotion());
                     return false;
                   });
+}
+
+void DatacenterRole::forget(const std::string& datacenter) {
+  MutexLock lock(mutex_);
+  forgotten_.insert(datacenter);
+  unheard_.erase(datacenter);
+  wake();
 }
 
 Status DatacenterRole::transfer(cluster::StoreTransfer wanted, Duration timeout,
@@ -196,16 +214,19 @@ Duration DatacenterRole::step() {
     facts_.transfer = is_transferring_ ? transfer_.get() : automatic_failover(known);
     parts_.lease->set_datacenters(facts_);
     const LeaseStatus lease = parts_.lease->status();
-    routing.role = lease.role;
+    routing.role = awaits_others(lease, known) ? StoreRole::taking_over : lease.role;
     routing.owner = lease.owner;
     if (routing.role != before.role) role_since_ = SystemClock::instance().now();
     routing.is_in_transit = is_in_transit(lease, before);
     if (parts_.system.is_running())
-      state_client(parts_.system)->set_standby(routing.forwards_durable());
+      state_client(parts_.system)
+          ->set_standby(routing.forwards_durable(), lease.state == cluster::LeaseState::foreign);
   }
   router_->set_routing(routing);
-  parts_.states->change_own(
-      [&](cluster::MemberStatus& status) { status.is_evacuated = !known.successor.empty(); });
+  parts_.states->change_own([&](cluster::MemberStatus& status) {
+    status.is_evacuated = !known.successor.empty();
+    status.serves_store = routing.role == StoreRole::serving;
+  });
   report(before, routing);
   if (auto current = labels(); current != std::exchange(published_labels_, current))
     parts_.datacenters->members_changed();
@@ -215,6 +236,33 @@ Duration DatacenterRole::step() {
   const bool had_released =
       std::exchange(facts_.has_released, has_released(routing.role, remaining));
   return remaining.empty() && had_released == facts_.has_released ? pause : kRoleBusyInterval;
+}
+
+// A datacenter that returns may find a former primary, and a control plane that has lost the claim
+// of its successor. So before it serves, it gives the others the time to write their records again.
+bool DatacenterRole::awaits_others(const LeaseStatus& lease, const datacenter::Snapshot& known) {
+  const TimePoint now = SystemClock::instance().now();
+  const std::vector<controlplane::Record> records = datacenter::listed_records(known);
+  const bool has_serving_member = parts_.states->any_other(&cluster::MemberStatus::serves_store);
+  MutexLock lock(mutex_);
+  if (!has_waited_) unheard_ = lease.silent_datacenters;
+  std::erase_if(unheard_, [&](const std::string& name) {
+    const auto name_of = [](const controlplane::Record& record) { return record.datacenter.name; };
+    return !lease.silent_datacenters.contains(name) || forgotten_.contains(name) ||
+           std::ranges::count(records, name, name_of) != 0;
+  });
+  // A datacenter whose rows are gone may be used again, and must then be remembered.
+  const auto has_rows = [&](const std::string& name) {
+    return lease.silent_datacenters.contains(name);
+  };
+  std::erase_if(forgotten_, std::not_fn(has_rows));
+  facts_.forgotten = forgotten_;
+  if (lease.role == StoreRole::serving && !waiting_since_) waiting_since_ = now;
+  if (lease.state == cluster::LeaseState::foreign && lease.error.empty()) has_waited_ = true;
+  if (lease.role != StoreRole::serving) return false;
+  if (unheard_.empty() || has_serving_member || now - *waiting_since_ >= parts_.ttl)
+    has_waited_ = true;
+  return !has_waited_;
 }
 
 // The store is in transit while the record lists nodes that are not of its owner.

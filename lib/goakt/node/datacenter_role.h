@@ -15,6 +15,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -42,6 +43,12 @@ class LeaseKeeper;
 struct RoleStatus : datacenter::GrainRouting {
   // A member of the owner has recently confirmed that it serves the store.
   bool can_forward = false;
+  // The datacenters that the store knew when this node started, and that the control plane has not
+  // listed since. One of them may have been promoted on another server.
+  std::set<std::string> unheard = {};
+
+  // Says why calls to durable grains fail at a node that neither serves nor can forward them.
+  GOAKT_INTERNAL_API std::string why_unserved() const;
 };
 
 // Makes a node play the part of its datacenter: it serves the store, is a standby, or is evacuated
@@ -62,6 +69,7 @@ class GOAKT_INTERNAL_API DatacenterRole {
     // The settings datacenter.*. With a `failover_after` of zero, only an operator promotes.
     Duration request_timeout;
     Duration failover_after;
+    Duration ttl;
     Logger log;
     telemetry::AddEvent add_event;
   };
@@ -97,6 +105,8 @@ class GOAKT_INTERNAL_API DatacenterRole {
   // Blocks for up to three leases and 10 seconds. Errors: those of check_promotion(), and
   // request_canceled.
   [[nodiscard]] Status promote(std::stop_token cancelled);
+  // Says that a datacenter will not return, so that neither the store nor this node waits for it.
+  void forget(const std::string& datacenter);
 
  private:
   // Lets the lease make the transfer, and waits until `has_ended` returns true or fails.
@@ -105,6 +115,7 @@ class GOAKT_INTERNAL_API DatacenterRole {
 
   Duration step();
   std::string store_id() const;
+  bool awaits_others(const cluster::LeaseStatus& lease, const datacenter::Snapshot& known);
   bool is_in_transit(const cluster::LeaseStatus& lease, const datacenter::GrainRouting& before);
   void report(const datacenter::GrainRouting& before, const datacenter::GrainRouting& now) const;
   // Begins to deactivate the grains that belong to another datacenter, and returns their kinds.
@@ -118,11 +129,17 @@ class GOAKT_INTERNAL_API DatacenterRole {
   // What an operator has asked for.
   Guarded<std::optional<cluster::StoreTransfer>> transfer_{std::nullopt};
   std::atomic<bool> is_transferring_{false};
+  // The node has had a role, has waited long enough for the `unheard`, or has been promoted.
+  std::atomic<bool> has_waited_{false};
+  mutable Mutex mutex_;
+  std::set<std::string> unheard_ GOAKT_GUARDED_BY(mutex_);
+  std::set<std::string> forgotten_ GOAKT_GUARDED_BY(mutex_);
 
   // These belong to the thread.
   cluster::DatacenterFacts facts_;
   std::map<std::string, std::string> published_labels_;
   TimePoint role_since_{};
+  std::optional<TimePoint> waiting_since_;
   TimePoint transit_until_ = TimePoint::min();
   std::optional<TimePoint> unserved_since_;
   TaskThread thread_{"goakt-dc-role"};

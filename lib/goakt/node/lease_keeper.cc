@@ -74,8 +74,8 @@ LeaseKeeper::LeaseKeeper(config::Settings settings, storage::Engine& engine, Log
       log_(std::move(log)),
       pass_(std::make_shared<storage::SharedLeasePass>()),
       engine_(engine.for_member(pass_)),
-      connection_(engine.connect_lease(settings_.get(config::kSystemName),
-                                       std::max(lease_timeout(settings_), kMinExchangeTimeout))),
+      connection_(engine_->connect_lease(settings_.get(config::kSystemName),
+                                         std::max(lease_timeout(settings_), kMinExchangeTimeout))),
       table_(std::make_shared<discovery::NodeTable>()) {}
 
 LeaseKeeper::~LeaseKeeper() = default;
@@ -101,6 +101,10 @@ void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership&
                             const Callback<storage::LeaseView>& done) {
     thread_.submit([this, request, done] { done(connection_->exchange(request)); });
   };
+  options.may_enter = [this](const auto& companions) {
+    MutexLock lock(mutex_);
+    return servers_.may_enter(companions);
+  };
   options.on_status = std::bind_front(&LeaseKeeper::on_status, this);
   lease_ = std::make_unique<cluster::StoreLease>(SystemClock::instance(), std::move(control),
                                                  std::move(options));
@@ -110,6 +114,16 @@ void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership&
   lease_->start([this, &members, has_etcd = settings_.get(config::kClusterStore) == "etcd"] {
     return has_joined_ ? sessions_of(members, has_etcd) : cluster::StoreLease::Sessions();
   });
+}
+
+Status LeaseKeeper::await_server(const KeepWaiting& keep_waiting) const {
+  return await_at_start(SystemClock::instance(), log_, keep_waiting, "the store lease",
+                        [this](std::string& reason) -> Result<bool> {
+                          const cluster::LeaseStatus lease = status();
+                          reason = lease.reason();
+                          return lease.state != cluster::LeaseState::unknown ||
+                                 !lease.error.empty();
+                        });
 }
 
 Status LeaseKeeper::join(cluster::Membership& members, const KeepWaiting& keep_waiting) {
@@ -126,12 +140,17 @@ Status LeaseKeeper::join(cluster::Membership& members, const KeepWaiting& keep_w
     }
     members.permit_start(/*is_founder=*/status().is_held());
   }
-  GOAKT_CHECK(members.join(settings_.get(config::kClusterBootstrapTimeout)));
-  has_joined_ = true;
-  return {};
+  // A restart would find the same members on another server, so that wait has no limit either.
+  for (;;) {
+    Status joined = members.join(settings_.get(config::kClusterBootstrapTimeout));
+    has_joined_ = joined.has_value();
+    if (joined || joined.error().is(ErrorCode::system_shutting_down) || server_obstacle().empty())
+      return joined;
+  }
 }
 
 std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const {
+  if (std::string obstacle = server_obstacle(); !obstacle.empty()) return obstacle;
   const cluster::LeaseStatus lease = status();
   if (lease.is_held() || lease.state == cluster::LeaseState::foreign) return {};
   const auto present = members.present();
@@ -169,12 +188,13 @@ void LeaseKeeper::stop() {
 }
 
 void LeaseKeeper::on_status(const cluster::LeaseStatus& status) {
-  pass_->set(status.pass);
   const TimePoint now = SystemClock::instance().now();
   const std::string datacenter = datacenter_of_lease(settings_);
   discovery::NodeTable::Reading reading{.error = status.error};
   MutexLock lock(mutex_);
   const cluster::LeaseStatus before = std::exchange(status_, status);
+  servers_.observe(now, status);
+  publish_pass();
   const auto earlier = std::exchange(unlisted_since_, {});
   for (const storage::LeaseRow& row : status.rows) {
     const cluster::ProcessKey process = row.node.process;
@@ -189,7 +209,10 @@ void LeaseKeeper::on_status(const cluster::LeaseStatus& status) {
       unlisted_since_[process] = earlier.contains(process) ? earlier.at(process) : now;
   }
   lock.unlock();
-  table_->set(std::move(reading));
+  // Nodes that start together do not see each other's first exchanges, but one sees the other's
+  // second. Until then, a node must not conclude that it is alone.
+  if (!before.rows.empty() || reading.addresses.size() > 1 || !status.error.empty())
+    table_->set(std::move(reading));
   if (status.role != before.role || status.is_held() != before.is_held()) on_role_change_();
   if (status.is_held() == before.is_held() || is_leaving_ ||
       status.state == cluster::LeaseState::left || before.role == cluster::StoreRole::handing_over)
@@ -212,6 +235,45 @@ cluster::LeaseStatus LeaseKeeper::poll() const {
   cluster::LeaseStatus current = status();
   if (!current.is_held()) lease_->wake();
   return current;
+}
+
+void LeaseKeeper::publish_pass() {
+  storage::LeasePass pass = status_.pass;
+  pass.servers = servers_.rule();
+  pass_->set(pass);
+}
+
+cluster::ServerReport LeaseKeeper::report() const {
+  MutexLock lock(mutex_);
+  return servers_.report(SystemClock::instance().now());
+}
+
+Status LeaseKeeper::compare(const cluster::PeerServer& peer, bool has_started) {
+  MutexLock lock(mutex_);
+  Status compared = servers_.compare(SystemClock::instance().now(), peer, has_started);
+  publish_pass();
+  return compared;
+}
+
+std::vector<std::string> LeaseKeeper::in_doubt(
+    const std::vector<cluster::MemberProcess>& members) const {
+  MutexLock lock(mutex_);
+  return servers_.in_doubt(SystemClock::instance().now(), members);
+}
+
+std::string LeaseKeeper::server_obstacle() const {
+  MutexLock lock(mutex_);
+  return servers_.obstacle();
+}
+
+std::vector<std::string> LeaseKeeper::on_other_servers() const {
+  MutexLock lock(mutex_);
+  return servers_.on_other_servers(SystemClock::instance().now());
+}
+
+Duration LeaseKeeper::silence_of(const cluster::MemberProcess& member) const {
+  MutexLock lock(mutex_);
+  return servers_.silence_of(SystemClock::instance().now(), member.key());
 }
 
 std::vector<std::string> LeaseKeeper::contenders() const {

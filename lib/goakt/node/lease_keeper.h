@@ -3,6 +3,7 @@
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
+#include "goakt/cluster/lease/server_agreement.h"
 #include "goakt/cluster/lease/store_lease.h"
 #include "goakt/cluster/members/heartbeat.h"
 #include "goakt/node/cluster_services.h"
@@ -39,11 +40,11 @@ GOAKT_INTERNAL_API cluster::StoreLease::Sessions sessions_of(const cluster::Memb
 // Runs the store lease of a cluster member: it gives cluster::StoreLease a connection and a thread,
 // and passes the results on to the node's requests, its discovery and its operators. The const
 // functions are thread-safe; the others belong to the thread that starts or stops the node.
-class GOAKT_INTERNAL_API LeaseKeeper {
+class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
  public:
   // Requires config::has_store_lease(). Does not connect yet.
   LeaseKeeper(config::Settings settings, storage::Engine& engine, Logger log);
-  ~LeaseKeeper();
+  ~LeaseKeeper() override;
 
   // The database as the actor system must use it.
   const std::shared_ptr<storage::Engine>& engine() const { return engine_; }
@@ -58,6 +59,8 @@ class GOAKT_INTERNAL_API LeaseKeeper {
   // Call it when gossip listens, because it publishes that address. `members` and `control` must
   // work until stop().
   void start(const cluster::MemberProcess& self, cluster::Membership& members, Executor control);
+  // Waits for the outcome of the first exchange, without which no other node can be compared.
+  [[nodiscard]] Status await_server(const KeepWaiting& keep_waiting) const;
   // Calls Membership::join. If governs_start(), it first waits without a limit until the node has
   // met the cluster that serves the store, or may begin one.
   [[nodiscard]] Status join(cluster::Membership& members, const KeepWaiting& keep_waiting);
@@ -86,8 +89,18 @@ class GOAKT_INTERNAL_API LeaseKeeper {
 
   // Returns the names of the running nodes that the record has not listed for a whole lease.
   std::vector<std::string> contenders() const;
+  // See ServerAgreement.
+  std::vector<std::string> on_other_servers() const;
+  Duration silence_of(const cluster::MemberProcess& member) const;
+
+  cluster::ServerReport report() const override;
+  Status compare(const cluster::PeerServer& peer, bool has_started) override;
+  std::vector<std::string> in_doubt(
+      const std::vector<cluster::MemberProcess>& members) const override;
 
  private:
+  void publish_pass() GOAKT_REQUIRES(mutex_);
+  std::string server_obstacle() const;
   void on_status(const cluster::LeaseStatus& status);
   // Returns why the node may neither join nor begin a cluster yet, or an empty text.
   std::string find_obstacle(const cluster::Membership& members) const;
@@ -108,6 +121,7 @@ class GOAKT_INTERNAL_API LeaseKeeper {
 
   mutable Mutex mutex_;
   cluster::LeaseStatus status_ GOAKT_GUARDED_BY(mutex_);
+  cluster::ServerAgreement servers_ GOAKT_GUARDED_BY(mutex_);
   std::map<cluster::ProcessKey, TimePoint> unlisted_since_ GOAKT_GUARDED_BY(mutex_);
 
   std::unique_ptr<cluster::StoreLease> lease_;

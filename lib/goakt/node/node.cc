@@ -299,6 +299,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
                               .store = std::move(dependencies.known_store),
                               .request_timeout = settings.get(config::kDatacenterRequestTimeout),
                               .failover_after = settings.get(config::kDatacenterFailoverAfter),
+                              .ttl = settings.get(config::kDatacenterTtl),
                               .log = options_.log.named("dc"),
                               .add_event = add_event});
   add_reload_hooks();

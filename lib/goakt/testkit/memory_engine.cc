@@ -8,6 +8,7 @@
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
+#include "goakt/testkit/internal/memory_copy.h"
 #include "goakt/testkit/internal/memory_lease_server.h"
 #include "goakt/testkit/internal/memory_messages.h"
 
@@ -78,12 +79,10 @@ struct ActorSpan {
 using PassPtr = std::shared_ptr<const SharedLeasePass>;
 using ReplyKey = std::pair<std::string, std::string>;  // actor and idempotency key
 
-struct Tables {
+struct Contents {
   const std::shared_ptr<const Clock> clock;
   const EngineOptions options;
   const Uuid store = Uuid::random();
-  const std::shared_ptr<MemoryLeaseServer> lease = std::make_shared<MemoryLeaseServer>(clock);
-  Mutex mutex = {};
   ActorMap actors = {};
   MemoryMessages messages = {};
   std::deque<EventRow> events = {};
@@ -98,6 +97,13 @@ struct Tables {
   std::map<std::string, std::vector<FailureRow>, std::less<>> failures = {};  // by `last_at`
   std::int64_t last_created = 0;
   std::int64_t last_event = 0;
+};
+
+struct Tables : Contents {
+  explicit Tables(Contents contents) : Contents(std::move(contents)) {}
+
+  const std::shared_ptr<MemoryLeaseServer> lease = std::make_shared<MemoryLeaseServer>(clock);
+  Mutex mutex;
 };
 
 // Each call is a transaction, because it holds the mutex.
@@ -628,6 +634,12 @@ class MemoryEngine final : public Engine {
     return std::make_shared<MemoryEngine>(tables_, pass);
   }
 
+  std::shared_ptr<Engine> copy() const {
+    MutexLock lock(tables_->mutex);
+    const Contents& contents = *tables_;
+    return std::make_shared<MemoryEngine>(std::make_shared<Tables>(contents), nullptr);
+  }
+
  private:
   const std::shared_ptr<Tables> tables_;
   const PassPtr pass_;
@@ -637,8 +649,12 @@ class MemoryEngine final : public Engine {
 
 std::shared_ptr<Engine> open_memory(std::shared_ptr<const Clock> clock,
                                     const EngineOptions& options) {
-  const std::shared_ptr<Tables> tables(new Tables{std::move(clock), options});
+  const auto tables = std::make_shared<Tables>(Contents{std::move(clock), options});
   return std::make_shared<MemoryEngine>(tables, nullptr);
+}
+
+std::shared_ptr<Engine> copy_memory(const Engine& engine) {
+  return dynamic_cast<const MemoryEngine&>(engine).copy();
 }
 
 }  // namespace goakt::storage

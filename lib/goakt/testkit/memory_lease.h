@@ -28,7 +28,7 @@ class MemoryLease {
     }
     std::erase_if(rows_, [&](const auto& row) {
       const bool leaves = request.leaves && row.first == request.node.process;
-      return !record_.find(row.first) && (leaves || now - row.second.seen > kLeaseRowRetention);
+      return !record_.find(row.first) && (leaves || now - row.second.seen > request.retention);
     });
     LeaseView view{.record = record_, .server = server_};
     for (const auto& [process, row] : rows_)
@@ -60,6 +60,8 @@ class MemoryLease {
 
   // A restart, or a failover that loses nothing.
   void fail_over() { ++server_; }
+
+  void set_server(std::uint64_t server) { server_ = server; }
 
   // A restore, or a failover that loses all that was committed after the copy was made.
   void restore(const MemoryLease& copy) {

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 
 // What the store lease needs to know about datacenters, which are given by their names
@@ -35,6 +36,8 @@ struct DatacenterFacts {
   StoreClaim claim = {};
   // The node has noticed a hand-over, and its durable grains have ended.
   bool has_released = false;
+  // An operator has said that these will not return, so the store need not remember them.
+  std::set<std::string> forgotten = {};
 
   bool operator==(const DatacenterFacts&) const = default;
 };

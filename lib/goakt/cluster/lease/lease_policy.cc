@@ -1,12 +1,16 @@
 #include "goakt/cluster/lease/lease_policy.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 #include <vector>
 
 namespace goakt::cluster {
 
 namespace {
+
+// Each exchange reads all rows, and each crash of a node leaves one behind.
+constexpr std::size_t kMaxKeptRows = 256;
 
 // An arbiter stays named while other members may rely on its votes.
 void unlist(storage::LeaseRecord& record, ProcessKey process) {
@@ -69,14 +73,20 @@ storage::LeasePass LeasePolicy::pass() const {
 }
 
 LeaseStatus LeasePolicy::status() const {
+  storage::ServerIdentity server = stored_.identity;
+  server.is_superseded = is_tombstone(stored_.record);
   return {.state = state(),
           .pass = pass(),
           .record = record_,
           .rows = stored_.rows,
+          .server = server,
+          .read_at = stored_at_.value_or(TimePoint::min()),
           .error = error_.value_or(""),
           .role = role(),
           .owner = is_behind_claim() ? datacenters_.claim.datacenter : record_.datacenter,
-          .is_renewed = is_renewed()};
+          .is_renewed = is_renewed(),
+          .is_paused = is_paused(),
+          .silent_datacenters = silent_datacenters()};
 }
 
 // The silence of a row does not suffice, because a node that has lost its cluster keeps reading.
@@ -92,6 +102,35 @@ bool LeasePolicy::is_renewed() const {
 
 bool LeasePolicy::set_datacenters(DatacenterFacts facts) {
   return std::exchange(datacenters_, facts) != facts;
+}
+
+bool LeasePolicy::is_paused() const {
+  return !node_.datacenter.empty() && cluster_.role == LeaseSurvey::Role::waiting;
+}
+
+std::set<std::string> LeasePolicy::silent_datacenters() const {
+  std::set<std::string> silent;
+  if (node_.datacenter.empty()) return silent;
+  for (const storage::LeaseRow& row : stored_.rows) silent.insert(row.node.datacenter);
+  for (const storage::LeaseRow& row : stored_.rows)
+    if (row.silence < times().lease / 2) silent.erase(row.node.datacenter);
+  silent.erase(node_.datacenter);
+  silent.erase("");
+  return silent;
+}
+
+// These rows are all that tells a returning datacenter that another one may have been promoted. A
+// node that has not read the table lately cannot know whether there are any.
+Duration LeasePolicy::row_retention() const {
+  const std::set<std::string> silent = silent_datacenters();
+  const auto is_forgotten = [this](const auto& name) {
+    return datacenters_.forgotten.contains(name);
+  };
+  const bool is_informed = stored_at_ && !error_ && now_ - *stored_at_ < times().lease;
+  const bool keeps =
+      !node_.datacenter.empty() && stored_.rows.size() < kMaxKeptRows &&
+      (!is_informed || (!silent.empty() && std::ranges::none_of(silent, is_forgotten)));
+  return keeps ? Duration(std::chrono::years(10)) : storage::kLeaseRowRetention;
 }
 
 bool LeasePolicy::is_foreign() const {
@@ -213,19 +252,24 @@ storage::LeaseRequest LeasePolicy::next_request(TimePoint now, LeaseSurvey clust
   now_ = now;
   cluster_ = std::move(cluster);
   note_strangers();
-  storage::LeaseRequest request{.node = node_, .change = next_change()};
+  storage::LeaseRequest request{
+      .node = node_, .change = next_change(), .retention = row_retention()};
   const storage::LeaseRecord& intended = request.change ? request.change->record : record_;
-  request.renews = intended.find(self_) != nullptr && cluster_.role != LeaseSurvey::Role::retired;
+  request.renews = intended.find(self_) != nullptr && cluster_.role != LeaseSurvey::Role::retired &&
+                   !is_paused();
   return request;
 }
 
 storage::LeaseRequest LeasePolicy::leave() {
   has_left_ = true;
   cluster_ = {};
-  if (!is_listed()) return {.node = node_, .leaves = true};
+  if (!is_listed()) return {.node = node_, .leaves = true, .retention = row_retention()};
   storage::LeaseChange change = draft();
   unlist(change.record, self_);
-  return {.node = node_, .change = seal(std::move(change)), .leaves = true};
+  return {.node = node_,
+          .change = seal(std::move(change)),
+          .leaves = true,
+          .retention = row_retention()};
 }
 
 void LeasePolicy::note_strangers() {
@@ -238,7 +282,10 @@ void LeasePolicy::note_strangers() {
 
 std::optional<storage::LeaseChange> LeasePolicy::next_change() {
   if (!stored_at_ || error_) return std::nullopt;
-  if (is_rewound()) return restoration();
+  if (is_rewound()) {
+    if (is_tombstone(stored_.record)) return std::nullopt;
+    return restoration();
+  }
   // Another node may know a later record, and needs time to write it again.
   if (!is_server_older_than(times().lease)) return std::nullopt;
   if (state() == LeaseState::foreign) return next_change_of_standby();
@@ -249,6 +296,7 @@ std::optional<storage::LeaseChange> LeasePolicy::next_change() {
     follow_transfer(change);
     remove_others(change);
     dismiss_arbiter(change);
+    shorten_lease(change);
     if (should_bid(change.record.arbiter)) {
       change.record.arbiter = self_;
       if (cluster_.role != LeaseSurvey::Role::accepted) remove_absent(change);
@@ -267,7 +315,7 @@ storage::LeaseChange LeasePolicy::restoration() {
 }
 
 void LeasePolicy::enter(storage::LeaseChange& change) {
-  if (cluster_.role < LeaseSurvey::Role::candidate) return;
+  if (cluster_.role < LeaseSurvey::Role::candidate || !cluster_.may_enter) return;
   storage::LeaseRecord& record = change.record;
   const auto is_companion = [&](const storage::LeaseMember& member) {
     return cluster_.companions.contains(member.process);
@@ -339,6 +387,16 @@ void LeasePolicy::dismiss_arbiter(storage::LeaseChange& change) const {
                               change.record.find(arbiter) == nullptr;
     if (is_forgotten || rely_on_expiry(change, arbiter, times().succession())) arbiter = 0;
   }
+}
+
+// The lease lasts as long as the longest timeout among the listed processes requires.
+void LeasePolicy::shorten_lease(storage::LeaseChange& change) const {
+  const auto has_own_timeout = [this](const storage::LeaseMember& member) {
+    return member.process == self_ || cluster_.alike.contains(member.process);
+  };
+  if (cluster_.role == LeaseSurvey::Role::accepted && record_.arbiter == 0 &&
+      std::ranges::all_of(record_.members, has_own_timeout))
+    change.record.duration = own_times_.lease;
 }
 
 bool LeasePolicy::should_bid(ProcessKey arbiter) const {

@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace goakt::cluster {
@@ -62,6 +63,11 @@ class LeasePolicy {
   // Returns true if that is so, or if the record says that it was so.
   bool is_superseded() const;
   bool is_renewed() const;
+  // See LeaseStatus.
+  bool is_paused() const;
+  std::set<std::string> silent_datacenters() const;
+  // Returns for how long the table of nodes should keep the rows that nobody writes.
+  Duration row_retention() const;
   // Returns true if the current transfer is from the owner of the store to that datacenter.
   bool is_transferring_to(const std::string& datacenter) const;
 
@@ -83,6 +89,7 @@ class LeasePolicy {
   void remove_others(storage::LeaseChange& change) const;
   void remove_absent(storage::LeaseChange& change) const;
   void dismiss_arbiter(storage::LeaseChange& change) const;
+  void shorten_lease(storage::LeaseChange& change) const;
   // If the result is true, the change fails should the process renew before it.
   bool rely_on_expiry(storage::LeaseChange& change, ProcessKey process, Duration silence) const;
   // Gives the change its epoch.

@@ -5,6 +5,7 @@
 #include "goakt/durable/storage/lease/lease_record.h"
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,6 +54,9 @@ struct GOAKT_INTERNAL_API LeaseStatus {
   storage::LeaseRecord record = {};
   // The table of nodes, including this one.
   std::vector<storage::LeaseRow> rows = {};
+  // The server from which these have come, and when.
+  storage::ServerIdentity server = {};
+  TimePoint read_at = TimePoint::min();
   // Why the last exchange has failed, or empty.
   std::string error = {};
   // These two are set only with datacenters. The owner is the one to which the store belongs.
@@ -60,11 +64,16 @@ struct GOAKT_INTERNAL_API LeaseStatus {
   std::string owner = {};
   // A listed process seems to renew the lease. This may guide a decision, but grants nothing.
   bool is_renewed = false;
+  // The node's datacenter has no majority at present, or has not accepted the node. It does not
+  // renew then, so that a standby can take over.
+  bool is_paused = false;
+  // The other datacenters that have used this server, but do not at present.
+  std::set<std::string> silent_datacenters = {};
 
   bool is_held() const { return state == LeaseState::listed; }
 
   // Returns true if the node may activate durable grains.
-  bool serves() const { return is_held() && role != StoreRole::handing_over; }
+  bool serves() const { return is_held() && role != StoreRole::handing_over && !is_paused; }
 
   // Returns the sorted names of the listed nodes.
   std::vector<std::string> serving_nodes() const;

@@ -78,12 +78,15 @@ LeaseStatus StoreLease::status() const {
 
 coro::Task<> StoreLease::run() {
   TimePoint due = strand_->now();
+  bool was_renewing = false;
   while (leaving_.empty()) {
     // Each decision rests on a survey that is younger than the record.
     const Result<LeaseSurvey> cluster = co_await survey();
     const TimePoint now = strand_->now();
     storage::LeaseRequest request = policy_->next_request(now, *cluster);
-    if (request.change || now >= due) {
+    // A node that continues after a pause needs a renewal before it can serve.
+    const bool resumes = !std::exchange(was_renewing, request.renews) && request.renews;
+    if (request.change || resumes || now >= due) {
       due = now + LeaseTimes::of(options_.timeout).interval();
       (void)co_await exchange(std::move(request));
     } else {
@@ -96,8 +99,11 @@ coro::Task<> StoreLease::run() {
 }
 
 coro::Pending<Result<LeaseSurvey>> StoreLease::survey() {
-  return strand_->call<LeaseSurvey>(
-      [this, facts = policy_->facts()](const auto& done) { done(surveyor_(facts)); });
+  return strand_->call<LeaseSurvey>([this, facts = policy_->facts()](const auto& done) {
+    LeaseSurvey cluster = surveyor_(facts);
+    cluster.may_enter = options_.may_enter(cluster.companions);
+    done(std::move(cluster));
+  });
 }
 
 coro::Task<Status> StoreLease::exchange(storage::LeaseRequest request) {

@@ -32,6 +32,8 @@ struct StoreLeaseOptions {
   // Begins LeaseConnection::exchange, and must call back within a bounded time, on any thread. Only
   // one call is open at a time.
   std::function<void(storage::LeaseRequest, Callback<storage::LeaseView>)> exchange = {};
+  // See ServerAgreement::may_enter.
+  std::function<bool(const std::set<ProcessKey>&)> may_enter = [](const auto&) { return true; };
   // Called after each exchange and each change of the DatacenterFacts, in order.
   std::function<void(const LeaseStatus&)> on_status = [](const LeaseStatus&) {};
 };

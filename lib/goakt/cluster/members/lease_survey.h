@@ -48,10 +48,14 @@ struct LeaseSurvey {
   std::set<ProcessKey> companions = {};
   // Those of them that the arbiter would fence as soon as they are not listed.
   std::set<ProcessKey> silent = {};
+  // Those of them that have the timeout of this node.
+  std::set<ProcessKey> alike = {};
   // Former members that were fenced, have left or have crashed.
   std::set<ProcessKey> ended = {};
   // All members respond, and no other process can belong to this cluster.
   bool is_complete = false;
+  // Nothing suggests that the members commit to another server than this node.
+  bool may_enter = true;
 
   bool operator==(const LeaseSurvey&) const = default;
 };

@@ -24,6 +24,10 @@ bool has_id(const std::vector<LinkNode>& nodes, const std::string& id) {
   return std::ranges::count(nodes, id, &LinkNode::id) != 0;
 }
 
+MemberProcess process_of(const LinkNode& node) {
+  return {node.birthdate, node.id, node.gossip_address()};
+}
+
 void append(BrokenLinks& links, const BrokenLinks& more) {
   links.insert(links.end(), more.begin(), more.end());
 }
@@ -66,7 +70,8 @@ coro::Task<> LinkMonitor::run() {
     const BrokenLinks reasons = reasons_to_isolate();
     rounds_chosen_ = reasons.empty() ? 0 : rounds_chosen_ + 1;
     if (rounds_chosen_ >= kRoundsToIsolate) isolate(reasons, peers());
-    end_isolation_if_last();
+    review_isolation();
+    compare_servers_in_doubt();
     // The discovery may no longer list an awaited seed, so only this would notice its end.
     std::set<std::string> addresses = contacts_;
     for (const auto& [address, awaited] : running_seeds_) addresses.insert(address);
@@ -75,7 +80,7 @@ coro::Task<> LinkMonitor::run() {
   }
 }
 
-void LinkMonitor::end_isolation_if_last() {
+void LinkMonitor::review_isolation() {
   if (isolation_.empty()) return;
   const LinkView view = options_.view();
   const auto is_isolated = [this](const std::string& id) {
@@ -83,8 +88,9 @@ void LinkMonitor::end_isolation_if_last() {
     return found != heard_.end() && !found->second.isolation.empty();
   };
   // A member that has ended, or that an operator has declared down, is neither present nor silent.
-  if (view.has_started && view.members.empty() && std::ranges::all_of(view.silent, is_isolated))
-    end_isolation();
+  const bool is_last =
+      view.has_started && view.members.empty() && std::ranges::all_of(view.silent, is_isolated);
+  if (is_last || view.is_arbiter) end_isolation();
 }
 
 void LinkMonitor::publish() {
@@ -145,7 +151,6 @@ coro::Task<> LinkMonitor::serve(LinkMessage request, std::function<void(std::str
     response.broken = known_broken();
     response.members = std::move(view.members);
     response.has_go_members = view.has_go_members;
-    response.has_started = view.has_started;
   } else if (request.kind == LinkMessage::Kind::check) {
     ++served_checks_;
     Probe probed = co_await probe(request.sender, kLinkProbeTimeout);
@@ -156,15 +161,20 @@ coro::Task<> LinkMonitor::serve(LinkMessage request, std::function<void(std::str
 }
 
 LinkMessage LinkMonitor::message(LinkMessage::Kind kind) const {
-  LinkMessage result{
-      .kind = kind, .sender = options_.self, .round = round_, .isolation = isolation_};
+  const LinkView view = options_.view();
+  LinkMessage result{.kind = kind,
+                     .sender = options_.self,
+                     .round = round_,
+                     .isolation = isolation_,
+                     .has_started = view.has_started,
+                     .database = options_.servers ? options_.servers->report() : ServerReport()};
   if (kind != LinkMessage::Kind::reports || !isolation_.empty()) return result;
-  result.reports.push_back({options_.self, round_, broken_});
+  result.reports.push_back({options_.self, round_, broken_, 0, view.is_arbiter});
   for (const auto& [id, heard] : heard_) {
     const auto age = (strand_->now() - heard.at) / std::chrono::milliseconds(1);
     if (heard.isolation.empty() && is_recent(heard))
-      result.reports.push_back(
-          {heard.node, heard.round, heard.broken, static_cast<std::uint32_t>(age)});
+      result.reports.push_back({heard.node, heard.round, heard.broken,
+                                static_cast<std::uint32_t>(age), heard.is_arbiter});
   }
   return result;
 }
@@ -186,9 +196,29 @@ void LinkMonitor::remember(const LinkMessage& message) {
     const std::string& id = report.node.id;
     const bool is_member = has_id(view.members, id) || std::ranges::count(view.silent, id) != 0;
     if (is_member && report.broken.size() <= kMaxLinksOfReport)
-      keep({strand_->now() - std::chrono::milliseconds(report.age_ms), report.node, report.round,
-            report.broken});
+      keep({strand_->now() - std::chrono::milliseconds(report.age_ms),
+            report.node,
+            report.round,
+            report.broken,
+            {},
+            report.is_arbiter});
   }
+  static_cast<void>(compare_servers(message));
+}
+
+Status LinkMonitor::compare_servers(const LinkMessage& message) {
+  if (options_.servers == nullptr || message.sender.id == options_.self.id) return {};
+  return options_.servers->compare({process_of(message.sender), options_.name_of(message.sender.id),
+                                    message.has_started, message.database},
+                                   options_.view().has_started);
+}
+
+void LinkMonitor::compare_servers_in_doubt() {
+  if (options_.servers == nullptr) return;
+  std::vector<MemberProcess> members;
+  for (const LinkNode& node : options_.view().members) members.push_back(process_of(node));
+  for (std::string& address : options_.servers->in_doubt(members))
+    strand_->start(tell(std::move(address), LinkMessage::Kind::members));
 }
 
 bool LinkMonitor::is_recent(const Heard& heard) const {
@@ -220,7 +250,8 @@ coro::Task<> LinkMonitor::probe_members() {
   broken_ = std::move(broken);
   // A member that nobody can reach notices only that its heartbeats get no responses.
   if (!known_broken().empty() || !options_.view().silent.empty())
-    for (std::string& address : reached) strand_->start(exchange_reports(std::move(address)));
+    for (std::string& address : reached)
+      strand_->start(tell(std::move(address), LinkMessage::Kind::reports));
 }
 
 coro::Task<std::set<std::string>> LinkMonitor::find_working(const std::vector<LinkNode>& nodes) {
@@ -236,8 +267,8 @@ coro::Task<std::set<std::string>> LinkMonitor::find_working(const std::vector<Li
   co_return *std::move(working);
 }
 
-coro::Task<> LinkMonitor::exchange_reports(std::string address) {
-  static_cast<void>(co_await ask(address, LinkMessage::Kind::reports));
+coro::Task<> LinkMonitor::tell(std::string address, LinkMessage::Kind kind) {
+  static_cast<void>(co_await ask(address, kind));
 }
 
 std::vector<LinkNode> LinkMonitor::reporters() const {
@@ -261,11 +292,15 @@ BrokenLinks LinkMonitor::known_broken() const {
 }
 
 BrokenLinks LinkMonitor::reasons_to_isolate() const {
-  if (!isolation_.empty() || options_.view().has_go_members) return {};
+  const LinkView view = options_.view();
+  if (!isolation_.empty() || view.has_go_members || view.is_arbiter) return {};
+  std::set<std::string> arbiters;
+  for (const auto& [id, heard] : heard_)
+    if (heard.is_arbiter) arbiters.insert(id);
   // A member that nobody hears of has failed or is cut off, which the resolver handles.
   const std::vector<LinkNode> alive = reporters();
   BrokenLinks links = known_broken();
-  const std::vector<std::string> chosen = choose_isolated(alive, links);
+  const std::vector<std::string> chosen = choose_isolated(alive, links, arbiters);
   const std::string& self = options_.self.id;
   if (std::ranges::count(chosen, self) == 0) return {};
 
@@ -310,9 +345,11 @@ coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
   running_seeds_.erase(address);
   const std::optional<LinkMessage> other = response.value_or(std::nullopt);
   const bool is_running = other && (other->has_started || !other->isolation.empty());
+  Status same_server = other ? compare_servers(*other) : Status();
   if (is_running && !options_.view().has_started)
     running_seeds_[address] =
-        other->isolation.empty()
+        !same_server ? same_server.error().message()
+        : other->isolation.empty()
             ? "the check of the links to " + options_.name_of(other->sender.id) +
                   " and its members has not ended"
             : options_.name_of(other->sender.id) + " has isolated itself: " + other->isolation;
@@ -320,6 +357,7 @@ coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
 
   if (!response) co_return unexpected(std::move(response).error());
   if (other && other->sender.id == options_.self.id) co_return Status();
+  if (!same_server) co_return std::move(same_server);
   if (other && !other->isolation.empty())
     co_return fail(ErrorCode::unreachable, "the node has isolated itself: " + other->isolation);
   if (!isolation_.empty() && !is_running)

@@ -24,6 +24,7 @@ namespace goakt::cluster {
 struct LinkView {
   // The other goaktd that gossip reports as present.
   std::vector<LinkNode> members = {};
+  // Links are then neither checked nor probed. It is also set if nothing would resolve a split.
   bool has_go_members = false;
   // The first search for other members has ended.
   bool has_started = false;
@@ -31,6 +32,8 @@ struct LinkView {
   std::vector<std::string> silent = {};
   // The ids of those that have responded to one within kLinkInterval, through the ports of gossip.
   std::set<std::string> responders = {};
+  // See SplitBrainResolver::is_arbiter.
+  bool is_arbiter = false;
 };
 
 struct LinkStatus {
@@ -51,6 +54,8 @@ struct LinkMonitorOptions {
   // Must not call the monitor.
   std::function<LinkView()> view = {};
   NameOf name_of = unnamed;
+  // Null without a store lease. It must outlive the monitor.
+  ServerCheck* servers = nullptr;
 };
 
 // The distributed map needs links between all members, but gossip and the split-brain resolver
@@ -61,9 +66,11 @@ struct LinkMonitorOptions {
 //   with the members of that node.
 // - Members probe each other's ports, unless these have recent traffic. Those that
 //   choose_isolated() names for several rounds stop gossiping, until they pass that check again.
+//   The arbiter of a split is never among them.
 //
-// It does neither beside GoAkt (Go) members. Thread-safe; only isolated_nodes() and close() may
-// block.
+// It does neither beside GoAkt (Go) members. Its messages also tell which server of PostgreSQL a
+// node uses, and nodes join each other only if the ServerCheck agrees. Thread-safe; only
+// isolated_nodes() and close() may block.
 class GOAKT_INTERNAL_API LinkMonitor {
  public:
   using Done = std::function<void(Status)>;
@@ -113,6 +120,7 @@ class GOAKT_INTERNAL_API LinkMonitor {
     std::uint64_t round = 0;
     BrokenLinks broken = {};
     std::string isolation = {};
+    bool is_arbiter = false;
   };
 
   struct Probe {
@@ -123,8 +131,8 @@ class GOAKT_INTERNAL_API LinkMonitor {
   };
 
   coro::Task<> run();
-  // Ends the isolation if there is no cluster left to return to.
-  void end_isolation_if_last();
+  // Ends the isolation if there is no cluster left to return to, or if this node is the arbiter.
+  void review_isolation();
   void publish();
 
   // -- Probes and messages.
@@ -134,12 +142,15 @@ class GOAKT_INTERNAL_API LinkMonitor {
   LinkMessage message(LinkMessage::Kind kind) const;
   void remember(const LinkMessage& message);
   bool is_recent(const Heard& heard) const;
+  Status compare_servers(const LinkMessage& message);
+  void compare_servers_in_doubt();
 
   // -- As a member.
   coro::Task<> probe_members();
   // Returns the ids of the nodes whose links need no probe in this round.
   coro::Task<std::set<std::string>> find_working(const std::vector<LinkNode>& nodes);
-  coro::Task<> exchange_reports(std::string address);
+  // The response is only remembered.
+  coro::Task<> tell(std::string address, LinkMessage::Kind kind);
   // Returns this node and those that have reported recently, and therefore are alive.
   std::vector<LinkNode> reporters() const;
   // Returns the members and the reporters, without this node.

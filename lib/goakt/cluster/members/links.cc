@@ -34,6 +34,18 @@ static void json_fields(json_struct::Is<LinkReport> auto& report, auto field) {
   field("age_ms", report.age_ms);
 }
 
+static void json_fields(json_struct::Is<ServerReport> auto& report, auto field) {
+  field("store", report.store);
+  field("server", report.server);
+  field("previous_server", report.previous_server);
+  field("system", report.system);
+  field("timeline", report.timeline);
+  field("cluster", report.cluster);
+  field("epoch", report.epoch);
+  field("is_current", report.is_current);
+}
+
+// Release 3.0 sends only these, and requires all of them.
 static void json_fields(json_struct::Is<LinkMessage> auto& message, auto field) {
   field("kind", message.kind);
   field("sender", message.sender);
@@ -72,7 +84,8 @@ std::string describe(BrokenLinks links, const NameOf& name_of) {
 }
 
 std::vector<std::string> choose_isolated(const std::vector<LinkNode>& nodes,
-                                         const BrokenLinks& links) {
+                                         const BrokenLinks& links,
+                                         const std::set<std::string>& arbiters) {
   std::map<std::string, std::set<std::string>> cut_off;
   for (const LinkNode& node : nodes) cut_off[node.id];
   for (const BrokenLink& link : links) {
@@ -81,12 +94,13 @@ std::vector<std::string> choose_isolated(const std::vector<LinkNode>& nodes,
     cut_off[link.to].insert(link.from);
   }
   const auto rank = [&](const LinkNode& node) {
-    return std::tuple(cut_off[node.id].size(), node.birthdate, std::string_view(node.id));
+    return std::tuple(arbiters.contains(node.id) ? 0 : cut_off[node.id].size(), node.birthdate,
+                      std::string_view(node.id));
   };
   std::vector<std::string> chosen;
   for (;;) {
     const auto worst = std::ranges::max_element(nodes, {}, rank);
-    if (worst == nodes.end() || cut_off[worst->id].empty()) return chosen;
+    if (worst == nodes.end() || std::get<0>(rank(*worst)) == 0) return chosen;
     chosen.push_back(worst->id);
     cut_off[worst->id].clear();
     for (auto& [id, others] : cut_off) others.erase(worst->id);
@@ -94,12 +108,26 @@ std::vector<std::string> choose_isolated(const std::vector<LinkNode>& nodes,
 }
 
 std::string LinkMessage::encode() const {
-  return json_struct::write(*this).dump();
+  Json json = json_struct::write(*this);
+  if (database) json.set("database", json_struct::write(*database));
+  Json& arbiters = json["arbiters"] = Json::array();
+  for (const LinkReport& report : reports)
+    if (report.is_arbiter) arbiters.push_back(report.node.id);
+  return json.dump();
 }
 
 std::optional<LinkMessage> LinkMessage::decode(std::string_view bytes) {
   if (bytes.size() > kMaxLinkMessage) return std::nullopt;
-  return json_struct::parse<LinkMessage>(bytes, json_struct::MissingKeys::are_errors);
+  const Result<Json> json = Json::parse(bytes);
+  constexpr auto kRequired = json_struct::MissingKeys::are_errors;
+  LinkMessage message;
+  if (!json || !json_struct::read(*json, message, kRequired)) return std::nullopt;
+  if (const Json* const report = json->find("database"))
+    if (!json_struct::read(*report, message.database.emplace(), kRequired)) return std::nullopt;
+  std::set<std::string> arbiters;
+  for (const Json& id : json->items("arbiters")) arbiters.insert(id.text());
+  for (LinkReport& report : message.reports) report.is_arbiter = arbiters.contains(report.node.id);
+  return message;
 }
 
 }  // namespace goakt::cluster

@@ -2,9 +2,11 @@
 
 #include "goakt/base/export.h"
 #include "goakt/cluster/members/node_names.h"
+#include "goakt/cluster/members/server_check.h"
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,9 +44,11 @@ GOAKT_INTERNAL_API std::string describe(BrokenLinks links, const NameOf& name_of
 
 // Returns the ids of few nodes without which no broken link remains among `nodes`: repeatedly the
 // one that is cut off from most others, and of those the youngest. The result does not depend on
-// the order of the arguments. Links to other nodes are ignored.
-GOAKT_INTERNAL_API std::vector<std::string> choose_isolated(const std::vector<LinkNode>& nodes,
-                                                            const BrokenLinks& links);
+// the order of the arguments. Links to other nodes are ignored. The `arbiters` are never chosen,
+// because the others lose a split against them.
+GOAKT_INTERNAL_API std::vector<std::string> choose_isolated(
+    const std::vector<LinkNode>& nodes, const BrokenLinks& links,
+    const std::set<std::string>& arbiters = {});
 
 // What a member has found in its latest round of probes.
 struct LinkReport {
@@ -54,6 +58,8 @@ struct LinkReport {
   BrokenLinks broken = {};
   // How long ago that member sent the report, which others may have passed on.
   std::uint32_t age_ms = 0;
+  // See LinkView.
+  bool is_arbiter = false;
 };
 
 // A request, or its response.
@@ -75,10 +81,13 @@ struct LinkMessage {
   std::vector<LinkReport> reports = {};
   BrokenLinks broken = {};
 
+  bool has_started = false;  // see LinkView
+  // Of the sender. It is empty without a store lease, and missing in release 3.0.
+  std::optional<ServerReport> database = {};
+
   // These are set in the response to Kind::members; see LinkView.
   std::vector<LinkNode> members = {};
   bool has_go_members = false;
-  bool has_started = false;
 
   GOAKT_INTERNAL_API std::string encode() const;
   // Returns nothing if the bytes are invalid. Ignores unknown fields.

@@ -64,6 +64,8 @@ struct GOAKT_INTERNAL_API MemberStatus {
   // The id of its datacenter, if it has one, and whether that sends its grains to a successor.
   std::string datacenter = {};
   bool is_evacuated = false;
+  // It has begun to serve the store for its datacenter; see node::DatacenterRole.
+  bool serves_store = false;
   // For other datacenters, which do not get its gossip: its roles, and the name of the datacenter
   // that owns the store. That is empty unless it has just read the lease from a writable primary.
   std::vector<std::string> roles = {};

@@ -23,6 +23,11 @@ LeaseSurvey SplitBrainResolver::survey(const LeaseFacts& facts) {
   return current_survey();
 }
 
+bool SplitBrainResolver::is_arbiter() {
+  const auto inside = strand_->enter();
+  return clock_.now() < end_of_lease();
+}
+
 LeaseSurvey::Bid SplitBrainResolver::bid() const {
   using Bid = LeaseSurvey::Bid;
   const auto is_punctual = responded_within(2 * interval_);
@@ -54,6 +59,11 @@ bool SplitBrainResolver::is_missed_by_arbiter(const Voter& voter) const {
 
 // Gossip needs up to a minute if few members are left to confirm its suspicions.
 void SplitBrainResolver::declare_lost_members() {
+  // A refusal may come from a firewall, but the store lease has then decided between the sides.
+  for (const Voter& lost : voters_)
+    if (lost.is_refused() && lost.is_present() && is_unlisted(lost.key) &&
+        !is_unlisted(voters_.self_key()) && state_ == ResolverState::active)
+      strand_->output(std::bind_front(transport_.declare_dead, lost.process));
   // A node that was frozen misses all others until it has sent a round of heartbeats.
   if (!has_lease_ || now_ - arbiter_since_ < interval_) return;
   for (const Voter& lost : voters_) {
@@ -102,6 +112,7 @@ LeaseSurvey SplitBrainResolver::current_survey() {
       continue;
     }
     result.members.insert(voter.key);
+    if (voter.latest.options == digest_) result.alike.insert(voter.key);
     // A response from before a removal is no invitation to enter again.
     if (responds(voter) && voter.contact > store_.removed_at &&
         (!voter.has_resolver || has_actors(voter.latest.state)))

@@ -134,6 +134,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   // Returns the ids of the members that have responded to a heartbeat that was sent within that
   // time.
   std::set<std::string> responders(Duration within);
+  // Returns true while this node holds the lease that decides a split, so that its side wins.
+  bool is_arbiter();
   // Fails with cluster_quorum unless this node may run actors and use the store. Cheap.
   [[nodiscard]] Status check();
 

@@ -90,6 +90,7 @@ static void json_fields(json_struct::Is<MemberStatus> auto& status, auto field) 
   field("is_overloaded", status.is_overloaded);
   field("datacenter", status.datacenter);
   field("is_evacuated", status.is_evacuated);
+  field("serves_store", status.serves_store);
   field("roles", status.roles);
   field("store_owner", status.store_owner);
   field("absences", status.absences);

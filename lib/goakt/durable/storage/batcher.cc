@@ -319,7 +319,11 @@ void Batcher::on_failure(Batch batch, TimePoint now, std::vector<Finished>& fini
       call->may_be_applied = true;
     last_errors_[call] = reason;
   }
-  if (is_outage && !batch.is_apart)
+  if (gives_up_)
+    for (const CallPtr& call : batch.calls)
+      finished.push_back(
+          give_up(call, ErrorCode::state_conflict, "another datacenter has the store"));
+  else if (is_outage && !batch.is_apart)
     requeue(std::move(batch.calls));
   else if (is_outage)
     apart_.push_back({.calls = std::move(batch.calls), .is_apart = true, .locked = batch.locked});

@@ -142,6 +142,10 @@ class Batcher {
   // may hold those back for kRetryDelay.
   std::vector<Finished> finish(Batch batch, TimePoint now);
 
+  // While it is set, a call that fails is not retried, because the store has gone to another
+  // datacenter.
+  void set_gives_up(bool gives_up) { gives_up_ = gives_up; }
+
   // Records that the database has served a request, which need not be one of these calls.
   void on_success(TimePoint now) { last_success_ = now; }
 
@@ -170,6 +174,7 @@ class Batcher {
   std::array<Queue, std::variant_size_v<Request>> queues_;  // no save in them fills a transaction
   std::deque<Batch> apart_;
   std::size_t apart_in_flight_ = 0;
+  bool gives_up_ = false;
   // Of one batch. Loads that have expired come back as new calls, so Call::max_batch misses them.
   std::size_t max_loads_ = kMaxCalls;
   TimePoint last_success_ = TimePoint::min();

@@ -113,8 +113,9 @@ class GOAKT_INTERNAL_API Client {
   // Has no effect if the client is polling already.
   void start_polling();
   // A standby only reads, because another datacenter serves the store. It sends no polls and no
-  // trial writes, and their earlier failures no longer count.
-  void set_standby(bool is_standby);
+  // trial writes, and their earlier failures no longer count. Once it has also released the store,
+  // the requests that its grains have left behind fail.
+  void set_standby(bool is_standby, bool has_released = false);
 
   bool is_standby() const { return is_standby_; }
 

@@ -119,6 +119,7 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   options.quorum = static_cast<std::size_t>(settings.get(config::kClusterMinimumPeersQuorum));
   options.map = store.map;
   options.resolver = store.resolver;
+  options.servers = lease;
   options.log = log.named("cluster");
   options.keep_waiting = keep_waiting;
   options.on_event = std::bind_front(&report_membership, std::ref(system));
@@ -139,20 +140,25 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
                        "configure a free port, or stop the program that uses this one"));
   }
   GOAKT_TRY(joined.membership, std::move(opened));
-  GOAKT_TRY(joined.peer_finder,
-            find_peers(settings, adapters, remoting.host(), lease, log, *joined.membership));
   cluster::Membership& members = *joined.membership;
-  lifecycle.peer_finder.set(joined.peer_finder);
-  if (lease != nullptr)
-    lease->start({birthdate.time_since_epoch().count(), members.id(),
-                  describe_self(settings, remoting.host()).address},
-                 members, joined.control->executor());
-  Status admitted = lease != nullptr ? lease->join(members, keep_waiting)
-                                     : members.join(settings.get(config::kClusterBootstrapTimeout));
+  const auto join = [&]() -> Status {
+    if (lease != nullptr) {
+      lease->start({birthdate.time_since_epoch().count(), members.id(),
+                    describe_self(settings, remoting.host()).address},
+                   members, joined.control->executor());
+      GOAKT_CHECK(lease->await_server(keep_waiting));
+    }
+    GOAKT_TRY(joined.peer_finder,
+              find_peers(settings, adapters, remoting.host(), lease, log, members));
+    lifecycle.peer_finder.set(joined.peer_finder);
+    return lease != nullptr ? lease->join(members, keep_waiting)
+                            : members.join(settings.get(config::kClusterBootstrapTimeout));
+  };
+  Status admitted = join();
   if (admitted) return joined;
   if (lease != nullptr) lease->stop();
   // A reader of its status may keep the finder alive for longer than the membership.
-  joined.peer_finder->stop();
+  if (joined.peer_finder) joined.peer_finder->stop();
   return unexpected(std::move(admitted).error());
 }
 

@@ -16,8 +16,9 @@ namespace goakt::operations {
 namespace {
 
 constexpr Duration kPromotablePoll = std::chrono::milliseconds(50);
-// Less than the default timeout of a request of goaktctl.
-constexpr Duration kPromotableTime = std::chrono::seconds(6);
+// More than a node needs to give up a primary that has lost its power, and less than the default
+// timeout of a request of goaktctl.
+constexpr Duration kPromotableTime = std::chrono::seconds(9);
 
 // Returns what the owner of the store has last published about its primary.
 std::optional<Json> last_replication(const datacenter::Snapshot& known,
@@ -51,12 +52,14 @@ std::string loss_warning(const std::optional<Json>& replication, const std::stri
 }
 
 // An operator is faster than the node, which needs a moment to find a primary that was just
-// promoted, and to see that the renewals have ended. An owner that responds is no reason to wait.
+// promoted, and to see that the renewals have ended. An owner that responds is no reason to wait,
+// unless that response may be older than the command.
 Status await_promotable(const node::DatacenterRole& role) {
+  const TimePoint informed_at = SystemClock::instance().now() + datacenter::Gateways::kValidity;
   for (PollLoop poll(kPromotablePoll, kPromotableTime);;) {
     Status possible = role.check_promotion();
-    if (possible || possible.error().is(ErrorCode::invalid_argument) || role.status().can_forward ||
-        !poll.pause())
+    const bool is_alive = SystemClock::instance().now() >= informed_at && role.status().can_forward;
+    if (possible || possible.error().is(ErrorCode::invalid_argument) || is_alive || !poll.pause())
       return possible;
   }
 }

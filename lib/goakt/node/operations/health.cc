@@ -28,7 +28,10 @@ void add_store_checks(const LocalNode& node, std::vector<Check>& checks) {
       checks.push_back({"datacenter", false, Problem::stopping,
                         "the datacenter is evacuated to " + role.successor});
     // A standby stays ready during a hand-over, so that calls wait instead of finding no node.
-    if (role.forwards_durable() && (role.can_forward || keeper->status().error.empty())) return;
+    if (role.forwards_durable() && (role.can_forward || role.is_in_transit)) return;
+    if (role.forwards_durable())
+      return checks.push_back(
+          {"store-lease", false, Problem::state_unavailable, role.why_unserved()});
   }
   if (const storage::Client* const database = state_client(node.system())) {
     const Status health = database->readiness();

@@ -187,6 +187,7 @@ class Membership::Impl {
 
  private:
   Status start_service();
+  bool probes_links() const;
   void start_link_monitor();
   LinkView link_view() const;
 
@@ -236,7 +237,7 @@ class Membership::Impl {
   SeedSearch search_;
   std::unique_ptr<gossip::MemberlistService> service_;
   std::optional<ResolverLink> resolver_link_;
-  // Constant after open(). Null if partial failures are only reported.
+  // Constant after open(). Null if links are not probed, and the node has no store lease.
   std::unique_ptr<LinkService> links_;
 
   mutable Mutex mutex_;
@@ -289,23 +290,28 @@ Status Membership::Impl::start_service() {
                            service.packets_over_tcp);
     service.on_data = [this](const std::string& bytes) { options_.resolver->on_message(bytes); };
   }
-  // An isolated node relies on the resolver to stop its actors.
-  const bool monitors_links =
-      options_.map && options_.resolver && node.goaktd && node.remoting_port != 0 &&
-      options_.resolver->options().strategy.kind != SplitBrainStrategy::Kind::off;
-  if (monitors_links) service.on_request = [this](const auto& request) { on_request(request); };
+  const bool has_link_monitor = probes_links() || options_.servers != nullptr;
+  if (has_link_monitor) service.on_request = [this](const auto& request) { on_request(request); };
   GOAKT_TRY(service_, gossip::MemberlistService::start(std::move(config), std::move(service)));
   if (resolver_link_) resolver_link_->start(*service_, options_.control);
-  if (monitors_links) start_link_monitor();
+  if (has_link_monitor) start_link_monitor();
   return {};
+}
+
+// An isolated node relies on the resolver to stop its actors.
+bool Membership::Impl::probes_links() const {
+  return options_.map && options_.resolver && options_.node.goaktd &&
+         options_.node.remoting_port != 0 &&
+         options_.resolver->options().strategy.kind != SplitBrainStrategy::Kind::off;
 }
 
 void Membership::Impl::start_link_monitor() {
   LinkMonitorOptions options{.self = link_node(options_.node, birthdate_),
-                             .strategy = options_.resolver->options().strategy,
                              .quorum = options_.quorum,
                              .view = [this] { return link_view(); },
-                             .name_of = std::bind_front(&NodeNames::of, options_.names)};
+                             .name_of = std::bind_front(&NodeNames::of, options_.names),
+                             .servers = options_.servers};
+  if (options_.resolver) options.strategy = options_.resolver->options().strategy;
   MutexLock lock(mutex_);
   links_ = std::make_unique<LinkService>(*service_, options_.control, std::move(options),
                                          [this](const auto& status) { on_link_status(status); });
@@ -322,9 +328,12 @@ void Membership::Impl::on_request(const gossip::UserRequest& request) {
 }
 
 LinkView Membership::Impl::link_view() const {
-  const SplitBrainStatus split = options_.resolver->status();
-  LinkView view{.silent = split.unreachable,
-                .responders = options_.resolver->responders(kLinkInterval)};
+  LinkView view{.has_go_members = !probes_links()};
+  if (probes_links()) {
+    view.silent = options_.resolver->status().unreachable;
+    view.responders = options_.resolver->responders(kLinkInterval);
+    view.is_arbiter = options_.resolver->is_arbiter();
+  }
   MutexLock lock(mutex_);
   view.has_started = has_searched_;
   for (const auto& [id, record, node] : present_) {

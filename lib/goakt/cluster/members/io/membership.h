@@ -30,6 +30,7 @@ class MapService;
 
 namespace goakt::cluster {
 
+class ServerCheck;
 class SplitBrainResolver;
 
 // A change in the cluster. All events except `leader_changed` concern other nodes only.
@@ -80,8 +81,10 @@ struct MembershipOptions {
   std::shared_ptr<dmap::MapService> map = nullptr;
   // Gets the members, and exchanges its heartbeats through gossip. Null: the cluster has none.
   std::shared_ptr<SplitBrainResolver> resolver = nullptr;
+  // Decides which nodes this one may join, and must outlive it. Null: the node has no store lease.
+  ServerCheck* servers = nullptr;
   // The control executor of the node, for the timers of the resolver and the link monitor. Required
-  // with a resolver. It must drop its tasks before the membership is destroyed.
+  // with a resolver or `servers`. It must drop its tasks before the membership is destroyed.
   Executor control = {};
   // Replaces the protocol settings of GoAkt, for tests.
   std::optional<gossip::Config> profile = {};

@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/durable/storage/lease/lease_record.h"
+#include "goakt/durable/storage/lease/server_rule.h"
 
 #include <chrono>
 #include <cstdint>
@@ -35,6 +36,7 @@ struct LeaseRequest {
   bool renews = false;  // increments the counter of the row
   std::optional<LeaseChange> change = {};
   bool leaves = false;  // removes the row instead, unless the record still lists the process
+  Duration retention = kLeaseRowRetention;
 };
 
 // The lease after a request, which is committed.
@@ -42,6 +44,9 @@ struct LeaseView {
   LeaseRecord record = {};          // has the epoch of the change if that was applied
   std::vector<LeaseRow> rows = {};  // in the order of their processes
   std::uint64_t server = 0;         // changes with each failover, restart and restore; never 0
+  // Unlike `server`, it can be compared between nodes. It is set only for a member of a cluster,
+  // and not if a pooler has led to a server that the node refuses.
+  ServerIdentity identity = {};
 };
 
 // A connection for the store lease. It shares no session with other requests, so it works when

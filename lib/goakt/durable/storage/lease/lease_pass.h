@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/durable/storage/lease/lease_record.h"
+#include "goakt/durable/storage/lease/server_rule.h"
 
 #include <cstdint>
 
@@ -18,8 +19,13 @@ struct LeasePass {
   // From then on, the node presents neither. It is set only with datacenters, because another one
   // may then be promoted on a server that this one does not hear of.
   TimePoint expires = TimePoint::max();
+  // The node opens its sessions only at these.
+  ServerRule servers = {};
 
   bool operator==(const LeasePass&) const = default;
+
+  // Returns what the node presents at that time.
+  LeasePass as_of(TimePoint now) const { return now < expires ? *this : LeasePass{.epoch = epoch}; }
 };
 
 // Hands the current pass of a node to its connections; see Engine::for_member. Thread-safe.

@@ -31,14 +31,16 @@ class ServerEngine final : public Engine {
 
   Result<std::unique_ptr<Connection>> check(std::string_view system) override {
     const TimePoint deadline = time_after(SystemClock::instance().now(), options_.timeout);
-    GOAKT_CHECK(store_->open_session(system, Store::Purpose::check, TimeLimit::until(deadline)));
+    GOAKT_CHECK(store_->open_session({std::string(system)}, Store::Purpose::check,
+                                     TimeLimit::until(deadline)));
     auto unmigrated = store_->without_migration();
     return unmigrated ? ServerEngine(std::move(unmigrated), options_).connect({}) : nullptr;
   }
 
   std::unique_ptr<LeaseConnection> connect_lease(std::string_view system,
                                                  Duration timeout) override {
-    return std::make_unique<ServerLease>(store_, system, timeout);
+    return std::make_unique<ServerLease>(
+        store_, Caller{.system = std::string(system), .pass = pass_, .is_lease = true}, timeout);
   }
 
   std::shared_ptr<Engine> for_member(const std::shared_ptr<const SharedLeasePass>& pass) override {

@@ -166,13 +166,31 @@ void inspect_standby(MemberInspection& in, const node::RoleStatus& role,
                " has a later epoch of the store on another server");
   if (!role.can_forward && !role.is_in_transit)
     in.add(FindingKind::store_unserved, role.owner,
-           "calls to durable grains fail, because no member of " + role.owner +
-               " confirms that it serves the store");
+           "calls to durable grains fail, because " + role.why_unserved());
+}
+
+// Members of release 3.0 report no server, but their writes are missing from this one.
+void inspect_servers(MemberInspection& in, const node::LeaseKeeper& keeper) {
+  constexpr auto kLastingSilence = std::chrono::seconds(15);
+  std::vector<std::string> names = keeper.on_other_servers();
+  for (const cluster::MemberInfo& member : in.members) {
+    if (!member.is_other_goaktd() || in.node.registry() == nullptr) continue;
+    const auto status = in.node.registry()->maintenance.placement().states()->of(member);
+    const cluster::MemberProcess process{member.birthdate.time_since_epoch().count(), member.id};
+    if (!status.durable_kinds.empty() && !status.lacks_database &&
+        keeper.silence_of(process) >= kLastingSilence &&
+        std::ranges::count(names, member.name()) == 0)
+      names.push_back(member.name());
+  }
+  for (const std::string& name : names)
+    in.add(member_finding(FindingKind::store_superseded, name,
+                          "commits to another server of PostgreSQL than " + in.node.name()));
 }
 
 void inspect_store_lease(MemberInspection& in) {
   const node::LeaseKeeper* const keeper = in.node.store_lease();
   if (keeper == nullptr) return;
+  inspect_servers(in, *keeper);
   const cluster::LeaseStatus lease = keeper->status();
   if (const node::DatacenterRole* const datacenter = in.node.datacenter_role())
     if (const node::RoleStatus role = datacenter->status(); role.forwards_durable())
@@ -271,6 +289,11 @@ void inspect_datacenters(MemberInspection& in) {
     in.add(
         FindingKind::datacenter_failed, lost.id,
         "the datacenter " + lost.id + " has failed: its lease has ended without an orderly stop");
+  for (const std::string& name : in.node.datacenter_role()->status().unheard)
+    in.add(FindingKind::datacenter_failed, name,
+           "the store knows the datacenter " + name +
+               ", but the control plane does not; if it has been promoted, this one uses a former "
+               "primary");
   if (!known.successor.empty() && !in.node.datacenter_role()->router()->reaches_successor())
     in.add(FindingKind::datacenter_evacuation, id,
            id + " is evacuated to " + known.successor +

@@ -32,9 +32,12 @@ std::string version_tag(const controlplane::Record& record) {
 std::string serving_datacenter(const std::string& store, const datacenter::Snapshot& known,
                                const operations::LocalNode& node) {
   const datacenter::GrainRouting own = node.datacenter_role()->router()->routing();
-  if (own.store == store && !own.owner.empty() && !own.is_in_transit &&
-      node.store_lease()->status().error.empty())
-    return own.owner;
+  if (own.store == store && !own.owner.empty() && !own.is_in_transit)
+    if (const cluster::LeaseStatus lease = node.store_lease()->status(); lease.error.empty()) {
+      const bool is_served = own.role == cluster::StoreRole::superseded ||
+                             (lease.is_renewed && own.role != cluster::StoreRole::taking_over);
+      return is_served ? own.owner : std::string();
+    }
   return datacenter::latest_claim(known, store).datacenter;
 }
 
@@ -150,16 +153,22 @@ Prepared plan_datacenter_state(const operations::LocalNode& node, bool drains,
 
 Prepared plan_to_forget_datacenter(const operations::LocalNode& node, const Request& request,
                                    datacenter::Datacenters& datacenters) {
-  const auto record = named_datacenter(request, datacenters);
+  // Only the store knows such a datacenter.
+  const std::string name(request.param("id"));
+  const bool is_unheard = node.datacenter_role()->status().unheard.contains(name);
+  const auto record = is_unheard ? controlplane::Record{.id = name, .datacenter = {.name = name}}
+                                 : named_datacenter(request, datacenters);
   if (!record) return problem(record.error());
-  if (!datacenter::has_failed(datacenters.snapshot(), record->id))
+  if (!is_unheard && !datacenter::has_failed(datacenters.snapshot(), record->id))
     return problem(
         ProblemDetails(Problem::wrong_state, "the datacenter " + record->id + " has not failed")
             .with_hint("a datacenter disappears when its last node stops"));
   return PlannedChange{"dc.forget", record->id, "would forget the datacenter " + record->id,
-                       [&node, &datacenters, last = *record]() -> HandlerResult {
-                         if (const Status forgotten = datacenters.forget(last.id); !forgotten)
-                           return problem(forgotten.error());
+                       [&node, &datacenters, is_unheard, last = *record]() -> HandlerResult {
+                         const Status forgotten =
+                             is_unheard ? Status() : datacenters.forget(last.id);
+                         if (!forgotten) return problem(forgotten.error());
+                         node.datacenter_role()->forget(last.datacenter.name);
                          Json json = datacenter_json(last, datacenters.snapshot(), node);
                          return json_response(json.set("state", "forgotten"));
                        }};

@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/durable/storage/lease/server_rule.h"
 #include "goakt/durable/storage/postgres/internal/targets.h"
 #include "goakt/durable/storage/postgres/internal/time_limit.h"
 #include "goakt/durable/storage/postgres/internal/values.h"
@@ -67,6 +68,11 @@ class Session {
   // pg_stat_activity even behind a pooler.
   const std::string& label() const { return label_; }
 
+  // As the Store has found it when it opened the session.
+  const ServerIdentity& server() const { return server_; }
+
+  void set_server(const ServerIdentity& server) { server_ = server; }
+
   // Returns false if either side has closed the connection. A statement that is sent on such a
   // connection would have an unknown outcome.
   bool is_open() const;
@@ -101,6 +107,7 @@ class Session {
 
   const std::string name_;  // of the server, for errors
   const std::string label_;
+  ServerIdentity server_;
   bool prepares_ = false;
   Names prepared_;                           // by their SQL, which is one of a few constants
   std::deque<Names::iterator> unconfirmed_;  // those that the server has yet to prepare

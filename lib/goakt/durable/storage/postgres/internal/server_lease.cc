@@ -71,18 +71,35 @@ LeaseView lease_view_of(const Table& rows) {
 
 }  // namespace
 
+// A pooler can lead the same session to another server, which only a new session identifies. The
+// request can be repeated, because its change is a compare-and-set.
 Result<LeaseView> ServerLease::exchange(const LeaseRequest& request) {
+  GOAKT_TRY(LeaseView view, call(request));
+  if (identity_ != 0 && view.identity.id == identity_ && view.server != server_) {
+    sessions_.close_idle();
+    view.identity = {};
+    view = call(request).value_or(view);
+  }
+  server_ = view.server;
+  identity_ = view.identity.id;
+  return view;
+}
+
+Result<LeaseView> ServerLease::call(const LeaseRequest& request) {
   const LeaseChange change = request.change.value_or(LeaseChange());
-  const Statement call{Access::write,
-                       "SELECT * FROM {schema}.exchange_lease($1, $2, $3, $4, $5, $6, $7, $8)",
-                       {lease_node(request.node), boolean(request.renews), boolean(request.leaves),
-                        in_milliseconds(kLeaseRowRetention), boolean(request.change.has_value()),
-                        lease_condition(change), lease_record(change.record)}};
-  auto results = sessions_.execute_all(caller_, {call}, TimeLimit::for_each_step(timeout_));
+  const Statement statement{
+      Access::write,
+      "SELECT * FROM {schema}.exchange_lease($1, $2, $3, $4, $5, $6, $7, $8)",
+      {lease_node(request.node), boolean(request.renews), boolean(request.leaves),
+       in_milliseconds(request.retention), boolean(request.change.has_value()),
+       lease_condition(change), lease_record(change.record)}};
+  auto results = sessions_.execute_all(caller_, {statement}, TimeLimit::for_each_step(timeout_));
   GOAKT_TRY(const Table rows, std::move(results.front()));
   if (rows.rows() == 0)
     return fail(ErrorCode::state_outcome_unknown, "PostgreSQL has returned no store lease");
-  return lease_view_of(rows);
+  LeaseView view = lease_view_of(rows);
+  view.identity = sessions_.last_server();
+  return view;
 }
 
 }  // namespace goakt::storage::postgres

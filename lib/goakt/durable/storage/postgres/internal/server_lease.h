@@ -3,9 +3,8 @@
 #include "goakt/durable/storage/lease/lease_connection.h"
 #include "goakt/durable/storage/postgres/internal/session_pool.h"
 
+#include <cstdint>
 #include <memory>
-#include <string>
-#include <string_view>
 #include <utility>
 
 namespace goakt::storage::postgres {
@@ -14,17 +13,22 @@ namespace goakt::storage::postgres {
 // that exchanges which have timed out do not pile up in the server.
 class ServerLease final : public LeaseConnection {
  public:
-  ServerLease(std::shared_ptr<Store> store, std::string_view system, Duration timeout)
-      : sessions_(std::move(store), 1), caller_{std::string(system)}, timeout_(timeout) {
+  ServerLease(std::shared_ptr<Store> store, Caller caller, Duration timeout)
+      : sessions_(std::move(store), 1), caller_(std::move(caller)), timeout_(timeout) {
     sessions_.attach();
   }
 
   Result<LeaseView> exchange(const LeaseRequest& request) override;
 
  private:
+  Result<LeaseView> call(const LeaseRequest& request);
+
   SessionPool sessions_;
   const Caller caller_;
   const Duration timeout_;
+  // Those of the last view.
+  std::uint64_t server_ = 0;
+  std::uint64_t identity_ = 0;
 };
 
 }  // namespace goakt::storage::postgres

@@ -28,7 +28,7 @@ std::vector<Result<Table>> SessionPool::execute_all(const Caller& caller,
       std::ranges::find(statements, Access::write, &Statement::access) - statements.begin());
   const bool writes = first_write < statements.size();
   std::vector<Result<Table>> results;
-  Result<SessionPtr> session = acquire(caller.system, writes, limit);
+  Result<SessionPtr> session = acquire(caller, writes, limit);
   if (!session) {
     while (results.size() < statements.size())
       results.emplace_back(unexpected(session.error().clone()));
@@ -39,8 +39,19 @@ std::vector<Result<Table>> SessionPool::execute_all(const Caller& caller,
   if (!results.back() && is_unknown_statement(results.back().error())) may_prepare_ = false;
   if (writes && !results[first_write] && (*session)->is_overdue())
     results[first_write] = with_suspect(results[first_write].error());
+  last_server_ = (*session)->server();
   give_back(std::move(*session));
   return results;
+}
+
+ServerIdentity SessionPool::last_server() const {
+  MutexLock lock(mutex_);
+  return last_server_;
+}
+
+void SessionPool::close_idle() {
+  MutexLock lock(mutex_);
+  idle_.clear();
 }
 
 std::vector<Result<Table>> SessionPool::run(Session& session, const Caller& caller,
@@ -55,7 +66,7 @@ std::vector<Result<Table>> SessionPool::run(Session& session, const Caller& call
   return session.execute_all(statements, deadline);
 }
 
-Result<SessionPool::SessionPtr> SessionPool::acquire(std::string_view system, bool writes,
+Result<SessionPool::SessionPtr> SessionPool::acquire(const Caller& caller, bool writes,
                                                      TimeLimit limit) {
   const TimePoint deadline = limit.deadline();
   MutexLock lock(mutex_);
@@ -70,12 +81,12 @@ Result<SessionPool::SessionPtr> SessionPool::acquire(std::string_view system, bo
       given_back_.wait_for(lock, deadline - now);
       continue;
     }
-    SessionPtr session = take_place();
+    SessionPtr session = acquire_or_reserve(caller.servers());
     if (session && !inspects) return session;
 
     if (inspects) is_inspecting_ = true;
     lock.unlock();
-    const Status ready = open_and_inspect(session, system, limit);
+    const Status ready = open_and_inspect(session, caller, limit);
     lock.lock();
     if (inspects) is_inspecting_ = false;
     given_back_.notify_all();
@@ -92,15 +103,15 @@ Result<SessionPool::SessionPtr> SessionPool::acquire(std::string_view system, bo
   }
 }
 
-// Returns null if the caller has to open the session. All of them are opened early, so that a busy
-// moment does not depend on the server having room. If it has none, the open ones do the work.
-SessionPool::SessionPtr SessionPool::take_place() {
+// All sessions are opened early, so that a busy moment does not depend on the server having room.
+// If it has none, the open ones do the work.
+SessionPool::SessionPtr SessionPool::acquire_or_reserve(const ServerRule& rule) {
   const bool grows = !was_turned_away_ && size() < std::min(capacity_, connections_);
   ++busy_;
   if (grows || idle_.empty()) return nullptr;
   SessionPtr session = std::move(idle_.back());  // Its server process has warm caches.
   idle_.pop_back();
-  return session->is_open() ? std::move(session) : nullptr;
+  return session->is_open() && rule.prefers(session->server()) ? std::move(session) : nullptr;
 }
 
 void SessionPool::give_back(SessionPtr session) {
@@ -115,10 +126,9 @@ void SessionPool::give_back(SessionPtr session) {
   given_back_.notify_all();
 }
 
-Status SessionPool::open_and_inspect(SessionPtr& session, std::string_view system,
-                                     TimeLimit limit) {
+Status SessionPool::open_and_inspect(SessionPtr& session, const Caller& caller, TimeLimit limit) {
   if (!session) {
-    GOAKT_TRY(session, store_->open_session(system, Store::Purpose::requests, limit));
+    GOAKT_TRY(session, store_->open_session(caller, Store::Purpose::requests, limit));
   }
   MutexLock lock(mutex_);
   Array labels(Type::text);
@@ -128,7 +138,7 @@ Status SessionPool::open_and_inspect(SessionPtr& session, std::string_view syste
   const Statement inspection{Access::read,
                              "SELECT * FROM {schema}.inspect_sessions($1, $2)",
                              {std::move(labels).finish()}};
-  auto results = run(*session, Caller{std::string(system)}, {inspection}, limit.deadline());
+  auto results = run(*session, Caller{caller.system}, {inspection}, limit.deadline());
   GOAKT_TRY(const Table rows, std::move(results.front()));
 
   lock.lock();

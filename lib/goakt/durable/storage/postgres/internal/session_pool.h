@@ -10,7 +10,6 @@
 #include <deque>
 #include <memory>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -37,6 +36,10 @@ class SessionPool {
   std::vector<Result<Table>> execute_all(const Caller& caller, std::vector<Statement> statements,
                                          TimeLimit limit);
 
+  // Returns the server of the session that has last been used.
+  ServerIdentity last_server() const;
+  void close_idle();
+
  private:
   using SessionPtr = std::unique_ptr<Session>;
 
@@ -45,11 +48,12 @@ class SessionPool {
     bool awaits_standby = false;
   };
 
-  Result<SessionPtr> acquire(std::string_view system, bool writes, TimeLimit limit);
-  Status open_and_inspect(SessionPtr& session, std::string_view system, TimeLimit limit);
+  Result<SessionPtr> acquire(const Caller& caller, bool writes, TimeLimit limit);
+  Status open_and_inspect(SessionPtr& session, const Caller& caller, TimeLimit limit);
   std::vector<Result<Table>> run(Session& session, const Caller& caller,
                                  std::vector<Statement> statements, TimePoint deadline) const;
-  SessionPtr take_place() GOAKT_REQUIRES(mutex_);
+  // Returns null if the caller has to open the session that it has reserved.
+  SessionPtr acquire_or_reserve(const ServerRule& rule) GOAKT_REQUIRES(mutex_);
   void give_back(SessionPtr session) GOAKT_REQUIRES(mutex_);
   bool is_standby_away() const GOAKT_REQUIRES(mutex_);
   tl::unexpected<Error> refusal() const GOAKT_REQUIRES(mutex_);
@@ -70,6 +74,7 @@ class SessionPool {
   bool may_prepare_ GOAKT_GUARDED_BY(mutex_) = true;       // until a server has lost a statement
   bool is_inspecting_ GOAKT_GUARDED_BY(mutex_) = false;
   TimePoint next_inspection_ GOAKT_GUARDED_BY(mutex_){};
+  ServerIdentity last_server_ GOAKT_GUARDED_BY(mutex_);
   std::string standby_names_ GOAKT_GUARDED_BY(mutex_);  // as of the last inspection
 };
 

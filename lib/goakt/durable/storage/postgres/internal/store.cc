@@ -24,8 +24,8 @@ Parameter caller_of(Uuid store, std::string_view system, std::int64_t schema_ver
 
 Parameter Store::identify(const Caller& caller, Access access) const {
   Array parts = caller_parts(id(), caller.system, migrator_.schema().version);
-  LeasePass pass = caller.pass ? caller.pass->get() : LeasePass();
-  if (SystemClock::instance().now() >= pass.expires) pass = {.epoch = pass.epoch};
+  const LeasePass pass =
+      caller.pass ? caller.pass->get().as_of(SystemClock::instance().now()) : LeasePass();
   if (caller.is_subject_to_lease) {
     parts.add(text(std::to_string(static_cast<std::int64_t>(pass.ticket))));
     if (caller.pass) parts.add(text(std::to_string(pass.epoch)));
@@ -51,33 +51,38 @@ Result<Table> Store::execute(Session& session, std::string_view statement,
   return session.execute(in_schema(schema_, statement).c_str(), parameters, deadline);
 }
 
-Result<std::unique_ptr<Session>> Store::open_session(std::string_view system, Purpose purpose,
+Result<std::unique_ptr<Session>> Store::open_session(const Caller& caller, Purpose purpose,
                                                      TimeLimit limit) {
   GOAKT_CHECK(check_schema_name(schema_));
   const Result<std::string> url = url_();
   if (!url) return fail(ErrorCode::state_unavailable, url.error().message());
   GOAKT_TRY(const auto targets, parse_targets(*url));
-  const std::size_t first = last_target_;
   const TimePoint deadline = limit.deadline();
-  std::string reasons;
-  for (std::size_t tried = 0; tried < targets.size(); ++tried) {
-    const std::size_t index = (first + tried) % targets.size();
+  const auto open = [&](std::size_t index, std::size_t left) -> Result<std::unique_ptr<Session>> {
     // A host that hangs leaves time for the others.
-    const TimePoint now = SystemClock::instance().now();
-    const Duration share = (deadline - now) / static_cast<Duration::rep>(targets.size() - tried);
+    const Duration share =
+        (deadline - SystemClock::instance().now()) / static_cast<Duration::rep>(left);
     const TimeLimit host_limit = limit.for_one_of(targets.size(), share);
-    auto session = Session::open(targets[index], host_limit);
-    if (session)
-      if (Status prepared = prepare(**session, targets[index], system, purpose, host_limit);
-          !prepared)
-        session = unexpected(std::move(prepared).error());
-    if (session) {
-      last_target_ = index;
-      return session;
-    }
-    reasons += (tried == 0 ? "" : "; ") + session.error().message();
-  }
-  return fail(ErrorCode::state_unavailable, std::move(reasons));
+    GOAKT_TRY(auto session, Session::open(targets[index], host_limit));
+    GOAKT_CHECK(prepare(*session, targets[index], caller.system, purpose, host_limit));
+    if (caller.pass) GOAKT_CHECK(identify_server(*session, host_limit));
+    return session;
+  };
+  return choose_host(targets.size(), last_target_, caller.servers(), open);
+}
+
+Status Store::identify_server(Session& session, TimeLimit limit) const {
+  const Statement reads[] = {named_read("setup.find_timeline"),
+                             named_read("setup.identify_server")};
+  std::vector<Result<Table>> results = session.execute_all(reads, limit.deadline());
+  GOAKT_TRY(const Table row, std::move(results.back()));
+  const auto id_in = [&](int column) { return static_cast<std::uint64_t>(row.number(0, column)); };
+  session.set_server({.store = id_in(0),
+                      .id = id_in(1),
+                      .timeline = {id_in(2), static_cast<std::uint32_t>(id_in(3))},
+                      .epoch = row.number(0, 4),
+                      .is_superseded = row.number(0, 5) != 0});
+  return {};
 }
 
 Statement Store::named_read(std::string_view name) const {

@@ -27,6 +27,12 @@ struct Caller {
   std::string system;  // see Engine::connect
   bool is_subject_to_lease = false;
   std::shared_ptr<const SharedLeasePass> pass = {};  // null unless it is a member of a cluster
+  bool is_lease = false;                             // the session of the store lease itself
+
+  ServerRule servers() const {
+    const ServerRule rule = pass ? pass->get().servers : ServerRule();
+    return is_lease ? rule.for_lease() : rule;
+  }
 };
 
 // Finds the server that has the store and accepts writes. The first store that it finds or creates
@@ -47,8 +53,8 @@ class Store {
         accept_(std::move(accept)),
         migrator_(sql, log) {}
 
-  // For `system`, see Engine::connect. Error: state_unavailable, with the reason for each host.
-  Result<std::unique_ptr<Session>> open_session(std::string_view system, Purpose purpose,
+  // Error: state_unavailable, with the reason for each host.
+  Result<std::unique_ptr<Session>> open_session(const Caller& caller, Purpose purpose,
                                                 TimeLimit limit);
 
   // Runs a statement with the placeholder of in_schema().
@@ -89,6 +95,7 @@ class Store {
   Statement named_read(std::string_view name) const;
   Status await_migration(const Target& server, TimePoint deadline);
   Result<Meta> find_or_create(Session& session, const Target& server, TimeLimit limit);
+  Status identify_server(Session& session, TimeLimit limit) const;
   Status prepare(Session& session, const Target& server, std::string_view system, Purpose purpose,
                  TimeLimit limit);
 

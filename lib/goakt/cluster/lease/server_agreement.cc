@@ -1,0 +1,220 @@
+#include "goakt/cluster/lease/server_agreement.h"
+
+#include "goakt/base/limits.h"
+#include "goakt/cluster/lease/datacenter_facts.h"
+#include "goakt/cluster/timing.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace goakt::cluster {
+
+namespace {
+
+// Each node makes an exchange with its server once a second.
+constexpr Duration kMaxReportAge = std::chrono::milliseconds(1500);
+constexpr Duration kDoubtAfter = std::chrono::milliseconds(2500);
+// A failover lets nodes differ for a moment, but not in two rounds of the link monitor.
+constexpr Duration kLastingConflict = kLinkInterval * 3 / 2;
+// Limits the memory that peers can occupy.
+constexpr std::size_t kMaxKnownPeers = 4096;
+constexpr std::size_t kMaxConflicts = 64;
+
+const storage::LeaseRow* row_of(const LeaseStatus& lease, ProcessKey process) {
+  const auto row = std::ranges::lower_bound(
+      lease.rows, process, {}, [](const storage::LeaseRow& one) { return one.node.process; });
+  return row != lease.rows.end() && row->node.process == process ? &*row : nullptr;
+}
+
+}  // namespace
+
+void ServerAgreement::observe(TimePoint now, const LeaseStatus& lease) {
+  std::erase_if(conflicts_, [&](const auto& item) {
+    return item.second.confirmed_at + kLinkReportTime <= now;
+  });
+  if (!lease.error.empty()) has_failed_since_ = true;
+  if (!lease.error.empty() || lease.read_at == TimePoint::min()) return;
+  const bool is_new_server = lease.server.id != lease_.server.id;
+  if (is_new_server || has_failed_since_) reached_since_ = lease.read_at;
+  if (is_new_server) {
+    previous_server_ = lease_.server.id;
+    sharing_.clear();
+  } else {
+    note_writes(lease);
+  }
+  lease_ = lease;
+  has_failed_since_ = false;
+  // A restored copy can have a higher timeline, so only a server that has admitted the node counts.
+  const bool is_admitted = lease.is_held() || lease.role == StoreRole::standby;
+  if (is_admitted && lease.server.id != 0 && obstacle().empty() &&
+      !lease.server.timeline.precedes(latest_timeline_))
+    latest_timeline_ = lease.server.timeline;
+}
+
+void ServerAgreement::note_writes(const LeaseStatus& lease) {
+  std::erase_if(sharing_, [&](const auto& item) {
+    return row_of(lease, item.first) == nullptr && item.second < lease_.read_at;
+  });
+  for (const storage::LeaseRow& row : lease.rows) {
+    const storage::LeaseRow* const before = row_of(lease_, row.node.process);
+    if (before == nullptr || row.renewals != before->renewals || row.silence < before->silence)
+      sharing_[row.node.process] = lease.read_at;
+  }
+}
+
+bool ServerAgreement::is_current(TimePoint now) const {
+  return !has_failed_since_ && lease_.read_at > now - kMaxReportAge;
+}
+
+ServerReport ServerAgreement::report(TimePoint now) const {
+  // Such a node commits nothing.
+  if (lease_.role == StoreRole::superseded) return {};
+  return {.store = lease_.server.store,
+          .server = lease_.server.id,
+          .previous_server = previous_server_,
+          .system = lease_.server.timeline.system,
+          .timeline = lease_.server.timeline.number,
+          .cluster = lease_.is_held() ? lease_.record.cluster : 0,
+          .epoch = lease_.record.epoch.token,
+          .is_current = is_current(now)};
+}
+
+// --- Comparisons ---
+
+Status ServerAgreement::compare(TimePoint now, const PeerServer& peer, bool has_started) {
+  const ProcessKey process = peer.process.key();
+  const ServerReport own = report(now);
+  const ServerReport theirs = peer.report.value_or(ServerReport());
+  if (stores_.size() >= kMaxKnownPeers) stores_.clear();
+  if (theirs.store != 0) stores_[process] = theirs.store;
+  // A node that has given way reaches no server, and keeps comparing the one that it has left.
+  // node::StoreAdmission deals with another store.
+  const bool can_compare = own.server != 0 && (own.is_current || !obstacle().empty()) &&
+                           (!peer.report || theirs.store == own.store);
+  const auto known = conflicts_.find(process);
+  if (own.server != 0 && theirs.server == own.server) {
+    if (sharing_.size() < kMaxKnownPeers) sharing_.emplace(process, now);
+  } else if (can_compare && theirs.is_current) {
+    const bool gives_way = peer.has_started && should_give_way(theirs, has_started);
+    if (gives_way && lease_.is_held()) latest_timeline_ = {theirs.system, theirs.timeline};
+    return note_conflict(now, peer, true, gives_way);
+  } else if (can_compare && peer.report && known != conflicts_.end() && known->second.is_certain &&
+             known->second.gives_way) {
+    return note_conflict(now, peer, true, true);  // An outage of its server changes nothing.
+  } else if (can_compare && peer.has_started && lease_.state == LeaseState::waiting &&
+             !sharing_.contains(process) && !shares_server_with_listed()) {
+    return note_conflict(now, peer, false, true);
+  }
+  conflicts_.erase(process);
+  return {};
+}
+
+bool ServerAgreement::shares_server_with_listed() const {
+  return std::ranges::any_of(lease_.record.members, [this](const storage::LeaseMember& member) {
+    return sharing_.contains(member.process);
+  });
+}
+
+bool ServerAgreement::should_give_way(const ServerReport& theirs, bool has_started) const {
+  if (!lease_.is_held())
+    return (theirs.cluster != 0 || !has_started) && !shares_server_with_listed();
+  // Two clusters that serve different copies of a store need an operator.
+  if (theirs.cluster != lease_.record.cluster) return false;
+  const bool has_left = previous_server_ == theirs.server;
+  const bool has_one_left = has_left != (theirs.previous_server == lease_.server.id);
+  // The cluster has not split, and its server still runs and has all commits. A higher timeline may
+  // be that of a restored copy.
+  if (has_one_left && theirs.epoch == lease_.record.epoch.token) return has_left;
+  const storage::Timeline other{theirs.system, theirs.timeline};
+  const storage::Timeline& own = lease_.server.timeline;
+  if (own.precedes(other) || other.precedes(own)) return own.precedes(other);
+  return has_one_left ? has_left : lease_.server.id > theirs.server;
+}
+
+Status ServerAgreement::note_conflict(TimePoint now, const PeerServer& peer, bool is_certain,
+                                      bool gives_way) {
+  const ProcessKey process = peer.process.key();
+  const auto known = conflicts_.find(process);
+  const Conflict conflict{peer, known == conflicts_.end() ? now : known->second.since, now,
+                          is_certain, gives_way};
+  // A node that is starting may be a restore drill, which must not disturb this one.
+  if (peer.has_started && (known != conflicts_.end() ||
+                           !at_limit(Limit::link_reports, conflicts_.size() >= kMaxConflicts)))
+    conflicts_[process] = conflict;
+  return fail(ErrorCode::state_conflict, describe(conflict));
+}
+
+std::string ServerAgreement::describe(const Conflict& conflict) {
+  return conflict.peer.name +
+         (conflict.is_certain
+              ? " commits to another server of PostgreSQL than this node"
+              : " runs, but its writes are not seen in this node's database; it commits to another "
+                "server, or has lost its own and needs a reload with the new state.postgres.url");
+}
+
+std::vector<std::string> ServerAgreement::in_doubt(
+    TimePoint now, const std::vector<MemberProcess>& members) const {
+  std::vector<std::string> addresses;
+  for (const auto& [process, conflict] : conflicts_)
+    addresses.push_back(conflict.peer.process.address);
+  for (const MemberProcess& member : members)
+    if (!conflicts_.contains(member.key()) && silence_of(now, member.key()) >= kDoubtAfter)
+      addresses.push_back(member.address);
+  return addresses;
+}
+
+// --- Conclusions ---
+
+storage::ServerRule ServerAgreement::rule() const {
+  storage::ServerRule rule{.earliest_timeline = latest_timeline_,
+                           .earliest_epoch = lease_.record.epoch.number - kPromotionStep / 2};
+  if (lease_.read_at != TimePoint::min()) rule.confirmed = lease_.server.id;
+  if (lease_.server.is_superseded) rule.superseded = lease_.server.id;
+  for (const auto& [process, conflict] : conflicts_)
+    if (conflict.is_certain && conflict.gives_way) rule.required = conflict.peer.report->server;
+  return rule;
+}
+
+std::string ServerAgreement::obstacle() const {
+  for (const auto& [process, conflict] : conflicts_)
+    if (conflict.gives_way &&
+        (conflict.is_certain ? conflict.peer.report->server != lease_.server.id
+                             : !sharing_.contains(process)))
+      return describe(conflict);
+  return {};
+}
+
+bool ServerAgreement::may_enter(const std::set<ProcessKey>& companions) const {
+  const auto uses_store = [this](ProcessKey process) {
+    const auto reported = stores_.find(process);
+    return lease_.record.find(process) != nullptr ||
+           (reported != stores_.end() && reported->second == lease_.server.store);
+  };
+  const auto shares_server = [this](ProcessKey process) { return sharing_.contains(process); };
+  return obstacle().empty() && (std::ranges::none_of(companions, uses_store) ||
+                                std::ranges::any_of(companions, shares_server));
+}
+
+std::vector<std::string> ServerAgreement::on_other_servers(TimePoint now) const {
+  std::vector<std::string> names;
+  for (const auto& [process, conflict] : conflicts_)
+    if (conflict.is_certain && conflict.confirmed_at - conflict.since >= kLastingConflict &&
+        conflict.confirmed_at + kLinkReportTime > now)
+      names.push_back(conflict.peer.name);
+  std::ranges::sort(names);
+  return names;
+}
+
+Duration ServerAgreement::silence_of(TimePoint now, ProcessKey process) const {
+  if (!is_current(now)) return Duration::zero();
+  const auto seen = sharing_.find(process);
+  const TimePoint since =
+      std::max(reached_since_, seen == sharing_.end() ? reached_since_ : seen->second);
+  const Duration observed = std::max(lease_.read_at - since, Duration::zero());
+  // A process that is not listed does not count its exchanges, so most of them cannot be seen.
+  const storage::LeaseRow* const row = row_of(lease_, process);
+  return row != nullptr && lease_.record.find(process) == nullptr ? std::min(observed, row->silence)
+                                                                  : observed;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,73 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/cluster/lease/lease_status.h"
+#include "goakt/cluster/members/server_check.h"
+#include "goakt/durable/storage/lease/server_rule.h"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+// Lets the members of a cluster commit to one server of PostgreSQL (docs/design/069-one-server.md).
+//
+// Another node is known to use this node's server if it reports the same one, or if its row in the
+// table of nodes changes there. If it reports another one, at most one of the two gives way: it
+// refuses its own server, and tries the other hosts of its URL. Not thread-safe.
+class GOAKT_INTERNAL_API ServerAgreement {
+ public:
+  // Takes the outcome of each exchange of the store lease.
+  void observe(TimePoint now, const LeaseStatus& lease);
+
+  // See ServerCheck.
+  ServerReport report(TimePoint now) const;
+  Status compare(TimePoint now, const PeerServer& peer, bool has_started);
+  std::vector<std::string> in_doubt(TimePoint now, const std::vector<MemberProcess>& members) const;
+
+  storage::ServerRule rule() const;
+  // Returns why this node has to wait for the running members, or an empty text.
+  std::string obstacle() const;
+  // Returns true if the node may enter the record beside these members, or take the store.
+  bool may_enter(const std::set<ProcessKey>& companions) const;
+
+  // Returns the names of the running nodes that have used another server for more than a moment.
+  std::vector<std::string> on_other_servers(TimePoint now) const;
+  // Returns for how long this node has reached its server without seeing a write of the process.
+  Duration silence_of(TimePoint now, ProcessKey process) const;
+
+ private:
+  // A running node that this one must not join.
+  struct Conflict {
+    PeerServer peer;
+    TimePoint since;
+    TimePoint confirmed_at;
+    // The peer reports another server. Otherwise, nothing shows that it uses this one.
+    bool is_certain = false;
+    bool gives_way = false;  // this node does
+  };
+
+  bool is_current(TimePoint now) const;
+  void note_writes(const LeaseStatus& lease);
+  bool shares_server_with_listed() const;
+  bool should_give_way(const ServerReport& theirs, bool has_started) const;
+  Status note_conflict(TimePoint now, const PeerServer& peer, bool is_certain, bool gives_way);
+  static std::string describe(const Conflict& conflict);
+
+  // As of the last exchange that has succeeded.
+  LeaseStatus lease_;
+  bool has_failed_since_ = false;
+  TimePoint reached_since_{};
+  std::uint64_t previous_server_ = 0;
+  storage::Timeline latest_timeline_;
+  // When each process was last seen to use this node's server.
+  std::map<ProcessKey, TimePoint> sharing_;
+  // The stores that other processes have reported, also before this node has reached a server.
+  std::map<ProcessKey, std::uint64_t> stores_;
+  std::map<ProcessKey, Conflict> conflicts_;
+};
+
+}  // namespace goakt::cluster

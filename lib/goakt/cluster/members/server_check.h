@@ -1,0 +1,53 @@
+#pragma once
+
+#include "goakt/base/result.h"
+#include "goakt/cluster/members/heartbeat.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+// What the link monitor and the store lease (cluster/lease/server_agreement.h) tell each other.
+namespace goakt::cluster {
+
+// The server of PostgreSQL that a node has last reached. The numbers are those of
+// storage::ServerIdentity, and 0 means none.
+struct ServerReport {
+  std::uint64_t store = 0;
+  std::uint64_t server = 0;
+  std::uint64_t previous_server = 0;
+  std::uint64_t system = 0;
+  std::uint32_t timeline = 0;
+  // The cluster that the store lease names, if it lists the node.
+  std::uint64_t cluster = 0;
+  // The token of the latest epoch of that record.
+  std::uint64_t epoch = 0;
+  // The last exchange with the server has succeeded, and was a moment ago.
+  bool is_current = false;
+};
+
+// Another node, as its message describes it.
+struct PeerServer {
+  MemberProcess process = {};
+  std::string name = {};
+  // It has ended its first search for other members.
+  bool has_started = false;
+  // Release 3.0 sends none.
+  std::optional<ServerReport> report = {};
+};
+
+// Keeps nodes that commit to different servers from forming a cluster. The functions are
+// thread-safe, and do not block.
+class ServerCheck {
+ public:
+  virtual ~ServerCheck() = default;
+
+  virtual ServerReport report() const = 0;
+  // Fails if the two nodes must not join each other. `has_started` is that of this node.
+  virtual Status compare(const PeerServer& peer, bool has_started) = 0;
+  // Returns the gossip addresses of the members and other nodes that should be compared again.
+  virtual std::vector<std::string> in_doubt(const std::vector<MemberProcess>& members) const = 0;
+};
+
+}  // namespace goakt::cluster

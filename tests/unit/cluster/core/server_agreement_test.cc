@@ -1,0 +1,82 @@
+#include "goakt/cluster/lease/server_agreement.h"
+
+#include "goakt/cluster/members/links.h"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+
+namespace goakt::cluster {
+namespace {
+
+// A starting node whose server lists one other process, which is of release 3.0.
+struct StartingNode {
+  const PeerServer old_member{{1, "n1:3320", "n1:3322"}, "n1", true};
+  ServerAgreement agreement;
+  TimePoint now{std::chrono::hours(1)};
+
+  void read_lease(std::int64_t renewals, Duration silence, std::uint64_t server = 11) {
+    now += std::chrono::seconds(1);
+    const ProcessKey process = old_member.process.key();
+    agreement.observe(now, {.state = LeaseState::waiting,
+                            .record = {.cluster = 5, .members = {{process, 1}}},
+                            .rows = {{.node = {process}, .renewals = renewals, .silence = silence}},
+                            .server = {.store = 1, .id = server},
+                            .read_at = now});
+  }
+
+  Status compare(const PeerServer& peer) { return agreement.compare(now, peer, false); }
+};
+
+TEST_CASE_FIXTURE(StartingNode,
+                  "a member that reports no server is joined when its row has changed") {
+  // The clock of a copy can be behind, and a response can be late.
+  for (const int silence_ms : {0, 0, 100}) {
+    read_lease(7, std::chrono::milliseconds(silence_ms));
+    CHECK_FALSE(compare(old_member));
+    CHECK_FALSE(agreement.may_enter({}));
+  }
+  read_lease(8, std::chrono::milliseconds(200));
+  CHECK(compare(old_member));
+  CHECK(agreement.may_enter({old_member.process.key()}));
+}
+
+TEST_CASE_FIXTURE(StartingNode,
+                  "a node that has given way waits through an outage of the other server") {
+  read_lease(7, {});
+  PeerServer member = old_member;
+  member.report = {.store = 1, .server = 13, .cluster = 5, .is_current = true};
+  CHECK_FALSE(compare(member));
+  member.report->is_current = false;
+  CHECK_FALSE(compare(member));
+  CHECK(agreement.rule().required == 13);
+  read_lease(7, {}, 13);
+  CHECK(compare(member));
+  CHECK(agreement.obstacle().empty());
+}
+
+TEST_CASE_FIXTURE(StartingNode, "requests go only to the server on which the lease was last read") {
+  CHECK(agreement.rule().prefers({.id = 13}));
+  read_lease(7, {});
+  CHECK(agreement.rule().prefers({.id = 11}));
+  CHECK_FALSE(agreement.rule().prefers({.id = 13}));
+  CHECK(agreement.rule().for_lease().prefers({.id = 13}));
+  // A pooler has led the lease to a server that the node refuses.
+  read_lease(7, {}, 0);
+  CHECK_FALSE(agreement.rule().prefers({.id = 11}));
+}
+
+TEST_CASE("the arbiter of a split is not isolated, and its report says so") {
+  const std::vector<LinkNode> nodes{{"old", 1}, {"middle", 2}, {"young", 3}};
+  const BrokenLinks broken{{"old", "young"}};
+  CHECK(choose_isolated(nodes, broken) == std::vector<std::string>{"young"});
+  CHECK(choose_isolated(nodes, broken, {"young"}) == std::vector<std::string>{"old"});
+  const LinkMessage sent{.reports = {{.node = nodes[1]}, {.node = nodes[2], .is_arbiter = true}}};
+  const LinkMessage received = LinkMessage::decode(sent.encode()).value();
+  CHECK_FALSE(received.reports[0].is_arbiter);
+  CHECK(received.reports[1].is_arbiter);
+  CHECK_FALSE(received.database);
+}
+
+}  // namespace
+}  // namespace goakt::cluster
