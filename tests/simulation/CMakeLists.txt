@@ -19,8 +19,8 @@ function(goakt_sweep test simulation seeds)
   goakt_command_test(NAME ${test}.fresh LONG COMMAND test_sim_${simulation} --sweep ${seeds} ${ARGN} --fresh)
 endfunction()
 
-# The program test_sim_NAME of `sources`, and the test sim.NAME. Further arguments are the number of
-# seeds, and options of the simulation.
+# The program test_sim_NAME of `sources`. Further arguments add the test sim.NAME; they are the number
+# of seeds, and options of the simulation.
 macro(goakt_simulation name)
   add_library(goakt_simulation_${name} OBJECT ${sources})
   goakt_compile(goakt_simulation_${name} goakt_runtime_pch)
@@ -28,7 +28,9 @@ macro(goakt_simulation name)
   set(objects $<TARGET_OBJECTS:goakt_simulation> $<TARGET_OBJECTS:goakt_simulation_${name}>)
   add_executable(test_sim_${name} ${objects})
   goakt_link(test_sim_${name} testkit)
-  goakt_sweep(sim.${name} ${name} ${ARGN})
+  if(${ARGC} GREATER 1)
+    goakt_sweep(sim.${name} ${name} ${ARGN})
+  endif()
 endmacro()
 
 # Planted faults show that the simulation detects errors. Each of these tests runs the protocol core
@@ -100,6 +102,7 @@ add_subdirectory(data)
 add_subdirectory(datacenters)
 add_subdirectory(delivery)
 add_subdirectory(failover)
+add_subdirectory(goaktd)
 add_subdirectory(map)
 add_subdirectory(membership)
 add_subdirectory(names)

@@ -1,0 +1,144 @@
+#include "tests/simulation/goaktd/os/network.h"
+#include "tests/simulation/goaktd/scenarios.h"
+
+#include <chrono>
+
+namespace sim::goaktd {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+void fail_over(Deployment& cluster) {
+  note("the primary stops, and its replica is promoted");
+  cluster.first_server.stop();
+  cluster.second_server.promote();
+  within(10s, "all nodes serve", [&] { return cluster.unserved(cluster.nodes()); });
+  within(20s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
+}
+
+// A node with the settings of production starts on a restored backup.
+void restore_drill(Deployment& cluster) {
+  const PostgresServer::Data backup = cluster.first_server.data().copy();
+  os::sleep_up_to(10s);
+  PostgresServer& copy = cluster.add_server();
+  copy.restore(backup);
+  Node& drill = cluster.add_node("drill", {&copy});
+  drill.start();
+  throughout(40s, "production is healthy, and the drill waits", [&] {
+    return drill.unreadiness().empty() ? "the drill is ready" : cluster.unhealthy(cluster.nodes());
+  });
+  within(0s, "the drill says why", [&] {
+    const std::string reason = drill.unreadiness();
+    return reason.find("another server") == std::string::npos ? reason : "";
+  });
+}
+
+// The nodes then accept a server on an earlier timeline, or with another system identifier.
+void restore_with_stopped_nodes(Deployment& cluster) {
+  fail_over(cluster);
+  cluster.clients.stop();
+  const PostgresServer::Data backup = cluster.second_server.data().copy();
+  for (Node* const node : cluster.nodes()) node->kill();
+  cluster.second_server.stop();
+  cluster.first_server.restore(backup);
+  for (Node* const node : cluster.nodes()) node->start();
+  within(30s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
+}
+
+// The former primary is the first host of the URL.
+void restart_beside_former_primary(Deployment& cluster) {
+  fail_over(cluster);
+  note("the former primary is started");
+  cluster.first_server.start();
+  Node& node = *cluster.nodes()[os::random().below(cluster.nodes().size())];
+  os::random().chance(0.5) ? node.kill() : node.stop();
+  node.start();
+  within(30s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
+  os::sleep(20s);
+}
+
+void outage_beside_former_primary(Deployment& cluster) {
+  fail_over(cluster);
+  os::sleep(1s);  // Until then, a node without calls may not have seen the new primary.
+  note("the former primary is started, and the new one is away");
+  cluster.first_server.start();
+  cluster.second_server.stop();
+  os::sleep(20s);
+  cluster.second_server.start();
+  within(30s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
+}
+
+// The clients pause while the members use two servers, because the commits on one of them are lost.
+// Afterwards, all have to use the one that the scenario does not stop.
+void diverge_and_heal(Deployment& cluster, PostgresServer& abandoned) {
+  os::sleep(25s);
+  os::Network::instance().heal();
+  within(60s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
+  abandoned.stop();
+  cluster.clients.start(cluster.nodes());
+  throughout(6s, "the other server is not missed",
+             [&] { return cluster.unserved(cluster.nodes()); });
+}
+
+// The second host of the URL is writable, and lacks the last commits.
+template <bool kHasLaterTimeline>
+void copy_in_url(Deployment& cluster) {
+  cluster.second_server.promote();
+  if (!kHasLaterTimeline) cluster.second_server.restore(cluster.first_server.data());
+  os::sleep(3s);
+  cluster.clients.stop();
+  Node& node = *cluster.nodes().front();
+  note(node.name() + " loses its link to the primary");
+  os::Network::instance().cut(node.host(), cluster.first_server.host());
+  diverge_and_heal(cluster, cluster.second_server);
+}
+
+void primary_on_each_side(Deployment& cluster) {
+  cluster.clients.stop();
+  const Node& alone = *cluster.nodes().front();
+  note(alone.name() + " and the primary are cut off, and the replica is promoted");
+  cluster.second_server.promote();
+  os::Network& network = os::Network::instance();
+  network.cut(alone.host(), cluster.second_server.host());
+  for (const Node* other : {cluster.nodes()[1], cluster.nodes()[2]}) {
+    network.cut(other->host(), alone.host());
+    network.cut(other->host(), cluster.first_server.host());
+  }
+  os::sleep(15s);
+  diverge_and_heal(cluster, cluster.first_server);
+}
+
+// The node joins before it can compare its server, whose backup is of an earlier cluster.
+void drill_before_its_database(Deployment& cluster) {
+  PostgresServer& copy = cluster.add_server();
+  PostgresServer::Data backup = cluster.first_server.data().copy();
+  backup.lease = {};
+  copy.stop();
+  Node& drill = cluster.add_node("drill", {&copy});
+  drill.start();
+  os::sleep(5s);
+  copy.restore(backup);
+  throughout(20s, "the drill does not serve", [&] {
+    return copy.data().lease.record().members.empty() ? "" : "it has taken its copy of the store";
+  });
+  within(0s, "production serves", [&] { return cluster.unserved(cluster.nodes()); });
+}
+
+}  // namespace
+
+std::vector<Scenario> database_scenarios() {
+  return {
+      {"failover", {}, fail_over},
+      {"restore", {}, restore_with_stopped_nodes},
+      {"restore-drill", {}, restore_drill},
+      {"restore-drill-with-etcd", {.topology = Topology::etcd}, restore_drill},
+      {"restart-beside-former-primary", {}, restart_beside_former_primary},
+      {"outage-beside-former-primary", {}, outage_beside_former_primary},
+      {"drill-before-its-database", {.topology = Topology::majority}, drill_before_its_database},
+      {"copy-in-url", {}, copy_in_url<false>},
+      {"later-timeline-in-url", {}, copy_in_url<true>},
+      {"primary-on-each-side", {}, primary_on_each_side}};
+}
+
+}  // namespace sim::goaktd

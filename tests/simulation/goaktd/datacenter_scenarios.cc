@@ -1,0 +1,183 @@
+#include "tests/simulation/goaktd/os/network.h"
+#include "tests/simulation/goaktd/scenarios.h"
+
+#include <chrono>
+
+namespace sim::goaktd {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr int kFra = 0;
+constexpr int kNyc = 1;
+
+// The control plane is in fra too.
+void lose_fra(Deployment& world) {
+  for (Node* const node : world.site(kFra)) node->power_off();
+  world.first_server.host().is_on = false;
+  world.etcd.kill();
+  world.second_server.promote();
+}
+
+void promote_nyc(Deployment& world) {
+  const Nodes nyc = world.site(kNyc);
+  within(60s, "nyc is promoted", [&] {
+    const Reply reply = nyc.front()->post("/v1/dcs/nyc/promote");
+    return reply.status == 202 ? "" : reply.text();
+  });
+  within(60s, "nyc serves", [&] { return world.unserved(nyc); });
+}
+
+void outage_after_promotion(Deployment& world) {
+  lose_fra(world);
+  promote_nyc(world);
+  note("the server of fra returns, and that of nyc is away");
+  world.first_server.host().is_on = true;
+  world.first_server.start();
+  world.second_server.stop();
+  os::sleep(8s);
+  world.second_server.start();
+  within(30s, "nyc serves", [&] { return world.unserved(world.site(kNyc)); });
+  os::sleep(20s);
+}
+
+void outage_after_promotion_without_timelines(Deployment& world) {
+  world.first_server.hide_timeline();
+  world.second_server.hide_timeline();
+  outage_after_promotion(world);
+}
+
+void return_with_empty_control_plane(Deployment& world) {
+  lose_fra(world);
+  promote_nyc(world);
+  os::sleep(90s);
+  note("fra returns, with a control plane that has lost its data");
+  world.first_server.host().is_on = true;
+  world.first_server.start();
+  world.etcd.lose_data();
+  world.etcd.start();
+  for (Node* const node : world.site(kFra)) node->start();
+  within(90s, "all nodes serve", [&] { return world.unserved(world.nodes()); });
+}
+
+// fra cannot know that nyc has not been promoted. It serves after a while, and says so.
+void return_without_successor(Deployment& world) {
+  const Nodes fra = world.site(kFra);
+  for (Node* const node : world.nodes()) node->power_off();
+  world.etcd.kill();
+  os::sleep(90s);
+  world.etcd.lose_data();
+  world.etcd.start();
+  fra.front()->start();
+  throughout(20s, "fra waits",
+             [&] { return fra.front()->unreadiness().empty() ? "it is ready" : ""; });
+  if (os::random().chance(0.5)) {
+    within(20s, "fra serves", [&] { return world.unserved(fra); });
+    if (fra.front()->findings().find("nyc") == std::string::npos) violation("no finding names nyc");
+  }
+  fra.front()->remove("/v1/dcs/nyc");
+  within(5s, "fra is healthy", [&] { return world.unhealthy(fra); });
+}
+
+void promotion_directly_after_loss(Deployment& world) {
+  lose_fra(world);
+  os::sleep_up_to(3s);
+  const Reply reply = world.site(kNyc).front()->post("/v1/dcs/nyc/promote");
+  if (reply.status != 202) violation("the promotion was refused: " + reply.text());
+  within(30s, "nyc serves", [&] { return world.unserved(world.site(kNyc)); });
+}
+
+// The remaining node of fra pauses, so nobody serves.
+void owner_loses_majority(Deployment& world) {
+  const Nodes fra = world.site(kFra);
+  const Nodes nyc = world.site(kNyc);
+  fra[0]->power_off();
+  fra[1]->power_off();
+  within(10s, "the check of nyc fails",
+         [&] { return nyc.front()->findings().empty() ? "it passes" : ""; });
+  within(20s, "nyc serves", [&] { return world.unserved(nyc); });
+}
+
+void datacenters_reach_only_the_primary(Deployment& world) {
+  note("the nodes of fra and nyc lose their links");
+  for (const Node* one : world.site(kFra))
+    for (const Node* other : world.site(kNyc))
+      os::Network::instance().cut(one->host(), other->host());
+  for (const Node* node : world.site(kNyc))
+    within(15s, node->name() + " is not ready",
+           [&] { return node->unreadiness().empty() ? "it is ready" : ""; });
+  os::Network::instance().heal();
+  within(60s, "all nodes are healthy", [&] { return world.unhealthy(world.nodes()); });
+}
+
+// A grain without a state removes its row when it ends, and nobody waits for that request.
+void activate_empty_grains(const Node& node) {
+  for (int grain = 0; grain < 20; ++grain) node.add("empty-" + std::to_string(grain), 0);
+}
+
+void evacuation(Deployment& world) {
+  const Node& fra = *world.site(kFra).front();
+  activate_empty_grains(fra);
+  world.clients.set_max_pause(10ms);
+  if (fra.post("/v1/dcs/fra/evacuate", {{"to", "nyc"}}).status != 202) violation("it was refused");
+  os::sleep(2s);
+  world.clients.set_max_pause(1s);
+  os::sleep(20s);
+  if (fra.post("/v1/dcs/fra/activate").body.text("role") != "standby")
+    violation("fra still serves");
+  within(30s, "all nodes are healthy", [&] { return world.unhealthy(world.nodes()); });
+}
+
+// The primary stays, so fra finds that it is a standby while it has grains.
+void promotion_under_load(Deployment& world) {
+  Node& fra = *world.site(kFra).front();
+  activate_empty_grains(fra);
+  fra.freeze();
+  promote_nyc(world);
+  fra.resume();
+  within(30s, "all nodes are healthy", [&] { return world.unhealthy(world.nodes()); });
+  throughout(20s, "they stay healthy", [&] { return world.unhealthy(world.nodes()); });
+}
+
+void standby_starts_together(Deployment& world) {
+  const Nodes nyc = world.site(kNyc);
+  for (Node* const node : nyc) node->stop();
+  for (Node* const node : nyc) node->start();
+  const auto separate = [&]() -> std::string {
+    Nodes ready = nyc;
+    std::erase_if(ready, [](const Node* node) { return !node->unreadiness().empty(); });
+    for (const Node* node : ready)
+      if (node->get("/v1/cluster").body.count("members.active").value() < ready.size())
+        return node->name() + " is in a cluster of its own";
+    return {};
+  };
+  throughout(4s, "the ready nodes of nyc know each other", separate, 200ms);
+  within(20s, "all nodes are healthy", [&] { return world.unhealthy(world.nodes()); });
+}
+
+}  // namespace
+
+std::vector<Scenario> datacenter_scenarios() {
+  const DeploymentOptions small{.topology = Topology::datacenters, .nodes = 1};
+  const DeploymentOptions large{.topology = Topology::datacenters};
+  DeploymentOptions synchronous = small, automatic = large;
+  synchronous.is_synchronous = true;
+  automatic.flags = {"--datacenter.failover-after=10s"};
+  return {
+      {"outage-after-promotion", small, outage_after_promotion},
+      {"outage-after-promotion-synchronous", synchronous, outage_after_promotion},
+      {"outage-after-promotion-without-timelines", small, outage_after_promotion_without_timelines},
+      {"return-with-empty-control-plane", small, return_with_empty_control_plane},
+      {"promotion-directly-after-loss", small, promotion_directly_after_loss},
+      {"owner-loses-majority", automatic, owner_loses_majority},
+      {"datacenters-reach-only-the-primary", small, datacenters_reach_only_the_primary},
+      {"evacuation", small, evacuation},
+      {"promotion-under-load", small, promotion_under_load},
+      {"return-without-successor", small, return_without_successor},
+      {"standby-starts-together",
+       {.topology = Topology::datacenters, .is_synchronous = true},
+       standby_starts_together}};
+}
+
+}  // namespace sim::goaktd

@@ -1,0 +1,74 @@
+#pragma once
+
+#include "tests/simulation/goaktd/clients.h"
+#include "tests/simulation/goaktd/node.h"
+#include "tests/simulation/goaktd/servers/etcd_server.h"
+#include "tests/simulation/goaktd/servers/postgres_server.h"
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <vector>
+
+namespace sim::goaktd {
+
+using Nodes = std::vector<Node*>;
+
+enum class Topology : std::uint8_t {
+  // The nodes know only the URL of PostgreSQL, which also decides splits.
+  one_url,
+  // The distributed map with static seeds. The majority wins a split.
+  majority,
+  // The names are in etcd.
+  etcd,
+  // The sites fra and nyc share a store. Each has a server of PostgreSQL; the control plane is in
+  // fra.
+  datacenters
+};
+
+struct DeploymentOptions {
+  Topology topology = Topology::one_url;
+  int nodes = 3;  // of each datacenter
+  bool is_synchronous = false;
+  std::vector<std::string> flags = {};  // All other settings have their defaults.
+};
+
+// The machines of a run. It must exist until the end of the simulation.
+class Deployment {
+ public:
+  explicit Deployment(DeploymentOptions options);
+
+  // Starts all nodes together, waits until they are healthy, and starts the clients.
+  void start();
+  // Adds a machine with the settings of the first site, but another URL. Clients do not know it.
+  Node& add_node(const std::string& name, const std::vector<const PostgresServer*>& url);
+  PostgresServer& add_server();
+
+  // Those of nyc come last.
+  const Nodes& nodes() const { return nodes_; }
+
+  Nodes site(int number) const;
+
+  // These are Conditions.
+  // All grains can be called through each of these nodes.
+  std::string unserved(const Nodes& nodes) const;
+  // They are also ready and active members, and their checks find nothing critical.
+  std::string unhealthy(const Nodes& nodes) const;
+
+  const DeploymentOptions options;
+  // The first one begins as the primary, and the second as its replica.
+  PostgresServer first_server;
+  PostgresServer second_server;
+  EtcdServer etcd;
+  Clients clients;
+
+ private:
+  Node& add_machine(const std::string& name, int site,
+                    const std::vector<const PostgresServer*>& url);
+
+  std::deque<Node> machines_;
+  std::deque<PostgresServer> other_servers_;
+  Nodes nodes_;
+};
+
+}  // namespace sim::goaktd

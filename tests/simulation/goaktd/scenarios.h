@@ -1,0 +1,24 @@
+#pragma once
+
+#include "tests/simulation/goaktd/deployment.h"
+
+#include <string_view>
+#include <vector>
+
+namespace sim::goaktd {
+
+// The story of a run, which begins when the deployment is healthy and has clients. The seed decides
+// all that the story leaves open.
+struct Scenario {
+  std::string_view name;
+  DeploymentOptions deployment;
+  void (*run)(Deployment&);
+};
+
+// Each of these is defined in the file of that name.
+std::vector<Scenario> network_scenarios();
+std::vector<Scenario> database_scenarios();
+std::vector<Scenario> datacenter_scenarios();
+std::vector<Scenario> random_faults();
+
+}  // namespace sim::goaktd
