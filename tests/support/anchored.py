@@ -14,11 +14,12 @@ from support.waiting import DEADLINE, eventually, invariant
 class Machine(Node):
     """A node with the accounts and witnesses of the fault suite, on a host of its own."""
 
-    def __init__(self, cluster, name, host, flags):
+    def __init__(self, cluster, name, host, flags, url=None, environment=None):
         self.name, self.host = name, host
-        super().__init__(cluster.folder / name, "--cluster", "--database", cluster.url, "--remoting.insecure=true", "--admin.rate=0",
+        super().__init__(cluster.folder / name, "--cluster", "--database", url or cluster.url, "--remoting.insecure=true", "--admin.rate=0",
                          f"--node.name={name}", *(f"--plugin={build.plugin(each)}" for each in ("ledger_plugin", "faults_plugin")), *flags,
-                         environment={"FAULTS_HISTORY": str(cluster.history), "FAULTS_NODE": name}, preexec_fn=host.enter)
+                         environment={"FAULTS_HISTORY": str(cluster.history), "FAULTS_NODE": name, **(environment or {})},
+                         preexec_fn=host.enter)
 
     def is_ready(self):
         invariant(self.process.poll() is None, f"{self.name} has ended with {self.process.returncode}")
@@ -54,11 +55,16 @@ class AnchoredCluster(contextlib.ExitStack):
         self.url = url_of(self.database, standby)
         return standby
 
-    def start(self, *flags, host=None):
-        """Starts a node with a new name and an empty disk, and does not wait for it."""
-        node = self.enter_context(Machine(self, f"n{len(self.nodes) + 1}", host or self.network.add_host(), (*self.flags, *flags)))
+    def start(self, *flags, host=None, name=None, **options):
+        """Starts a node, by default with a new name and an empty disk, and does not wait for it."""
+        node = self.enter_context(Machine(self, name or f"n{len(self.nodes) + 1}", host or self.network.add_host(),
+                                          (*self.flags, *flags), **options))
         self.nodes.append(node)
         return node
+
+    def restart(self, node):
+        """Returns a new process with the name, the host and the disk of one that has ended, and does not wait for it."""
+        return self.start(host=node.host, name=node.name)
 
     def form(self, size, *flags):
         """Returns the members of a new cluster, of which the first is the oldest."""

@@ -31,9 +31,9 @@ def find_programs():
     return initdb and pathlib.Path(initdb).resolve().parent
 
 
-def url_of(*servers, password=PASSWORD):
+def url_of(*servers, user=USER, password=PASSWORD):
     """Returns the URL with which a node uses the first of these servers that is a primary."""
-    return f"postgresql://{USER}:{password}@{','.join(server.endpoint for server in servers)}/postgres"
+    return f"postgresql://{user}:{password}@{','.join(server.endpoint for server in servers)}/postgres"
 
 
 class Postgres(Server):
@@ -137,6 +137,16 @@ class Postgres(Server):
         """Changes a setting while the server runs. It must not be one of the constructor's."""
         self.sql(f"ALTER SYSTEM SET {name} = '{value}'", "SELECT pg_reload_conf()")
         eventually(f"{name} is {value}", lambda: self.sql(f"SHOW {name}") == value)
+
+    def dump(self):
+        """Returns a backup for restore(), which has no roles."""
+        self.run("pg_dump", *self.socket_options(), "--format=custom", "--file=backup", "postgres")
+        return (self.home / "backup").read_bytes()
+
+    def restore(self, backup):
+        (self.home / "backup").write_bytes(backup)
+        (self.home / "backup").chmod(0o644)
+        self.run("pg_restore", *self.socket_options(), "--dbname=postgres", "--single-transaction", "backup")
 
     def follow(self, primary):
         """Replaces the data of this server, which must not be running. It then starts as a standby of the other one."""

@@ -1,0 +1,174 @@
+"""The members of a cluster commit to one server, although its copies and former primaries have the same store.
+
+test_datacenters.py has the cases with several datacenters.
+"""
+import os
+
+import pytest
+
+from faults.bank import Bank, busy_bank, commits
+from support.admin import request
+from support.anchored import AnchoredCluster, wait_until_united
+from support.cluster import PATIENT_MAP
+from support.findings import check_says
+from support.pgbouncer import PgBouncer
+from support.postgres import PASSWORD, USER, Postgres, url_of
+from support.waiting import eventually, holds_for, invariant
+
+pytestmark = [pytest.mark.privileged,
+              pytest.mark.skipif(os.geteuid() != 0, reason="other users are root in their network namespaces, which PostgreSQL refuses")]
+
+# More seconds than the store lease lasts.
+LONG = 8
+# Like the roles of some managed servers, it may not read the system identifier, and so it knows no timeline.
+RESTRICTED = "restricted"
+ROLES = [pytest.param(USER, id="superuser", marks=pytest.mark.slow(minutes=0.3)), pytest.param(RESTRICTED, marks=pytest.mark.whole)]
+
+
+@pytest.fixture
+def cluster(folder):
+    with AnchoredCluster(folder, *PATIENT_MAP) as empty:
+        yield empty
+
+
+def add_role(server, role):
+    if role == RESTRICTED:
+        server.sql(f"CREATE ROLE {role} LOGIN PASSWORD '{PASSWORD}'", f"GRANT CREATE ON DATABASE postgres TO {role}",
+                   "REVOKE EXECUTE ON FUNCTION pg_control_system() FROM PUBLIC")
+        assert server.sql(f"SELECT has_function_privilege('{role}', 'pg_control_system()', 'EXECUTE')") == "f"
+
+
+def restore_elsewhere(cluster, backup, role=USER):
+    server = cluster.enter_context(Postgres(cluster.folder, name="copy", host=cluster.network.add_host()))
+    add_role(server, role)
+    server.restore(backup)
+    return server
+
+
+def fail_over(cluster, standby):
+    """Returns the former primary, which no longer runs."""
+    former, cluster.database = cluster.database, standby
+    former.stop()
+    standby.promote()
+    return former
+
+
+def start_again(former):
+    """The former primary no longer waits for its standby, so nothing but the nodes can prevent a commit."""
+    former.start()
+    former.wait_until_ready()
+    former.configure("synchronous_standby_names", "")
+
+
+def states(server):
+    return server.sql("SELECT id, state FROM goakt.actors ORDER BY id")
+
+
+def check_passes(node):
+    eventually(lambda: node.ctl("cluster", "check"))
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_a_node_on_a_restored_backup_neither_joins_nor_disturbs_production(cluster, role):
+    def says_why_it_waits():
+        invariant(not drill.is_ready(), "the drill is ready")
+        assert "commits to another server" in str(request(drill, "GET", "/readyz"))
+
+    def is_undisturbed():
+        return all(node.is_ready() and request(node, "GET", "/v1/cluster")[1]["members"]["active"] == len(nodes) for node in nodes)
+
+    add_role(cluster.database, role)
+    cluster.url = url_of(cluster.database, user=role)
+    nodes = cluster.form(2)
+    with busy_bank(cluster, nodes) as bank:
+        copy = restore_elsewhere(cluster, cluster.database.dump(), role)
+        restored = states(copy)
+        bank.wait_until_served_by(*nodes)
+        drill = cluster.start(url=url_of(copy, user=role))
+        eventually(says_why_it_waits)
+        holds_for(LONG, "the drill waits beside production", lambda: not drill.is_ready() and is_undisturbed())
+        assert bank.is_refused_by(drill)
+        check_passes(nodes[0])
+        drill.stop()
+    assert states(copy) == restored
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_a_node_that_restarts_beside_the_former_primary_follows_the_members(cluster, role):
+    add_role(cluster.database, role)
+    cluster.database.require_standby(standby := cluster.add_standby())
+    cluster.url = url_of(cluster.database, standby, user=role)
+    running, stopped = nodes = cluster.form(2)
+    with busy_bank(cluster, nodes) as bank:
+        former = fail_over(cluster, standby)
+        bank.wait_until_served_by(*nodes)
+        start_again(former)
+        before = states(former)
+        stopped.stop()
+        restarted = cluster.restart(stopped)
+        wait_until_united(running, restarted)
+        eventually("the restarted node commits", lambda: commits(restarted))
+        check_passes(running)
+    assert states(former) == before
+
+
+@pytest.mark.whole
+def test_members_refuse_the_former_primary_while_its_successor_is_away(cluster):
+    cluster.database.require_standby(standby := cluster.add_standby())
+    nodes = cluster.form(2)
+    with busy_bank(cluster, nodes) as bank:
+        former = fail_over(cluster, standby)
+        bank.wait_until_served_by(*nodes)
+        start_again(former)
+        before = states(former)
+        standby.stop()
+        check_says(nodes[0], {"state-store": "it is a former primary, which this cluster has left"})
+        holds_for(2 * LONG, "no node commits", lambda: not any(map(commits, nodes)))
+        standby.start()
+    check_passes(nodes[0])
+    assert states(former) == before
+
+
+@pytest.mark.whole
+def test_a_restore_into_a_new_server_needs_only_a_stop_of_all_nodes(cluster):
+    """The failover makes the nodes know a later timeline than the new server has."""
+    cluster.database.require_standby(standby := cluster.add_standby())
+    nodes = cluster.form(2)
+    bank = Bank(nodes)
+    fail_over(cluster, standby)
+    bank.wait_until_served_by(*nodes)
+    bank.audit(nodes[0], standby)
+    backup = standby.dump()
+    for node in nodes:
+        node.stop()
+    server = restore_elsewhere(cluster, backup)
+    cluster.url = server.url
+    nodes = [cluster.restart(node) for node in nodes]
+    wait_until_united(*nodes)
+    bank.wait_until_served_by(*nodes)
+    bank.audit(nodes[0], server)
+    check_passes(nodes[0])
+
+
+@pytest.mark.whole
+def test_members_follow_a_failover_behind_a_pooler_and_a_new_node_joins_them(cluster):
+    cluster.database.require_standby(standby := cluster.add_standby())
+    pooler = cluster.enter_context(PgBouncer(cluster.folder, cluster.database))
+    cluster.url = pooler.url
+    nodes = cluster.form(2)
+    with busy_bank(cluster, nodes) as bank:
+        fail_over(cluster, standby)
+        pooler.lead_to(standby)
+        bank.wait_until_served_by(*nodes)
+        cluster.start()
+    check_passes(nodes[0])
+
+
+@pytest.mark.whole
+def test_nodes_in_different_time_zones_recognize_the_same_server(cluster):
+    nodes = [cluster.start(environment={"PGTZ": zone}) for zone in ("America/New_York", "Asia/Kolkata")]
+    wait_until_united(*nodes)
+    bank = Bank(nodes)
+    bank.wait_until_served_by(*nodes)
+    bank.audit(nodes[0], cluster.database)
+    check_passes(nodes[0])
