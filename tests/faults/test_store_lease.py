@@ -12,11 +12,12 @@ import pytest
 from faults.bank import Bank, busy_bank, commits
 from faults.runs import RECOVERY
 from support.admin import create_actor, request
-from support.anchored import AnchoredCluster, wait_until_united
+from support.anchored import AnchoredCluster, Machine, wait_until_united
 from support.cluster import PATIENT_MAP, wait_for_partitions
+from support.findings import check_says
 from support.history import overlap
 from support.network import Host
-from support.waiting import eventually, holds_for
+from support.waiting import becomes, eventually, holds_for
 
 pytestmark = [pytest.mark.privileged,
               pytest.mark.skipif(os.geteuid() != 0, reason="other users are root in their network namespaces, which PostgreSQL refuses")]
@@ -113,13 +114,50 @@ def test_a_second_cluster_commits_nothing_until_the_first_has_stopped(cluster):
 
 
 @pytest.mark.whole
-def test_five_nodes_start_at_once_on_an_empty_database_and_one_survives_them(cluster):
+@pytest.mark.parametrize("end", [Machine.power_off, Machine.kill], ids=["power-off", "kill"])
+def test_five_nodes_start_at_once_on_an_empty_database_and_one_survives_them(cluster, end):
     hosts = [cluster.network.add_host() for _ in range(5)]
     *lost, _ = nodes = [cluster.start(host=host) for host in hosts]
     wait_until_united(*nodes)
     with busy_bank(cluster, nodes):
         for node in lost:
+            end(node)
+
+
+@pytest.mark.whole
+def test_the_lease_shrinks_when_the_node_with_a_long_timeout_has_left(cluster):
+    def lease_seconds():
+        return int(cluster.database.sql("SELECT lease_nanoseconds FROM goakt.meta")) / 1e9
+
+    nodes = cluster.form(2)
+    usual = lease_seconds()
+    with busy_bank(cluster, nodes):
+        patient = cluster.start("--cluster.split-brain.timeout=10m")
+        wait_until_united(*nodes, patient)
+        becomes(lease_seconds, 15 * 60)
+        patient.stop()
+        becomes(lease_seconds, usual)
+        for node in nodes:
             node.power_off()
+        cluster.start()
+
+
+@pytest.mark.whole
+@pytest.mark.parametrize("size", [3, 5])
+def test_only_one_end_of_a_broken_link_gives_way(cluster, size):
+    def ready():
+        return [node for node in nodes if node.is_ready()]
+
+    oldest, *bystanders, youngest = nodes = cluster.form(size)
+    witnesses = Witnesses(cluster, nodes)
+    with busy_bank(cluster, nodes) as bank, cut_off(oldest.host, [youngest]):
+        check_says(bystanders[0], {"port": ""})
+        eventually("one end is no member", lambda: request(bystanders[0], "GET", "/v1/cluster")[1]["members"]["active"] == size - 1)
+        rest = eventually("all others are ready", lambda: len(found := ready()) == size - 1 and found)
+        assert set(bystanders) < set(rest)
+        bank.wait_until_served_by(*rest)
+        holds_for(2 * LONG, "the same nodes stay ready", lambda: ready() == rest)
+    witnesses.check(undisturbed=rest)
 
 
 @pytest.mark.whole
@@ -236,19 +274,16 @@ def test_the_database_fails_over_during_a_partition(cluster, moment):
 
 @pytest.mark.whole
 def test_a_restore_during_a_partition_does_not_bring_the_loser_back(cluster):
-    def restore():
-        database.run("pg_restore", *database.socket_options(), "--dbname=postgres", "--single-transaction", "backup")
-
     oldest, *others = nodes = cluster.form(3)
     database, bank, witnesses = cluster.database, Bank(nodes), Witnesses(cluster, nodes)
     bank.audit(oldest, database)
-    database.run("pg_dump", *database.socket_options(), "--format=custom", "--file=backup", "postgres")
+    backup = database.dump()
     with cut_off(oldest.host, others):
         oldest.said(PAUSED)
         eventually("the takeover", lambda: not witnesses.handled()[oldest.name][-1][1].startswith(oldest.name))
         # It can be the victim of a deadlock with a request.
         eventually(lambda: database.sql("DROP SCHEMA goakt CASCADE"))
-        restore()
+        database.restore(backup)
         holds_for(LONG, "the loser commits nothing", lambda: not commits(oldest))
         eventually("the winners commit", lambda: all(map(commits, others)))
         witnesses.check(undisturbed=others)
@@ -258,7 +293,7 @@ def test_a_restore_during_a_partition_does_not_bring_the_loser_back(cluster):
             node.power_off()
     database.crash_and_restart()
     database.sql("DROP SCHEMA goakt CASCADE")
-    restore()
+    database.restore(backup)
     successors = cluster.form(2)
     bank.wait_until_served_by(*successors)
     bank.audit(successors[0], database)
