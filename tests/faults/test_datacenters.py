@@ -5,19 +5,23 @@ Most tests run under the load of customers.py. Its checks prove that no call has
 import concurrent.futures
 import contextlib
 import functools
+import itertools
 import json
 import os
+import shutil
+import signal
 
 import pytest
 
 from faults.customers import ACCOUNTS, PLUGINS, Customers, ask, ask_once
 from faults.runs import RECOVERY, keeping_evidence
 from support import build
+from support.admin import request
 from support.cluster import PATIENT_MAP
-from support.findings import check_says, check_says_healthy
+from support.findings import check_says, check_says_healthy, findings
 from support.ledger import KIND, Outcome, Transfer
 from support.standby import PLANES, SHORT_RECORDS, World, is_ready
-from support.waiting import eventually, holds_for
+from support.waiting import eventually, holds_for, invariant
 
 pytestmark = [pytest.mark.whole,
               pytest.mark.skipif(os.geteuid() != 0, reason="other users are root in their network namespaces, which PostgreSQL refuses")]
@@ -74,6 +78,24 @@ def check_says_nothing_is_wrong(world):
     check_says_healthy(*(each.node for each in world.datacenters))
 
 
+def activate_empty_grains(datacenter):
+    """A grain without a state removes its row when it ends, and no caller waits for that request."""
+    for number in range(20):
+        assert ask(datacenter.hosts, f"empty-{number}").outcome == Outcome.DONE
+
+
+def check_says_no_grain_is_blocked(datacenter):
+    holds_for(LONG, "no request waits for the store", lambda: "state-blocked" not in {one["check"] for one in findings(datacenter.node)})
+
+
+def refuses_payment(datacenter, key):
+    return ask_once(datacenter.hosts[0], "alice", Transfer(key, "bob", 1))[0] != 200
+
+
+def readiness(node):
+    return str(request(node, "GET", "/readyz"))
+
+
 @contextlib.contextmanager
 def slow_hand_over(world, source, target):
     """Begins an evacuation, in which the source cannot finish its commits until the block ends."""
@@ -110,8 +132,10 @@ def test_no_call_fails_in_an_evacuation_and_its_reverse(folder, plane, is_anchor
         check_says_nothing_is_wrong(world)
         assert fra.grains(KIND) and not nyc.grains(KIND)
         for source, target in ((fra, nyc), (nyc, fra)):
+            activate_empty_grains(source)
             evacuate(source, target, through=fra)
             customers.are_served()
+            check_says_no_grain_is_blocked(source)
             assert ask(source.hosts, ACCOUNTS[0]).outcome == Outcome.DONE, "an evacuated datacenter forwards calls"
             assert target.grains(KIND) and not source.grains(KIND)
             target.node.ctl("cluster", "check")
@@ -241,6 +265,50 @@ def test_the_operator_is_warned_if_the_standby_was_asynchronous(folder):
         check_says_healthy(nyc.node)
 
 
+def test_a_promotion_directly_after_the_loss_waits_instead_of_failing(folder):
+    with idle(folder) as world:
+        fra, nyc = world.start()
+        assert pay(nyc, "first") == 1
+        fra.lose()
+        nyc.database.sql("SELECT pg_promote(false)")
+        nyc.node.ctl("dc", "promote", "nyc", "-y", "--retries=0")
+        assert nyc.roles() == {"serving"}
+        assert pay(nyc, "second") == 2
+
+
+def test_a_frozen_owner_becomes_a_healthy_standby_after_a_promotion(folder):
+    with busy(folder) as (world, customers):
+        fra, nyc = world.datacenters
+        activate_empty_grains(fra)
+        fra.node.send(signal.SIGSTOP)
+        promote(nyc)
+        fra.node.send(signal.SIGCONT)
+        world.wait_until_served_by(nyc)
+        check_says_no_grain_is_blocked(fra)
+        customers.verify(nyc, fra)
+        check_says_nothing_is_wrong(world)
+
+
+@pytest.mark.parametrize("is_automatic", [False, True], ids=["operator", "failover-after"])
+def test_a_datacenter_without_its_majority_does_not_serve(folder, is_automatic):
+    # The remaining node stays paused until the end of the test, instead of giving up.
+    flags = "--cluster.split-brain.stable-after=10m", *(["--datacenter.failover-after=10s"] if is_automatic else [])
+    with idle(folder, *flags, size=3) as world:
+        fra, nyc = world.start()
+        assert pay(nyc, "first") == 1
+        for host, node in zip(fra.hosts[:2], fra.nodes):
+            host.unplug()
+            node.kill()
+        if not is_automatic:
+            check_says(nyc.node, {"store-unserved": ""})
+            eventually("the standby is not ready", lambda: not any(map(is_ready, nyc.nodes)))
+            eventually("no datacenter is listed as serving",
+                       lambda: "serving" not in [one.get("role") for one in request(nyc.node, "GET", "/v1/dcs")[1]["items"]])
+            promote(nyc)
+        world.wait_until_served_by(nyc, nyc)
+        assert pay(nyc, "second") == 2
+
+
 def test_a_promotion_needs_no_control_plane(folder):
     with busy(folder) as (world, customers):
         fra, nyc = world.datacenters
@@ -278,6 +346,8 @@ def test_a_standby_promotes_itself_after_the_configured_time(folder):
         with world.cut(fra.hosts, nyc.hosts):
             holds_for(10 + LONG, "a datacenter that renews its lease keeps the store", lambda: nyc.roles() == {"standby"})
             check_says(nyc.node, {"datacenter-link": "fra"})
+            assert is_ready(fra.node) and not is_ready(nyc.node), "a standby that cannot forward is not ready"
+        nyc.wait_until_ready()
         fra.lose()
         world.promote_database(nyc)
         nyc.wait_for_role("serving")
@@ -325,12 +395,15 @@ def test_a_datacenter_that_returns_with_its_old_primary_does_not_serve(folder):
         fra.database.wait_until_ready()
         states = "SELECT id, state FROM goakt.actors WHERE id LIKE '%/alice'"
         before = fra.database.sql(states)
-        fra.launch()
-        # The first call arrives as early as it can.
-        assert pay(fra, "third") == 3
-        fra.wait_for_role("superseded")
-        check_says(fra.node, {"store-superseded": ""})
-        assert pay(fra, "fourth") == 4
+        # Otherwise the node would leave the marked server within a second.
+        with world.cut(fra.hosts, [nyc.database.host]):
+            fra.launch()
+            # The first call arrives as early as it can.
+            assert pay(fra, "third") == 3
+            fra.wait_for_role("superseded")
+            check_says(fra.node, {"store-superseded": ""})
+            assert pay(fra, "fourth") == 4
+        fra.wait_for_role("standby")
         assert not fra.grains(KIND) and fra.database.sql(states) == before
         assert nyc.roles() == {"serving"}
 
@@ -342,7 +415,77 @@ def test_a_datacenter_that_returns_with_its_old_primary_does_not_serve(folder):
         assert pay(fra, "fifth") == 5
 
 
+@pytest.mark.parametrize("is_synchronous", [False, True], ids=["asynchronous", "synchronous"])
+def test_a_promoted_datacenter_does_not_move_to_the_former_primary_while_its_server_is_away(folder, is_synchronous):
+    with idle(folder, is_synchronous=is_synchronous) as world:
+        fra, nyc = world.start()
+        assert pay(fra, "first") == 1
+        nyc.database.catch_up_with(fra.database)
+        fra.lose()
+        world.promote_database(nyc)
+        promote(nyc)
+        assert pay(nyc, "second") == 2
+
+        fra.plug_in()
+        fra.database.start()
+        fra.database.wait_until_ready()
+        # Without its synchronous standby, the former primary cannot commit a mark.
+        if not is_synchronous:
+            fra.launch()
+            eventually("the former primary is marked", lambda: fra.database.sql("SELECT cluster FROM goakt.meta") == "0")
+        contents = "SELECT datacenter, cluster, epoch FROM goakt.meta", "SELECT id, state FROM goakt.actors ORDER BY id"
+        before = fra.database.sql(*contents)
+        nyc.database.stop()
+        check_says(nyc.node, {"state-store": "it is a former primary, which this cluster has left"})
+        holds_for(LONG, "nobody commits", lambda: refuses_payment(nyc, "third") and refuses_payment(fra, "third"))
+        nyc.database.start()
+        assert pay(nyc, "third") == 3
+        assert fra.database.sql(*contents) == before
+
+
+def test_a_datacenter_that_returns_with_an_empty_control_plane_waits_for_its_successor(folder):
+    # The wait is limited by the lifetime of a record, which here outlasts the test.
+    with idle(folder, "--datacenter.ttl=10m", plane="nats", is_synchronous=False) as world:
+        fra, nyc = world.start()
+        assert pay(fra, "first") == 1
+        nyc.database.catch_up_with(fra.database)
+        with world.cut(nyc.hosts, [world.plane_host]):
+            with world.without_control_plane():
+                fra.lose()
+                shutil.rmtree(folder / "nats")
+                world.promote_database(nyc)
+                promote(nyc)
+                assert pay(nyc, "second") == 2
+            fra.plug_in()
+            fra.database.start()
+            fra.database.wait_until_ready()
+            fra.launch()
+            eventually("fra says why it waits", lambda: invariant(refuses_payment(fra, "third"), "fra has committed")
+                       or "nyc, which may have been promoted" in readiness(fra.node))
+            holds_for(LONG, "fra commits nothing", lambda: refuses_payment(fra, "third"))
+        assert [pay(fra, "third"), pay(nyc, "fourth")] == [3, 4]
+        assert not fra.grains(KIND) and nyc.roles() == {"serving"}
+
+
 # -- Starts
+
+
+def test_the_nodes_of_a_standby_that_start_together_form_one_cluster(folder):
+    def are_united():
+        views = [{one["name"] for one in request(node, "GET", "/v1/nodes")[1]["items"] if one["state"] != "failed"}
+                 for node in nyc.nodes if is_ready(node)]
+        invariant(all(one & other for one, other in itertools.combinations(views, 2)), f"there are two clusters: {views}")
+        return list(map(len, views)) == [3, 3, 3]
+
+    with idle(folder, size=3, is_anchored=True) as world:
+        fra, nyc = world.datacenters
+        fra.start()
+        for _ in range(5):
+            nyc.launch()
+            eventually(are_united)
+            world.wait_until_served_by(fra)
+            for node in nyc.nodes:
+                node.stop()
 
 
 def test_a_standby_starts_with_only_a_replica(folder):
