@@ -7,13 +7,14 @@ target_link_libraries(goakt_simulation PRIVATE goakt_testkit)
 
 # A test that runs the simulation for a number of seeds, with further options. TEST takes a tenth of
 # the seeds, and the slow test TEST.all takes all, except under sanitizers, which make it about fifteen
-# times slower. The long test TEST.fresh takes other seeds in each run.
+# times slower. The long test TEST.fresh takes other seeds in each run. A folder that sets
+# `is_expensive` has no TEST.all.
 function(goakt_sweep test simulation seeds)
   math(EXPR tenth "(${seeds} + 9) / 10")
   goakt_command_test(NAME ${test} COMMAND test_sim_${simulation} --sweep ${tenth} ${ARGN})
   if(GOAKT_SANITIZE)
     set(seeds ${tenth})
-  else()
+  elseif(NOT is_expensive)
     goakt_command_test(NAME ${test}.all SLOW COMMAND test_sim_${simulation} --sweep ${seeds} ${ARGN})
   endif()
   goakt_command_test(NAME ${test}.fresh LONG COMMAND test_sim_${simulation} --sweep ${seeds} ${ARGN} --fresh)

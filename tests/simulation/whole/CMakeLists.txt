@@ -3,6 +3,7 @@
 set(application ${PROJECT_SOURCE_DIR}/tests/whole/application)
 file(GLOB sources CONFIGURE_DEPENDS *.cc messages/*.cc)
 list(APPEND sources ${application}/application.cc)
+set(is_expensive ON)
 goakt_simulation(whole 100)
 goakt_protobuf(goakt_simulation_whole ${application}/whole.proto)
 goakt_link(test_sim_whole server)  # for its findings
