@@ -95,7 +95,9 @@ Status ServerAgreement::compare(TimePoint now, const PeerServer& peer, bool has_
   if (own.server != 0 && theirs.server == own.server) {
     if (sharing_.size() < kMaxKnownPeers) sharing_.emplace(process, now);
   } else if (can_compare && theirs.is_current) {
-    const bool gives_way = peer.has_started && should_give_way(theirs, has_started);
+    // Just after a failover, a current report can still name the server that has ended.
+    const bool both_run = !lease_.is_held() || now - reached_since_ >= kMaxReportAge;
+    const bool gives_way = both_run && peer.has_started && should_give_way(theirs, has_started);
     if (gives_way && lease_.is_held()) latest_timeline_ = {theirs.system, theirs.timeline};
     return note_conflict(now, peer, true, gives_way);
   } else if (can_compare && peer.report && known != conflicts_.end() && known->second.is_certain &&

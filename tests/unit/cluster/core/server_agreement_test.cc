@@ -66,6 +66,28 @@ TEST_CASE_FIXTURE(StartingNode, "requests go only to the server on which the lea
   CHECK_FALSE(agreement.rule().prefers({.id = 11}));
 }
 
+TEST_CASE("a member gives way only to a server that has worked since it has left it") {
+  ServerAgreement agreement;
+  TimePoint now{std::chrono::hours(1)};
+  const PeerServer peer{{1, "n1:3320", "n1:3322"},
+                        "n1",
+                        true,
+                        ServerReport{.store = 1, .server = 11, .cluster = 5, .is_current = true}};
+  const auto required_after_reading = [&](std::uint64_t server) {
+    now += std::chrono::seconds(1);
+    agreement.observe(now, {.state = LeaseState::listed,
+                            .record = {.cluster = 5},
+                            .server = {.store = 1, .id = server},
+                            .read_at = now});
+    static_cast<void>(agreement.compare(now, peer, true));
+    return agreement.rule().required;
+  };
+  CHECK(required_after_reading(11) == 0);
+  CHECK(required_after_reading(13) == 0);
+  CHECK(required_after_reading(13) == 0);
+  CHECK(required_after_reading(13) == 11);
+}
+
 TEST_CASE("the arbiter of a split is not isolated, and its report says so") {
   const std::vector<LinkNode> nodes{{"old", 1}, {"middle", 2}, {"young", 3}};
   const BrokenLinks broken{{"old", "young"}};
