@@ -246,7 +246,7 @@ bool DatacenterRole::awaits_others(const LeaseStatus& lease, const datacenter::S
   const bool has_serving_member = parts_.states->any_other(&cluster::MemberStatus::serves_store);
   MutexLock lock(mutex_);
   if (!has_waited_) unheard_ = lease.silent_datacenters;
-  std::erase_if(unheard_, [&](const std::string& name) {
+  std::erase_if(unheard_, [&](const std::string& name) GOAKT_REQUIRES(mutex_) {
     const auto name_of = [](const controlplane::Record& record) { return record.datacenter.name; };
     return !lease.silent_datacenters.contains(name) || forgotten_.contains(name) ||
            std::ranges::count(records, name, name_of) != 0;
