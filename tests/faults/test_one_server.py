@@ -3,6 +3,7 @@
 test_datacenters.py has the cases with several datacenters.
 """
 import os
+import shutil
 
 import pytest
 
@@ -62,6 +63,29 @@ def start_again(former):
 
 def states(server):
     return server.sql("SELECT id, state FROM goakt.actors ORDER BY id")
+
+
+def system_and_timeline(server):
+    system, timeline = server.sql("CHECKPOINT", "SELECT system_identifier, timeline_id FROM pg_control_system(), pg_control_checkpoint()").split("|")
+    return system, int(timeline)
+
+
+def form_on_second_timeline(cluster):
+    """Returns two nodes that know a later timeline than a new server has, and their bank."""
+    cluster.database.require_standby(standby := cluster.add_standby())
+    nodes = cluster.form(2)
+    bank = Bank(nodes)
+    fail_over(cluster, standby)
+    bank.wait_until_served_by(*nodes)
+    bank.audit(nodes[0], standby)
+    return nodes, bank
+
+
+def check_serves(cluster, nodes, bank):
+    wait_until_united(*nodes)
+    bank.wait_until_served_by(*nodes)
+    bank.audit(nodes[0], cluster.database)
+    check_passes(nodes[0])
 
 
 def check_passes(node):
@@ -130,24 +154,62 @@ def test_members_refuse_the_former_primary_while_its_successor_is_away(cluster):
 
 
 @pytest.mark.whole
+def test_a_failover_and_its_reverse_need_no_step(cluster):
+    cluster.database.require_standby(standby := cluster.add_standby())
+    nodes = cluster.form(2)
+    with busy_bank(cluster, nodes) as bank:
+        former = fail_over(cluster, standby)
+        bank.wait_until_served_by(*nodes)
+        former.become_standby_of(standby)
+        fail_over(cluster, former)
+        bank.wait_until_served_by(*nodes)
+        cluster.start()
+    check_passes(nodes[0])
+
+
+@pytest.mark.whole
+@pytest.mark.parametrize("stopped", [0, 1, 2], ids=["nodes-run", "one-restarts", "all-restart"])
+def test_pg_upgrade_needs_no_step(cluster, stopped):
+    nodes, bank = form_on_second_timeline(cluster)
+    old_system, old_timeline = system_and_timeline(cluster.database)
+    for node in nodes[:stopped]:
+        node.stop()
+    cluster.database.upgrade()
+    system, timeline = system_and_timeline(cluster.database)
+    assert system != old_system and timeline < old_timeline
+    nodes[:stopped] = map(cluster.restart, nodes[:stopped])
+    check_serves(cluster, nodes, bank)
+
+
+@pytest.mark.whole
 def test_a_restore_into_a_new_server_needs_only_a_stop_of_all_nodes(cluster):
-    """The failover makes the nodes know a later timeline than the new server has."""
+    nodes, bank = form_on_second_timeline(cluster)
+    backup = cluster.database.dump()
+    for node in nodes:
+        node.stop()
+    cluster.database = restore_elsewhere(cluster, backup)
+    cluster.url = cluster.database.url
+    check_serves(cluster, list(map(cluster.restart, nodes)), bank)
+
+
+@pytest.mark.whole
+def test_a_restore_of_a_base_backup_needs_only_a_stop_of_all_nodes(cluster):
+    """The backup precedes a failover and some commits, so the running nodes would refuse it."""
     cluster.database.require_standby(standby := cluster.add_standby())
     nodes = cluster.form(2)
     bank = Bank(nodes)
-    fail_over(cluster, standby)
-    bank.wait_until_served_by(*nodes)
-    bank.audit(nodes[0], standby)
-    backup = standby.dump()
+    bank.audit(nodes[0], cluster.database)
+    cluster.database.run("pg_basebackup", *cluster.database.socket_options(), "--pgdata=backup", "--checkpoint=fast", "--no-sync")
+    restored = fail_over(cluster, standby)
+    eventually("the nodes commit what the restore loses", lambda: all(map(commits, nodes)))
     for node in nodes:
         node.stop()
-    server = restore_elsewhere(cluster, backup)
-    cluster.url = server.url
-    nodes = [cluster.restart(node) for node in nodes]
-    wait_until_united(*nodes)
-    bank.wait_until_served_by(*nodes)
-    bank.audit(nodes[0], server)
-    check_passes(nodes[0])
+    standby.stop()
+    shutil.rmtree(restored.data)
+    (restored.home / "backup").rename(restored.data)
+    start_again(restored)
+    cluster.database = restored
+    check_serves(cluster, list(map(cluster.restart, nodes)), bank)
 
 
 @pytest.mark.whole
@@ -168,7 +230,4 @@ def test_members_follow_a_failover_behind_a_pooler_and_a_new_node_joins_them(clu
 def test_nodes_in_different_time_zones_recognize_the_same_server(cluster):
     nodes = [cluster.start(environment={"PGTZ": zone}) for zone in ("America/New_York", "Asia/Kolkata")]
     wait_until_united(*nodes)
-    bank = Bank(nodes)
-    bank.wait_until_served_by(*nodes)
-    bank.audit(nodes[0], cluster.database)
-    check_passes(nodes[0])
+    check_serves(cluster, nodes, Bank(nodes))

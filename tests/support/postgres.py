@@ -82,9 +82,12 @@ class Postgres(Server):
         if Postgres.template:
             subprocess.run(["tar", "-x", "-C", self.home], input=Postgres.template, check=True)
             return
+        self.initdb()
+        Postgres.template = subprocess.check_output(["tar", "-c", "-C", self.home, self.data.name])
+
+    def initdb(self):
         self.run("initdb", f"--pgdata={self.data}", f"--username={USER}", f"--pwfile={self.home}/password",
                  "--auth=scram-sha-256", "--encoding=UTF8", "--no-locale", "--no-sync")
-        Postgres.template = subprocess.check_output(["tar", "-c", "-C", self.home, self.data.name])
 
     def enter(self):
         """Moves the calling process to the host and the user of the server: a preexec_fn of subprocess."""
@@ -147,6 +150,19 @@ class Postgres(Server):
         (self.home / "backup").write_bytes(backup)
         (self.home / "backup").chmod(0o644)
         self.run("pg_restore", *self.socket_options(), "--dbname=postgres", "--single-transaction", "backup")
+
+    def upgrade(self):
+        """Shuts this server down, and starts it on the result of pg_upgrade: a new system of the same version, on timeline 1."""
+        self.process.send_signal(signal.SIGINT)
+        self.process.wait(DEADLINE)
+        old = self.data.rename(self.home / "old-data")
+        self.initdb()
+        rules = f"-c hba_file={self.home}/pg_hba.conf"
+        self.run("pg_upgrade", f"--old-bindir={self.programs}", f"--old-datadir={old}", f"--new-datadir={self.data}", f"--username={USER}",
+                 f"--old-options={rules}", f"--new-options={rules}", "--link")
+        shutil.rmtree(old)
+        self.start()
+        self.wait_until_ready()
 
     def follow(self, primary):
         """Replaces the data of this server, which must not be running. It then starts as a standby of the other one."""
