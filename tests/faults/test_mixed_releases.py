@@ -1,25 +1,42 @@
-"""A cluster of release 3.0.0 is updated to the current build and rolled back, under load. build_old_release.sh builds that release."""
+"""A cluster of release 3.0.0 is updated to the current build and rolled back, under load, and a mixed one meets faults.
+
+build_old_release.sh builds that release.
+"""
 import asyncio
 import functools
 import itertools
+import os
 import random
 
 import pytest
 
+from faults.bank import busy_bank, commits
 from faults.durable_checker import violations
 from faults.runs import RECOVERY, keeping_evidence
 from faults.test_replaced_nodes import SLOTS, Phase
 from support import build, ledger
+from support.anchored import AnchoredCluster, cut_off, wait_until_united
 from support.cluster import Cluster, members
 from support.findings import check_says_healthy
 from support.ports import free_ports
 from support.postgres import Postgres
 from support.tokens import service_flag
-from support.waiting import eventually
+from support.waiting import eventually, holds_for
 
 ACCOUNTS = [f"user-{number}" for number in range(24)]
 # The clients pause between their calls, because the nodes have the default timeouts, which a saturated machine would miss.
 CLIENTS, PAUSE = 8, 0.05
+# More seconds than the store lease lasts.
+LONG = 8
+
+pytestmark = pytest.mark.mixed_releases
+
+
+@pytest.fixture
+def old(pytestconfig):
+    path = pytestconfig.getoption("old_build").absolute()
+    assert (path / "plugins/ledger_plugin.so").exists(), f"{path} is not built; run tests/faults/build_old_release.sh, or use --old-build"
+    return path
 
 
 class MixedCluster(Cluster):
@@ -80,15 +97,12 @@ async def retry(phase, calls):
         assert (phase.calls[-1].outcome, phase.calls[-1].balance) == (call.outcome, call.balance), f"the retry of {call}"
 
 
-@pytest.mark.mixed_releases
-def test_no_write_is_lost_or_doubled_while_a_cluster_is_updated_and_rolled_back(folder, pytestconfig):
-    old, new = pytestconfig.getoption("old_build").absolute(), build.folder
-    assert (old / "plugins/ledger_plugin.so").exists(), f"{old} is not built; run tests/faults/build_old_release.sh, or use --old-build"
+def test_no_write_is_lost_or_doubled_while_a_cluster_is_updated_and_rolled_back(folder, old):
     chance = random.Random(1)
     transfers = ((account, ledger.Transfer(f"transfer-{number}", chance.choice(ACCOUNTS), chance.randint(1, 60)))
                  for number, account in enumerate(itertools.cycle(ACCOUNTS)))
     with Postgres(folder) as database, keeping_evidence(folder, "mixed-releases"):
-        cluster, bank = MixedCluster(folder, database, old, new), ledger.Ledger(*ACCOUNTS)
+        cluster, bank = MixedCluster(folder, database, old, build.folder), ledger.Ledger(*ACCOUNTS)
         for slot in SLOTS:
             cluster.join(slot, old)
         # The leader is the oldest member. When it crashes, it is the last node of its release.
@@ -105,3 +119,24 @@ def test_no_write_is_lost_or_doubled_while_a_cluster_is_updated_and_rolled_back(
         if found := violations(bank.calls, feed, bank.followed, balances):
             pytest.fail("\n".join(found[:20]), pytrace=False)
     assert {call.outcome for call in bank.calls if call.transfer} == {ledger.Outcome.DONE, ledger.Outcome.REFUSED}, "the run proves little"
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="other users are root in their network namespaces, which PostgreSQL refuses")
+@pytest.mark.parametrize("fault", ["freeze", "partition"])
+@pytest.mark.parametrize("releases", ["old-new-new", "new-old-old"])
+def test_a_mixed_cluster_continues_without_its_oldest_member_and_takes_it_back(folder, old, releases, fault):
+    with AnchoredCluster(folder) as cluster:
+        for release in releases.split("-"):
+            cluster.start(release=old if release == "old" else build.folder)
+            wait_until_united(*cluster.nodes)
+        oldest, *others = cluster.nodes
+        with busy_bank(cluster, cluster.nodes) as bank:
+            if fault == "freeze":
+                oldest.freeze()
+                bank.wait_until_served_by(*others)
+                oldest.resume()
+            else:
+                with cut_off(oldest.host, others):
+                    bank.wait_until_served_by(*others)
+                    holds_for(LONG, "the loser commits nothing", lambda: not commits(oldest))
+        check_says_healthy(*cluster.nodes)

@@ -3,7 +3,6 @@
 Those that rely on the default timeouts or take long have the mark `whole`, so that only `scripts/test full` runs them.
 """
 import collections
-import contextlib
 import os
 import time
 
@@ -12,7 +11,7 @@ import pytest
 from faults.bank import Bank, busy_bank, commits
 from faults.runs import RECOVERY
 from support.admin import create_actor, request
-from support.anchored import AnchoredCluster, Machine, wait_until_united
+from support.anchored import AnchoredCluster, Machine, cut_off, wait_until_united
 from support.cluster import PATIENT_MAP, wait_for_partitions
 from support.findings import check_says
 from support.history import overlap
@@ -56,17 +55,6 @@ class Witnesses:
             assert overlap(self.handled()[name]) is None
         for node in undisturbed:
             assert len({instance for _, instance in self.handled()[node.name]}) == 1, f"the actor of {node.name} has restarted"
-
-
-@contextlib.contextmanager
-def cut_off(host, others, block=Host.drop):
-    """Breaks the links between the host and those nodes or servers."""
-    block(host, *(other.host for other in others))
-    for other in others:
-        block(other.host, host)
-    yield
-    for each in (host, *(other.host for other in others)):
-        each.heal()
 
 
 def waits_for(node, serving):

@@ -5,21 +5,25 @@ import signal
 from support import build
 from support.admin import request
 from support.cluster import wait_for_partitions
-from support.network import Network
+from support.network import Host, Network
 from support.node import Node
 from support.postgres import Postgres, url_of
 from support.waiting import DEADLINE, eventually, invariant
 
 
 class Machine(Node):
-    """A node with the accounts and witnesses of the fault suite, on a host of its own."""
+    """A node with the accounts and witnesses of the fault suite, on a host of its own.
 
-    def __init__(self, cluster, name, host, flags, url=None, environment=None):
+    `release` is the build folder of an earlier release, which has no witnesses.
+    """
+
+    def __init__(self, cluster, name, host, flags, url=None, environment=None, release=None):
         self.name, self.host = name, host
+        plugins = [release / "plugins/ledger_plugin.so"] if release else map(build.plugin, ("ledger_plugin", "faults_plugin"))
         super().__init__(cluster.folder / name, "--cluster", "--database", url or cluster.url, "--remoting.insecure=true", "--admin.rate=0",
-                         f"--node.name={name}", *(f"--plugin={build.plugin(each)}" for each in ("ledger_plugin", "faults_plugin")), *flags,
+                         f"--node.name={name}", *(f"--plugin={each}" for each in plugins), *flags,
                          environment={"FAULTS_HISTORY": str(cluster.history), "FAULTS_NODE": name, **(environment or {})},
-                         preexec_fn=host.enter)
+                         program=release and release / "bin/goaktd", preexec_fn=host.enter)
 
     def is_ready(self):
         invariant(self.process.poll() is None, f"{self.name} has ended with {self.process.returncode}")
@@ -73,6 +77,17 @@ class AnchoredCluster(contextlib.ExitStack):
         nodes += [self.start(*flags) for _ in range(size - 1)]
         wait_until_united(*nodes)
         return nodes
+
+
+@contextlib.contextmanager
+def cut_off(host, others, block=Host.drop):
+    """Breaks the links between the host and those nodes or servers."""
+    block(host, *(other.host for other in others))
+    for other in others:
+        block(other.host, host)
+    yield
+    for each in (host, *(other.host for other in others)):
+        each.heal()
 
 
 def wait_until_united(*nodes):
