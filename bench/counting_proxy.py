@@ -39,7 +39,7 @@ class Conversation:
 class CountingProxy(PostgresProxy):
     """A request follows all those that were answered before it began. `round_trips` is the length of the longest such sequence.
 
-    Requests whose SQL matches the pattern `background` are not counted.
+    Requests whose SQL matches the pattern `background` are counted only in `background_requests`.
     """
 
     def __init__(self, database, background):
@@ -48,7 +48,7 @@ class CountingProxy(PostgresProxy):
         self.background, self.admits_background = re.compile(background.encode()), threading.Event()
         self.admits_background.set()
         self.conversations = {}
-        self.requests = self.round_trips = 0
+        self.requests = self.round_trips = self.background_requests = 0
 
     @contextlib.contextmanager
     def without_background(self):
@@ -93,6 +93,7 @@ class CountingProxy(PostgresProxy):
         with self.lock:
             if not conversation.owed:
                 self.requests += not is_background
+                self.background_requests += bool(is_background)
                 conversation.depth = 0 if is_background else self.round_trips + 1
             conversation.owed += 1
 

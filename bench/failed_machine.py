@@ -32,7 +32,8 @@ from support.waiting import eventually
 
 FAULTS = {"kill": Machine.kill, "freeze": Machine.freeze, "power-off": Machine.power_off}
 # The nodes that fail, the size of the cluster, and its flags. The others are compared with the first.
-LOSSES = {"keep-majority": (1, 3, "--cluster.split-brain.strategy=keep-majority"), "1-of-3": (1, 3), "1-of-2": (1, 2), "2-of-3": (2, 3)}
+LOSSES = {"keep-majority": (1, 3, "--cluster.split-brain.strategy=keep-majority"), "1-of-3": (1, 3), "1-of-2": (1, 2), "2-of-3": (2, 3),
+          "4-of-5": (4, 5)}
 # All in seconds. The failover is over when no call has failed for QUIET.
 CALL_INTERVAL, CALL_TIMEOUT, QUIET, GIVE_UP, IDLE = 0.1, 1, 8, 120, 30
 
@@ -56,17 +57,21 @@ def seconds_until_last_error(fault, lost, size, *flags):
                 assert elapsed < GIVE_UP, "the calls keep failing"
                 pool.map(call, [*(node.name for node in nodes), f"new-{time.monotonic_ns()}"])
                 time.sleep(CALL_INTERVAL)
+        # This tells an outage from a few slow calls on a busy machine.
+        print("failed calls in each second:", *(sum(int(each) == second for each in errors[1:]) for second in range(int(max(errors)) + 1)),
+              file=sys.stderr)
         return max(errors)
 
 
 def measure_calls(_stack, options):
-    for fault, loss in itertools.product(FAULTS, LOSSES):
+    reference = None
+    for fault, loss in itertools.product(options.fault or FAULTS, [each for each in LOSSES if each in (options.loss or LOSSES)]):
         figure = series.Series(series.OURS, f"failover.{fault}.{loss}", "s",
                                [seconds_until_last_error(FAULTS[fault], *LOSSES[loss]) for _ in series.repetitions(options)])
         yield figure
         if loss == "keep-majority":
             reference = figure.median
-        else:
+        elif reference is not None:
             yield series.Series(series.OURS, f"{figure.name}.added", "s", [value - reference for value in figure.values])
 
 
@@ -130,6 +135,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("--only", choices=WORKLOADS, action="append", help="only this workload; can be repeated (default: all)")
+    add("--fault", choices=FAULTS, action="append", help="only this fault in the workload calls; can be repeated (default: all)")
+    add("--loss", choices=LOSSES, action="append", help="only this loss in the workload calls; can be repeated (default: all)")
     add("--count", metavar="N", type=int, default=10_000, help="the number of grains with reminders (default: 10000)")
     add("--lead", metavar="SECONDS", type=float, default=60, help="the time for setting the reminders (default: 60)")
     options = series.parse_options(parser)

@@ -4,6 +4,9 @@ Measures how a cluster of three nodes with default settings copes with a closed 
 Each node has an actor. The oldest also has a singleton, and is the one whose port is closed. Once a second, clients ask all four
 actors and spawn another one through each node that is ready. BUILD must have the plugins of the tests.
 
+The cases "url" have three or five nodes that know only the URL of their database, and require root. The link between the oldest and the
+youngest breaks. Clients also ask a durable grain of each node, and a new one. The findings say which node has become the arbiter.
+
 The table has, without and with TLS:
 
 - the time from the begin of the fault until the last second with a failed call has passed;
@@ -15,18 +18,22 @@ import argparse
 import concurrent.futures
 import contextlib
 import dataclasses
+import functools
 import itertools
 import pathlib
 import sys
 import tempfile
 import time
+import uuid
 
 from support import build
 from support.admin import request
+from support.anchored import AnchoredCluster, cut_off
 from support.certificates import make_certificate, tls_flags
 from support.cluster import start_node
 from support.etcd import Etcd
 from support.findings import flattened
+from support.ledger import ask_tally
 from support.network import PORTS, Network, closed_port
 from support.processes import killing_descendants
 from support.waiting import eventually
@@ -35,6 +42,7 @@ from support.waiting import eventually
 FAULT, QUIET, CALL_TIMEOUT, CHECK_INTERVAL, RECOVERY = 40, 5, 3, 5, 45
 ACTORS = ["actor-0", "actor-1", "actor-2", "singleton"]
 LINK, NEWCOMER = "link between two nodes, drop", "new node, its three ports inbound, drop"
+ANCHORED_LINKS = {f"link between two of {size} nodes, drop": size for size in (3, 5)}
 CLOSED_PORTS = {f"{use} {direction}, {action}": (port, direction == "inbound", action == "reject")
                 for use, port in PORTS.items() for direction in ("inbound", "outbound") for action in ("drop", "reject")}
 
@@ -90,15 +98,18 @@ class Experiment:
         self.case, self.stack = case, stack
         self.folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="goakt-")))
         stack.enter_context(killing_descendants())
-        *self.hosts, store = stack.enter_context(Network(5)).hosts
-        self.etcd = stack.enter_context(Etcd(self.folder, host=store)) if case.store == "etcd" else None
-        if case.tls:
-            make_certificate(self.folder, "nodes")
-        self.nodes = [self.start(number).ready() for number in range(3)]
+        self.nodes = self.form()
         eventually("the cluster has formed", lambda: is_whole(self.nodes))
         for name, node in zip(ACTORS, itertools.cycle(self.nodes)):
             eventually(name, lambda name=name, node=node: spawn(node, name, singleton=name == "singleton", ifAbsent=True))
         eventually("the actors answer", self.all_answer)
+
+    def form(self):
+        *self.hosts, store = self.stack.enter_context(Network(5)).hosts
+        self.etcd = self.stack.enter_context(Etcd(self.folder, host=store)) if self.case.store == "etcd" else None
+        if self.case.tls:
+            make_certificate(self.folder, "nodes")
+        return [self.start(number).ready() for number in range(3)]
 
     def start(self, number):
         flags = tls_flags(self.folder, "nodes", authority="nodes") if self.case.tls else ()
@@ -109,8 +120,14 @@ class Experiment:
         if self.case.fault == NEWCOMER and self.nodes[3].process.poll() is not None:
             self.nodes[3] = self.start(3)
 
+    def asks(self, node):
+        return [functools.partial(ask, node, name) for name in ACTORS]
+
     def all_answer(self):
-        return all(ask(node, name) for node in self.nodes for name in ACTORS)
+        return all(call() for node in self.nodes for call in self.asks(node))
+
+    def findings(self):
+        return check(self.nodes[1])
 
     @contextlib.contextmanager
     def fault(self):
@@ -134,15 +151,15 @@ class Experiment:
         spawns, asks, checks = [], [], []
         begin = time.monotonic()
         # No call waits for another one, so that the load is steady.
-        with concurrent.futures.ThreadPoolExecutor(100) as pool:
+        with concurrent.futures.ThreadPoolExecutor(250) as pool:
             for second in range(FAULT):
                 time.sleep(max(0, begin + second - time.monotonic()))
                 self.supervise()
                 ready = [node for node in self.nodes if is_ready(node)]
                 spawns.append([pool.submit(spawn, node, f"new-{second}-{node.folder.name}", placement="rr") for node in ready])
-                asks.append([pool.submit(ask, node, name) for node in ready for name in ACTORS])
+                asks.append([pool.submit(call) for node in ready for call in self.asks(node)])
                 if second % CHECK_INTERVAL == 1:
-                    checks.append(pool.submit(check, self.nodes[1]))
+                    checks.append(pool.submit(self.findings))
         spawns, asks = ([[call.result() for call in calls] for calls in seconds] for seconds in (spawns, asks))
         return spawns, asks, set().union(*(each.result() for each in checks))
 
@@ -156,6 +173,26 @@ class Experiment:
             return False
 
 
+class AnchoredExperiment(Experiment):
+    def form(self):
+        self.cluster = self.stack.enter_context(AnchoredCluster(self.folder, f"--plugin={build.plugin('cli_plugin')}"))
+        nodes = self.cluster.form(ANCHORED_LINKS[self.case.fault])
+        for node in nodes:
+            eventually("the grain is active", lambda node=node: ask_tally(node, node.name))
+        return nodes
+
+    def asks(self, node):
+        grains = [*(each.name for each in self.nodes), str(uuid.uuid4())]
+        return [*super().asks(node), *(lambda grain=grain: bool(ask_tally(node, grain, timeout=CALL_TIMEOUT)) for grain in grains)]
+
+    def findings(self):
+        arbiters = self.cluster.database.sql("SELECT name FROM goakt.lease_nodes, goakt.meta WHERE process = arbiter").split()
+        return super().findings() | {f"(arbiter {name})" for name in arbiters}
+
+    def fault(self):
+        return cut_off(self.nodes[0].host, self.nodes[-1:])
+
+
 def failed_of_all(seconds):
     outcomes = list(itertools.chain(*seconds))
     return f"{outcomes.count(False)} of {len(outcomes)}"
@@ -164,7 +201,7 @@ def failed_of_all(seconds):
 def measure(case, build_folder):
     build.folder = build_folder
     with contextlib.ExitStack() as stack:
-        experiment = Experiment(case, stack)
+        experiment = (AnchoredExperiment if case.store == "url" else Experiment)(case, stack)
         with experiment.fault():
             spawns, asks, findings = experiment.observe()
         healed = experiment.recovers()
@@ -190,6 +227,7 @@ def main():
     parser.add_argument("--only", metavar="TEXT", action="append", help='only cases with this text, such as "map: gossip inbound"')
     options = parser.parse_args()
     cases = [Case(*each) for each in itertools.product(("map", "etcd"), (*CLOSED_PORTS, LINK, NEWCOMER), (False, True))]
+    cases += [Case("url", fault, False) for fault in ANCHORED_LINKS]
     results = {case: Result() for case in cases if any(text in str(case) for text in options.only or [""])}
     # Each case needs a process, because it kills all descendants at its end.
     with concurrent.futures.ProcessPoolExecutor(options.parallel) as pool:

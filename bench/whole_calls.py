@@ -3,6 +3,9 @@
 
 Requests and round trips are counted on the wire, and commits and bytes in the WAL, so no count depends on how a node words its statements.
 aged_store.py shows how the cost of those statements changes with the age of the store. Needs the targets goaktd, rivals_plugin and shop.
+
+--cluster counts the requests of two members from one URL instead. It needs only goaktd, goaktctl and ledger_plugin, so it also accepts the
+build of tests/faults/build_old_release.sh.
 """
 import argparse
 import contextlib
@@ -13,6 +16,7 @@ import pathlib
 import queue
 import sys
 import threading
+import time
 import typing
 import uuid
 
@@ -24,6 +28,7 @@ from aged_store import BACKGROUND, Session
 from counting_proxy import CountingProxy
 from support import build
 from support.admin import request
+from support.cluster import Cluster
 from support.node import Node
 from support.postgres import ChildPostgres
 from support.waiting import DEADLINE, eventually
@@ -48,6 +53,7 @@ BUDGET = {
 BUDGET_ATTEMPTS = 30
 # A cart holds 20 articles.
 CARTS, ADDS_PER_CART = 30, 15
+TALLY, CLUSTER_CALLS = "ledger.tally/active", 100
 
 
 class Mark(typing.NamedTuple):
@@ -200,22 +206,57 @@ def compare_add(node, database, options):
     return itertools.chain(*figures.values())
 
 
+def count_in_cluster(folder, database, stack, options):
+    """Periodic requests are not held back here, so their rate would show it if calls caused exchanges of the store lease."""
+    proxy = stack.enter_context(CountingProxy(database, BACKGROUND))
+    cluster = Cluster(folder, 2, f"--database={proxy.url}", f"--plugin={build.plugin('ledger_plugin')}", "--admin.rate=0",
+                      "--cluster.grain-rebalance-rate=0")
+    cluster.seeds = []
+    owner, other = (stack.enter_context(cluster.start(number)).ready() for number in range(2))
+    cluster.settled()
+    eventually(lambda: ask(owner, TALLY, "ledger.Burst"))
+    calls = {"first": lambda: ask(owner, f"ledger.tally/{unique()}", "ledger.Burst"),
+             "change": lambda: ask(owner, TALLY, "ledger.Burst"),
+             "forwarded": lambda: ask(other, TALLY, "ledger.Burst"),
+             "read": lambda: ask(owner, TALLY, "ledger.Read", has_key=False)}
+    periodic = series.Series(series.OURS, "cluster.periodic.requests", "per 100 s and node")
+    for name, call in calls.items():
+        figure = series.Series(series.OURS, f"cluster.{name}.requests", f"per {CLUSTER_CALLS} calls")
+        eventually(call)
+        for _ in series.repetitions(options):
+            proxy.wait_until_quiet()
+            requests, background, begin = proxy.requests, proxy.background_requests, time.monotonic()
+            for _ in range(CLUSTER_CALLS):
+                call()
+            proxy.wait_until_quiet()
+            figure.values.append(proxy.requests - requests)
+            periodic.values.append(100 * (proxy.background_requests - background) / (time.monotonic() - begin) / 2)
+        yield figure
+    yield periodic
+
+
+def count_on_one_node(folder, database, stack, options):
+    calls = Calls(stack, folder, database)
+    if options.budget:
+        overruns = [name for name in BUDGET if not is_within_budget(calls, name)]
+        sys.exit(f"over budget: {', '.join(overruns)}" if overruns else 0)
+    yield from count(calls, options)
+    calls.node.stop()
+    yield from compare_add(stack.enter_context(start_node(folder / "direct", database.url)).ready(), database, options)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--budget", action="store_true", help="only checks the counts against the budget; works on a busy machine")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--budget", action="store_true", help="only checks the counts against the budget; works on a busy machine")
+    mode.add_argument("--cluster", action="store_true", help="counts the requests of calls in a cluster")
     options = series.parse_options(parser)
     build.folder = options.build
     with contextlib.ExitStack() as stack:
         folder = series.folder_on_disk(stack)
         # Vacuums and checkpoints would make the counts depend on the time.
         database = stack.enter_context(ChildPostgres(folder, "autovacuum=off", "full_page_writes=off"))
-        calls = Calls(stack, folder, database)
-        if options.budget:
-            overruns = [name for name in BUDGET if not is_within_budget(calls, name)]
-            sys.exit(f"over budget: {', '.join(overruns)}" if overruns else 0)
-        figures = list(count(calls, options))
-        calls.node.stop()
-        figures += compare_add(stack.enter_context(start_node(folder / "direct", database.url)).ready(), database, options)
+        figures = list((count_in_cluster if options.cluster else count_on_one_node)(folder, database, stack, options))
     for figure in figures:
         print(f"{figure.program:<11}{figure.name:<27}{figure.text()} {figure.unit}")
     series.save(options, figures)
