@@ -207,9 +207,7 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
   });
 }
 
-ClusterServices::~ClusterServices() {
-  close();
-}
+ClusterServices::~ClusterServices() = default;
 
 remote::ServiceOptions ClusterServices::service_options() const {
   const remote::ClientOptions client = client_options(settings_);
@@ -247,33 +245,59 @@ void ClusterServices::prepare_join(const std::shared_ptr<remote::Client>& client
   crdt::start_replicator(system_, settings_, client);
 }
 
-Status ClusterServices::open(Environment environment) {
+Status ClusterServices::open(Environment environment, Stages& stages) {
   environment_ = std::move(environment);
-  crdt::replicate_with(system_, environment_.members);
-  watch_->follow(environment_.members, states_);
-  if (!directory_) return environment_.store_lease ? await_store_lease() : Status();
-  update_status();
-  if (!environment_.store_lease) GOAKT_CHECK(restore_rules());
-  create_registry();
-  if (environment_.resolver) GOAKT_CHECK(await_resolver());
-  GOAKT_CHECK(await_lease());
-  GOAKT_CHECK(await_same_store());
-  // The database serves this node only now that the cluster has accepted it.
-  if (environment_.store_lease) {
-    GOAKT_CHECK(await_store_lease());
-    update_status();
-    GOAKT_CHECK(restore_rules());
-  }
-  open_directory();
-  mover_ = std::make_unique<cluster::ActorMover>(system_, environment_.bulk, parts());
-  placement_->open({*environment_.members, *environment_.client, *environment_.store, *rules_,
-                    *directory_, *mover_, *grain_hand_over_});
-  return {};
+  const bool has_lease = environment_.store_lease != nullptr;
+  const Stage lease_entry =
+      only_if(has_lease, {"lease entry", [this] { return await_store_lease(); }});
+  const Stage rules{"rules", [this] { return restore_rules(); }};
+  GOAKT_CHECK(stages.start({
+      {"replication", [this] { crdt::replicate_with(system_, environment_.members); }},
+      {"cluster state", [this] { watch_->follow(environment_.members, states_); },
+       [this] { watch_->follow(nullptr, nullptr); }},
+  }));
+  if (!directory_) return stages.start({lease_entry});
+  return stages.start({
+      {"own status", [this] { update_status(); }},
+      only_if(!has_lease, rules),
+      {"names", [this] { create_registry(); }, [this] { close_registry(); }},
+      only_if(environment_.resolver != nullptr, {"resolver", [this] { return await_resolver(); }}),
+      {"session", [this] { return await_lease(); }},
+      {"common store", [this] { return await_same_store(); }},
+      // The database serves this node only now that the cluster has accepted it.
+      lease_entry,
+      only_if(has_lease, rules),
+      {"directory", [this] { open_directory(); }},
+      {"placement service", [this] { open_placement_service(); }, [this] { placement_->close(); }},
+  });
+}
+
+Status ClusterServices::start_placement(Stages& stages) {
+  const cluster::PlacementDependencies cluster =
+      directory_ ? parts()
+                 : cluster::PlacementDependencies{environment_.members, environment_.client};
+  return stages.start({
+      {"event relay", [this] { relay_events(); }},
+      only_if(grains_ != nullptr,
+              {"grains", [&] { grains_->open(cluster); }, [this] { grains_->close(); }}),
+      {"spawns", [&] { placer_->open(cluster); }, [this] { placer_->close(); }},
+  });
+}
+
+Status ClusterServices::start_moves(Stages& stages) {
+  if (directory_)
+    GOAKT_CHECK(stages.start({
+        {"relocator", [this] { start_relocator(); }, [this] { relocator_->stop(); }},
+        {"balancer", [this] { start_balancer(); }, [this] { balancer_->close(); }},
+        {"evacuator", [this] { start_evacuator(); }, [this] { evacuator_->close(); }},
+    }));
+  return stages.start({{"reports", [this] { start_reports(); }}});
 }
 
 // Reads the backup before this node can get any work. If that fails, the node starts nevertheless,
 // and operations::Maintenance merges the backup later, as it does the rules of the other members.
 Status ClusterServices::restore_rules() {
+  update_status();
   rules_ = std::make_shared<cluster::SharedRules>(
       environment_.store, cluster::OwnRules{self_.peers_address(), self_.name},
       make_rules_backup(system_, settings_), environment_.bulk);
@@ -473,37 +497,46 @@ cluster::PlacementDependencies ClusterServices::parts() const {
           .on_event = add_event_};
 }
 
-void ClusterServices::start_placement() {
-  if (storage::Client* const client = state_client(system_); client && environment_.members)
+void ClusterServices::open_placement_service() {
+  mover_ = std::make_unique<cluster::ActorMover>(system_, environment_.bulk, parts());
+  placement_->open({*environment_.members, *environment_.client, *environment_.store, *rules_,
+                    *directory_, *mover_, *grain_hand_over_});
+}
+
+void ClusterServices::relay_events() {
+  if (storage::Client* const client = state_client(system_))
     client->watchers().set_relay(std::bind_front(
         &cluster::EventRelay::send,
         std::make_shared<cluster::EventRelay>(environment_.members, environment_.client)));
-  if (directory_)
-    start_placement_by_registry();
-  else
-    placer_->open({environment_.members, environment_.client});
-  report_status();
-  const auto paused = std::make_shared<PausedMembers>();
-  post_repeatedly(environment_.bulk, cluster::kStatusInterval, [this, paused] {
-    report_status();
-    if (is_closed_) return;
-    for (const auto& member : paused->update(*environment_.members->present(), clock_.now()))
-      fail_calls_to(system_, member.node->remoting_address(),
-                    member.name() + " has lost the actor registry");
-  });
 }
 
-void ClusterServices::start_placement_by_registry() {
-  grains_->open(parts());
+void ClusterServices::start_relocator() {
   relocator_ = std::make_unique<cluster::RelocationService>(system_, environment_.bulk, parts());
   environment_.members->on_change([this] { relocator_->wake(); });
-  placer_->open(parts());
+}
+
+void ClusterServices::start_balancer() {
   balancer_ = std::make_unique<cluster::GrainBalancer>(
       parts(), environment_.bulk,
       cluster::GrainBalancer::Options{
           .rate = static_cast<std::uint64_t>(settings_.get(config::kClusterGrainRebalanceRate)),
           .delay = settings_.get(config::kClusterGrainRebalanceDelay)});
+}
+
+void ClusterServices::start_evacuator() {
   evacuator_ = std::make_unique<cluster::Evacuator>(parts(), *mover_, environment_.bulk);
+}
+
+void ClusterServices::start_reports() {
+  report_status();
+  const auto paused = std::make_shared<PausedMembers>();
+  post_repeatedly(environment_.bulk, cluster::kStatusInterval, [this, paused] {
+    if (!system_.is_running()) return;
+    report_status();
+    for (const auto& member : paused->update(*environment_.members->present(), clock_.now()))
+      fail_calls_to(system_, member.node->remoting_address(),
+                    member.name() + " has lost the actor registry");
+  });
 }
 
 // -- The status of this node
@@ -540,7 +573,6 @@ void ClusterServices::update_status() {
 }
 
 void ClusterServices::report_status() {
-  if (is_closed_ || !system_.is_running()) return;
   update_status();
   const auto members = environment_.members->present();
   states_->begin_announcing(*members, *environment_.client);
@@ -559,33 +591,13 @@ void ClusterServices::halt() {
 }
 
 void ClusterServices::hand_over() {
-  if (!relocator_) return;
-  evacuator_->close();
-  balancer_->close();
-  placement_->close();
-  relocator_->stop();
+  placement_->close();  // Other members must not move actors to this node any more.
   relocator_->hand_over_singletons();
   cluster::hand_over_to_go_members(*environment_.members, *environment_.client, *environment_.store,
                                    log_);
 }
 
-Status ClusterServices::stop() {
-  if (relocator_) relocator_->stop();
-  Status stopped = system_.stop();
-  close();
-  return stopped;
-}
-
-void ClusterServices::close() {
-  if (is_closed_.exchange(true)) return;
-  watch_->follow(nullptr, nullptr);
-  placer_->close();
-  if (!registry_) return;
-  placement_->close();
-  if (relocator_) relocator_->stop();
-  if (balancer_) balancer_->close();
-  if (evacuator_) evacuator_->close();
-  grains_->close();
+void ClusterServices::close_registry() {
   const auto released = Completion<>::of([this](auto done) { registry_->stop(std::move(done)); });
   const TimePoint begun = clock_.now();
   while (!is_halted_ && !released->is_done() && clock_.now() - begun < kReleaseTimeout)

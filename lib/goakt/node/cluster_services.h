@@ -11,6 +11,7 @@
 #include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/config/settings.h"
+#include "goakt/node/stages.h"
 #include "goakt/node/telemetry/event_log.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/remote/service.h"
@@ -76,8 +77,9 @@ GOAKT_INTERNAL_API void report_peers(remote::Client& client,
 // the cluster: registry, directory, placers, mover, relocator and the balancer of grains.
 //
 // It has no threads or sockets, and waits only on the clock of the actor system, so goaktd and the
-// nodes of a TestCluster run it alike. One thread calls open(), start_placement() and stop(), in
-// this order; between the last two, the class is thread-safe.
+// nodes of a TestCluster run it alike. One thread calls open(), start_placement() and
+// start_moves(), in this order; afterwards, the class is thread-safe. These functions add to the
+// stages of the node, which must be stopped before this object is destroyed.
 class GOAKT_INTERNAL_API ClusterServices {
  public:
   // What a real node and a simulated one provide in different ways.
@@ -90,7 +92,7 @@ class GOAKT_INTERNAL_API ClusterServices {
     Duration session_ttl{};
     // Set if the store is the distributed map.
     std::shared_ptr<cluster::SplitBrainResolver> resolver = {};
-    // The executors of docs/threads.md. Stop them after close(), and before this object is
+    // The executors of docs/threads.md. Stop them after the stages, and before this object is
     // destroyed.
     Executor control = {};
     Executor bulk = {};
@@ -121,21 +123,20 @@ class GOAKT_INTERNAL_API ClusterServices {
   // Acquires the lease, so that actors can claim names and move. Call it when the system runs and
   // the node is a member. Blocks. Errors: those of cluster::Registry::start, system_shutting_down
   // (cancelled), invalid_argument (the other members use another store).
-  [[nodiscard]] Status open(Environment environment);
-  // From now on, this node chooses the members for new actors, grains and the actors of departed
-  // nodes. Read the rules and the states of the members first.
-  void start_placement();
+  //
+  // The stop releases all names and ends the lease, so that other nodes can start the actors again.
+  // It waits a few seconds for the store; the remaining names become free when the lease expires.
+  [[nodiscard]] Status open(Environment environment, Stages& stages);
+  // From now on, this node chooses the members for new actors and grains. Read the rules and the
+  // states of the members first. Stop the actor system before these stages.
+  [[nodiscard]] Status start_placement(Stages& stages);
+  // From now on, it also moves grains, starts the actors of departed nodes, and reports its status.
+  [[nodiscard]] Status start_moves(Stages& stages);
 
-  // Passes on what others must know or run before the actors stop. Blocks, and must not be called
-  // on a seeded system.
+  // Passes on what others must know or run before the actors stop. Requires a registry, whose moves
+  // have stopped. Blocks, and must not be called on a seeded system.
   void hand_over();
-  // Stops the actor system, releases all names and ends the lease, so that other nodes can start
-  // the actors again. Waits a few seconds for the store; names that it has not released then become
-  // free when the lease expires.
-  [[nodiscard]] Status stop();
-  // The same for a system that no longer runs. Only the first call has an effect.
-  void close();
-  // Pauses the actors for good, whatever becomes of the lease. stop() no longer waits for the
+  // Pauses the actors for good, whatever becomes of the lease. The stop no longer waits for the
   // store.
   void halt();
 
@@ -162,7 +163,7 @@ class GOAKT_INTERNAL_API ClusterServices {
 
   cluster::ActorMover& mover() const { return *mover_; }
 
-  // Null without a registry, and before start_placement().
+  // Null without a registry, and before start_moves().
   cluster::RelocationService* relocator() const { return relocator_.get(); }
 
   // Returns how many actors were stopped because another node had their name.
@@ -176,7 +177,13 @@ class GOAKT_INTERNAL_API ClusterServices {
   Status await_store_lease();
   Status restore_rules();
   void open_directory();
-  void start_placement_by_registry();
+  void open_placement_service();
+  void close_registry();
+  void relay_events();
+  void start_relocator();
+  void start_balancer();
+  void start_evacuator();
+  void start_reports();
   cluster::PlacementDependencies parts() const;
   void announce_store();
   // Updates the parts of this node's MemberStatus that no operator sets.
@@ -210,7 +217,6 @@ class GOAKT_INTERNAL_API ClusterServices {
   std::atomic<bool> has_announced_store_{false};
   std::atomic<std::uint64_t> stopped_duplicates_{0};
   std::atomic<bool> is_halted_{false};
-  std::atomic<bool> is_closed_{false};
   std::shared_ptr<cluster::Registry> registry_;
   std::shared_ptr<cluster::SharedRules> rules_;
   std::unique_ptr<cluster::ActorMover> mover_;

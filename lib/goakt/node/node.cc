@@ -250,6 +250,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
       store_admission_(std::move(dependencies.store_admission)),
       database_url_(std::move(dependencies.database_url)),
       lease_(std::move(dependencies.lease)),
+      keep_waiting_(std::bind_front(&Node::continue_start, this)),
       birthdate_(SystemClock::instance().wall()),
       events_(origin_of_events(settings, birthdate_)),
       attributes_{{options_.log, configured_log_level(settings), timers_of(*system_)}},
@@ -276,7 +277,8 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
                   [this](const operations::OperationStatus& status) {
                     events_.add("operation.changed", "",
                                 status.id + " " + std::string(to_string(status.state)));
-                  }) {
+                  }),
+      stages_(options_.log) {
   // An actor system accepts subscribers before it starts.
   static_cast<void>(system_->subscribe(events_.subscription()));
   datacenters_ = set_up_datacenters(
@@ -365,95 +367,193 @@ void Node::add_reload_hooks() {
 }
 
 Node::~Node() {
-  if (system_->is_running()) static_cast<void>(stop());
-  if (maintenance_) {
-    maintenance_->shut_down();
-    maintenance_->close();
-    maintenance_thread_->stop();
-  }
-  if (datacenters_) datacenters_->stop();
-  if (role_) role_->stop();
-  // The services and the split-brain resolver report to the event log until then.
-  services_->close();
-  if (crashes_) crashes_->close();
-  if (bulk_) bulk_->stop();
-  if (lease_) lease_->stop();
-  if (control_) control_->stop();
-  if (membership_) membership_->stop();
+  static_cast<void>(stop());
 }
 
+// -- Start and stop
+
 Status Node::start() {
-  const config::Settings settings = reloader_.settings();
-  // A node waits for a database that is away, but no waiting helps an application that does not
-  // fit. TypeCheck::admit cannot serve here: it writes to the store, which must first be migrated
-  // and known to be that of the cluster.
-  if (Status tried = try_state_engine(settings, *kinds_);
-      !tried && tried.error().is(ErrorCode::state_unreadable))
-    return tried;
-  if (const Duration interval = settings.get(config::kReplicationSnapshotInterval);
-      interval > Duration::zero()) {
-    const std::string path =
-        config::data_directory(settings) + "/replicated-" + std::string(system_->name()) + ".pb";
-    GOAKT_CHECK(crdt::SnapshotFile::restore(*system_, path));
-    snapshots_ = std::make_unique<crdt::SnapshotFile>(*system_, path, interval);
-  }
-  GOAKT_CHECK(system_->start());
-  if (Status joined =
-          plugin::register_grains(*system_, *kinds_).and_then([this] { return join(); });
-      !joined) {
+  const ClusterMode mode = cluster_mode(reloader_.settings());
+  const bool is_member = mode != ClusterMode::standalone;
+  const bool has_registry = mode == ClusterMode::registry;
+  Status started = stages_.start({
+      only_if(trace_exporter_ != nullptr, {"tracing", {}, [this] { trace_exporter_->close(); }}),
+      {"database", [this] { return try_database(); }},
+      {"snapshots", [this] { return restore_replicated_data(); }, [this] { snapshots_.reset(); }},
+      {"last hooks", {}, [this] { return application_->stop(HookTime::after_actors, *system_); }},
+      only_if(remoting_ != nullptr,
+              {"remoting", {}, [this] { remoting_->close(kRemotingCloseTimeout); }}),
+      // Unless the start fails, the stage "actors" has stopped it already.
+      {"actor system", [this] { return system_->start(); },
+       [this] { return system_->is_running() ? system_->stop() : Status(); }},
+      {"kinds of grains", [this] { return plugin::register_grains(*system_, *kinds_); }},
+      // As in GoAkt, the node stays a member until its actors have stopped.
+      only_if(is_member, {"cluster", [this] { return join_cluster(); }}),
+      only_if(has_registry, {"maintenance", [this] { start_maintenance(); }}),
+      only_if(is_member, {"placement", [this] { return services_->start_placement(stages_); }}),
+      {"actors", {}, [this] { return system_->stop(); }},
+      only_if(has_registry, {"forwarding", {}, [this] { maintenance_->finish_forwarding(); }}),
+      {"crash note", {}, [this] { crashes_->note_stop(); }},
+      only_if(has_registry, {"hand-over", {}, [this] { services_->hand_over(); }}),
+      only_if(is_member, {"moves", [this] { return services_->start_moves(stages_); }}),
+      {"schedules", {}, [this] { operations::log_ending_schedules(*system_, options_.log); }},
+      only_if(has_registry, {"drain", {}, [this] { maintenance_->shut_down(); }}),
+      only_if(is_member, {"operations", [this] { publish_cluster(); }}),
+      only_if(datacenters_ != nullptr, {"datacenters", [this] { start_datacenters(); }}),
+      {"durable work", [this] { start_polling(); }},
+      {"replicated data", [this] { crdt::await_data(*system_); }},
+      {"first hooks", {}, [this] { return prepare_stop(); }},
+  });
+  if (started)
+    lifecycle_->has_started = true;
+  else
     static_cast<void>(stop());
-    return joined;
-  }
-  if (datacenters_) start_datacenters(local_, datacenters_, events_);
-  if (datacenters_ && settings.get(config::kReplicationDatacenters))
-    crdt::replicate_with(*system_, std::bind_front(&other_endpoints, std::weak_ptr(datacenters_)));
+  return started;
+}
+
+Status Node::join_cluster() {
+  const bool has_lease = lease_ != nullptr;
+  return stages_.start({
+      {"replicator", [this] { services_->prepare_join(remoting_->shared_client()); }},
+      {"store", [this] { return open_store(); }, [this] { store_->close(); }},
+      {"control thread",
+       [this] { control_ = std::make_unique<TaskThread>("goakt-control", ThreadRole::control); },
+       [this] { control_->stop(); }},
+      {"gossip", [this] { return open_membership(); }, [this] { membership_->stop(); }},
+      only_if(has_lease, {"store lease", [this] { start_lease(); }, [this] { lease_->stop(); }}),
+      only_if(has_lease, {"server", [this] { return lease_->await_server(keep_waiting_); }}),
+      {"discovery", [this] { return start_discovery(); }, [this] { peer_finder_->stop(); }},
+      {"membership", [this] { return join(); }, [this] { leave(); }},
+      {"roster", [this] { follow_members(); }},
+      // Actors may send messages through the gateways until they have stopped.
+      only_if(datacenters_ != nullptr, {"gateways", {}, [this] { stop_datacenters(); }}),
+      {"registry", [this] { return open_services(); }},
+      {"crash log", [this] { share_crash_log(); }},
+  });
+}
+
+Status Node::stop() {
+  lifecycle_->is_stopping = true;
+  const std::uint64_t earlier_dead_letters = system_->dead_letters_count();
+  Status stopped = stages_.stop();
+  if (const std::uint64_t lost = system_->dead_letters_count() - earlier_dead_letters; lost != 0)
+    options_.log.warn("messages have become dead letters during the stop", {{"messages", lost}});
+  return stopped;
+}
+
+// -- The stages
+
+// A node waits for a database that is away, but no waiting helps an application that does not fit.
+// TypeCheck::admit cannot serve here: it writes to the store, which must first be migrated and
+// known to be that of the cluster.
+Status Node::try_database() const {
+  Status tried = try_state_engine(reloader_.settings(), *kinds_);
+  return !tried && tried.error().is(ErrorCode::state_unreadable) ? std::move(tried) : Status();
+}
+
+Status Node::restore_replicated_data() {
+  const config::Settings settings = reloader_.settings();
+  const Duration interval = settings.get(config::kReplicationSnapshotInterval);
+  if (interval <= Duration::zero()) return {};
+  const std::string path =
+      config::data_directory(settings) + "/replicated-" + std::string(system_->name()) + ".pb";
+  GOAKT_CHECK(crdt::SnapshotFile::restore(*system_, path));
+  snapshots_ = std::make_unique<crdt::SnapshotFile>(*system_, path, interval);
+  return {};
+}
+
+void Node::start_polling() {
   if (storage::Client* const client = state_client(*system_)) client->start_polling();
-  crdt::await_data(*system_);
-  lifecycle_->has_started = true;
+}
+
+Status Node::prepare_stop() {
+  if (storage::Client* const client = state_client(*system_)) client->poller().retire();
+  return application_->stop(HookTime::before_drain, *system_);
+}
+
+Status Node::open_store() {
+  GOAKT_TRY(SharedStore store, SharedStore::open(reloader_.settings(), *remoting_,
+                                                 std::bind_front(&cluster::NodeNames::of, names_)));
+  store_ = std::make_unique<SharedStore>(std::move(store));
+  return {};
+}
+
+Status Node::open_membership() {
+  GOAKT_TRY(membership_,
+            open_gossip(reloader_.settings(), *remoting_, *system_, *store_, lease_.get(),
+                        {.node = services_->self(),
+                         .names = names_,
+                         .birthdate = birthdate_,
+                         .seeds = {},
+                         .control = control_->executor(),
+                         .log = options_.log.named("cluster"),
+                         .keep_waiting = keep_waiting_}));
+  return {};
+}
+
+void Node::start_lease() {
+  lease_->start({birthdate_.time_since_epoch().count(), membership_->id(),
+                 describe_self(reloader_.settings(), remoting_->host()).address},
+                *membership_, control_->executor());
+}
+
+Status Node::start_discovery() {
+  GOAKT_TRY(peer_finder_, find_peers(reloader_.settings(), kinds_->adapters(), remoting_->host(),
+                                     lease_.get(), options_.log, *membership_));
+  lifecycle_->peer_finder.set(peer_finder_);
   return {};
 }
 
 Status Node::join() {
-  const config::Settings settings = reloader_.settings();
-  if (!settings.get(config::kClusterEnabled)) return {};
-  const KeepWaiting keep_waiting = std::bind_front(&Node::continue_start, this);
-  services_->prepare_join(remoting_->shared_client());
-  GOAKT_TRY(SharedStore store, SharedStore::open(settings, *remoting_,
-                                                 std::bind_front(&cluster::NodeNames::of, names_)));
-  store_ = std::make_unique<SharedStore>(std::move(store));
-  GOAKT_TRY(JoinedCluster joined,
-            join_cluster(settings, kinds_->adapters(), *remoting_, *system_, birthdate_, *store_,
-                         lease_.get(), names_, options_.log, *lifecycle_, keep_waiting));
-  membership_ = std::move(joined.membership);
-  control_ = std::move(joined.control);
-  peer_finder_ = std::move(joined.peer_finder);
+  if (lease_) return lease_->join(*membership_, keep_waiting_);
+  return membership_->join(reloader_.settings().get(config::kClusterBootstrapTimeout));
+}
+
+void Node::follow_members() {
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store)
     store_admission_->open(
         {membership_, services_->states(), remoting_->shared_client(), store_->etcd});
   bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
-  start_roster();
-  GOAKT_CHECK(
-      services_->open({.members = membership_,
-                       .client = remoting_->shared_client(),
-                       .store = store_->store,
-                       .session_ttl = store_->session_ttl,
-                       .resolver = store_->resolver,
-                       .control = control_->executor(),
-                       .bulk = bulk_->executor(),
-                       .keep_waiting = keep_waiting,
-                       .check_store = [this] { return store_->check_partitions(); },
-                       .take_over = std::bind_front(&CrashLogStore::take_over, crashes_.get()),
-                       .store_lease = lease_ ? std::bind_front(&LeaseKeeper::poll, lease_.get())
-                                             : std::function<cluster::LeaseStatus()>(),
-                       .router = role_ ? role_->router() : nullptr}));
+  roster_ =
+      std::make_unique<cluster::Roster>(*membership_, services_->states(), remoting_->client());
+  const auto update = [this, bulk = bulk_->executor()] {
+    bulk(Duration::zero(), [this] { roster_->members(); });
+  };
+  membership_->on_change(update);
+  update();
+}
+
+void Node::leave() {
+  // New nodes must not find this one while it leaves.
+  peer_finder_->stop();
+  if (lease_) lease_->expect_removal();
+  membership_->leave(kLeaveTimeout);
+}
+
+Status Node::open_services() {
+  return services_->open({.members = membership_,
+                          .client = remoting_->shared_client(),
+                          .store = store_->store,
+                          .session_ttl = store_->session_ttl,
+                          .resolver = store_->resolver,
+                          .control = control_->executor(),
+                          .bulk = bulk_->executor(),
+                          .keep_waiting = keep_waiting_,
+                          .check_store = [this] { return store_->check_partitions(); },
+                          .take_over = std::bind_front(&CrashLogStore::take_over, crashes_.get()),
+                          .store_lease = lease_ ? std::bind_front(&LeaseKeeper::poll, lease_.get())
+                                                : std::function<cluster::LeaseStatus()>(),
+                          .router = role_ ? role_->router() : nullptr},
+                         stages_);
+}
+
+void Node::share_crash_log() {
   crashes_->join({membership_, remoting_->shared_client(), store_->store});
-  if (store_->store) {
-    store_->check_replica_count(settings, options_.log.named("cluster"));
-    start_maintenance();
-  }
-  services_->start_placement();
+}
+
+void Node::publish_cluster() {
   operations::Cluster parts{*membership_, *roster_, *peer_finder_, datacenters_.get()};
   if (store_->store)
     parts.registry.emplace(
@@ -462,7 +562,17 @@ Status Node::join() {
   parts.lease = lease_.get();
   parts.role = role_.get();
   local_.set_cluster(parts);
-  return {};
+}
+
+void Node::start_datacenters() {
+  node::start_datacenters(local_, datacenters_, events_);
+  if (reloader_.settings().get(config::kReplicationDatacenters))
+    crdt::replicate_with(*system_, std::bind_front(&other_endpoints, std::weak_ptr(datacenters_)));
+}
+
+void Node::stop_datacenters() {
+  role_->stop();
+  datacenters_->stop();
 }
 
 bool Node::continue_start(std::string awaited) {
@@ -480,17 +590,8 @@ bool Node::continue_start(std::string awaited) {
   return !options_.is_cancelled || !options_.is_cancelled();
 }
 
-void Node::start_roster() {
-  roster_ =
-      std::make_unique<cluster::Roster>(*membership_, services_->states(), remoting_->client());
-  const auto update = [this, bulk = bulk_->executor()] {
-    bulk(Duration::zero(), [this] { roster_->members(); });
-  };
-  membership_->on_change(update);
-  update();
-}
-
 void Node::start_maintenance() {
+  store_->check_replica_count(reloader_.settings(), options_.log.named("cluster"));
   const auto on_state = [this](std::string state) {
     ++attributes_.version;
     events_.add("node.state", local_.name(), std::move(state));
@@ -537,36 +638,6 @@ Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fre
                                   if (has_changed)
                                     peer_finder_->set_providers(std::move(*providers));
                                 }};
-}
-
-Status Node::stop() {
-  lifecycle_->is_stopping = true;
-  if (storage::Client* const client = state_client(*system_)) client->poller().retire();
-  const std::uint64_t earlier_dead_letters = system_->dead_letters_count();
-  Status stopped = application_->stop(HookTime::before_drain, *system_);
-  if (maintenance_) maintenance_->shut_down();
-  operations::log_ending_schedules(*system_, options_.log);
-  services_->hand_over();
-  crashes_->note_stop();
-  if (maintenance_) maintenance_->finish_forwarding();
-  errors::add(stopped, services_->stop());
-  // Until here, actors that stop may send messages through the gateways.
-  if (role_) role_->stop();
-  if (datacenters_) datacenters_->stop();
-  if (peer_finder_) peer_finder_->stop();
-  if (lease_) lease_->expect_removal();
-  // Same order as GoAkt: the node stays a member until its actors have stopped.
-  if (membership_) membership_->leave(kLeaveTimeout);
-  if (lease_) lease_->stop();
-  if (control_) control_->stop();
-  if (store_ && store_->map) store_->map->stop();
-  if (remoting_) remoting_->close(kRemotingCloseTimeout);
-  if (const std::uint64_t lost = system_->dead_letters_count() - earlier_dead_letters; lost != 0)
-    options_.log.warn("messages have become dead letters during the stop", {{"messages", lost}});
-  errors::add(stopped, application_->stop(HookTime::after_actors, *system_));
-  snapshots_.reset();
-  if (trace_exporter_) trace_exporter_->close();
-  return stopped;
 }
 
 }  // namespace goakt::node

@@ -11,6 +11,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/operations.h"
 #include "goakt/node/operations/spawner.h"
+#include "goakt/node/stages.h"
 #include "goakt/node/telemetry/event_log.h"
 #include "goakt/node/telemetry/log_ring.h"
 #include "goakt/plugin/kinds.h"
@@ -102,8 +103,9 @@ class GOAKT_INTERNAL_API Node {
   // Starts the actor system and joins the cluster, if there is one. Errors: those of
   // ActorSystem::start and cluster::Membership::start, invalid_argument for a discovery provider.
   [[nodiscard]] Status start();
-  // Runs the stop hooks, drains the node (shutdown.drain), stops the remaining actors, leaves the
-  // cluster and closes remoting, in this order. Blocks until then.
+  // Stops the stages of start() in reverse: it runs the stop hooks, drains the node
+  // (shutdown.drain), stops the remaining actors, leaves the cluster and closes remoting. Blocks
+  // until then.
   [[nodiscard]] Status stop();
 
   // Runs after start().
@@ -162,10 +164,29 @@ class GOAKT_INTERNAL_API Node {
   void keep_crash_log(const config::Settings& settings);
   void add_reload_hooks();
   Result<config::PreparedReload> prepare_servers(const config::Settings& fresh);
-  Status join();
   bool continue_start(std::string awaited);
-  void start_roster();
+
+  // The stages with which a member begins; start() lists all others.
+  Status join_cluster();
+
+  // What the stages do.
+  Status try_database() const;
+  Status restore_replicated_data();
+  void start_polling();
+  Status prepare_stop();
+  Status open_store();
+  Status open_membership();
+  void start_lease();
+  Status start_discovery();
+  Status join();
+  void follow_members();
+  void leave();
+  Status open_services();
+  void share_crash_log();
   void start_maintenance();
+  void publish_cluster();
+  void start_datacenters();
+  void stop_datacenters();
 
   // These are declared before the system, whose actors and hooks refer to them.
   const std::unique_ptr<const Kinds> kinds_;
@@ -181,6 +202,7 @@ class GOAKT_INTERNAL_API Node {
   const std::shared_ptr<StoreAdmission> store_admission_;
   const std::shared_ptr<Guarded<std::string>> database_url_;
   const std::unique_ptr<LeaseKeeper> lease_;  // null except in a cluster on PostgreSQL
+  const std::function<bool(std::string awaited)> keep_waiting_;
   std::optional<TimePoint> next_start_review_;
   // start() sets these in a cluster, but maintenance_ only with an actor registry.
   std::unique_ptr<SharedStore> store_;
@@ -188,7 +210,6 @@ class GOAKT_INTERNAL_API Node {
   std::shared_ptr<discovery::PeerFinder> peer_finder_;  // reports to membership_
   std::unique_ptr<cluster::Roster> roster_;
   std::unique_ptr<TaskThread> control_;
-  std::unique_ptr<TaskThread> bulk_;
   const WallTime birthdate_;
   telemetry::EventLog events_;
   operations::Attributes attributes_;
@@ -202,9 +223,12 @@ class GOAKT_INTERNAL_API Node {
   std::unique_ptr<DatacenterRole> role_;  // null without datacenters
   std::unique_ptr<CrashLogStore> crashes_;
   std::unique_ptr<crdt::SnapshotFile> snapshots_;
-  std::unique_ptr<TaskThread> maintenance_thread_;
   std::unique_ptr<operations::Maintenance> maintenance_;
-  operations::Operations operations_;  // last: running operations use everything above
+  operations::Operations operations_;  // running operations use everything above
+  // These outlast stop(), because requests of the admin API may still wait for their tasks.
+  std::unique_ptr<TaskThread> bulk_;
+  std::unique_ptr<TaskThread> maintenance_thread_;
+  Stages stages_;
 };
 
 }  // namespace goakt::node

@@ -4,7 +4,6 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/deleted_members.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/node/cluster_services.h"
@@ -47,27 +46,6 @@ std::string configured_name(const config::Settings& settings, const std::string&
   return names::is_node_name(host) && host != "localhost" ? host : std::string();
 }
 
-Result<std::unique_ptr<discovery::PeerFinder>> find_peers(
-    const config::Settings& settings, const Adapters& adapters, const std::string& host,
-    const LeaseKeeper* lease, const Logger& log, cluster::Membership& membership) {
-  discovery::PeerFinderOptions options;
-  options.self = describe_self(settings, host);
-  GOAKT_TRY(options.providers, make_providers(settings, adapters, options.self, lease));
-  options.startup_window = settings.get(config::kClusterBootstrapTimeout);
-  // The lease decides when such a node may begin a cluster, so its search has no time limit.
-  if (lease != nullptr && lease->governs_start()) options.startup_window = kLongestTimespan;
-  options.log = log.named("discovery");
-  options.on_found = [&membership](const auto& addresses) { membership.set_seeds(addresses); };
-  options.on_deleted = [&membership, logger = options.log](const discovery::Deletions& deleted) {
-    cluster::SplitBrainResolver* const resolver = membership.resolver();
-    if (resolver == nullptr) return;
-    for (const auto& id : cluster::down_deleted(*resolver, deleted.addresses, deleted.remaining))
-      logger.warn("an unreachable member has been deleted, and counts as dead",
-                  {{"node", membership.name_of(id)}});
-  };
-  return std::make_unique<discovery::PeerFinder>(std::move(options));
-}
-
 // Returns the remedies for the defaults that do not suit a cluster with GoAkt (Go) members.
 std::vector<std::string> warnings_beside_go(const config::Settings& settings, bool has_tls) {
   std::vector<std::string> remedies;
@@ -98,18 +76,11 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
   return meta;
 }
 
-Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapters& adapters,
-                                   Remoting& remoting, ActorSystem& system, WallTime birthdate,
-                                   const SharedStore& store, LeaseKeeper* lease,
-                                   std::shared_ptr<cluster::NodeNames> names, const Logger& log,
-                                   operations::Lifecycle& lifecycle, KeepWaiting keep_waiting) {
-  JoinedCluster joined;
-  joined.control = std::make_unique<TaskThread>("goakt-control", ThreadRole::control);
-  cluster::MembershipOptions options;
-  options.control = joined.control->executor();
-  options.node = describe_node(settings, remoting.host(), remoting.port());
-  options.names = std::move(names);
-  options.birthdate = birthdate;
+Result<std::unique_ptr<cluster::Membership>> open_gossip(const config::Settings& settings,
+                                                         Remoting& remoting, ActorSystem& system,
+                                                         const SharedStore& store,
+                                                         LeaseKeeper* lease,
+                                                         cluster::MembershipOptions options) {
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.
   if (!store.map) options.store_kind = settings.get(config::kClusterStore);
   options.expects_seeds = true;
@@ -120,8 +91,6 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   options.map = store.map;
   options.resolver = store.resolver;
   options.servers = lease;
-  options.log = log.named("cluster");
-  options.keep_waiting = keep_waiting;
   options.on_event = std::bind_front(&report_membership, std::ref(system));
   const auto is_go = [](const cluster::NodeMeta& peer) { return !peer.goaktd; };
   options.on_peers = [client = remoting.shared_client(), log = options.log, is_go,
@@ -139,27 +108,28 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
             .with_hint("other members expect this port, so no other one is taken: "
                        "configure a free port, or stop the program that uses this one"));
   }
-  GOAKT_TRY(joined.membership, std::move(opened));
-  cluster::Membership& members = *joined.membership;
-  const auto join = [&]() -> Status {
-    if (lease != nullptr) {
-      lease->start({birthdate.time_since_epoch().count(), members.id(),
-                    describe_self(settings, remoting.host()).address},
-                   members, joined.control->executor());
-      GOAKT_CHECK(lease->await_server(keep_waiting));
-    }
-    GOAKT_TRY(joined.peer_finder,
-              find_peers(settings, adapters, remoting.host(), lease, log, members));
-    lifecycle.peer_finder.set(joined.peer_finder);
-    return lease != nullptr ? lease->join(members, keep_waiting)
-                            : members.join(settings.get(config::kClusterBootstrapTimeout));
+  return opened;
+}
+
+Result<std::unique_ptr<discovery::PeerFinder>> find_peers(
+    const config::Settings& settings, const Adapters& adapters, const std::string& host,
+    const LeaseKeeper* lease, const Logger& log, cluster::Membership& membership) {
+  discovery::PeerFinderOptions options;
+  options.self = describe_self(settings, host);
+  GOAKT_TRY(options.providers, make_providers(settings, adapters, options.self, lease));
+  options.startup_window = settings.get(config::kClusterBootstrapTimeout);
+  // The lease decides when such a node may begin a cluster, so its search has no time limit.
+  if (lease != nullptr && lease->governs_start()) options.startup_window = kLongestTimespan;
+  options.log = log.named("discovery");
+  options.on_found = [&membership](const auto& addresses) { membership.set_seeds(addresses); };
+  options.on_deleted = [&membership, logger = options.log](const discovery::Deletions& deleted) {
+    cluster::SplitBrainResolver* const resolver = membership.resolver();
+    if (resolver == nullptr) return;
+    for (const auto& id : cluster::down_deleted(*resolver, deleted.addresses, deleted.remaining))
+      logger.warn("an unreachable member has been deleted, and counts as dead",
+                  {{"node", membership.name_of(id)}});
   };
-  Status admitted = join();
-  if (admitted) return joined;
-  if (lease != nullptr) lease->stop();
-  // A reader of its status may keep the finder alive for longer than the membership.
-  if (joined.peer_finder) joined.peer_finder->stop();
-  return unexpected(std::move(admitted).error());
+  return std::make_unique<discovery::PeerFinder>(std::move(options));
 }
 
 }  // namespace goakt::node

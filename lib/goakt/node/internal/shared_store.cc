@@ -109,6 +109,10 @@ void SharedStore::check_replica_count(const config::Settings& settings, const Lo
             {"copies", copies}});
 }
 
+void SharedStore::close() const {
+  if (map) map->stop();
+}
+
 Status SharedStore::check_partitions() const {
   const dmap::MapStatus status = map ? map->status() : dmap::MapStatus();
   if (status.other_partitions == 0) return {};

@@ -25,8 +25,7 @@ namespace goakt::node {
 struct SharedStore {
   // Null if the members share none: each has its own names.
   std::shared_ptr<operations::MeteredStore> store = nullptr;
-  // This node's part of the distributed map. Null for other stores. Stop it before `store` is
-  // destroyed.
+  // This node's part of the distributed map. Null for other stores.
   std::shared_ptr<dmap::MapService> map = nullptr;
   // Set together with `map`. With etcd, the sessions decide which nodes continue after a split.
   std::shared_ptr<cluster::SplitBrainResolver> resolver = nullptr;
@@ -41,6 +40,9 @@ struct SharedStore {
   // yet. Errors: address_in_use and others of the network.
   [[nodiscard]] static Result<SharedStore> open(const config::Settings& settings,
                                                 const Remoting& remoting, cluster::NameOf name_of);
+
+  // Stops the map, which ends the open calls. Call it before `store` is destroyed.
+  void close() const;
 
   // Logs a warning if the leader distributes another number of copies than this node expects, as
   // far as the number of members shows that. Call it when the node has its partitions. Blocks.

@@ -200,15 +200,22 @@ Status Process::join() {
     const TimePoint now = site_.world.clock().now();
     return std::exchange(polled, now) == now ? lease_->status() : poll_lease();
   };
-  GOAKT_CHECK(services_->open({.members = members_,
-                               .client = client_,
-                               .store = site_.servers.connect_store(to_registry_),
-                               .session_ttl = settings_.get(config::kClusterEtcdTtl),
-                               .control = executor,
-                               .bulk = executor,
-                               .store_lease = lease_status}));
-  services_->start_placement();
-  return {};
+  const auto open = [&] {
+    return services_->open({.members = members_,
+                            .client = client_,
+                            .store = site_.servers.connect_store(to_registry_),
+                            .session_ttl = settings_.get(config::kClusterEtcdTtl),
+                            .control = executor,
+                            .bulk = executor,
+                            .store_lease = lease_status},
+                           stages_);
+  };
+  return stages_.start({
+      {"registry", open},
+      {"placement", [this] { return services_->start_placement(stages_); }},
+      {"actors", {}, [this] { return kit_->system().stop(); }},
+      {"moves", [this] { return services_->start_moves(stages_); }},
+  });
 }
 
 // As node::LeaseKeeper does, but without its thread.
@@ -326,7 +333,7 @@ void Process::release_lease() {
 
 Status Process::stop() {
   if (maintenance_) maintenance_->close();
-  Status stopped = services_->stop().and_then(
+  Status stopped = stages_.stop().and_then(
       [this] { return application_->stop(HookTime::after_actors, kit_->system()); });
   release_lease();
   crash();
@@ -349,7 +356,8 @@ void Process::crash() {
   if (maintenance_) maintenance_->close();
   if (sockets_) sockets_->close();
   // The actors cannot simply be dropped, because they own memory. None of this leaves the process.
-  static_cast<void>(services_->stop());
+  static_cast<void>(system.stop());
+  static_cast<void>(stages_.stop());
   if (service_) service_->close();
   remote_nodes_->use(nullptr);
   if (client_) client_->close(Duration::zero());

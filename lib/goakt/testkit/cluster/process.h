@@ -6,6 +6,7 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/durable/storage/lease/lease_pass.h"
+#include "goakt/node/stages.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/testkit/cluster/members.h"
 #include "goakt/testkit/cluster/servers.h"
@@ -175,6 +176,7 @@ class GOAKT_INTERNAL_API Process {
   std::unique_ptr<node::ClusterServices> services_;
   std::unique_ptr<operations::Operations> operations_;
   std::unique_ptr<operations::Maintenance> maintenance_;
+  node::Stages stages_{log_};
 };
 
 // Gives simulations the parts of a TestCluster.
