@@ -16,6 +16,7 @@
 #include <filesystem>
 #include <iostream>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -24,8 +25,9 @@ namespace sim::goaktd {
 
 namespace {
 
-// Ends a run whose threads keep each other busy, so that its clock hardly advances.
-constexpr unsigned kMaxRealSeconds = 240;
+// Ends a run whose threads keep each other busy, so that its clock hardly advances. A limit of real
+// time would also end runs on a machine that is busy with other things.
+constexpr rlimit kCpuSeconds{.rlim_cur = 120, .rlim_max = 125};
 
 std::vector<Scenario> all_scenarios() {
   std::vector<Scenario> all;
@@ -36,7 +38,7 @@ std::vector<Scenario> all_scenarios() {
 }
 
 [[noreturn]] void simulate(const Scenario& scenario, std::uint64_t seed, std::uint64_t& digest) {
-  ::alarm(kMaxRealSeconds);
+  ::setrlimit(RLIMIT_CPU, &kCpuSeconds);
   ::umask(077);
   if (std::freopen("stderr.log", "w", stderr) == nullptr) std::_Exit(2);
   std::setbuf(stderr, nullptr);
