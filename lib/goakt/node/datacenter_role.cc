@@ -41,12 +41,19 @@ bool says_it_serves(const datacenter::Snapshot& known, const std::string& name) 
   });
 }
 
+storage::Client::Role role_of_client(const datacenter::GrainRouting& routing,
+                                     const LeaseStatus& lease) {
+  using Role = storage::Client::Role;
+  if (!routing.forwards_durable()) return Role::serving;
+  return lease.state == cluster::LeaseState::foreign ? Role::standby : Role::releasing;
+}
+
 }  // namespace
 
 std::string RoleStatus::why_unserved() const {
-  if (role != StoreRole::taking_over || unheard.empty())
+  if (role != StoreRole::taking_over || missing.empty())
     return "no member of " + owner + " confirms that it serves the store";
-  return "the store knows the datacenter " + *unheard.begin() +
+  return "the store knows the datacenter " + *missing.begin() +
          ", which may have been promoted; this one waits for its record in the control plane";
 }
 
@@ -60,7 +67,8 @@ DatacenterRole::DatacenterRole(Parts parts)
           datacenter::GrainRouting{
               .role = parts_.lease != nullptr ? StoreRole::taking_over : StoreRole::none,
               .owner = name_,
-              .is_in_transit = true})) {
+              .is_in_transit = true})),
+      missing_(parts_.ttl) {
   router_->on_demand([this] { wake(); });
   if (parts_.lease != nullptr) parts_.lease->on_role_change([this] { wake(); });
   parts_.states->change_own([this](cluster::MemberStatus& status) {
@@ -87,7 +95,7 @@ void DatacenterRole::stop() {
 RoleStatus DatacenterRole::status() const {
   RoleStatus status{router_->routing(), router_->reaches_store()};
   MutexLock lock(mutex_);
-  status.unheard = unheard_;
+  status.missing = missing_.names();
   return status;
 }
 
@@ -153,7 +161,10 @@ Status DatacenterRole::check_promotion() const {
 
 Status DatacenterRole::promote(std::stop_token cancelled) {
   GOAKT_CHECK(check_promotion());
-  has_waited_ = true;
+  {
+    MutexLock lock(mutex_);
+    missing_.end_wait();
+  }
   const LeaseStatus begun = parts_.lease->status();
   // After a failover, the members get one lease to reconnect, and expire in the next.
   const Duration timeout = 3 * begun.record.duration + kTakeOverTime;
@@ -171,8 +182,7 @@ Status DatacenterRole::promote(std::stop_token cancelled) {
 
 void DatacenterRole::forget(const std::string& datacenter) {
   MutexLock lock(mutex_);
-  forgotten_.insert(datacenter);
-  unheard_.erase(datacenter);
+  missing_.forget(datacenter);
   wake();
 }
 
@@ -219,8 +229,7 @@ Duration DatacenterRole::step() {
     if (routing.role != before.role) role_since_ = SystemClock::instance().now();
     routing.is_in_transit = is_in_transit(lease, before);
     if (parts_.system.is_running())
-      state_client(parts_.system)
-          ->set_standby(routing.forwards_durable(), lease.state == cluster::LeaseState::foreign);
+      state_client(parts_.system)->set_role(role_of_client(routing, lease));
   }
   router_->set_routing(routing);
   parts_.states->change_own([&](cluster::MemberStatus& status) {
@@ -238,31 +247,16 @@ Duration DatacenterRole::step() {
   return remaining.empty() && had_released == facts_.has_released ? pause : kRoleBusyInterval;
 }
 
-// A datacenter that returns may find a former primary, and a control plane that has lost the claim
-// of its successor. So before it serves, it gives the others the time to write their records again.
 bool DatacenterRole::awaits_others(const LeaseStatus& lease, const datacenter::Snapshot& known) {
-  const TimePoint now = SystemClock::instance().now();
-  const std::vector<controlplane::Record> records = datacenter::listed_records(known);
+  std::set<std::string> listed;
+  for (const controlplane::Record& record : datacenter::listed_records(known))
+    listed.insert(record.datacenter.name);
   const bool has_serving_member = parts_.states->any_other(&cluster::MemberStatus::serves_store);
   MutexLock lock(mutex_);
-  if (!has_waited_) unheard_ = lease.silent_datacenters;
-  std::erase_if(unheard_, [&](const std::string& name) GOAKT_REQUIRES(mutex_) {
-    const auto name_of = [](const controlplane::Record& record) { return record.datacenter.name; };
-    return !lease.silent_datacenters.contains(name) || forgotten_.contains(name) ||
-           std::ranges::count(records, name, name_of) != 0;
-  });
-  // A datacenter whose rows are gone may be used again, and must then be remembered.
-  const auto has_rows = [&](const std::string& name) {
-    return lease.silent_datacenters.contains(name);
-  };
-  std::erase_if(forgotten_, std::not_fn(has_rows));
-  facts_.forgotten = forgotten_;
-  if (lease.role == StoreRole::serving && !waiting_since_) waiting_since_ = now;
-  if (lease.state == cluster::LeaseState::foreign && lease.error.empty()) has_waited_ = true;
-  if (lease.role != StoreRole::serving) return false;
-  if (unheard_.empty() || has_serving_member || now - *waiting_since_ >= parts_.ttl)
-    has_waited_ = true;
-  return !has_waited_;
+  missing_.observe(SystemClock::instance().now(), lease, listed);
+  if (has_serving_member && lease.role == StoreRole::serving) missing_.end_wait();
+  facts_.forgotten = missing_.forgotten();
+  return lease.role == StoreRole::serving && missing_.are_awaited();
 }
 
 // The store is in transit while the record lists nodes that are not of its owner.

@@ -8,6 +8,7 @@
 #include "goakt/cluster/datacenter/grain_router.h"
 #include "goakt/cluster/lease/datacenter_facts.h"
 #include "goakt/cluster/lease/lease_status.h"
+#include "goakt/cluster/lease/missing_datacenters.h"
 #include "goakt/node/telemetry/event_log.h"
 
 #include <atomic>
@@ -43,9 +44,8 @@ class LeaseKeeper;
 struct RoleStatus : datacenter::GrainRouting {
   // A member of the owner has recently confirmed that it serves the store.
   bool can_forward = false;
-  // The datacenters that the store knew when this node started, and that the control plane has not
-  // listed since. One of them may have been promoted on another server.
-  std::set<std::string> unheard = {};
+  // See cluster::MissingDatacenters.
+  std::set<std::string> missing = {};
 
   // Says why calls to durable grains fail at a node that neither serves nor can forward them.
   GOAKT_INTERNAL_API std::string why_unserved() const;
@@ -129,17 +129,13 @@ class GOAKT_INTERNAL_API DatacenterRole {
   // What an operator has asked for.
   Guarded<std::optional<cluster::StoreTransfer>> transfer_{std::nullopt};
   std::atomic<bool> is_transferring_{false};
-  // The node has had a role, has waited long enough for the `unheard`, or has been promoted.
-  std::atomic<bool> has_waited_{false};
   mutable Mutex mutex_;
-  std::set<std::string> unheard_ GOAKT_GUARDED_BY(mutex_);
-  std::set<std::string> forgotten_ GOAKT_GUARDED_BY(mutex_);
+  cluster::MissingDatacenters missing_ GOAKT_GUARDED_BY(mutex_);
 
   // These belong to the thread.
   cluster::DatacenterFacts facts_;
   std::map<std::string, std::string> published_labels_;
   TimePoint role_since_{};
-  std::optional<TimePoint> waiting_since_;
   TimePoint transit_until_ = TimePoint::min();
   std::optional<TimePoint> unserved_since_;
   TaskThread thread_{"goakt-dc-role"};

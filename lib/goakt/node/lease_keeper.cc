@@ -34,10 +34,6 @@ Duration lease_timeout(const config::Settings& settings) {
              : std::min(timeout, cluster::SplitBrainOptions().timeout);
 }
 
-cluster::ProcessKey process_key_of(const cluster::MemberInfo& member) {
-  return cluster::MemberProcess{member.birthdate.time_since_epoch().count(), member.id}.key();
-}
-
 std::string datacenter_of_lease(const config::Settings& settings) {
   return settings.get(config::kDatacenterEnabled) ? settings.get(config::kDatacenterName) : "";
 }
@@ -64,7 +60,7 @@ cluster::StoreLease::Sessions sessions_of(const cluster::MemberList& members, bo
     if (member.self)
       sessions.has_own = true;
     else
-      sessions.others.insert(process_key_of(member));
+      sessions.others.insert(member.process());
   }
   return sessions;
 }
@@ -101,9 +97,9 @@ void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership&
                             const Callback<storage::LeaseView>& done) {
     thread_.submit([this, request, done] { done(connection_->exchange(request)); });
   };
-  options.may_enter = [this](const auto& companions) {
+  options.may_enter = [this](const auto& present) {
     MutexLock lock(mutex_);
-    return servers_.may_enter(companions);
+    return servers_.may_enter(present);
   };
   options.on_status = std::bind_front(&LeaseKeeper::on_status, this);
   lease_ = std::make_unique<cluster::StoreLease>(SystemClock::instance(), std::move(control),
@@ -144,13 +140,14 @@ Status LeaseKeeper::join(cluster::Membership& members, const KeepWaiting& keep_w
   for (;;) {
     Status joined = members.join(settings_.get(config::kClusterBootstrapTimeout));
     has_joined_ = joined.has_value();
-    if (joined || joined.error().is(ErrorCode::system_shutting_down) || server_obstacle().empty())
+    if (joined || joined.error().is(ErrorCode::system_shutting_down) ||
+        servers().obstacle().empty())
       return joined;
   }
 }
 
 std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const {
-  if (std::string obstacle = server_obstacle(); !obstacle.empty()) return obstacle;
+  if (std::string obstacle = servers().obstacle(); !obstacle.empty()) return obstacle;
   const cluster::LeaseStatus lease = status();
   if (lease.is_held() || lease.state == cluster::LeaseState::foreign) return {};
   const auto present = members.present();
@@ -158,7 +155,7 @@ std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const
   if (!lease.error.empty() || lease.state == cluster::LeaseState::unknown)
     return present->size() > 1 ? std::string() : lease.reason();
   for (const cluster::MemberInfo& member : *present)
-    if (lease.record.find(process_key_of(member)) != nullptr) return {};
+    if (lease.record.find(member.process()) != nullptr) return {};
   std::string serving;
   for (const storage::LeaseRow& row : lease.rows)
     if (lease.record.find(row.node.process) != nullptr && row.silence < lease.record.duration &&
@@ -261,19 +258,9 @@ std::vector<std::string> LeaseKeeper::in_doubt(
   return servers_.in_doubt(SystemClock::instance().now(), members);
 }
 
-std::string LeaseKeeper::server_obstacle() const {
+cluster::ServerAgreement LeaseKeeper::servers() const {
   MutexLock lock(mutex_);
-  return servers_.obstacle();
-}
-
-std::vector<std::string> LeaseKeeper::on_other_servers() const {
-  MutexLock lock(mutex_);
-  return servers_.on_other_servers(SystemClock::instance().now());
-}
-
-Duration LeaseKeeper::silence_of(const cluster::MemberProcess& member) const {
-  MutexLock lock(mutex_);
-  return servers_.silence_of(SystemClock::instance().now(), member.key());
+  return servers_;
 }
 
 std::vector<std::string> LeaseKeeper::contenders() const {

@@ -89,9 +89,8 @@ class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
 
   // Returns the names of the running nodes that the record has not listed for a whole lease.
   std::vector<std::string> contenders() const;
-  // See ServerAgreement.
-  std::vector<std::string> on_other_servers() const;
-  Duration silence_of(const cluster::MemberProcess& member) const;
+  // Returns a copy.
+  cluster::ServerAgreement servers() const;
 
   cluster::ServerReport report() const override;
   Status compare(const cluster::PeerServer& peer, bool has_started) override;
@@ -100,7 +99,6 @@ class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
 
  private:
   void publish_pass() GOAKT_REQUIRES(mutex_);
-  std::string server_obstacle() const;
   void on_status(const cluster::LeaseStatus& status);
   // Returns why the node may neither join nor begin a cluster yet, or an empty text.
   std::string find_obstacle(const cluster::Membership& members) const;

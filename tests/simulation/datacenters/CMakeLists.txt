@@ -39,6 +39,6 @@ goakt_planted_fault(promoted-at-once ${policy}
 goakt_planted_fault(promotion-without-step ${policy}
   "std::max(record_.epoch.number, claim.epoch) + kPromotionStep" "record_.epoch.number + 1" --store)
 goakt_planted_fault(tombstone-ignored ${policy}
-  "!node_.datacenter.empty() && is_tombstone(record_)" "false" --store)
+  "!node_.datacenter.empty() && record_.is_tombstone()" "false" --store)
 
 goakt_fault_tests(datacenters)

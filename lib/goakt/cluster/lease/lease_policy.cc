@@ -18,11 +18,6 @@ void unlist(storage::LeaseRecord& record, ProcessKey process) {
   if (record.members.empty()) record.arbiter = 0;
 }
 
-// Returns true for the record that marks a superseded server: it has an owner, but no cluster.
-bool is_tombstone(const storage::LeaseRecord& record) {
-  return !record.datacenter.empty() && record.cluster == 0;
-}
-
 bool can_follow(const storage::Epoch& later, const storage::Epoch& earlier) {
   return later == earlier || later.number > earlier.number;
 }
@@ -74,7 +69,7 @@ storage::LeasePass LeasePolicy::pass() const {
 
 LeaseStatus LeasePolicy::status() const {
   storage::ServerIdentity server = stored_.identity;
-  server.is_superseded = is_tombstone(stored_.record);
+  server.is_superseded = stored_.record.is_tombstone();
   return {.state = state(),
           .pass = pass(),
           .record = record_,
@@ -151,7 +146,7 @@ bool LeasePolicy::is_behind_claim() const {
 }
 
 bool LeasePolicy::is_superseded() const {
-  return is_behind_claim() || (!node_.datacenter.empty() && is_tombstone(record_));
+  return is_behind_claim() || (!node_.datacenter.empty() && record_.is_tombstone());
 }
 
 bool LeasePolicy::is_transferring_to(const std::string& datacenter) const {
@@ -163,7 +158,7 @@ std::optional<storage::LeaseChange> LeasePolicy::next_change_of_standby() {
   // The server must remember that it is outdated, because the control plane may forget it. Only a
   // promotion ends that, even for the datacenter that has made the claim.
   const StoreClaim& claim = datacenters_.claim;
-  if (is_behind_claim() && !(is_tombstone(record_) && record_.datacenter == claim.datacenter)) {
+  if (is_behind_claim() && !(record_.is_tombstone() && record_.datacenter == claim.datacenter)) {
     change.record = {.datacenter = claim.datacenter, .duration = record_.duration};
     return seal(std::move(change));
   }
@@ -189,7 +184,7 @@ void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint se
   now_ = now;
   first_response_at_ = std::min(first_response_at_, now);
   // A tombstone belongs to one server, and must not be written to another.
-  if (is_tombstone(record_) || can_follow(view.record.epoch, record_.epoch)) adopt(view.record);
+  if (record_.is_tombstone() || can_follow(view.record.epoch, record_.epoch)) adopt(view.record);
   const bool is_new_server =
       stored_at_ && (view.server != stored_.server || view.record.epoch != record_.epoch);
   const Duration elapsed = now - stored_at_.value_or(now);
@@ -283,7 +278,7 @@ void LeasePolicy::note_strangers() {
 std::optional<storage::LeaseChange> LeasePolicy::next_change() {
   if (!stored_at_ || error_) return std::nullopt;
   if (is_rewound()) {
-    if (is_tombstone(stored_.record)) return std::nullopt;
+    if (stored_.record.is_tombstone()) return std::nullopt;
     return restoration();
   }
   // Another node may know a later record, and needs time to write it again.

@@ -186,15 +186,15 @@ std::string ServerAgreement::obstacle() const {
   return {};
 }
 
-bool ServerAgreement::may_enter(const std::set<ProcessKey>& companions) const {
+bool ServerAgreement::may_enter(const std::set<ProcessKey>& members) const {
   const auto uses_store = [this](ProcessKey process) {
     const auto reported = stores_.find(process);
     return lease_.record.find(process) != nullptr ||
            (reported != stores_.end() && reported->second == lease_.server.store);
   };
   const auto shares_server = [this](ProcessKey process) { return sharing_.contains(process); };
-  return obstacle().empty() && (std::ranges::none_of(companions, uses_store) ||
-                                std::ranges::any_of(companions, shares_server));
+  return obstacle().empty() &&
+         (std::ranges::none_of(members, uses_store) || std::ranges::any_of(members, shares_server));
 }
 
 std::vector<std::string> ServerAgreement::on_other_servers(TimePoint now) const {

@@ -32,7 +32,7 @@ class GOAKT_INTERNAL_API ServerAgreement {
   // Returns why this node has to wait for the running members, or an empty text.
   std::string obstacle() const;
   // Returns true if the node may enter the record beside these members, or take the store.
-  bool may_enter(const std::set<ProcessKey>& companions) const;
+  bool may_enter(const std::set<ProcessKey>& members) const;
 
   // Returns the names of the running nodes that have used another server for more than a moment.
   std::vector<std::string> on_other_servers(TimePoint now) const;

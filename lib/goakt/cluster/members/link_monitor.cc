@@ -122,16 +122,18 @@ coro::Task<LinkMonitor::Probe> LinkMonitor::probe(LinkNode node, Duration timeou
   co_return std::move(result);
 }
 
-coro::Task<Result<std::optional<LinkMessage>>> LinkMonitor::ask(std::string address,
-                                                                LinkMessage::Kind kind) {
+coro::Task<Result<std::optional<LinkMonitor::Answer>>> LinkMonitor::ask(std::string address,
+                                                                        LinkMessage::Kind kind) {
   const Duration timeout =
       kind == LinkMessage::Kind::check ? kLinkCheckTimeout : kLinkRequestTimeout;
-  auto call = strand_->call<Response>(
-      std::bind_front(&Transport::ask, &transport_, address, message(kind).encode(), timeout));
+  auto call = strand_->call<Response>(std::bind_front(
+      &Transport::ask, &transport_, address, message(kind, options_.view()).encode(), timeout));
   GOAKT_CO_TRY(const Response bytes, co_await call);
-  std::optional<LinkMessage> response = LinkMessage::decode(bytes.value_or(""));
-  if (response) remember(*response);
-  co_return std::move(response);
+  const std::optional<LinkMessage> response = LinkMessage::decode(bytes.value_or(""));
+  if (!response) co_return std::optional<Answer>();
+  const LinkView view = options_.view();
+  remember(*response, view);
+  co_return std::optional(Answer{*response, compare_servers(*response, view)});
 }
 
 void LinkMonitor::on_request(std::string bytes, std::function<void(std::string)> respond) {
@@ -143,14 +145,15 @@ void LinkMonitor::on_request(std::string bytes, std::function<void(std::string)>
 }
 
 coro::Task<> LinkMonitor::serve(LinkMessage request, std::function<void(std::string)> respond) {
-  remember(request);
-  LinkMessage response = message(request.kind);
+  LinkView view = options_.view();
+  remember(request, view);
+  compare_servers(request, view);
+  LinkMessage response = message(request.kind, view);
   if (request.kind == LinkMessage::Kind::members) {
     if (!isolation_.empty()) add_contact(request.sender);
-    LinkView view = options_.view();
     response.broken = known_broken();
     response.members = std::move(view.members);
-    response.has_go_members = view.has_go_members;
+    response.has_go_members = !view.checks_links;
   } else if (request.kind == LinkMessage::Kind::check) {
     ++served_checks_;
     Probe probed = co_await probe(request.sender, kLinkProbeTimeout);
@@ -160,8 +163,7 @@ coro::Task<> LinkMonitor::serve(LinkMessage request, std::function<void(std::str
   strand_->output([respond, bytes = response.encode()] { respond(bytes); });
 }
 
-LinkMessage LinkMonitor::message(LinkMessage::Kind kind) const {
-  const LinkView view = options_.view();
+LinkMessage LinkMonitor::message(LinkMessage::Kind kind, const LinkView& view) const {
   LinkMessage result{.kind = kind,
                      .sender = options_.self,
                      .round = round_,
@@ -179,7 +181,7 @@ LinkMessage LinkMonitor::message(LinkMessage::Kind kind) const {
   return result;
 }
 
-void LinkMonitor::remember(const LinkMessage& message) {
+void LinkMonitor::remember(const LinkMessage& message, const LinkView& view) {
   const auto order = [](const Heard& heard) {
     return std::tuple(heard.node.birthdate, heard.round, !heard.isolation.empty());
   };
@@ -191,7 +193,6 @@ void LinkMonitor::remember(const LinkMessage& message) {
   };
   if (!message.isolation.empty() && message.sender.id != options_.self.id)
     keep({strand_->now(), message.sender, message.round, {}, message.isolation});
-  const LinkView view = options_.view();
   for (const LinkReport& report : message.reports) {
     const std::string& id = report.node.id;
     const bool is_member = has_id(view.members, id) || std::ranges::count(view.silent, id) != 0;
@@ -203,14 +204,15 @@ void LinkMonitor::remember(const LinkMessage& message) {
             {},
             report.is_arbiter});
   }
-  static_cast<void>(compare_servers(message));
 }
 
-Status LinkMonitor::compare_servers(const LinkMessage& message) {
+std::string LinkMonitor::compare_servers(const LinkMessage& message, const LinkView& view) {
   if (options_.servers == nullptr || message.sender.id == options_.self.id) return {};
-  return options_.servers->compare({process_of(message.sender), options_.name_of(message.sender.id),
-                                    message.has_started, message.database},
-                                   options_.view().has_started);
+  const Status compared =
+      options_.servers->compare({process_of(message.sender), options_.name_of(message.sender.id),
+                                 message.has_started, message.database},
+                                view.has_started);
+  return compared ? std::string() : compared.error().message();
 }
 
 void LinkMonitor::compare_servers_in_doubt() {
@@ -229,7 +231,7 @@ bool LinkMonitor::is_recent(const Heard& heard) const {
 
 coro::Task<> LinkMonitor::probe_members() {
   std::vector<LinkNode> nodes;
-  if (isolation_.empty() && !options_.view().has_go_members) nodes = peers();
+  if (isolation_.empty() && options_.view().checks_links) nodes = peers();
   const std::set<std::string> working = co_await find_working(nodes);
   // A request that waits for its connection would deliver an outdated report later.
   std::vector<std::string> reached;
@@ -293,7 +295,7 @@ BrokenLinks LinkMonitor::known_broken() const {
 
 BrokenLinks LinkMonitor::reasons_to_isolate() const {
   const LinkView view = options_.view();
-  if (!isolation_.empty() || view.has_go_members || view.is_arbiter) return {};
+  if (!isolation_.empty() || !view.checks_links || view.is_arbiter) return {};
   std::set<std::string> arbiters;
   for (const auto& [id, heard] : heard_)
     if (heard.is_arbiter) arbiters.insert(id);
@@ -343,12 +345,11 @@ void LinkMonitor::join(std::string address, Done done) {
 coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
   auto response = co_await ask(address, LinkMessage::Kind::members);
   running_seeds_.erase(address);
-  const std::optional<LinkMessage> other = response.value_or(std::nullopt);
+  const std::optional<Answer> other = response.value_or(std::nullopt);
   const bool is_running = other && (other->has_started || !other->isolation.empty());
-  Status same_server = other ? compare_servers(*other) : Status();
   if (is_running && !options_.view().has_started)
     running_seeds_[address] =
-        !same_server ? same_server.error().message()
+        !other->conflict.empty() ? other->conflict
         : other->isolation.empty()
             ? "the check of the links to " + options_.name_of(other->sender.id) +
                   " and its members has not ended"
@@ -357,14 +358,14 @@ coro::Task<Status> LinkMonitor::check_and_join(std::string address) {
 
   if (!response) co_return unexpected(std::move(response).error());
   if (other && other->sender.id == options_.self.id) co_return Status();
-  if (!same_server) co_return std::move(same_server);
+  if (other && !other->conflict.empty()) co_return fail(ErrorCode::state_conflict, other->conflict);
   if (other && !other->isolation.empty())
     co_return fail(ErrorCode::unreachable, "the node has isolated itself: " + other->isolation);
   if (!isolation_.empty() && !is_running)
     co_return fail(ErrorCode::unreachable, "the node is no running member");
 
   BrokenLinks broken;
-  if (other && !other->has_go_members && !options_.view().has_go_members) {
+  if (other && !other->has_go_members && options_.view().checks_links) {
     std::vector<coro::Pending<Result<BrokenLinks>>> checks;
     for (const LinkNode& node : nodes_to_check(*other))
       checks.push_back(strand_->spawn(check(node)));

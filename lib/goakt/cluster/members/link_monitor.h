@@ -24,8 +24,9 @@ namespace goakt::cluster {
 struct LinkView {
   // The other goaktd that gossip reports as present.
   std::vector<LinkNode> members = {};
-  // Links are then neither checked nor probed. It is also set if nothing would resolve a split.
-  bool has_go_members = false;
+  // Links are neither checked nor probed beside GoAkt (Go) members, or if nothing would resolve a
+  // split.
+  bool checks_links = true;
   // The first search for other members has ended.
   bool has_started = false;
   // The ids of the members that do not respond to the heartbeats of the split-brain resolver.
@@ -123,6 +124,11 @@ class GOAKT_INTERNAL_API LinkMonitor {
     bool is_arbiter = false;
   };
 
+  struct Answer : LinkMessage {
+    // Why the two nodes must not join each other, or empty.
+    std::string conflict = {};
+  };
+
   struct Probe {
     BrokenLinks broken = {};
     // The outcome for the port of gossip.
@@ -137,12 +143,13 @@ class GOAKT_INTERNAL_API LinkMonitor {
 
   // -- Probes and messages.
   coro::Task<Probe> probe(LinkNode node, Duration timeout);
-  coro::Task<Result<std::optional<LinkMessage>>> ask(std::string address, LinkMessage::Kind kind);
+  coro::Task<Result<std::optional<Answer>>> ask(std::string address, LinkMessage::Kind kind);
   coro::Task<> serve(LinkMessage request, std::function<void(std::string)> respond);
-  LinkMessage message(LinkMessage::Kind kind) const;
-  void remember(const LinkMessage& message);
+  LinkMessage message(LinkMessage::Kind kind, const LinkView& view) const;
+  void remember(const LinkMessage& message, const LinkView& view);
   bool is_recent(const Heard& heard) const;
-  Status compare_servers(const LinkMessage& message);
+  // Returns a value for Answer::conflict.
+  std::string compare_servers(const LinkMessage& message, const LinkView& view);
   void compare_servers_in_doubt();
 
   // -- As a member.

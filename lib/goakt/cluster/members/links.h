@@ -87,6 +87,7 @@ struct LinkMessage {
 
   // These are set in the response to Kind::members; see LinkView.
   std::vector<LinkNode> members = {};
+  // Also set if the sender checks no links for another reason; see LinkView::checks_links.
   bool has_go_members = false;
 
   GOAKT_INTERNAL_API std::string encode() const;

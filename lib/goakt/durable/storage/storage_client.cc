@@ -248,9 +248,10 @@ void Client::start_polling() {
   read_backlog();
 }
 
-void Client::set_standby(bool is_standby, bool has_released) {
+void Client::set_role(Role role) {
+  const bool is_standby = role != Role::serving;
   MutexLock lock(mutex_);
-  batcher_.set_gives_up(has_released);
+  batcher_.set_gives_up(role == Role::standby);
   if (is_standby_.exchange(is_standby) == is_standby) return;
   write_check_.reset();
   poll_.failing_since.reset();

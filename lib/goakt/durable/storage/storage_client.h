@@ -115,7 +115,8 @@ class GOAKT_INTERNAL_API Client {
   // A standby only reads, because another datacenter serves the store. It sends no polls and no
   // trial writes, and their earlier failures no longer count. Once it has also released the store,
   // the requests that its grains have left behind fail.
-  void set_standby(bool is_standby, bool has_released = false);
+  enum class Role : std::uint8_t { serving, releasing, standby };
+  void set_role(Role role);
 
   bool is_standby() const { return is_standby_; }
 

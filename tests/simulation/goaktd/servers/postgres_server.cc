@@ -40,7 +40,7 @@ storage::ServerIdentity PostgresServer::identity() const {
           .id = data_.lease.server(),
           .timeline = timeline_,
           .epoch = record.epoch.number,
-          .is_superseded = !record.datacenter.empty() && record.cluster == 0};
+          .is_superseded = record.is_tombstone()};
 }
 
 void PostgresServer::follow(PostgresServer& primary, bool is_synchronous) {

@@ -80,7 +80,7 @@ class Network {
       LinkView result{.has_started = is_member};
       for (const Node& other : network.nodes) {
         if (&other == this || !is_member || !other.is_member) continue;
-        result.has_go_members |= other.is_go;
+        result.checks_links &= !other.is_go;
         if (!other.is_go && !other.is_muted && !is_muted) result.members.push_back(other.self);
         if (is_muted || (!other.is_muted && (!network.reaches(name(), other.name(), kGossip) ||
                                              !network.reaches(other.name(), name(), kGossip))))

@@ -328,7 +328,7 @@ void Membership::Impl::on_request(const gossip::UserRequest& request) {
 }
 
 LinkView Membership::Impl::link_view() const {
-  LinkView view{.has_go_members = !probes_links()};
+  LinkView view{.checks_links = probes_links()};
   if (probes_links()) {
     view.silent = options_.resolver->status().unreachable;
     view.responders = options_.resolver->responders(kLinkInterval);
@@ -341,7 +341,7 @@ LinkView Membership::Impl::link_view() const {
     if (node->goaktd)
       view.members.push_back(link_node(*node, record->birthdate));
     else
-      view.has_go_members = true;
+      view.checks_links = false;
   }
   return view;
 }

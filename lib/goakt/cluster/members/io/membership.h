@@ -8,6 +8,7 @@
 #include "goakt/cluster/gossip/config.h"
 #include "goakt/cluster/gossip/io/gossip_stats.h"
 #include "goakt/cluster/gossip/member.h"
+#include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/members/node_names.h"
@@ -126,6 +127,10 @@ struct MemberInfo {
 
   // Returns what people see of the member (NodeNames).
   const std::string& name() const { return known_name.empty() ? id : known_name; }
+
+  ProcessKey process() const {
+    return MemberProcess{birthdate.time_since_epoch().count(), id}.key();
+  }
 
   // Returns true if gossip has not declared the member dead, and it has not left.
   bool is_present() const {

@@ -42,6 +42,10 @@ struct LeaseRecord {
 
   bool operator==(const LeaseRecord&) const = default;
 
+  // Returns true for the record that marks a superseded server: it has an owner, but no cluster.
+  // The statement setup.identify_server makes the same test.
+  bool is_tombstone() const { return !datacenter.empty() && cluster == 0; }
+
   // Returns null if the process is not listed.
   const LeaseMember* find(std::uint64_t process) const {
     for (const LeaseMember& member : members)

@@ -172,13 +172,14 @@ void inspect_standby(MemberInspection& in, const node::RoleStatus& role,
 // Members of release 3.0 report no server, but their writes are missing from this one.
 void inspect_servers(MemberInspection& in, const node::LeaseKeeper& keeper) {
   constexpr auto kLastingSilence = std::chrono::seconds(15);
-  std::vector<std::string> names = keeper.on_other_servers();
+  const cluster::ServerAgreement servers = keeper.servers();
+  const TimePoint now = SystemClock::instance().now();
+  std::vector<std::string> names = servers.on_other_servers(now);
   for (const cluster::MemberInfo& member : in.members) {
     if (!member.is_other_goaktd() || in.node.registry() == nullptr) continue;
     const auto status = in.node.registry()->maintenance.placement().states()->of(member);
-    const cluster::MemberProcess process{member.birthdate.time_since_epoch().count(), member.id};
     if (!status.durable_kinds.empty() && !status.lacks_database &&
-        keeper.silence_of(process) >= kLastingSilence &&
+        servers.silence_of(now, member.process()) >= kLastingSilence &&
         std::ranges::count(names, member.name()) == 0)
       names.push_back(member.name());
   }
@@ -289,7 +290,7 @@ void inspect_datacenters(MemberInspection& in) {
     in.add(
         FindingKind::datacenter_failed, lost.id,
         "the datacenter " + lost.id + " has failed: its lease has ended without an orderly stop");
-  for (const std::string& name : in.node.datacenter_role()->status().unheard)
+  for (const std::string& name : in.node.datacenter_role()->status().missing)
     in.add(FindingKind::datacenter_failed, name,
            "the store knows the datacenter " + name +
                ", but the control plane does not; if it has been promoted, this one uses a former "

@@ -155,18 +155,18 @@ Prepared plan_to_forget_datacenter(const operations::LocalNode& node, const Requ
                                    datacenter::Datacenters& datacenters) {
   // Only the store knows such a datacenter.
   const std::string name(request.param("id"));
-  const bool is_unheard = node.datacenter_role()->status().unheard.contains(name);
-  const auto record = is_unheard ? controlplane::Record{.id = name, .datacenter = {.name = name}}
+  const bool is_missing = node.datacenter_role()->status().missing.contains(name);
+  const auto record = is_missing ? controlplane::Record{.id = name, .datacenter = {.name = name}}
                                  : named_datacenter(request, datacenters);
   if (!record) return problem(record.error());
-  if (!is_unheard && !datacenter::has_failed(datacenters.snapshot(), record->id))
+  if (!is_missing && !datacenter::has_failed(datacenters.snapshot(), record->id))
     return problem(
         ProblemDetails(Problem::wrong_state, "the datacenter " + record->id + " has not failed")
             .with_hint("a datacenter disappears when its last node stops"));
   return PlannedChange{"dc.forget", record->id, "would forget the datacenter " + record->id,
-                       [&node, &datacenters, is_unheard, last = *record]() -> HandlerResult {
+                       [&node, &datacenters, is_missing, last = *record]() -> HandlerResult {
                          const Status forgotten =
-                             is_unheard ? Status() : datacenters.forget(last.id);
+                             is_missing ? Status() : datacenters.forget(last.id);
                          if (!forgotten) return problem(forgotten.error());
                          node.datacenter_role()->forget(last.datacenter.name);
                          Json json = datacenter_json(last, datacenters.snapshot(), node);
