@@ -137,6 +137,46 @@ def test_a_node_that_restarts_beside_the_former_primary_follows_the_members(clus
 
 
 @pytest.mark.whole
+def test_a_new_node_finds_members_that_the_former_primary_does_not_list(cluster):
+    cluster.database.require_standby(standby := cluster.add_standby())
+    cluster.url = url_of(cluster.database, standby)
+    [founder] = cluster.form(1)
+    founder.stop()
+    former = fail_over(cluster, standby)
+    running = cluster.restart(founder)
+    with busy_bank(cluster, [running]):
+        start_again(former)
+        before = states(former)
+        wait_until_united(running, new := cluster.start())
+        eventually("the new node commits", lambda: commits(new))
+    assert states(former) == before
+
+
+@pytest.mark.whole
+def test_the_former_primary_refuses_members_that_a_pooler_leads_back_to_it(cluster):
+    def epoch_of(server):
+        return int(server.sql("SELECT epoch FROM goakt.meta"))
+
+    cluster.database.require_standby(standby := cluster.add_standby())
+    pooler = cluster.enter_context(PgBouncer(cluster.folder, cluster.database))
+    cluster.url = pooler.url
+    nodes = cluster.form(2)
+    with busy_bank(cluster, nodes) as bank:
+        former = fail_over(cluster, standby)
+        pooler.lead_to(standby)
+        bank.wait_until_served_by(*nodes)
+        start_again(former)
+        before = states(former)
+        eventually("the members have a new epoch", lambda: epoch_of(standby) > epoch_of(former))
+        for node in nodes:
+            eventually(lambda: request(node, "GET", "/v1/cluster")[1]["storeLease"]["epoch"] == epoch_of(standby))
+        pooler.lead_to(former)
+        check_says(nodes[0], {"state-store": "it is a former primary, which this cluster has left"})
+        pooler.lead_to(standby)
+    assert states(former) == before
+
+
+@pytest.mark.whole
 def test_members_refuse_the_former_primary_while_its_successor_is_away(cluster):
     cluster.database.require_standby(standby := cluster.add_standby())
     nodes = cluster.form(2)

@@ -361,6 +361,8 @@ void ClusterServices::create_registry() {
         std::bind_front(&cluster::SplitBrainResolver::admits_at_once, resolver.get());
     options.on_singleton =
         std::bind_front(&cluster::KnownSingletons::set_own, placement_->singletons());
+    options.are_members_complete =
+        std::bind_front(&cluster::SplitBrainResolver::is_settled, resolver.get());
     options.trusts_gossip = true;
   }
   registry_ = cluster::Registry::create(*environment_.store, clock_, environment_.control,

@@ -38,18 +38,19 @@ class MemoryLease {
 
   // Fails unless the store admits a request of an actor system. One without a cluster has no pass.
   Status guard(const std::optional<LeasePass>& pass, TimePoint now) const {
-    const auto any_member = [&](const auto& predicate) {
-      return std::any_of(record_.members.begin(), record_.members.end(), predicate);
-    };
     if (!pass) {
-      if (any_member([&](const LeaseMember& member) { return is_fresh(member.process, now); }))
-        return fail(ErrorCode::state_unavailable, "a cluster serves the store");
+      if (is_served(now)) return fail(ErrorCode::state_unavailable, "a cluster serves the store");
     } else if (pass->ticket != 0 && pass->epoch > record_.epoch.number) {
       return fail(ErrorCode::state_unavailable, "the store has been rewound");
-    } else if (!any_member([&](const LeaseMember& one) { return one.ticket == pass->ticket; })) {
+    } else if (std::ranges::count(record_.members, pass->ticket, &LeaseMember::ticket) == 0) {
       return fail(ErrorCode::state_unavailable, "this node does not hold the store lease");
     }
     return {};
+  }
+
+  bool is_served(TimePoint now) const {
+    return std::ranges::any_of(
+        record_.members, [&](const LeaseMember& member) { return is_fresh(member.process, now); });
   }
 
   const LeaseRecord& record() const { return record_; }

@@ -24,6 +24,9 @@ goakt_planted_fault(earlier-timeline-accepted ${agreement}
   "!lease.server.timeline.precedes(latest_timeline_)" "false" --outage-beside-former-primary)
 goakt_planted_fault(promotion-forgotten ${agreement}
   "kPromotionStep / 2" "kPromotionStep * 2" --outage-after-promotion-without-timelines)
+goakt_planted_fault(copy-forgotten ${agreement} "!shows_copy(item.second)" "true" --restore-drill)
+goakt_planted_fault(new-server-used-at-once ${agreement}
+  "moved_at_ > lease_.read_at - kComparisonTime" "false" --copy-in-url)
 
 # Datacenters and splits.
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc

@@ -28,6 +28,10 @@ void restore_drill(Deployment& cluster) {
   throughout(40s, "production is healthy, and the drill waits", [&] {
     return drill.unreadiness().empty() ? "the drill is ready" : cluster.unhealthy(cluster.nodes());
   });
+  note("production does not respond to the drill for a while");
+  for (const Node* node : cluster.nodes()) os::Network::instance().cut(node->host(), drill.host());
+  throughout(25s, "the drill still waits",
+             [&] { return drill.unreadiness().empty() ? "it is ready" : ""; });
   within(0s, "the drill says why", [&] {
     const std::string reason = drill.unreadiness();
     return reason.find("another server") == std::string::npos ? reason : "";
@@ -58,6 +62,20 @@ void restart_beside_former_primary(Deployment& cluster) {
   os::sleep(20s);
 }
 
+// The former primary lists none of the running nodes.
+void new_node_beside_former_primary(Deployment& cluster) {
+  for (Node* const node : cluster.nodes()) node->stop();
+  cluster.first_server.stop();
+  cluster.second_server.promote();
+  const Nodes early(cluster.nodes().begin(), cluster.nodes().end() - 1);
+  for (Node* const node : early) node->start();
+  within(30s, "two nodes are healthy", [&] { return cluster.unhealthy(early); });
+  note("the former primary is started");
+  cluster.first_server.start();
+  cluster.nodes().back()->start();
+  within(30s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
+}
+
 void outage_beside_former_primary(Deployment& cluster) {
   fail_over(cluster);
   os::sleep(1s);  // Until then, a node without calls may not have seen the new primary.
@@ -69,12 +87,12 @@ void outage_beside_former_primary(Deployment& cluster) {
   within(30s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
 }
 
-// The clients pause while the members use two servers, because the commits on one of them are lost.
-// Afterwards, all have to use the one that the scenario does not stop.
+// In the end, all members have to use the server that the scenario does not stop.
 void diverge_and_heal(Deployment& cluster, PostgresServer& abandoned) {
   os::sleep(25s);
   os::Network::instance().heal();
   within(60s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
+  cluster.clients.stop();
   abandoned.stop();
   cluster.clients.start(cluster.nodes());
   throughout(6s, "the other server is not missed",
@@ -87,13 +105,13 @@ void copy_in_url(Deployment& cluster) {
   cluster.second_server.promote();
   if (!kHasLaterTimeline) cluster.second_server.restore(cluster.first_server.data());
   os::sleep(3s);
-  cluster.clients.stop();
   Node& node = *cluster.nodes().front();
   note(node.name() + " loses its link to the primary");
   os::Network::instance().cut(node.host(), cluster.first_server.host());
   diverge_and_heal(cluster, cluster.second_server);
 }
 
+// The clients pause meanwhile, because the commits on one of the servers are lost.
 void primary_on_each_side(Deployment& cluster) {
   cluster.clients.stop();
   const Node& alone = *cluster.nodes().front();
@@ -134,6 +152,7 @@ std::vector<Scenario> database_scenarios() {
       {"restore-drill", {}, restore_drill},
       {"restore-drill-with-etcd", {.topology = Topology::etcd}, restore_drill},
       {"restart-beside-former-primary", {}, restart_beside_former_primary},
+      {"new-node-beside-former-primary", {}, new_node_beside_former_primary},
       {"outage-beside-former-primary", {}, outage_beside_former_primary},
       {"drill-before-its-database", {.topology = Topology::majority}, drill_before_its_database},
       {"copy-in-url", {}, copy_in_url<false>},

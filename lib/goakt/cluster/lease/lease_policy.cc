@@ -183,6 +183,7 @@ void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint se
                               storage::LeaseView view) {
   now_ = now;
   first_response_at_ = std::min(first_response_at_, now);
+  if (view.record.epoch != stored_.record.epoch) server_of_epoch_ = view.server;
   // A tombstone belongs to one server, and must not be written to another.
   if (record_.is_tombstone() || can_follow(view.record.epoch, record_.epoch)) adopt(view.record);
   const bool is_new_server =
@@ -297,6 +298,7 @@ std::optional<storage::LeaseChange> LeasePolicy::next_change() {
       if (cluster_.role != LeaseSurvey::Role::accepted) remove_absent(change);
       return seal(std::move(change));
     }
+    if (should_fence_former_server()) return seal(std::move(change));
   } else {
     enter(change);
   }
@@ -392,6 +394,16 @@ void LeasePolicy::shorten_lease(storage::LeaseChange& change) const {
   if (cluster_.role == LeaseSurvey::Role::accepted && record_.arbiter == 0 &&
       std::ranges::all_of(record_.members, has_own_timeout))
     change.record.duration = own_times_.lease;
+}
+
+// A pooler can lead a session back to the former primary without the node's knowledge. That server
+// refuses the requests once their passes have an epoch that it lacks. The members must all have
+// moved, because ServerAgreement takes a change of the epoch for a sign of a split.
+bool LeasePolicy::should_fence_former_server() const {
+  const auto has_moved = [this](const storage::LeaseRow& row) {
+    return record_.find(row.node.process) == nullptr || row.silence < times().lease / 2;
+  };
+  return server_of_epoch_ != stored_.server && std::ranges::all_of(stored_.rows, has_moved);
 }
 
 bool LeasePolicy::should_bid(ProcessKey arbiter) const {

@@ -98,6 +98,7 @@ class LeasePolicy {
   std::optional<storage::LeaseChange> next_change();
   storage::LeaseChange restoration();
   std::optional<storage::LeaseChange> next_change_of_standby();
+  bool should_fence_former_server() const;
   bool should_bid(ProcessKey arbiter) const;
   // Returns a random number other than 0.
   std::uint64_t draw();
@@ -126,6 +127,8 @@ class LeasePolicy {
   RenewalWatch renewals_;
   TimePoint first_response_at_ = TimePoint::max();
   TimePoint new_server_at_ = TimePoint::min();
+  // The server on which this node has first read the stored epoch.
+  std::uint64_t server_of_epoch_ = 0;
   // When the database has last returned from an outage.
   TimePoint returned_at_ = TimePoint::min();
   // Until then, only the larger side of a split bids.

@@ -16,6 +16,9 @@ constexpr Duration kMaxReportAge = std::chrono::milliseconds(1500);
 constexpr Duration kDoubtAfter = std::chrono::milliseconds(2500);
 // A failover lets nodes differ for a moment, but not in two rounds of the link monitor.
 constexpr Duration kLastingConflict = kLinkInterval * 3 / 2;
+// By then, a node that has moved to another server has asked each member that it does not see
+// there.
+constexpr Duration kComparisonTime = kDoubtAfter + kLinkInterval + kMaxReportAge;
 // Limits the memory that peers can occupy.
 constexpr std::size_t kMaxKnownPeers = 4096;
 constexpr std::size_t kMaxConflicts = 64;
@@ -30,7 +33,7 @@ const storage::LeaseRow* row_of(const LeaseStatus& lease, ProcessKey process) {
 
 void ServerAgreement::observe(TimePoint now, const LeaseStatus& lease) {
   std::erase_if(conflicts_, [&](const auto& item) {
-    return item.second.confirmed_at + kLinkReportTime <= now;
+    return item.second.is_outdated(now) && !shows_copy(item.second);
   });
   if (!lease.error.empty()) has_failed_since_ = true;
   if (!lease.error.empty() || lease.read_at == TimePoint::min()) return;
@@ -38,6 +41,7 @@ void ServerAgreement::observe(TimePoint now, const LeaseStatus& lease) {
   if (is_new_server || has_failed_since_) reached_since_ = lease.read_at;
   if (is_new_server) {
     previous_server_ = lease_.server.id;
+    moved_at_ = previous_server_ == 0 ? TimePoint::min() : lease.read_at;
     sharing_.clear();
   } else {
     note_writes(lease);
@@ -49,6 +53,16 @@ void ServerAgreement::observe(TimePoint now, const LeaseStatus& lease) {
   if (is_admitted && lease.server.id != 0 && obstacle().empty() &&
       !lease.server.timeline.precedes(latest_timeline_))
     latest_timeline_ = lease.server.timeline;
+}
+
+bool ServerAgreement::Conflict::is_outdated(TimePoint now) const {
+  return confirmed_at + kLinkReportTime <= now;
+}
+
+// A copy remains one when production falls silent, so only production's next report can end this.
+bool ServerAgreement::shows_copy(const Conflict& conflict) const {
+  return conflict.is_certain && conflict.gives_way && !lease_.is_held() &&
+         conflict.peer.report->cluster != 0 && conflict.peer.report->server != lease_.server.id;
 }
 
 void ServerAgreement::note_writes(const LeaseStatus& lease) {
@@ -87,6 +101,8 @@ Status ServerAgreement::compare(TimePoint now, const PeerServer& peer, bool has_
   const ServerReport theirs = peer.report.value_or(ServerReport());
   if (stores_.size() >= kMaxKnownPeers) stores_.clear();
   if (theirs.store != 0) stores_[process] = theirs.store;
+  if (theirs.is_current && theirs.cluster != 0 && theirs.store == own.store)
+    std::erase_if(conflicts_, [&](const auto& item) { return item.second.is_outdated(now); });
   // A node that has given way reaches no server, and keeps comparing the one that it has left.
   // node::StoreAdmission deals with another store.
   const bool can_compare = own.server != 0 && (own.is_current || !obstacle().empty()) &&
@@ -167,10 +183,21 @@ std::vector<std::string> ServerAgreement::in_doubt(
 
 // --- Conclusions ---
 
+// A member cannot tell a failover from a copy of its server until another one has followed it, or
+// has had the time to object.
+bool ServerAgreement::is_comparing() const {
+  const std::vector<storage::LeaseMember>& members = lease_.record.members;
+  const auto is_here = [this](const storage::LeaseMember& member) {
+    return sharing_.contains(member.process);
+  };
+  return lease_.is_held() && members.size() > 1 && moved_at_ > lease_.read_at - kComparisonTime &&
+         std::ranges::count_if(members, is_here) < 2;
+}
+
 storage::ServerRule ServerAgreement::rule() const {
   storage::ServerRule rule{.earliest_timeline = latest_timeline_,
                            .earliest_epoch = lease_.record.epoch.number - kPromotionStep / 2};
-  if (lease_.read_at != TimePoint::min()) rule.confirmed = lease_.server.id;
+  if (lease_.read_at != TimePoint::min()) rule.confirmed = is_comparing() ? 0 : lease_.server.id;
   if (lease_.server.is_superseded) rule.superseded = lease_.server.id;
   for (const auto& [process, conflict] : conflicts_)
     if (conflict.is_certain && conflict.gives_way) rule.required = conflict.peer.report->server;
@@ -182,7 +209,9 @@ std::string ServerAgreement::obstacle() const {
     if (conflict.gives_way &&
         (conflict.is_certain ? conflict.peer.report->server != lease_.server.id
                              : !sharing_.contains(process)))
-      return describe(conflict);
+      return describe(conflict) + (shows_copy(conflict)
+                                       ? "; if that cluster has ended for good, restart this node"
+                                       : "");
   return {};
 }
 
@@ -201,7 +230,7 @@ std::vector<std::string> ServerAgreement::on_other_servers(TimePoint now) const 
   std::vector<std::string> names;
   for (const auto& [process, conflict] : conflicts_)
     if (conflict.is_certain && conflict.confirmed_at - conflict.since >= kLastingConflict &&
-        conflict.confirmed_at + kLinkReportTime > now)
+        !conflict.is_outdated(now))
       names.push_back(conflict.peer.name);
   std::ranges::sort(names);
   return names;

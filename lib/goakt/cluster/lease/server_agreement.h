@@ -48,9 +48,13 @@ class GOAKT_INTERNAL_API ServerAgreement {
     // The peer reports another server. Otherwise, nothing shows that it uses this one.
     bool is_certain = false;
     bool gives_way = false;  // this node does
+
+    bool is_outdated(TimePoint now) const;
   };
 
   bool is_current(TimePoint now) const;
+  bool shows_copy(const Conflict& conflict) const;
+  bool is_comparing() const;
   void note_writes(const LeaseStatus& lease);
   bool shares_server_with_listed() const;
   bool should_give_way(const ServerReport& theirs, bool has_started) const;
@@ -62,6 +66,7 @@ class GOAKT_INTERNAL_API ServerAgreement {
   bool has_failed_since_ = false;
   TimePoint reached_since_{};
   std::uint64_t previous_server_ = 0;
+  TimePoint moved_at_ = TimePoint::min();  // from that one
   storage::Timeline latest_timeline_;
   // When each process was last seen to use this node's server.
   std::map<ProcessKey, TimePoint> sharing_;

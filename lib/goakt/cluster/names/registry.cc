@@ -43,6 +43,7 @@ Registry::~Registry() {
 Session::Hooks Registry::session_hooks() {
   Session::Hooks hooks;
   hooks.members = options_.members;
+  hooks.are_members_complete = options_.are_members_complete;
   hooks.on_other_store = [this] {
     claims_.forget_versions();
     lookup_.forget_all();

@@ -194,9 +194,8 @@ coro::Task<std::optional<std::string>> Session::find_identity(NodeSession sessio
   }
   // A node that has not registered its names by then has paused, and may lose them.
   if (strand_.now() < founding_since_ + times_.repair_time()) {
-    if (session.number != 0) co_return std::nullopt;
-    const bool is_new = co_await is_new_cluster();
-    if (!is_new || session != id()) co_return std::nullopt;
+    const bool is_complete = co_await has_all_names(session);
+    if (!is_complete || session != id()) co_return std::nullopt;
   }
   co_return co_await write_identity(session);
 }
@@ -219,7 +218,11 @@ coro::Task<std::optional<std::string>> Session::write_identity(NodeSession sessi
   co_return written->entry.value;
 }
 
-coro::Task<bool> Session::is_new_cluster() {
+coro::Task<bool> Session::has_all_names(NodeSession session) {
+  if (session.number != 0) {
+    const auto others = co_await members();
+    co_return others->empty() && hooks_.are_members_complete() && registrations_ == 0;
+  }
   const auto sessions = co_await store_.list(kSessionPrefix);
   if (!sessions) co_return false;
   const auto others = co_await members();

@@ -35,6 +35,8 @@ class GOAKT_INTERNAL_API Session {
   struct Hooks {
     // See RegistryOptions::members. It is called outside the strand.
     std::function<std::vector<NodeAddress>()> members;
+    // See RegistryOptions.
+    std::function<bool()> are_members_complete;
     // The store is another one, so what was read from the former one does not apply.
     std::function<void()> on_other_store;
     // All names must be registered again. If `is_disputed`, other nodes may have taken them over.
@@ -128,8 +130,9 @@ class GOAKT_INTERNAL_API Session {
   // Returns the identity of the store, which it writes if it is time.
   coro::Task<std::optional<std::string>> find_identity(NodeSession session);
   coro::Task<std::optional<std::string>> write_identity(NodeSession session);
-  // Returns true if all members have a session, and none of them has known another store.
-  coro::Task<bool> is_new_cluster();
+  // Returns true if no node can have names that the store lacks: the cluster is new, so that no
+  // member has known another store, or this node is its only survivor.
+  coro::Task<bool> has_all_names(NodeSession session);
   void open_store(std::string identity);
   void register_names(bool is_disputed);
 

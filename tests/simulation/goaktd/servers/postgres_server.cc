@@ -40,7 +40,8 @@ storage::ServerIdentity PostgresServer::identity() const {
           .id = data_.lease.server(),
           .timeline = timeline_,
           .epoch = record.epoch.number,
-          .is_superseded = record.is_tombstone()};
+          .is_superseded = record.is_tombstone(),
+          .is_served = data_.lease.is_served(os::now())};
 }
 
 void PostgresServer::follow(PostgresServer& primary, bool is_synchronous) {

@@ -35,6 +35,7 @@ struct ServerIdentity {
   Timeline timeline = {};
   std::int64_t epoch = 0;      // the number of the store lease
   bool is_superseded = false;  // The store lease has the mark of a former primary.
+  bool is_served = false;      // A cluster renews the store lease there, by the server's clock.
 };
 
 // The servers that a member of a cluster may use. The default value accepts all.
@@ -47,14 +48,22 @@ struct ServerRule {
   // A server that has been marked as superseded since its sessions were opened, or 0.
   std::uint64_t superseded = 0;
   // The server on which the node has last read the store lease. The other requests go only there,
-  // because the members compare no other. It is 0 if that server could not be identified.
+  // because the members compare no other. It is 0 if that server could not be identified, or is
+  // still being compared.
   std::optional<std::uint64_t> confirmed = {};
+  // A starting node finds the members in the database, so it must not settle on a former primary
+  // that they have left.
+  bool seeks_members = false;
+
+  // How well a server that is not refused suits the node, from the worst.
+  enum class Rank : std::uint8_t { superseded, unserved, preferred };
 
   bool operator==(const ServerRule&) const = default;
 
   // Returns the rule for the session of the store lease, which finds the next server.
   ServerRule for_lease() const {
     ServerRule rule = *this;
+    rule.seeks_members = !confirmed;
     rule.confirmed.reset();
     return rule;
   }
@@ -63,24 +72,28 @@ struct ServerRule {
   std::string_view refusal(const ServerIdentity& server) const {
     if (server.timeline.precedes(earliest_timeline) || server.epoch < earliest_epoch)
       return "it is a former primary, which this cluster has left; to go back to it, stop all "
-             "nodes "
-             "and start them again";
+             "nodes and start them again";
     if (required != 0 && server.id != required)
-      return "the running members commit to another server, so this one is a copy or a former "
-             "primary";
+      return "the members commit to another server, so this one is a copy or a former primary; if "
+             "they have ended for good, restart this node";
     if (confirmed && server.id != *confirmed)
-      return "this node has not read the store lease on this server yet";
+      return "this node has not confirmed yet that its cluster uses this server";
     return {};
   }
 
   // A superseded server is the last resort of the lease, because a promotion can still take it.
-  bool prefers(const ServerIdentity& server) const {
+  Rank rank(const ServerIdentity& server) const {
     const bool is_superseded = server.is_superseded || (superseded != 0 && server.id == superseded);
-    return refusal(server).empty() && (confirmed || !is_superseded);
+    if (is_superseded && !confirmed) return Rank::superseded;
+    return seeks_members && !server.is_served ? Rank::unserved : Rank::preferred;
+  }
+
+  bool prefers(const ServerIdentity& server) const {
+    return refusal(server).empty() && rank(server) == Rank::preferred;
   }
 };
 
-// Opens a session at the first host that the rule prefers, beginning with the one that was used
+// Opens a session at the first host of the best rank, beginning with the one that was used
 // last. `open` gets the index of a host and the number of those that are left, and returns a
 // pointer to a session. Error: state_unavailable, with the reason for each host.
 template <class Open>
@@ -100,7 +113,7 @@ auto choose_host(std::size_t hosts, std::atomic<std::size_t>& last_used, const S
     if (!refusal.empty()) session = (*session)->failure(ErrorCode::state_unavailable, refusal);
     if (!session)
       reasons += (reasons.empty() ? "" : "; ") + session.error().message();
-    else if (!last_resort)
+    else if (!last_resort || rule.rank(last_resort->server()) < rule.rank((*session)->server()))
       last_resort = *std::move(session);
   }
   if (last_resort) return last_resort;

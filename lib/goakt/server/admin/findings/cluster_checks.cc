@@ -164,6 +164,11 @@ void inspect_standby(MemberInspection& in, const node::RoleStatus& role,
     in.add(FindingKind::store_superseded, role.owner,
            "this datacenter uses a former primary: " + role.owner +
                " has a later epoch of the store on another server");
+  if (role.role == cluster::StoreRole::standby && lease.error.empty() && !lease.is_renewed &&
+      role.can_forward && !role.is_in_transit)
+    in.add(FindingKind::store_superseded, role.owner,
+           "this datacenter uses a copy of the store: " + role.owner +
+               " commits to another server, so a promotion would lose its changes");
   if (!role.can_forward && !role.is_in_transit)
     in.add(FindingKind::store_unserved, role.owner,
            "calls to durable grains fail, because " + role.why_unserved());

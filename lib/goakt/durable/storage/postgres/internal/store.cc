@@ -81,7 +81,8 @@ Status Store::identify_server(Session& session, TimeLimit limit) const {
                       .id = id_in(1),
                       .timeline = {id_in(2), static_cast<std::uint32_t>(id_in(3))},
                       .epoch = row.number(0, 4),
-                      .is_superseded = row.number(0, 5) != 0});
+                      .is_superseded = row.number(0, 5) != 0,
+                      .is_served = row.number(0, 6) != 0});
   return {};
 }
 

@@ -35,7 +35,7 @@ SELECT hashtextextended(store::text, 0),
   hashtextextended(concat_ws(' ', extract(epoch FROM pg_postmaster_start_time()), current_database(), tableoid), 0) | 1,
   coalesce(nullif(current_setting('goakt.system', true), '')::bigint, 0),
   coalesce(nullif(current_setting('goakt.timeline', true), '')::bigint, 0),
-  epoch, datacenter <> '' AND cluster = 0
+  epoch, datacenter <> '' AND cluster = 0, {schema}.serving_nodes() IS NOT NULL
 FROM {schema}.meta;
 
 -- name: check_right_to_migrate()
