@@ -159,12 +159,12 @@ GOAKT_KEY(kClusterMaxMapSize, "cluster.max-map-size", size, .default_value = "4G
           .max = 1'099'511'627'776, .cluster_only = true,
           .doc = "maximum total size of the distributed map; when it is full, no further actors or "
                  "grains can be registered")
-GOAKT_KEY(kClusterWriteTimeout, "cluster.write-timeout", duration, .default_value = "1s",
+GOAKT_KEY(kClusterWriteTimeout, "cluster.write-timeout", duration, .default_value = "20s",
           .cluster_only = true,
-          .doc = "timeout for a write to the distributed map")
-GOAKT_KEY(kClusterReadTimeout, "cluster.read-timeout", duration, .default_value = "1s",
+          .doc = "how long a write to the distributed map waits for a member that has not failed")
+GOAKT_KEY(kClusterReadTimeout, "cluster.read-timeout", duration, .default_value = "20s",
           .cluster_only = true,
-          .doc = "timeout for a read from the distributed map")
+          .doc = "how long a read from the distributed map waits for a member that has not failed")
 GOAKT_KEY(kClusterBootstrapTimeout, "cluster.bootstrap-timeout", duration, .default_value = "10s",
           .cluster_only = true,
           .doc = "timeout for joining the cluster")

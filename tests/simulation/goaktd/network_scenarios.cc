@@ -2,6 +2,9 @@
 #include "tests/simulation/goaktd/scenarios.h"
 
 #include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
 
 namespace sim::goaktd {
 
@@ -53,21 +56,68 @@ void long_timeout(Deployment& cluster) {
   within(30s, "a new node serves", [&] { return cluster.unserved({&successor}); });
 }
 
-// Each call activates a new grain, and is not repeated.
+using Request = std::function<void(const std::string& name)>;
+
+// Each of the requests is made for one new name after another, until `events` has returned.
+void with_new_names(const std::string& prefix, const std::vector<Request>& requests,
+                    const std::function<void()>& events) {
+  bool has_ended = false;
+  int names = 0;
+  std::vector<pthread_t> callers;
+  for (const Request& request : requests)
+    callers.push_back(os::start_thread(os::this_process(), [&] {
+      for (; !has_ended; os::sleep(20ms)) request(prefix + std::to_string(names++));
+    }));
+  events();
+  has_ended = true;
+  for (const pthread_t caller : callers) os::join(caller);
+}
+
+// No request is repeated. A member that is slow, but has not failed, may only delay them.
 void first_calls_while_partitions_move(Deployment& cluster) {
-  bool is_moving = true;
-  const pthread_t caller = os::start_thread(os::this_process(), [&] {
-    for (int grain = 0; is_moving; ++grain, os::sleep(20ms))
-      if (!cluster.nodes().front()->add("new-" + std::to_string(grain), 1))
-        violation("the first call to new-" + std::to_string(grain) + " has failed");
-  });
+  Node& first = *cluster.nodes()[0];
+  Node& second = *cluster.nodes()[1];
+  Node& third = *cluster.nodes()[2];
   Node& fourth = cluster.add_node("n4", {&cluster.first_server});
-  fourth.start();
-  within(20s, "n4 is ready", [&] { return fourth.unreadiness(); });
-  cluster.nodes().back()->stop();
-  os::sleep(2s);
-  is_moving = false;
-  os::join(caller);
+  const auto prompt_call = [&](const std::string& name) {
+    if (!first.add(name, 1)) violation("the first call to " + name + " has failed");
+  };
+  with_new_names("new-", {prompt_call}, [&] {
+    fourth.start();
+    within(20s, "n4 is ready", [&] { return fourth.unreadiness(); });
+    third.stop();
+    os::sleep(2s);
+  });
+
+  const auto expect = [](int status, const std::string& what, const Reply& reply) {
+    if (reply.status != status) violation(what + " has got " + reply.text());
+  };
+  const auto call = [&](const std::string& name) {
+    const auto body = goakt::Json::parse(R"({"message": "1"})");
+    expect(200, "the first call to " + name, first.post("/v1/grains/sum/" + name + "/ask", *body));
+  };
+  const auto spawn = [&](const std::string& name) {
+    const auto body = goakt::Json::parse(R"({"kind": "echo", "name": ")" + name + "\"}");
+    expect(201, "the spawn of " + name, first.post("/v1/actors", *body));
+  };
+  const auto look_up = [&](const std::string& name) {
+    expect(404, "the lookup of " + name, first.get("/v1/actors/" + name));
+  };
+  with_new_names("late-", {call, spawn, look_up}, [&] {
+    third.start();
+    os::sleep_up_to(1s);
+    second.freeze();
+    os::sleep(1500ms);
+    os::sleep_up_to(1500ms);
+    second.resume();
+    within(20s, "n3 is ready", [&] { return third.unreadiness(); });
+  });
+
+  // The requests that wait for a member end with its failure, long before their timeout.
+  const Nodes all{&first, &second, &third, &fourth};
+  within(30s, "the cluster is healthy", [&] { return cluster.unhealthy(all); });
+  second.freeze();
+  within(15s, "the others serve", [&] { return cluster.unserved({&first, &third, &fourth}); });
 }
 
 }  // namespace
@@ -76,7 +126,9 @@ std::vector<Scenario> network_scenarios() {
   return {{"broken-link", {}, broken_link},
           {"broken-link-of-five", {.nodes = 5}, broken_link},
           {"lone-survivor", {.nodes = 5}, lone_survivor},
-          {"first-calls-while-partitions-move", {}, first_calls_while_partitions_move},
+          {"first-calls-while-partitions-move",
+           {.flags = {"--admin.rate=0"}},
+           first_calls_while_partitions_move},
           {"long-timeout", {}, long_timeout}};
 }
 

@@ -43,9 +43,17 @@ class Sum final : public goakt::Durable<Int64Value> {
   static constexpr auto exposes = goakt::messages<Int64Value>();
 };
 
+class Echo final : public goakt::Actor {
+  Int64Value echo(const Int64Value& number) const { return number; }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Echo::echo);
+};
+
 int run_goaktd(std::vector<std::string> words) {
   goakt::daemon::Program program{.name = "simulation", .body = [](goakt::Plugin& plugin) {
                                    plugin.grain<Sum>({.placement = goakt::Placement::round_robin});
+                                   plugin.actor<Echo>("echo");
                                  }};
   program.adapters.discovery_providers["static"] = goakt::discovery::static_from_settings;
   program.adapters.control_planes["etcd"] = goakt::controlplane::etcd_from_settings;

@@ -31,7 +31,7 @@ struct Config {
   // How long requests wait for the first routing table, or for members with different ones to
   // agree.
   Duration bootstrap_timeout = std::chrono::seconds(10);
-  // For requests to other members.
+  // For requests to other members. They end earlier if that member fails (Core::call).
   Duration call_timeout = std::chrono::seconds(1);
   // For requests that carry many entries.
   Duration move_timeout = std::chrono::seconds(10);

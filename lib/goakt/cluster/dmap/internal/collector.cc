@@ -69,9 +69,9 @@ bool Collector::has_go_members() const {
 }
 
 Task<bool> Collector::wait_for_owners(const Route& route) {
-  constexpr int kAttempts = 20;
   for (const MemberRecord& owner : core_.holders(route, CopyKind::primary)) {
-    for (int attempt = 0;; ++attempt) {
+    const TimePoint limit = core_.clock.now() + core_.config.call_timeout;
+    while (core_.is_alive(owner)) {
       const std::uint64_t signature = core_.signature;
       if (signature_ != signature) informed_.clear();
       signature_ = signature;
@@ -83,7 +83,7 @@ Task<bool> Collector::wait_for_owners(const Route& route) {
         if (signature_ == signature) informed_.insert(owner.id);
         break;
       }
-      if (attempt == kAttempts) co_return false;
+      if (core_.clock.now() >= limit) co_return false;
       co_await core_.scope->sleep(std::chrono::milliseconds(50));
     }
   }

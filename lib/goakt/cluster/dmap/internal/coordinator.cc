@@ -116,9 +116,12 @@ Task<> Coordinator::ask_members() {
   has_go_members_ = false;
   const TimePoint limit = core_.clock.now() + kReportTime;
   while (core_.is_coordinator() && core_.clock.now() < limit) {
+    // A slow member must not hold up the table that replaces a failed one.
+    const Duration timeout = std::min(core_.config.call_timeout, limit - core_.clock.now());
     std::vector<Pending<bool>> calls;
     for (const MemberRecord& member : possible_members())
-      if (!reports_.contains(member.id)) calls.push_back(core_.scope->spawn(ask_member(member)));
+      if (!reports_.contains(member.id))
+        calls.push_back(core_.scope->spawn(ask_member(member, timeout)));
     if (calls.empty()) co_return;
     bool have_answered = true;
     for (auto& call : calls) have_answered = co_await call && have_answered;
@@ -126,14 +129,14 @@ Task<> Coordinator::ask_members() {
   }
 }
 
-Task<bool> Coordinator::ask_member(MemberRecord member) {
+Task<bool> Coordinator::ask_member(MemberRecord member, Duration timeout) {
   if (core_.is_self(member)) {
     if (core_.is_leaving) leaving_.insert(member.id);
     reports_[member.id] = holdings(core_);
     co_return true;
   }
-  const std::string id = std::to_string(core_.self.id);
-  const auto reply = co_await core_.ask(member.name, "goaktd.report", id);
+  std::string request = encode_request({"goaktd.report", std::to_string(core_.self.id)});
+  const auto reply = co_await core_.call(member.name, std::move(request), timeout);
   if (!reply) co_return false;
   if (reply->items.size() == 2) {
     auto report = LeftOverReport::decode(reply->items[0].text);

@@ -81,7 +81,7 @@ class Coordinator {
   // Asks all of them what they have. Some may be missing in the end.
   Task<> ask_members();
   // Returns false if the member did not answer.
-  Task<bool> ask_member(MemberRecord member);
+  Task<bool> ask_member(MemberRecord member, Duration timeout);
   Task<RoutingTable> compute();
   // Returns true if the current table lists the member, but not as one that should have a copy.
   bool is_former(const FormerHolder& holder) const;

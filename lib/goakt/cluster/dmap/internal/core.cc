@@ -4,12 +4,18 @@
 #include "goakt/cluster/dmap/internal/former_members.h"
 
 #include <algorithm>
+#include <chrono>
+#include <set>
 #include <unordered_set>
 #include <utility>
 
 namespace goakt::dmap::internal {
 
 namespace {
+
+// For a request to a member that has left or failed. The routing table may still lead there, and a
+// member that has left may still respond, but nothing else would end the wait for one that hangs.
+constexpr Duration kFormerMemberTimeout = std::chrono::seconds(1);
 
 bool have_same_ids(const std::vector<MemberRecord>& a, const std::vector<MemberRecord>& b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(),
@@ -51,6 +57,16 @@ bool Core::is_alive(const MemberRecord& member) const noexcept {
   // A later process at its address would respond in its place, and keep it in the table for ever.
   return std::none_of(members.begin(), members.end(), [&](const MemberRecord& present) {
     return present.name == member.name && present.birthdate > member.birthdate;
+  });
+}
+
+bool Core::is_present(const std::string& address) const {
+  if (std::ranges::find(members, address, &MemberRecord::name) != members.end()) return true;
+  const auto is_there = [&](const MemberRecord& one) {
+    return one.name == address && is_alive(one);
+  };
+  return std::ranges::any_of(table->routes, [&](const Route& one) {
+    return std::ranges::any_of(one.owners, is_there) || std::ranges::any_of(one.backups, is_there);
   });
 }
 
@@ -141,6 +157,7 @@ void Core::install(RoutingTable routing_table, std::uint64_t table_signature) {
   signature = table_signature;
   std::erase_if(earlier_operations, [](const auto& operation) { return operation.expired(); });
   earlier_operations.push_back(std::exchange(operations, std::make_shared<const int>()));
+  disconnect_unreported(*previous);
   const auto lists_self = [this](const std::vector<MemberRecord>& holders) {
     return std::any_of(holders.begin(), holders.end(),
                        [this](const MemberRecord& member) { return is_self(member); });
@@ -176,10 +193,21 @@ void Core::install(RoutingTable routing_table, std::uint64_t table_signature) {
   }
 }
 
+void Core::disconnect_unreported(const RoutingTable& previous) {
+  std::set<std::string> unreported;
+  for (const Route& one : previous.routes)
+    for (const auto* holders : {&one.owners, &one.backups})
+      for (const MemberRecord& member : *holders)
+        if (find(member.id) == nullptr && is_alive(member)) unreported.insert(member.name);
+  for (const std::string& address : unreported)
+    if (!is_present(address)) peers.disconnect(address);
+}
+
 Pending<Result<Reply>> Core::call(const std::string& address, std::string request,
                                   Duration timeout) {
   using Call = Pending<Result<Reply>>;
   const auto state = std::make_shared<Call::State>();
+  if (!is_present(address)) timeout = std::min(timeout, kFormerMemberTimeout);
   peers.call(address, std::move(request), timeout,
              [this, state, running = std::weak_ptr(scope)](Result<Reply> reply) {
                const auto alive = running.lock();

@@ -116,13 +116,21 @@ class Core {
   // Replaces the routing table.
   void install(RoutingTable routing_table, std::uint64_t table_signature);
 
+  // Ends the requests to members that only the previous table has listed. They have failed before
+  // gossip has told this member of them, so it will not report their failure either.
+  void disconnect_unreported(const RoutingTable& previous);
+
   // Returns true if writes that have begun with an earlier table are still in progress.
   bool has_earlier_operations() const;
 
   // Nanoseconds since 1970.
   std::int64_t now() const { return map_clock.wall().time_since_epoch().count(); }
 
-  // Sends a request to another member.
+  // Returns true if gossip reports a member at that address, or has yet to report one that the
+  // routing table lists. Open requests end when that is no longer so.
+  bool is_present(const std::string& address) const;
+
+  // Sends a request to another member. Unless that is present, the timeout is at most a second.
   Pending<Result<Reply>> call(const std::string& address, std::string request, Duration timeout);
 
   // The same for a command and its arguments.

@@ -12,11 +12,15 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <utility>
 
 namespace goakt::cluster {
 
 namespace {
+
+// GoAkt's with its default timeouts. The lock of a node that has failed blocks a name this long.
+constexpr Duration kLockLease = std::chrono::seconds(4);
 
 struct ReplyError {
   std::string_view prefix;
@@ -159,9 +163,8 @@ void MapStore::change(const std::string& key, std::initializer_list<std::string_
                             const auto&) { done(std::move(*kept)); });
                  });
   };
-  // The time to wait, in seconds, and the lease are GoAkt's.
-  const std::string wait = milliseconds(timeout) + "e-3";
-  const std::string lease = milliseconds(2 * (options_.read_timeout + timeout));
+  const std::string wait = milliseconds(timeout) + "e-3";  // in seconds
+  const std::string lease = milliseconds(kLockLease);
   call({"dm.lock", kMapName, lock, wait, "PX", lease}, 2 * timeout, std::move(on_locked));
 }
 

@@ -139,6 +139,9 @@ SocketPeers::Group SocketPeers::group_of(std::string_view request) {
 SocketPeers::SocketPeers(const net::Loop& loop, std::shared_ptr<net::TlsContext> tls)
     : loop_(loop), sweep_(loop) {
   options_.tls = std::move(tls);
+  // The machine of a slow member still acknowledges bytes. Otherwise a new connection may work,
+  // which the renewal of a session must try long before the timeout of its request.
+  options_.connection.delivery_timeout = options_.timeout;
   options_.connection.read_limit = kMaxRequest;
   options_.connection.write_limit = 2 * kMaxRequest;
 }
