@@ -19,7 +19,7 @@ import time
 
 from support import build, projections
 from support.admin import metric, request
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.postgres import ChildPostgres
 
 SAMPLE_INTERVAL = 30
@@ -164,7 +164,7 @@ def main():
         folder = pathlib.Path(name)
         database = stack.enter_context(ChildPostgres(folder))
         cluster = Cluster(folder, 3, projections.plugin_flag(), *(f"--plugin={build.plugin(one)}" for one in ("shop", "whole_plugin")),
-                          *PATIENT_MAP, "--admin.rate=0", "--state.engine=postgres", f"--state.postgres.url={database.url}",
+                          "--admin.rate=0", "--state.engine=postgres", f"--state.postgres.url={database.url}",
                           "--state.key-retention=2m", "--state.event-retention=2m", "--system.memory.limit=2GiB",
                           "--cluster.name-cache-size=1000")
         for number in range(3):

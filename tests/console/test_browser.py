@@ -4,7 +4,7 @@ from urllib.parse import quote
 
 from support import build
 from support.admin import create_actor, get, post
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes
+from support.cluster import CRASH_DETECTION, Cluster, three_nodes
 from support.console import DIALOG, NAVIGATION, TOKEN, change, confirm, enter_token, row_of, sign_in
 from support.node import Node
 from support.waiting import eventually
@@ -60,7 +60,7 @@ def drain_while_another_node_is_killed(page, member, victim):
 
 def test_an_operator_works_with_a_cluster(folder, page, port, flags):
     # Without the resolver, no member stops itself if a busy machine makes it suspect the others.
-    cluster = Cluster(folder, 3, *flags, *PATIENT_MAP, "--remoting.trust-loopback=true", "--cluster.split-brain.strategy=off")
+    cluster = Cluster(folder, 3, *flags, "--remoting.trust-loopback=true", "--cluster.split-brain.strategy=off")
     with three_nodes(cluster, [f"--admin.listen=127.0.0.1:{port}"], [], []) as (first, second, third):
         sign_in(page, port)
         page.shows("The cluster is healthy", deadline=CRASH_DETECTION)

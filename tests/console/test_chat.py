@@ -12,7 +12,7 @@ import urllib.request
 from support import build
 from support.admin import get, post
 from support.browser import Browser
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes
+from support.cluster import CRASH_DETECTION, Cluster, three_nodes
 from support.ports import free_ports, listens
 from support.server import Server
 from support.waiting import DEADLINE, eventually
@@ -137,7 +137,7 @@ def test_two_users_see_each_line_once_while_nodes_fail_and_leave(folder):
               "alan": sign(folder, "alan", "lobby")}
     ports = free_ports(3)
     # Without the resolver, no member stops itself if a busy machine makes it suspect the others.
-    cluster = Cluster(folder, 3, f"--plugin={build.plugin('chat')}", f"--state.sqlite.path={folder}/chat.db", *PATIENT_MAP,
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('chat')}", f"--state.sqlite.path={folder}/chat.db",
                       "--cluster.split-brain.strategy=off", "--api.jwt.issuer=chat-demo", "--api.jwt.audience=chat",
                       f"--api.jwt.jwks={folder}/jwks.json", "--state.timeout=60s", "--cluster.grain-rebalance-rate=0")
     cluster.seeds = cluster.gossip[:1]

@@ -5,7 +5,7 @@ import time
 
 from support.admin import create_actor, schedule_on_node
 from support.api import Api
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes
+from support.cluster import CRASH_DETECTION, Cluster, three_nodes
 from support.console import DIALOG, NAVIGATION, TOKEN, change, confirm, enter_token, row_of, sign_in
 from support.node import Node
 from support.ports import free_ports
@@ -63,7 +63,7 @@ def plan_a_drain(page, node):
 
 def test_an_operator_inspects_a_member_and_forgets_a_failed_one(folder, page, port, flags):
     # Without the resolver, no member stops itself if a busy machine makes it suspect the others.
-    cluster = Cluster(folder, 3, *flags, *PATIENT_MAP, "--remoting.trust-loopback=true", "--cluster.split-brain.strategy=off")
+    cluster = Cluster(folder, 3, *flags, "--remoting.trust-loopback=true", "--cluster.split-brain.strategy=off")
     cluster.seeds = cluster.gossip[:1]
     (api,) = free_ports(1)
     with three_nodes(cluster, ["--node.name=ash", f"--admin.listen=127.0.0.1:{port}"], ["--node.name=birch", f"--api.listen=127.0.0.1:{api}"],

@@ -1,6 +1,6 @@
 """Replicated data in the web console, in Chromium: scripts/test console. The screenshots are in BUILD/screenshots."""
 from support import build
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.console import ADMIN_TOKEN, DIALOG, NAVIGATION, confirm, row_of, sign_in
 from support.copies import converge, plugin_flag
 from support.replicas import Replica
@@ -16,7 +16,7 @@ def photograph(page, title):
 
 
 def test_a_viewer_compares_the_copies_of_a_key_and_an_admin_reads_and_deletes_it(folder, page, port, flags):
-    cluster = Cluster(folder, 2, *flags, plugin_flag(), *PATIENT_MAP, "--remoting.insecure=true", "--cluster.split-brain.strategy=off")
+    cluster = Cluster(folder, 2, *flags, plugin_flag(), "--remoting.insecure=true", "--cluster.split-brain.strategy=off")
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0, f"--admin.listen=127.0.0.1:{port}") as first, first.ready() and cluster.start(1) as second:
         cluster.settled()

@@ -10,7 +10,6 @@ import pytest
 from faults.customers import PLUGINS, Customers
 from faults.runs import RECOVERY, keeping_evidence
 from support import build
-from support.cluster import PATIENT_MAP
 from support.findings import check_says, check_says_healthy
 from support.postgres import PASSWORD, USER
 from support.standby import SHORT_RECORDS, World
@@ -68,7 +67,7 @@ def test_a_switch_a_disaster_and_the_way_back_lose_nothing(folder):
 
     assert list(BLOCKS) == ["Prepare", "A planned switch", "A disaster", "The way back", "If the standby is lost"]
     (*replication, look), switch, disaster, (*rebuild, await_return), without_standby = BLOCKS.values()
-    with World(folder, *SHORT_RECORDS, *PATIENT_MAP, is_synchronous=False, plugins=PLUGINS) as world, Customers(world) as customers, \
+    with World(folder, *SHORT_RECORDS, is_synchronous=False, plugins=PLUGINS) as world, Customers(world) as customers, \
             keeping_evidence(folder, "datacenter-failover"):
         (fra, nyc), operator = world.datacenters, Operator(world)
         world.flags += customers.flags

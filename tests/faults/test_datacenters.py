@@ -17,7 +17,6 @@ from faults.customers import ACCOUNTS, PLUGINS, Customers, ask, ask_once
 from faults.runs import RECOVERY, keeping_evidence
 from support import build
 from support.admin import request
-from support.cluster import PATIENT_MAP
 from support.findings import check_says, check_says_healthy, findings
 from support.ledger import KIND, Outcome, Transfer
 from support.standby import PLANES, SHORT_RECORDS, World, is_ready
@@ -34,7 +33,7 @@ LONG = 15
 def idle(folder, *flags, **options):
     """Yields a World in which no node runs yet."""
     name = os.environ["PYTEST_CURRENT_TEST"].split("::")[-1].split()[0]
-    with World(folder, *SHORT_RECORDS, *PATIENT_MAP, *flags, **options) as world, keeping_evidence(folder, f"datacenters-{name}"):
+    with World(folder, *SHORT_RECORDS, *flags, **options) as world, keeping_evidence(folder, f"datacenters-{name}"):
         yield world
 
 

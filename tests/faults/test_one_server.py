@@ -10,7 +10,6 @@ import pytest
 from faults.bank import Bank, busy_bank, commits
 from support.admin import request
 from support.anchored import AnchoredCluster, wait_until_united
-from support.cluster import PATIENT_MAP
 from support.findings import check_says
 from support.pgbouncer import PgBouncer
 from support.postgres import PASSWORD, USER, Postgres, url_of
@@ -28,7 +27,7 @@ ROLES = [pytest.param(USER, id="superuser", marks=pytest.mark.slow(minutes=0.3))
 
 @pytest.fixture
 def cluster(folder):
-    with AnchoredCluster(folder, *PATIENT_MAP) as empty:
+    with AnchoredCluster(folder) as empty:
         yield empty
 
 

@@ -16,7 +16,7 @@ from faults.runs import RECOVERY, keeping_evidence, wait_for_none
 from support import build, ledger, shop
 from support.admin import NO_RESPONSE, NOT_SENT, request
 from support.api import grain_path
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.connections import Connections
 from support.cursors import UNPUBLISHED
 from support.ledger import Call, Outcome
@@ -30,7 +30,7 @@ SLOTS = range(3)
 CLIENTS = 128
 RETRY_PAUSE = 0.05
 # The clients saturate the machine, and a request that times out for that reason would cause a retry.
-LONG_TIMEOUTS = *PATIENT_MAP, "--state.timeout=20s"
+LONG_TIMEOUT = "--state.timeout=20s"
 
 
 class Retry(typing.NamedTuple):
@@ -53,7 +53,7 @@ class Service:
         # The flags of the nodes that start from now on.
         self.flags = flags
         self.database, self.ports = database, free_ports(len(SLOTS))
-        self.cluster = Cluster(folder, 2 * len(SLOTS), *LONG_TIMEOUTS, service_flag(folder), "--cluster.minimum-peers-quorum=2")
+        self.cluster = Cluster(folder, 2 * len(SLOTS), LONG_TIMEOUT, service_flag(folder), "--cluster.minimum-peers-quorum=2")
         self.numbers = itertools.count()
         # The slot whose node has got SIGTERM in this phase.
         self.stopping = None

@@ -10,7 +10,7 @@ from support import build
 from support.activities import CALLER, ask, outcome, outcomes, start, thread_count
 from support.admin import metric
 from support.certificates import make_certificate, make_loopback_certificate
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, rows, three_nodes
+from support.cluster import CRASH_DETECTION, Cluster, rows, three_nodes
 from support.node import Node
 from support.ports import free_ports
 from support.service import Service
@@ -184,7 +184,7 @@ def test_an_activity_waits_for_a_node_that_has_its_kind(folder, service):
 
 
 def test_another_node_repeats_an_attempt_after_a_crash_and_a_drain(folder, service):
-    cluster = Cluster(folder, 3, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--remoting.insecure=true", *PATIENT_MAP,
+    cluster = Cluster(folder, 3, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--remoting.insecure=true",
                       "--cluster.grain-rebalance-rate=0", "--shutdown.linger=1ms")
     cluster.seeds = cluster.gossip[:1]
     with three_nodes(cluster) as (first, second, third):

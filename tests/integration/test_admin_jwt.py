@@ -6,7 +6,7 @@ import time
 from support.admin import metric
 from support.api import Api
 from support.certificates import make_loopback_certificate
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.findings import check_says
 from support.node import Node, run_goaktd
 from support.ports import free_ports
@@ -66,7 +66,7 @@ def test_claims_decide_the_role_and_other_tokens_get_nothing(folder):
 def test_a_forwarded_request_keeps_the_subject_and_the_role(folder):
     issuer = Issuer(folder)
     (port,) = free_ports(1)
-    cluster = Cluster(folder, 2, *PATIENT_MAP, "--remoting.trust-loopback=true")
+    cluster = Cluster(folder, 2, "--remoting.trust-loopback=true")
     # The role of the connection must not raise that of a token.
     flags = f"--admin.listen=127.0.0.1:{port}", "--admin.loopback-role=admin", *provider_flags(issuer.file)
     with cluster.start(0, *flags), cluster.start(1) as second:

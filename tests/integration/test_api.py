@@ -17,7 +17,7 @@ from support import build
 from support.admin import create_actor, metric, request
 from support.api import Api, grain_path, response_on
 from support.certificates import issue_certificate, make_authority, make_loopback_certificate
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.cursors import position_of
 from support.node import Node, run_goaktd
 from support.ports import free_ports, listens
@@ -36,7 +36,7 @@ def serving(folder, *flags):
 
 @contextlib.contextmanager
 def two_nodes(folder):
-    cluster = Cluster(folder, 2, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--remoting.insecure=true", *PATIENT_MAP)
+    cluster = Cluster(folder, 2, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--remoting.insecure=true")
     cluster.seeds = cluster.gossip[:1]
     ports = free_ports(2)
     with cluster.start(0, f"--api.listen=127.0.0.1:{ports[0]}") as first:

@@ -8,7 +8,7 @@ import pytest
 from support import build
 from support.admin import create_actor, get, metric, status_of
 from support.api import REQUEST_TIMEOUT_MS, Api
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.collector import Collector
 from support.findings import check_says
 from support.go_peers import string
@@ -38,7 +38,7 @@ def write_settings(folder, text):
 
 @contextlib.contextmanager
 def two_nodes(folder, *flags, first=(), second=(), **process):
-    cluster = Cluster(folder, 2, *PATIENT_MAP, *PATIENT, *flags)
+    cluster = Cluster(folder, 2, *PATIENT, *flags)
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0, *first, **process) as one:
         one.ready()

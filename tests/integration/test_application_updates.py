@@ -9,7 +9,7 @@ import pytest
 from support import build
 from support.admin import request
 from support.api import REQUEST_TIMEOUT_MS, Api, grain_path
-from support.cluster import PATIENT_MAP, Cluster, members, wait_for_members, wait_for_partitions
+from support.cluster import Cluster, members, wait_for_members, wait_for_partitions
 from support.findings import check_says, findings
 from support.ports import free_ports
 from support.tokens import SERVICE_TOKEN, service_flag
@@ -61,7 +61,7 @@ class Member:
 
 @contextlib.contextmanager
 def old_and_new(folder, before_update=lambda old: None):
-    cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", *PATIENT_MAP,
+    cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s",
                       "--cluster.grain-rebalance-rate=0", service_flag(folder))
     cluster.seeds = cluster.gossip[:1]
     ports = free_ports(2)

@@ -6,7 +6,7 @@ import time
 import pytest
 
 from support.certificates import issue_certificate, make_certificate, reissue_until, tls_flags
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.findings import check_says
 from support.frames import field, frame
 from support.ports import free_ports
@@ -30,7 +30,7 @@ class Ports:
                 issue_certificate(folder / group, name)
         self.set_rules()
         admin, api = free_ports(2)
-        cluster = Cluster(folder, 1, *PATIENT_MAP, *tls_flags(folder / "nodes", "node"), f"--config={folder}/node.toml",
+        cluster = Cluster(folder, 1, *tls_flags(folder / "nodes", "node"), f"--config={folder}/node.toml",
                           f"--tls.client-ca={folder}/clients/ca.pem", f"--admin.tls.client-ca={folder}/clients/ca.pem",
                           f"--admin.tls.cert={folder}/nodes/node.pem", f"--admin.tls.key={folder}/nodes/node.key",
                           f"--admin.listen=127.0.0.1:{admin}", f"--api.listen=127.0.0.1:{api}", "--admin.loopback-role=none",

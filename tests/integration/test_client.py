@@ -14,7 +14,7 @@ import pytest
 
 from support import build
 from support.certificates import issue_certificate, make_certificate, tls_flags
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import Cluster, wait_for_members
 from support.frames import field, frame
 from support.node import Node, run_goaktd
 from support.tokens import token_file_flag
@@ -49,7 +49,7 @@ def make_certificates(folder):
 @pytest.mark.slow(minutes=0.5)
 def test_a_client_calls_a_cluster_through_any_node_while_one_is_replaced(folder):
     tokens = token_file_flag(folder / "tokens", {f"{role}:my-{role}": f"secret-{role}" for role in ("viewer", "operator")})
-    cluster = Cluster(folder, 2, *FLAGS, *PATIENT_MAP, *make_certificates(folder), tokens)
+    cluster = Cluster(folder, 2, *FLAGS, *make_certificates(folder), tokens)
     cluster.seeds = cluster.gossip[:1]
     ids, places = [cluster.id(0), cluster.id(1)], [f"127.0.0.1:{port}" for port in cluster.remoting]
     with cluster.start(0) as first, first.ready() and cluster.start(1) as second, client_of(places, folder) as run:
@@ -200,7 +200,7 @@ class Holder:
 
 
 def test_a_client_certificate_permits_only_the_calls_of_applications(folder):
-    cluster = Cluster(folder, 1, *FLAGS, *PATIENT_MAP, *make_certificates(folder), "--system.name=s")
+    cluster = Cluster(folder, 1, *FLAGS, *make_certificates(folder), "--system.name=s")
     port = cluster.remoting[0]
     member, client = Holder(folder / "node"), Holder(folder / "clients/app")
     at_node = field(1, b"127.0.0.1") + bytes([2 << 3, port & 127 | 128, port >> 7 & 127 | 128, port >> 14])

@@ -1,6 +1,6 @@
 """Tests what operators see of a cluster that has only the URL of its database. The faults are in faults/test_store_lease.py."""
 from support.admin import metric, request
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.postgres import Postgres, url_of
 from support.postgres_proxy import PostgresProxy
 from support.waiting import becomes, eventually
@@ -8,7 +8,7 @@ from support.waiting import becomes, eventually
 
 def test_a_node_waits_for_a_working_url_and_then_joins(folder):
     # Neither node has a durable kind.
-    cluster = Cluster(folder, 2, *PATIENT_MAP, "--shutdown.linger=1ms")
+    cluster = Cluster(folder, 2, "--shutdown.linger=1ms")
     cluster.seeds = []
     secret = folder / "url"
 
@@ -38,7 +38,7 @@ def test_a_node_waits_for_a_working_url_and_then_joins(folder):
 
 
 def test_a_login_may_take_longer_than_the_timeout_of_the_store_lease(folder):
-    cluster = Cluster(folder, 2, *PATIENT_MAP, "--shutdown.linger=1ms")
+    cluster = Cluster(folder, 2, "--shutdown.linger=1ms")
     cluster.seeds = []
     # The timeout is 4 seconds. If load makes one step miss it, the node tries again.
     with Postgres(folder) as database, PostgresProxy(database, delays=[0.9] * 5) as distant:

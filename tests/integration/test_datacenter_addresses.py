@@ -4,7 +4,6 @@ import json
 
 from support.admin import create_actor
 from support.api import Api
-from support.cluster import PATIENT_MAP
 from support.datacenters import LONG_LEASES, EtcdPlane, Site, wait_for
 from support.ports import free_ports
 from support.tokens import token_file_flag
@@ -84,7 +83,7 @@ def test_an_address_names_the_datacenter_of_a_grain_or_an_actor(folder):
     with EtcdPlane(folder) as plane, contextlib.ExitStack() as stack:
         def start(name):
             (port,) = free_ports(1)
-            site = Site(folder, stack, plane, name, 1, *LONG_LEASES, *PATIENT_MAP, f"--api.listen=127.0.0.1:{port}",
+            site = Site(folder, stack, plane, name, 1, *LONG_LEASES, f"--api.listen=127.0.0.1:{port}",
                         tokens, f"--state.sqlite.path={folder}/{name}.db", plugin="api_plugin")
             return site.start(0), Api(port, "shop")
 

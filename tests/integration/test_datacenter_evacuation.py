@@ -7,7 +7,7 @@ import threading
 import pytest
 
 from support.admin import request
-from support.cluster import PATIENT_MAP, wait_for_partitions
+from support.cluster import wait_for_partitions
 from support.datacenters import LONG_LEASES, EtcdPlane, Site, view, wait_for, wait_for_state
 from support.findings import check_says
 from support.postgres import Postgres
@@ -22,7 +22,7 @@ def start(folder):
     """Returns a function that starts a datacenter, and returns its nodes."""
     with EtcdPlane(folder) as plane, contextlib.ExitStack() as stack:
         def start_site(name, *flags, size=1, plugin="load_plugin"):
-            nodes = Site(folder, stack, plane, name, size, *LONG_LEASES, *PATIENT_MAP, "--remoting.insecure=true", *flags,
+            nodes = Site(folder, stack, plane, name, size, *LONG_LEASES, "--remoting.insecure=true", *flags,
                          plugin=plugin).start_all()
             wait_for_partitions(*nodes)
             return nodes

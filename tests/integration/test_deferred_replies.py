@@ -7,7 +7,7 @@ import sqlite3
 from support import build
 from support.admin import metric
 from support.api import REQUEST_TIMEOUT_MS, Api, response_on
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster
+from support.cluster import CRASH_DETECTION, Cluster
 from support.ports import free_ports
 from support.waiting import becomes, eventually
 
@@ -32,7 +32,7 @@ def wait_on(node, api, key):
 
 def test_a_retry_waits_for_the_outcome_through_any_node_and_after_a_kill(folder):
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db",
-                      "--remoting.insecure=true", *PATIENT_MAP)
+                      "--remoting.insecure=true")
     cluster.seeds = cluster.gossip[:1]
     ports = free_ports(2)
     api, api_of_owner = map(Api, ports)

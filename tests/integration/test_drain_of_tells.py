@@ -9,7 +9,7 @@ import pytest
 from support import build
 from support.actors import actors_of
 from support.admin import metric
-from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster
+from support.cluster import NO_DRAIN, Cluster
 from support.waiting import becomes, eventually
 
 # More than the one frame that the receiver's node parks, so that a part stays on the sender's node.
@@ -19,7 +19,7 @@ TELLS = 3000
 @contextlib.contextmanager
 def congested(folder, *flags_of_second, sink_on=1):
     """Yields two nodes, and a function that makes the sink fast. Until then, the tells of the other node wait for it."""
-    cluster = Cluster(folder, 2, f"--plugin={build.plugin('load_plugin')}", "--shutdown.linger=1ms", *PATIENT_MAP)
+    cluster = Cluster(folder, 2, f"--plugin={build.plugin('load_plugin')}", "--shutdown.linger=1ms")
     cluster.seeds = cluster.gossip[:1]
     valve = folder / "valve"
     cluster.environment = {"LOAD_VALVE": str(valve)}

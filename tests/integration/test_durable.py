@@ -14,7 +14,7 @@ from support import build
 from support.admin import metric, request, status_of
 from support.backlogs import multiply_reminder
 from support.certificates import make_certificate, tls_flags
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, start_node, three_nodes
+from support.cluster import CRASH_DETECTION, Cluster, start_node, three_nodes
 from support.crashes import is_up, verdicts
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy, findings
@@ -243,7 +243,7 @@ def test_a_good_durable_message_passes_those_that_throw(folder):
 
 
 def test_messages_for_a_kind_that_no_member_has_are_reported_and_cause_no_writes(folder):
-    cluster = cluster_of(folder, 1, *PATIENT_MAP)
+    cluster = cluster_of(folder, 1)
     with running(cluster.start(0)) as node:
         ask(node, "a", "Transfer", to="nobody", amount=1, furtherCopies=999)
         sql(folder, "CREATE TABLE updated (id)")
@@ -259,7 +259,7 @@ def test_messages_for_a_kind_that_no_member_has_are_reported_and_cause_no_writes
 
 
 def test_reminders_of_a_kind_that_only_one_member_has_are_left_to_that_member(folder):
-    cluster = Cluster(folder, 3, shared(folder), "--state.engine=sqlite", "--remoting.insecure=true", *PATIENT_MAP)
+    cluster = Cluster(folder, 3, shared(folder), "--state.engine=sqlite", "--remoting.insecure=true")
     cluster.seeds = cluster.gossip[:1]
     with three_nodes(cluster, [], [], [PLUGIN]) as (first, second, third):
         for number in range(20):

@@ -16,7 +16,7 @@ from faults.durable_checker import violations
 from support.admin import UnixConnection, get, metric, request, status_of
 from support.api import REQUEST_TIMEOUT_MS
 from support.certificates import make_loopback_certificate
-from support.cluster import PATIENT_MAP, Cluster, three_nodes
+from support.cluster import Cluster, three_nodes
 from support.findings import check_says, check_says_healthy
 from support.ledger import KIND, TALLY, Call, Ledger, Outcome, activate, ask, ask_tally, message, node_flags
 from support.mounts import small_disk
@@ -248,7 +248,7 @@ def is_active_on(node, account):
 
 @pytest.mark.long(minutes=0.5)
 def test_a_node_without_its_database_hands_its_grains_over_and_takes_them_again(folder, database, bank):
-    cluster = Cluster(folder, 3, *PATIENT_MAP, "--state.timeout=3s")
+    cluster = Cluster(folder, 3, "--state.timeout=3s")
     with PostgresProxy(database) as proxy, three_nodes(cluster, node_flags(proxy.url), *2 * [node_flags(database.url)]) as nodes:
         cut_off, other = nodes[:2]
 

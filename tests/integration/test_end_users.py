@@ -17,7 +17,7 @@ from support import build
 from support.admin import UnixConnection, create_actor, metric
 from support.api import Api, response_on
 from support.certificates import make_loopback_certificate
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.findings import check_says, findings
 from support.node import Node, run_goaktd
 from support.ports import free_ports
@@ -169,7 +169,7 @@ def test_keys_from_a_url_rotate_and_outlast_its_outages(folder):
     tls.load_cert_chain(certificate, private)
     old, new, secret = Key("old"), Key("new"), Key("secret", "HS256")
     (port,) = free_ports(1)
-    with KeyServer(tls) as server, Cluster(folder, 1, *PATIENT_MAP).start(
+    with KeyServer(tls) as server, Cluster(folder, 1).start(
             0, f"--api.listen=127.0.0.1:{port}", *issuer_flags(server.url), f"--api.jwt.tls.ca={certificate}",
             "--api.jwt.refresh=200ms", "--api.jwt.rate=0") as node:
         node.ready()

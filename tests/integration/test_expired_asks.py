@@ -6,7 +6,7 @@ import pytest
 from support import build
 from support.admin import metric, post
 from support.api import Api, response_on
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import Cluster, wait_for_members
 from support.ports import free_ports
 from support.waiting import eventually
 
@@ -16,7 +16,7 @@ CALLS = 10
 @pytest.mark.parametrize("caller", ["local", "remote"])
 def test_calls_that_have_timed_out_are_not_handled(folder, caller):
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db",
-                      "--remoting.insecure=true", *PATIENT_MAP)
+                      "--remoting.insecure=true")
     cluster.seeds = cluster.gossip[:1]
     apis = [Api(port) for port in free_ports(2)]
     release = folder / "release"

@@ -6,7 +6,7 @@ import jsonschema
 
 from support import build
 from support.api import REQUEST_TIMEOUT_MS
-from support.cluster import PATIENT_MAP, Cluster, members, rows
+from support.cluster import Cluster, members, rows
 from support.columns import column_paths
 from support.waiting import eventually
 from support.admin import UnixConnection, admin_openapi
@@ -30,7 +30,7 @@ def check_schema(name, value):
 
 def test_any_member_serves_the_grains_of_all(folder):
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('grain_plugin')}", f"--state.sqlite.path={folder}/state.db",
-                      "--remoting.insecure=true", *PATIENT_MAP)
+                      "--remoting.insecure=true")
     cluster.environment = {"GRAINS_DURABLE": "1"}
     ids = [cluster.id(0), cluster.id(1)]
     with cluster.start(0) as first, cluster.start(1) as second:

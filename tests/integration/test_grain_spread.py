@@ -5,7 +5,7 @@ import pytest
 
 from support import build, shop
 from support.admin import request
-from support.cluster import PATIENT_MAP, Cluster, three_nodes, wait_for_members
+from support.cluster import Cluster, three_nodes, wait_for_members
 from support.postgres import Postgres
 from support.waiting import eventually
 
@@ -22,7 +22,7 @@ def ask(node, grain, message_type, **message):
 @pytest.mark.slow
 def test_a_rebalance_includes_grains_but_discards_no_state_without_consent(folder):
     with Postgres(folder) as database:
-        cluster = Cluster(folder, 3, *shop.node_flags(1, database), f"--plugin={build.plugin('grain_plugin')}", *PATIENT_MAP,
+        cluster = Cluster(folder, 3, *shop.node_flags(1, database), f"--plugin={build.plugin('grain_plugin')}",
                           "--cluster.grain-rebalance-rate=0")
         with three_nodes(cluster) as nodes:
             first, _, third = nodes
@@ -55,7 +55,7 @@ def test_a_rebalance_includes_grains_but_discards_no_state_without_consent(folde
 @pytest.mark.slow
 def test_a_new_member_gets_its_share_of_the_grains(folder):
     with Postgres(folder) as database:
-        cluster = Cluster(folder, 2, *shop.node_flags(1, database), *PATIENT_MAP, "--cluster.grain-rebalance-delay=1s")
+        cluster = Cluster(folder, 2, *shop.node_flags(1, database), "--cluster.grain-rebalance-delay=1s")
         cluster.seeds = cluster.gossip[:1]
         with cluster.start(0) as first:
             for cart in CARTS:

@@ -10,7 +10,7 @@ import pytest
 
 from support import build
 from support.admin import create_actor, metric, request
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes, wait_for_members
+from support.cluster import CRASH_DETECTION, Cluster, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE, Etcd
 from support.findings import check_says, findings
 from support.map_client import MapClient
@@ -18,7 +18,7 @@ from support.waiting import DEADLINE, becomes, eventually, invariant
 
 PLUGIN = f"--plugin={build.plugin('grain_plugin')}"
 BACKEND = "--cluster.roles=backend"
-FLAGS = (PLUGIN, "--remoting.insecure=true", *PATIENT_MAP)
+FLAGS = (PLUGIN, "--remoting.insecure=true")
 # With the map, a cached address counts as confirmed for this time.
 CONFIRMATION_SECONDS = 5
 

@@ -25,7 +25,7 @@ BANK = "--values=bank.yaml"
 MONITORING = "--values=monitoring.yaml"
 PLUGIN_IMAGE = "--set=plugins.image=bank-plugin:1.0.0"
 # A busy machine must not make calls time out.
-PATIENT = "[cluster]\nread-timeout = '20s'\nwrite-timeout = '20s'\nbootstrap-timeout = '2m'\n[state]\ntimeout = '30s'\n"
+PATIENT = "[cluster]\nbootstrap-timeout = '2m'\n[state]\ntimeout = '30s'\n"
 NO_DATABASE = "--set=database.url="
 OWN_SECRETS = "--set=tls.nodesSecret=a,tls.apiSecret=b,tokensSecret=c"
 

@@ -6,7 +6,7 @@ import pytest
 
 from support import build
 from support.admin import request, status_of
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.findings import check_says
 from support.node import Node, run_goaktd
 from support.postgres import Postgres
@@ -49,7 +49,7 @@ def refusal(node, reason):
 
 def test_a_member_with_a_wrong_store_is_also_refused_when_it_starts_first(folder):
     right, wrong = (f"--state.sqlite.path={folder}/{name}.db" for name in ("right", "wrong"))
-    cluster = Cluster(folder, 2, *FLAGS, *PATIENT_MAP)
+    cluster = Cluster(folder, 2, *FLAGS)
     cluster.seeds = cluster.gossip[:1]
     with serving(cluster.start(0, right)) as (first, store):
         assert add(first, 100) == 100

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from support.admin import request
-from support.cluster import PATIENT_MAP, Cluster, members, wait_for_partitions
+from support.cluster import Cluster, members, wait_for_partitions
 from support.findings import findings
 from support.waiting import eventually
 
@@ -34,7 +34,7 @@ schedules:
 @contextlib.contextmanager
 def named_pair(folder, *flags):
     """Runs n1 and n2, with new addresses each time, and kills them at the end."""
-    cluster = Cluster(folder, 2, "--remoting.insecure=true", "--demo.kinds=true", *PATIENT_MAP, *flags)
+    cluster = Cluster(folder, 2, "--remoting.insecure=true", "--demo.kinds=true", *flags)
     cluster.seeds = cluster.gossip[:1]
     # Otherwise, ready() would find the line of the previous process.
     for log in folder.glob("*/node.log"):
@@ -140,7 +140,7 @@ def proxy_of(node, after_plan):
 
 
 def test_a_file_is_applied_again_and_removes_only_what_was_confirmed(folder):
-    with Cluster(folder, 1, *PATIENT_MAP).start(0, "--node.name=n1").ready() as node:
+    with Cluster(folder, 1).start(0, "--node.name=n1").ready() as node:
         apply(node, "weights: {n1: 1}")
         apply(node, "\ufeff---\r\nweights: &unused\r\n  n1: 2")
         assert "whole number" in apply(node, "weights: {n1: '3'}", code=2)
@@ -160,7 +160,7 @@ def test_a_file_is_applied_again_and_removes_only_what_was_confirmed(folder):
 def test_rules_that_cannot_be_saved_are_a_finding(folder):
     obstacle = folder / "0/data/placement-goakt.json"
     obstacle.mkdir(parents=True)
-    with Cluster(folder, 1, *PATIENT_MAP).start(0).ready() as node:
+    with Cluster(folder, 1).start(0).ready() as node:
         def is_reported():
             return any(one["check"] == "rules-unsaved" for one in findings(node))
         node.ctl("node", "set", "self", "--weight", "7")

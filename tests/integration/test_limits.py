@@ -13,7 +13,7 @@ from support import build
 from support.admin import create_actor, get, metric, post, request, status_of
 from support.certificates import make_loopback_certificate, tls_flags
 from support.cgroups import memory_cgroup
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import Cluster, wait_for_members
 from support.findings import check_says, check_says_healthy, flattened
 from support.node import run_goaktd
 from support.waiting import eventually, invariant
@@ -24,7 +24,7 @@ GRAINS = f"--plugin={build.plugin('grain_plugin')}"
 
 @contextlib.contextmanager
 def two_nodes(folder, first_flags, second_flags):
-    cluster = Cluster(folder, 2, GRAINS, f"--state.sqlite.path={folder}/state.db", *PATIENT_MAP)
+    cluster = Cluster(folder, 2, GRAINS, f"--state.sqlite.path={folder}/state.db")
     with cluster.start(0, *first_flags).ready() as first, cluster.start(1, *second_flags).ready() as second:
         cluster.settled()
         yield cluster, first, second
@@ -59,7 +59,7 @@ def port_of_new(node, grain):
 @pytest.mark.slow
 def test_a_full_map_refuses_new_names_until_actors_stop(folder):
     cluster = Cluster(folder, 2, "--cluster.partition-count=1", "--cluster.max-map-size=16KiB",
-                      f"--plugin={build.plugin('grain_plugin')}", *PATIENT_MAP)
+                      f"--plugin={build.plugin('grain_plugin')}")
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0).ready() as node, cluster.start(1).ready() as other:
         wait_for_members(node, [cluster.id(0), cluster.id(1)])
@@ -129,7 +129,7 @@ def test_a_node_in_a_small_container_refuses_a_flood_of_new_grains_and_survives(
     guest = [sys.executable, "-c", "import sys; kept = b'x' * (40 << 20); print(flush=True); sys.stdin.read()"]
     # Without eviction, the memory fills up however slow the machine is.
     cluster = Cluster(folder, 1, NEIGHBOURS, f"--state.sqlite.path={folder}/state.db", "--system.memory.evict-percent=0",
-                      "--system.dispatcher-workers=2", *PATIENT_MAP)
+                      "--system.dispatcher-workers=2")
     with memory_cgroup(96) as enter, cluster.start(0, preexec_fn=enter) as node:
         node.ready()
         with subprocess.Popen(guest, stdin=subprocess.PIPE, stdout=subprocess.PIPE, preexec_fn=enter) as other:

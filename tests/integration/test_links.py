@@ -8,12 +8,12 @@ import pytest
 
 from support import build
 from support.admin import create_actor, metric, post, request
-from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster, rows, start_node
+from support.cluster import NO_DRAIN, Cluster, rows, start_node
 from support.findings import check_says, check_says_healthy
 from support.network import PORTS
 from support.waiting import DEADLINE, eventually
 
-FLAGS = (f"--plugin={build.plugin('behaviours_plugin')}", "--system.relocation=false", NO_DRAIN, *PATIENT_MAP)
+FLAGS = (f"--plugin={build.plugin('behaviours_plugin')}", "--system.relocation=false", NO_DRAIN)
 
 
 def ask(node, actor, message_type, message):

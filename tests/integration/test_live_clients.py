@@ -9,7 +9,7 @@ import sqlite3
 from support import build
 from support.admin import metric
 from support.api import Api, grain_path
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.followers import Crowd, Follower
 from support.node import Node
 from support.ports import free_ports
@@ -37,7 +37,7 @@ def say(api, text, grain=ROOM):
 
 
 def test_followers_on_any_node_get_each_event_once_and_in_order(folder):
-    cluster = Cluster(folder, 2, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", "--remoting.insecure=true", *PATIENT_MAP)
+    cluster = Cluster(folder, 2, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", "--remoting.insecure=true")
     cluster.seeds = cluster.gossip[:1]
     here, there = map(Api, free_ports(2))
     with cluster.start(0, f"--api.listen=127.0.0.1:{here.port}") as first:

@@ -1,6 +1,6 @@
 """Placement rules survive a merge of clusters, and the replacement of their entry in etcd."""
 from support.admin import request
-from support.cluster import PATIENT_MAP, Cluster, events, wait_for_members
+from support.cluster import Cluster, events, wait_for_members
 from support.findings import check_says, findings
 from support.waiting import eventually
 
@@ -19,7 +19,7 @@ def wait_for_roles(node, expected):
 
 
 def test_two_clusters_merge_their_rules_and_report_a_conflict(folder):
-    cluster = Cluster(folder, 3, "--remoting.insecure=true", *PATIENT_MAP)
+    cluster = Cluster(folder, 3, "--remoting.insecure=true")
 
     def start(number, seeds):
         cluster.seeds = seeds

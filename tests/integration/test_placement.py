@@ -7,7 +7,7 @@ import pytest
 
 from support import build
 from support.admin import request
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, rows, three_nodes
+from support.cluster import CRASH_DETECTION, Cluster, rows, three_nodes
 from support.findings import check_says, findings
 from support.waiting import becomes, eventually
 
@@ -23,7 +23,7 @@ def named_nodes(folder):
     """Yields n1, n2 and n3. Only n3 has the role `big`, and grains move only on request."""
     cluster = Cluster(folder, 3, f"--plugin={build.plugin('grain_plugin')}", f"--plugin={build.plugin('durable_plugin')}", "--demo.kinds=true",
                       f"--state.sqlite.path={folder}/state.db", "--remoting.insecure=true", "--cluster.grain-rebalance-rate=0",
-                      "--admin.rate=0", *PATIENT_MAP)
+                      "--admin.rate=0")
     cluster.seeds = cluster.gossip[:1]
     with three_nodes(cluster, ["--node.name=n1"], ["--node.name=n2"], ["--node.name=n3", "--cluster.roles=big"]) as nodes:
         for node in nodes:

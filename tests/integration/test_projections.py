@@ -6,7 +6,7 @@ from urllib.parse import quote
 import pytest
 
 from support.admin import metric, request
-from support.cluster import PATIENT_MAP, Cluster, members, three_nodes, wait_for_members, wait_for_partitions
+from support.cluster import Cluster, members, three_nodes, wait_for_members, wait_for_partitions
 from support.crashes import is_up, verdicts
 from support.cursors import position_of
 from support.findings import check_says
@@ -160,7 +160,7 @@ def test_a_projection_that_ends_the_process_without_a_signal_is_quarantined(fold
 
 
 def test_an_old_node_leaves_the_events_that_only_a_newer_version_handles_to_it(folder):
-    cluster = cluster_of(folder, 2, f"--state.sqlite.path={folder}/state.db", *PATIENT_MAP)
+    cluster = cluster_of(folder, 2, f"--state.sqlite.path={folder}/state.db")
     with contextlib.ExitStack() as stack:
         old = stack.enter_context(cluster.start(0, "--cluster.app-version=1.0")).ready()
         record(old, 5)

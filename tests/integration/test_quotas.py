@@ -8,7 +8,7 @@ import pytest
 from support import build
 from support.admin import metric, request
 from support.api import REQUEST_TIMEOUT_MS, Api, response_on
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.findings import check_says
 from support.node import Node
 from support.ports import free_ports
@@ -151,7 +151,7 @@ def test_incomplete_bodies_get_a_sixteenth_of_the_memory(folder):
 @pytest.mark.slow
 def test_viewers_keep_out_neither_probes_nor_operators_on_any_node(folder):
     tokens = token_file_flag(folder / "tokens", {"viewer:ann": "ann", "viewer:bob": "bob", "admin:root": "root"})
-    cluster = Cluster(folder, 2, tokens, "--remoting.insecure=true", "--admin.rate=10000", *PATIENT_MAP)
+    cluster = Cluster(folder, 2, tokens, "--remoting.insecure=true", "--admin.rate=10000")
     cluster.seeds = cluster.gossip[:1]
     (port,) = free_ports(1)
     ann, bob, root = (Api(port, token) for token in ("ann", "bob", "root"))

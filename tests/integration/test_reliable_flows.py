@@ -7,14 +7,14 @@ import pytest
 from support import build
 from support.admin import admin_of, create_actor, get, request
 from support.certificates import issue_certificate, make_authority, tls_flags
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, members, three_nodes, wait_for_members, wait_for_partitions
+from support.cluster import CRASH_DETECTION, Cluster, members, three_nodes, wait_for_members, wait_for_partitions
 from support.findings import check_says, findings
 from support.postgres import Postgres
 from support.waiting import DEADLINE, becomes, eventually
 
 
 def cluster_of(folder, size, *flags):
-    return Cluster(folder, size, f"--plugin={build.plugin('durable_plugin')}", "--state.timeout=60s", *PATIENT_MAP, *flags)
+    return Cluster(folder, size, f"--plugin={build.plugin('durable_plugin')}", "--state.timeout=60s", *flags)
 
 
 def try_ask(node, receiver, message_type, **message):

@@ -10,7 +10,7 @@ import pytest
 from support import build
 from support.admin import metric, request
 from support.certificates import issue_certificate, make_authority, tls_flags
-from support.cluster import PATIENT_MAP, Cluster, members, rows, wait_for_members
+from support.cluster import Cluster, members, rows, wait_for_members
 from support.copies import converge, keys, plugin_flag, value
 from support.datacenters import LONG_LEASES, NatsPlane, Site, crash, wait_for
 from support.findings import check_says
@@ -20,7 +20,7 @@ from support.replicas import Replica
 from support.waiting import eventually
 
 # Without the resolver, no member stops itself after it was frozen, or if a busy machine makes it suspect the others.
-CLUSTER_FLAGS = (*PATIENT_MAP, "--cluster.split-brain.strategy=off", "--admin.rate=0", "--system.ask-timeout=50s")
+CLUSTER_FLAGS = ("--cluster.split-brain.strategy=off", "--admin.rate=0", "--system.ask-timeout=50s")
 SNAPSHOTS = "--replication.snapshot-interval=1s"
 FREQUENT_ANTI_ENTROPY = "--replication.anti-entropy-interval=1s"
 PATIENCE = 30

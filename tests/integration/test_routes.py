@@ -8,7 +8,7 @@ import pytest
 from support import build
 from support.admin import admin_of, metric, post
 from support.api import REQUEST_TIMEOUT_MS
-from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster, rows, three_nodes, wait_for_members
+from support.cluster import NO_DRAIN, Cluster, rows, three_nodes, wait_for_members
 from support.go_peers import report, string
 from support.waiting import eventually
 
@@ -138,7 +138,7 @@ def test_no_number_of_remote_actors_exhausts_the_handles(folder):
 
 @pytest.mark.slow
 def test_the_endpoints_of_replaced_nodes_are_freed(folder):
-    cluster = Cluster(folder, 3, f"--plugin={build.plugin('interop_plugin')}", "--system.relocation=false", NO_DRAIN, *PATIENT_MAP)
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('interop_plugin')}", "--system.relocation=false", NO_DRAIN)
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0, "--remoting.idle-timeout=2s") as staying:
         spawn(staying.ready(), "caller0", "interop.caller")

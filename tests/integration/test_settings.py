@@ -16,10 +16,10 @@ import time
 import pytest
 
 from support import build, shop
-from support.admin import NO_RESPONSE, create_actor, metric, post, request
+from support.admin import create_actor, metric, post, request
 from support.api import Api
 from support.certificates import make_loopback_certificate, tls_flags
-from support.cluster import PATIENT_MAP, Cluster, rows
+from support.cluster import Cluster, rows
 from support.collector import Collector
 from support.copies import plugin_flag, value
 from support.datacenters import LONG_LEASES, EtcdPlane, NatsPlane, Site, view, wait_for
@@ -173,20 +173,20 @@ def two_members(folder, *flags):
 
 @pytest.mark.timing
 @pytest.mark.parametrize("flag, call", [
-    ("--cluster.read-timeout=1h", lambda name: ("GET", f"/v1/actors/{name}")),
-    ("--cluster.write-timeout=1h", lambda name: ("POST", "/v1/actors", {"name": name, "kind": "demo.echo"})),
+    ("--cluster.read-timeout=1s", lambda name: ("GET", f"/v1/actors/{name}")),
+    ("--cluster.write-timeout=1s", lambda name: ("POST", "/v1/actors", {"name": name, "kind": "demo.echo"})),
 ], ids=["read", "write"])
-def test_with_a_long_timeout_the_map_waits_for_a_frozen_member(folder, flag, call):
-    """With the default of one second, the node would report a failure before the client gives up."""
-    def waits():
+def test_with_a_short_timeout_the_map_does_not_wait_for_a_frozen_member(folder, flag, call):
+    """With the default, the client would give up before the node reports a failure."""
+    def fails():
         with two_members(pathlib.Path(tempfile.mkdtemp(dir=folder)), flag, "--cluster.replica-count=1") as (_, first, second):
             second.send(signal.SIGSTOP)
             outcomes = (request(first, *call(f"echo-{number}"), timeout=1.8)[0] for number in range(100))
             # The names in the partitions of the first member need no other.
-            assert next(one for one in outcomes if one not in (201, 404)) == NO_RESPONSE
+            assert next(one for one in outcomes if one not in (201, 404)) == 503
 
-    # In some clusters, a spawn fails in a read before it gets to its write.
-    eventually(waits)
+    # In some clusters, a spawn waits in a read before it gets to its write.
+    eventually(fails)
 
 
 @pytest.mark.slow
@@ -243,7 +243,7 @@ def test_the_errors_of_an_ask_and_of_a_stop_hook_name_their_timeouts(folder):
 
 
 def test_with_one_replica_no_partition_has_a_backup(folder):
-    with two_members(folder, *PATIENT_MAP, "--cluster.replica-count=1") as (_, first, _):
+    with two_members(folder, "--cluster.replica-count=1") as (_, first, _):
         assert {len(one["backups"]) for one in rows(first, "cluster", "partitions")[0]} == {0}
 
 
@@ -331,7 +331,7 @@ def test_a_node_opens_the_configured_connections_to_a_busy_database(folder):
 @pytest.mark.long
 def test_no_grain_is_rebalanced_before_the_delay(folder):
     with Postgres(folder) as database:
-        cluster = Cluster(folder, 2, *shop.node_flags(1, database), *PATIENT_MAP, "--cluster.split-brain.strategy=off",
+        cluster = Cluster(folder, 2, *shop.node_flags(1, database), "--cluster.split-brain.strategy=off",
                           "--cluster.grain-rebalance-delay=1h")
         cluster.seeds = cluster.gossip[:1]
         with cluster.start(0) as first:
@@ -346,7 +346,7 @@ def test_no_grain_is_rebalanced_before_the_delay(folder):
 
 @pytest.mark.slow
 def test_the_losing_side_keeps_its_actors_until_the_split_is_stable(folder):
-    cluster = Cluster(folder, 2, *PATIENT_MAP, "--cluster.split-brain.strategy=static-quorum", "--cluster.split-brain.quorum=2",
+    cluster = Cluster(folder, 2, "--cluster.split-brain.strategy=static-quorum", "--cluster.split-brain.quorum=2",
                       "--cluster.split-brain.stable-after=1h")
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0) as first:
@@ -368,7 +368,7 @@ def test_changes_for_another_datacenter_wait_for_the_interval(folder):
         return any(later - earlier > 8 for earlier, later in itertools.pairwise(arrivals.values()))
 
     arrivals = {}
-    flags = (plugin_flag(), *PATIENT_MAP, *LONG_LEASES, "--replication.datacenters=true", "--replication.anti-entropy-interval=1h",
+    flags = (plugin_flag(), *LONG_LEASES, "--replication.datacenters=true", "--replication.anti-entropy-interval=1h",
              "--replication.datacenter-interval=10s")
     with NatsPlane(folder) as plane, contextlib.ExitStack() as stack:
         nyc, fra = (Site(folder, stack, plane, name, 1, *flags).start(0) for name in ("nyc", "fra"))
@@ -388,7 +388,7 @@ def test_records_of_datacenters_stay_fresh_until_the_configured_age(folder):
 
 @pytest.mark.slow
 def test_a_drained_node_lingers(folder):
-    with two_members(folder, *PATIENT_MAP, "--shutdown.linger=1h") as (_, _, second):
+    with two_members(folder, "--shutdown.linger=1h") as (_, _, second):
         create_actor(second, {"name": "echo", "kind": "demo.echo", "placement": "local", "ifAbsent": True})
         second.send(signal.SIGTERM)
         eventually("the node has been drained", lambda: request(second, "GET", "/v1/nodes/self")[1]["state"] == "leaving")

@@ -6,7 +6,7 @@ import pytest
 
 from support import ledger
 from support.admin import request
-from support.cluster import PATIENT_MAP, Cluster, members
+from support.cluster import Cluster, members
 from support.datacenters import LONG_LEASES, EtcdPlane, Site, view
 from support.findings import check_says, check_says_healthy
 from support.ledger import KIND, Transfer
@@ -39,7 +39,7 @@ def columns_of_store(node):
 def test_a_standby_forwards_calls_and_takes_the_store_after_an_evacuation_or_a_loss(folder):
     with EtcdPlane(folder) as plane, Postgres(folder) as database, contextlib.ExitStack() as stack:
         def start(name):
-            return Site(folder, stack, plane, name, 1, *LONG_LEASES, *PATIENT_MAP, "--datacenter.max-staleness=6s", "--state.engine=postgres",
+            return Site(folder, stack, plane, name, 1, *LONG_LEASES, "--datacenter.max-staleness=6s", "--state.engine=postgres",
                         f"--state.postgres.url={database.url}", "--state.timeout=20s", plugin="ledger_plugin").start(0)
 
         fra = start("fra")

@@ -13,7 +13,7 @@ from support import build
 from support.actors import actors_of
 from support.admin import create_actor, get, metric, post
 from support.api import REQUEST_TIMEOUT_MS, Api
-from support.cluster import PATIENT_MAP, Cluster, events, three_nodes, wait_for_members, wait_for_partitions
+from support.cluster import Cluster, events, three_nodes, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE
 from support.ports import free_ports
 from support.waiting import DEADLINE, becomes, eventually
@@ -126,7 +126,7 @@ def test_a_node_whose_workers_are_all_blocked_keeps_its_membership_and_lease_and
     gate = folder / "gate"
     renewals = 'goakt_store_request_seconds_count{operation="renew"}'
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('neighbour_plugin')}", "--demo.kinds=true",
-                      f"--state.sqlite.path={folder}/state.db", *PATIENT_MAP)
+                      f"--state.sqlite.path={folder}/state.db")
     flags = "--system.dispatcher-workers=2", "--system.stall-timeout=1s", f"--api.listen=127.0.0.1:{port}"
     with cluster.start(0, *flags).ready() as node, cluster.start(1).ready() as other:
         for one in (node, other):

@@ -6,7 +6,7 @@ import subprocess
 from support import build
 from support.activities import CALLER, order_of
 from support.admin import request
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.node import Node
 from support.service import Service
 from support.waiting import eventually
@@ -35,7 +35,7 @@ def function_at(place):
 
 def test_failures_name_a_request_to_another_node_and_survive_a_restart_of_all(folder):
     flags = *(f"--plugin={build.plugin(name)}" for name in ("durable_plugin", "neighbour_plugin")), f"--state.sqlite.path={folder}/state.db"
-    cluster = Cluster(folder, 2, *flags, "--remoting.insecure=true", *PATIENT_MAP, "--cluster.grain-rebalance-rate=0", "--shutdown.linger=1ms")
+    cluster = Cluster(folder, 2, *flags, "--remoting.insecure=true", "--cluster.grain-rebalance-rate=0", "--shutdown.linger=1ms")
     cluster.seeds = cluster.gossip[:1]
     grains = {"thrown": f"{COUNTER}/a", "sent": f"{COUNTER}/b", "called": f"{CALLER}/a"}
     with contextlib.ExitStack() as stack:

@@ -3,7 +3,7 @@ import contextlib
 import json
 
 from support.admin import create_actor, post
-from support.cluster import PATIENT_MAP, Cluster, rows
+from support.cluster import Cluster, rows
 from support.waiting import becomes, eventually
 
 HOUR = 3_600_000
@@ -22,7 +22,7 @@ def count(node, actor="sum"):
 
 
 def test_schedules_outlive_their_node_and_a_restart_of_all_nodes(folder):
-    cluster = Cluster(folder, 2, "--demo.kinds=true", *PATIENT_MAP)
+    cluster = Cluster(folder, 2, "--demo.kinds=true")
     cluster.seeds = cluster.gossip[:1]
     with contextlib.ExitStack() as stack:
         first, second = (stack.enter_context(cluster.start(number)).ready() for number in range(2))

@@ -5,7 +5,7 @@ import pytest
 
 from support import build
 from support.certificates import issue_certificate, make_authority, tls_flags
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.streams import ENDLESS, LONG, Streamer, streamer
 from support.waiting import eventually
 
@@ -32,7 +32,7 @@ def test_long_streams_pass_both_kinds_of_reference_locally_and_with_tls(folder):
 
 
 def test_a_drain_fails_the_streams_of_its_node_with_a_temporary_error(folder):
-    cluster = Cluster(folder, 2, f"--plugins.load={build.plugin('interop_plugin')}", "--remoting.insecure=true", *PATIENT_MAP)
+    cluster = Cluster(folder, 2, f"--plugins.load={build.plugin('interop_plugin')}", "--remoting.insecure=true")
     cluster.seeds = cluster.gossip[:1]
     with concurrent.futures.ThreadPoolExecutor(1) as pool, cluster.start(0) as first, cluster.start(1) as second:
         cluster.settled()

@@ -8,7 +8,7 @@ import jsonschema
 from support import activities, build
 from support.admin import UnixConnection, admin_openapi, request
 from support.api import Api
-from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster, rows
+from support.cluster import NO_DRAIN, Cluster, rows
 from support.columns import column_paths
 from support.node import Node
 from support.ports import free_ports
@@ -126,7 +126,7 @@ def check_trace_waits(tracing, activating, grain, meanwhile=lambda: None):
 def test_one_command_explains_each_stuck_order_after_a_restart_of_all_nodes(folder):
     [port] = free_ports(1)
     cluster = Cluster(folder, 2, *PLUGINS, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", "--remoting.trust-loopback=true",
-                      NO_DRAIN, *PATIENT_MAP)
+                      NO_DRAIN)
     cluster.seeds = cluster.gossip[:1]
     with Service() as service, all_nodes(cluster) as (first, second):
         request_id = get_stuck(first, service)

@@ -7,7 +7,7 @@ import itertools
 from support import build
 from support.admin import UnixConnection, admin_openapi, create_actor, request
 from support.api import Api, response_on
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.ports import free_ports
 from support.waiting import eventually, invariant
 
@@ -117,8 +117,7 @@ def check_guesses(viewer, node):
 def test_a_viewer_finds_no_payload_through_any_node(folder):
     ports, routes = free_ports(2), read_routes()
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('marker_plugin')}", f"--plugin={build.plugin('cli_plugin')}",
-                      f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", "--remoting.trust-loopback=true", "--admin.rate=0",
-                      *PATIENT_MAP)
+                      f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", "--remoting.trust-loopback=true", "--admin.rate=0")
     cluster.seeds = cluster.gossip[:1]
     with contextlib.ExitStack() as running:
         nodes = [running.enter_context(cluster.start(number, f"--admin.listen=127.0.0.1:{ports[number]}")).ready() for number in range(2)]

@@ -11,7 +11,7 @@ from support.actors import actors_of
 from support.admin import metric
 from support.api import REQUEST_TIMEOUT_MS
 from support.certificates import make_certificate, tls_flags
-from support.cluster import NO_DRAIN, PATIENT_MAP, events, members, wait_for_markers
+from support.cluster import NO_DRAIN, events, members, wait_for_markers
 from support.findings import check_says, check_says_healthy, findings
 from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
 from support.map_client import MapClient
@@ -53,7 +53,7 @@ def test_actors_are_found_by_name_if_goakt_leads(folder):
 def test_a_goaktd_does_not_change_its_metadata_beside_a_go_member(folder):
     """After a change, a Go member closes its connections to the map of that node, which fails its lookups and spawns in flight."""
     log = folder / "go.log"
-    flags = (f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db", NO_DRAIN, *PATIENT_MAP)
+    flags = (f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db", NO_DRAIN)
     with mixed_cluster(folder, "go", *flags, go_flags=["-log", log]) as (node, go):
         node.ctl("activate", "durable.counter/a")
         node.ctl("spawn", "ours", "--kind", "main.echo")

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from support.api import REQUEST_TIMEOUT_MS
-from support.cluster import PATIENT_MAP, Cluster, members, rows
+from support.cluster import Cluster, members, rows
 from support.go_peers import GO_REPLICAS, GoMember
 from support.ports import free_ports
 from support.waiting import eventually
@@ -14,7 +14,7 @@ pytestmark = pytest.mark.go
 
 
 def test_the_grains_of_a_go_member_are_listed_from_their_records(folder):
-    cluster = Cluster(folder, 1, "--system.name=mixed", GO_REPLICAS, *PATIENT_MAP)
+    cluster = Cluster(folder, 1, "--system.name=mixed", GO_REPLICAS)
     with cluster.start(0) as node, contextlib.ExitStack() as stack:
         node.ready()
         go = stack.enter_context(GoMember(f"127.0.0.1:{cluster.gossip[0]}", free_ports(1)[0]))

@@ -9,7 +9,7 @@ import pytest
 
 from support import build
 from support.api import REQUEST_TIMEOUT_MS
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, members, wait_for_members
+from support.cluster import CRASH_DETECTION, Cluster, members, wait_for_members
 from support.go_peers import GO_REPLICAS, GoMember, Peer, report, string
 from support.node import Node
 from support.ports import free_ports
@@ -43,7 +43,7 @@ class Cpp(Node):
         self.place, self.caller = f"127.0.0.1:{remoting}", f"caller{remoting}"
         super().__init__(folder, "--system.name=mixed", PLUGIN, "--cluster.enabled=true", GO_REPLICAS, f"--discovery.static.hosts={seed}",
                          f"--cluster.discovery-port={gossip}", f"--cluster.peers-port={peers}", f"--remoting.port={remoting}",
-                         "--cluster.roles=cpp", *PATIENT_MAP)
+                         "--cluster.roles=cpp")
 
     def activate(self, grain):
         self.ask(grain)
@@ -128,7 +128,7 @@ def test_grains_of_killed_members_are_activated_by_their_next_call(folder):
 
 
 def test_the_client_of_goakt_calls_a_cluster_of_goaktd_nodes(folder):
-    cluster = Cluster(folder, 2, PLUGIN, *PATIENT_MAP)
+    cluster = Cluster(folder, 2, PLUGIN)
     cluster.seeds = cluster.gossip[:1]
     places = [f"127.0.0.1:{port}" for port in cluster.remoting]
     with Peer() as go, cluster.start(0) as first, first.ready() and cluster.start(1) as second:

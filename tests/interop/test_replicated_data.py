@@ -7,7 +7,7 @@ import contextlib
 import pytest
 
 from support import build
-from support.cluster import PATIENT_MAP, members
+from support.cluster import members
 from support.go_peers import GO_REPLICAS, GoMember, Peer
 from support.network import PORTS
 from support.node import Node
@@ -25,7 +25,7 @@ SAMPLES = {"grow": (3, "3"), "counter": (-2, "-2"), "flag": ("", "true"), "regis
 
 def flags_of_goaktd(seeds):
     return ("--system.name=mixed", f"--plugins.load={build.plugin('interop_plugin')}", "--cluster.enabled=true", GO_REPLICAS,
-            *PATIENT_MAP, f"--discovery.static.hosts={seeds}", f"--replication.anti-entropy-interval={INTERVAL}")
+            f"--discovery.static.hosts={seeds}", f"--replication.anti-entropy-interval={INTERVAL}")
 
 
 class Members(contextlib.ExitStack):

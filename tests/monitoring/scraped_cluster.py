@@ -8,7 +8,7 @@ import yaml
 
 from monitoring import shipped
 from support.certificates import make_certificate
-from support.cluster import PATIENT_MAP, start_node, wait_for_members
+from support.cluster import start_node, wait_for_members
 from support.network import PORTS
 from support.node import run_goaktd
 from support.server import Server, requires
@@ -86,7 +86,7 @@ class ScrapedCluster:
         self.prometheus.start()
 
         # Without the resolver, no member stops itself if a busy machine makes it suspect the others.
-        flags = (*PATIENT_MAP, "--cluster.split-brain.strategy=off", "--cluster.bootstrap-timeout=60s",
+        flags = ("--cluster.split-brain.strategy=off", "--cluster.bootstrap-timeout=60s",
                  f"--admin.listen=0.0.0.0:{ADMIN_PORT}",
                  f"--admin.tls.cert={certificate}", f"--admin.tls.key={key}", f"--admin.token-file={folder}/tokens",
                  f"--api.listen=127.0.0.1:{API_PORT}", *flags)

@@ -13,8 +13,6 @@ from support.waiting import eventually
 CRASH_DETECTION = 300
 # For tests of the relocation after a leave, for which a drain would leave nothing to do.
 NO_DRAIN = "--shutdown.drain=false"
-# For tests whose first activations must succeed. On a loaded machine, or while partitions move, the map needs more than its default of 1 s.
-PATIENT_MAP = "--cluster.read-timeout=20s", "--cluster.write-timeout=20s"
 
 
 class Cluster:

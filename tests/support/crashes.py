@@ -4,7 +4,7 @@ import resource
 
 from support import build
 from support.admin import request
-from support.cluster import PATIENT_MAP, Cluster
+from support.cluster import Cluster
 from support.sanitizers import OPTIONS
 
 COUNTER = "durable.counter"
@@ -28,7 +28,7 @@ def cluster_that_crashes(folder, size, *flags):
 
 def cluster_of_counters(folder, *flags):
     return cluster_that_crashes(folder, 3, f"--plugin={build.plugin('durable_plugin')}",
-                                f"--state.sqlite.path={folder}/state.db", *PATIENT_MAP, *flags)
+                                f"--state.sqlite.path={folder}/state.db", *flags)
 
 
 def call_counter(node, name, kind, /, **message):

@@ -10,7 +10,7 @@ import subprocess
 from support import build, datacenters, projections
 from support.actors import spawn_busy, spawned
 from support.admin import NO_RESPONSE, request
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, rows, wait_for_partitions
+from support.cluster import CRASH_DETECTION, rows, wait_for_partitions
 from support.crashes import COUNTER, call_counter, cluster_that_crashes, crash_environment, is_ready, no_core, verdicts
 from support.etcd import Etcd
 from support.findings import check_says_healthy
@@ -146,7 +146,7 @@ def cluster_on_etcd(folder):
 @contextlib.contextmanager
 def cluster_on_the_map(folder):
     with contextlib.ExitStack() as stack:
-        yield Site(stack, folder, named_nodes(folder, *PATIENT_MAP), 3)
+        yield Site(stack, folder, named_nodes(folder), 3)
 
 
 @contextlib.contextmanager

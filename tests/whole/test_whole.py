@@ -7,7 +7,6 @@ import time
 import pytest
 
 from faults.runs import RECOVERY, keeping_evidence, seed_of
-from support.cluster import PATIENT_MAP
 from whole.datacenters import TwoDatacenters
 from whole.deployment import DATACENTERS, REGISTRIES, Deployment
 from whole.events import EVENTS
@@ -27,7 +26,7 @@ def running(folder, registry, name, *flags, limit=LIMIT):
 @pytest.mark.faults
 def test_all_features_continue_without_a_killed_node(folder):
     """The run for CI, whose limits allow for a busy machine."""
-    with running(folder, "map", "short", *PATIENT_MAP, "--state.timeout=20s", limit=RECOVERY) as run:
+    with running(folder, "map", "short", "--state.timeout=20s", limit=RECOVERY) as run:
         run.undergo(EVENTS["kill"], run.cluster.members[-1])
 
 
