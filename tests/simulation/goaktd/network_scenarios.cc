@@ -117,7 +117,7 @@ void first_calls_while_partitions_move(Deployment& cluster) {
   const Nodes all{&first, &second, &third, &fourth};
   within(30s, "the cluster is healthy", [&] { return cluster.unhealthy(all); });
   second.freeze();
-  within(15s, "the others serve", [&] { return cluster.unserved({&first, &third, &fourth}); });
+  within(12s, "the others serve", [&] { return cluster.unserved({&first, &third, &fourth}); });
 }
 
 }  // namespace
