@@ -206,11 +206,13 @@ void wake(const void* channel, std::size_t count) {
   const auto found = scheduler->waiting.find(channel);
   if (found == scheduler->waiting.end()) return;
   std::vector<Thread*>& waiters = found->second;
-  for (; count > 0 && !waiters.empty(); --count) {
+  while (count > 0 && !waiters.empty()) {
     Thread& thread = *waiters.front();
     waiters.erase(waiters.begin());
     if (const auto timeout = std::exchange(thread.timeout, {})) scheduler->timers.erase(*timeout);
     thread.was_woken = true;
+    // A killed thread may have waited for a file whose memory now belongs to something else.
+    if (thread.process->state != Process::State::ended) --count;
     scheduler->runnable.push_back(&thread);
   }
   if (waiters.empty()) scheduler->waiting.erase(found);
