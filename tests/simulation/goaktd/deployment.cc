@@ -1,5 +1,6 @@
 #include "tests/simulation/goaktd/deployment.h"
 
+#include "tests/simulation/goaktd/actors.h"
 #include "tests/simulation/goaktd/os/network.h"
 
 #include <algorithm>
@@ -107,6 +108,7 @@ std::string Deployment::unhealthy(const Nodes& nodes) const {
   }
   for (const Node* node : nodes)
     if (std::string lack = node->findings(); !lack.empty()) return lack;
+  if (std::string lack = actors::unserved(nodes); !lack.empty()) return lack;
   return unserved(nodes);
 }
 

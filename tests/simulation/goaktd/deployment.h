@@ -52,7 +52,8 @@ class Deployment {
   // These are Conditions.
   // All grains can be called through each of these nodes.
   std::string unserved(const Nodes& nodes) const;
-  // They are also ready and active members, and their checks find nothing critical.
+  // They are also ready and active members, their checks find nothing critical, and they serve
+  // the spawned actors.
   std::string unhealthy(const Nodes& nodes) const;
 
   const DeploymentOptions options;

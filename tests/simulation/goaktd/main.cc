@@ -31,8 +31,8 @@ constexpr rlimit kCpuSeconds{.rlim_cur = 120, .rlim_max = 125};
 
 std::vector<Scenario> all_scenarios() {
   std::vector<Scenario> all;
-  for (const auto& some :
-       {network_scenarios(), database_scenarios(), datacenter_scenarios(), random_faults()})
+  for (const auto& some : {network_scenarios(), database_scenarios(), datacenter_scenarios(),
+                           actor_scenarios(), random_faults()})
     all.insert(all.end(), some.begin(), some.end());
   return all;
 }

@@ -6,6 +6,7 @@
 #include "goakt/net/http/client/client.h"
 #include "goakt/server/daemon/daemon.h"
 #include "goakt/server/daemon/exit_codes.h"
+#include "tests/simulation/goaktd/actors.h"
 #include "tests/simulation/goaktd/os/network.h"
 
 #include <google/protobuf/wrappers.pb.h>
@@ -54,6 +55,7 @@ int run_goaktd(std::vector<std::string> words) {
   goakt::daemon::Program program{.name = "simulation", .body = [](goakt::Plugin& plugin) {
                                    plugin.grain<Sum>({.placement = goakt::Placement::round_robin});
                                    plugin.actor<Echo>("echo");
+                                   actors::register_kinds(plugin);
                                  }};
   program.adapters.discovery_providers["static"] = goakt::discovery::static_from_settings;
   program.adapters.control_planes["etcd"] = goakt::controlplane::etcd_from_settings;
@@ -98,6 +100,7 @@ void Node::start(std::vector<std::string> more_flags) {
                                  "--log.format=text",
                                  "--remoting.bind=" + os::address_text(host_),
                                  "--remoting.insecure=true",
+                                 "--cluster.roles=" + actors::role_of(host_),
                                  "--admin.socket=",
                                  "--admin.token-file=tokens",
                                  "--api.listen=127.0.0.1:" + std::to_string(kApiPort)};
@@ -173,16 +176,18 @@ Reply Node::remove(const std::string& target) const {
   return reply;
 }
 
+Reply Node::ask(const std::string& path, std::int64_t number,
+                const std::string& idempotency_key) const {
+  if (!is_running()) return {};
+  http::Request request{
+      "POST", path + "/ask/google.protobuf.Int64Value", {}, std::to_string(number), {}};
+  if (!idempotency_key.empty()) request.headers.push_back({"Idempotency-Key", idempotency_key});
+  return send_request(host_, kApiPort, request, std::chrono::seconds(2));
+}
+
 std::optional<std::int64_t> Node::add(const std::string& grain, std::int64_t amount,
                                       const std::string& idempotency_key) const {
-  if (!is_running()) return std::nullopt;
-  http::Request request{"POST",
-                        "/v1/grains/sum/" + grain + "/ask/google.protobuf.Int64Value",
-                        {},
-                        std::to_string(amount),
-                        {}};
-  if (!idempotency_key.empty()) request.headers.push_back({"Idempotency-Key", idempotency_key});
-  const Reply reply = send_request(host_, kApiPort, request, std::chrono::seconds(2));
+  const Reply reply = ask("/v1/grains/sum/" + grain, amount, idempotency_key);
   if (reply.status != 200) return std::nullopt;
   return std::stoll(reply.body.text());
 }

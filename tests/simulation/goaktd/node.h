@@ -45,6 +45,9 @@ class Node {
   Reply get(const std::string& target) const;
   Reply post(const std::string& target, const goakt::Json& body = goakt::Json::object()) const;
   Reply remove(const std::string& target) const;
+  // Sends a number to the actor or grain at that path of the API for applications.
+  Reply ask(const std::string& path, std::int64_t number,
+            const std::string& idempotency_key = {}) const;
   // Calls the durable grain of that name, which adds the amount to its sum and returns that.
   std::optional<std::int64_t> add(const std::string& grain, std::int64_t amount,
                                   const std::string& idempotency_key = {}) const;

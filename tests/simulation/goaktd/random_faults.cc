@@ -1,9 +1,11 @@
-// Rounds of random faults. Besides what the clients check, a run must keep two rules:
+// Rounds of random faults. Besides what the clients and the actors check, a run must keep two
+// rules:
 //
 // - Honesty: if calls through a node have failed for the whole of a long fault, that node is not
 //   ready or its check fails.
-// - Recovery: after each round, all nodes become healthy without an operator.
+// - Recovery: after each round, all nodes become healthy and all actors run, without an operator.
 
+#include "tests/simulation/goaktd/actors.h"
 #include "tests/simulation/goaktd/os/network.h"
 #include "tests/simulation/goaktd/scenarios.h"
 
@@ -145,6 +147,9 @@ void run_round(Deployment& world) {
   std::vector<Repair> repairs;
   for (const Fault fault : faults) {
     os::sleep_up_to(4s);
+    // The fault may meet this move in any of its steps.
+    actors::move_any(*pick(others), *pick(world.site(0)));
+    os::sleep_up_to(20ms);
     repairs.push_back(fault(world, victim, *pick(others)));
   }
   const bool is_long = os::random().chance(0.5);
@@ -160,6 +165,7 @@ void run_round(Deployment& world) {
 }
 
 void run_rounds(Deployment& world) {
+  actors::spawn_assortment(world.site(0));
   for (int round = 0; round < 2; ++round) run_round(world);
 }
 

@@ -19,6 +19,7 @@ struct Scenario {
 std::vector<Scenario> network_scenarios();
 std::vector<Scenario> database_scenarios();
 std::vector<Scenario> datacenter_scenarios();
+std::vector<Scenario> actor_scenarios();
 std::vector<Scenario> random_faults();
 
 }  // namespace sim::goaktd

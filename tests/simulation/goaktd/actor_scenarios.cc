@@ -1,0 +1,199 @@
+// Failovers and moves of spawned actors. The actors themselves check that none runs twice.
+
+#include "goakt/cluster/timing.h"
+#include "tests/simulation/goaktd/actors.h"
+#include "tests/simulation/goaktd/os/network.h"
+#include "tests/simulation/goaktd/scenarios.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <utility>
+
+namespace sim::goaktd {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// The leader is the oldest member.
+Node& oldest_of(const Nodes& nodes) {
+  const std::string leader = nodes.front()->get("/v1/cluster").body.text("leader");
+  const auto found = std::ranges::find(nodes, leader, &Node::name);
+  if (found == nodes.end()) violation("the leader is " + leader);
+  return **found;
+}
+
+Nodes without(Nodes nodes, const Node& node) {
+  std::erase(nodes, &node);
+  return nodes;
+}
+
+// Returns the nodes that have the role of that one, and the others.
+std::pair<Nodes, Nodes> divide_by_role(const Nodes& nodes, const Node& example) {
+  std::pair<Nodes, Nodes> both;
+  const std::string role = actors::role_of(example.host());
+  for (Node* const node : nodes)
+    (actors::role_of(node->host()) == role ? both.first : both.second).push_back(node);
+  return both;
+}
+
+void separate(const Nodes& side, const Nodes& other_side) {
+  for (const Node* one : side)
+    for (const Node* other : other_side) {
+      note("the link between " + one->name() + " and " + other->name() + " breaks");
+      os::Network::instance().cut(one->host(), other->host());
+    }
+}
+
+void await_actors(Duration limit, const Nodes& nodes) {
+  within(limit, "the actors run", [&] { return actors::missing(nodes); });
+}
+
+void expect_singleton_on_oldest(const Nodes& nodes) {
+  if (const Node& oldest = oldest_of(nodes); actors::node_of("singleton", nodes) != &oldest)
+    violation("the singleton does not run on " + oldest.name());
+}
+
+// A crash is no split, so even the last of three nodes continues.
+void crashes(Deployment& cluster) {
+  Nodes nodes = cluster.nodes();
+  actors::spawn_assortment(nodes);
+  for (const Node* node : nodes) actors::spawn(*node, {"singleton", true});
+  while (nodes.size() > 1) {
+    // An earlier crash would cast suspicion on the actors that the node has just taken over.
+    os::sleep(goakt::cluster::kTakeoverProbation + 1s);
+    expect_singleton_on_oldest(nodes);
+    Node& oldest = oldest_of(nodes);
+    oldest.kill();
+    std::erase(nodes, &oldest);
+    await_actors(3s, nodes);
+  }
+}
+
+// The node resumes while its session in the map is still valid, so only the resolver holds it back.
+void frozen_node(Deployment& cluster) {
+  actors::spawn_assortment(cluster.nodes());
+  os::sleep_up_to(4s);
+  Node& oldest = oldest_of(cluster.nodes());
+  oldest.freeze();
+  await_actors(20s, without(cluster.nodes(), oldest));
+  oldest.resume();
+  within(60s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
+}
+
+void even_split(Deployment& cluster) {
+  actors::spawn_assortment(cluster.nodes());
+  os::sleep_up_to(3s);
+  const auto [winners, losers] = divide_by_role(cluster.nodes(), oldest_of(cluster.nodes()));
+  separate(winners, losers);
+  const auto remaining_loser = [&, &nodes = losers] {
+    for (const Node* node : nodes)
+      if (node->unreadiness().empty()) return node->name() + " is ready";
+    return actors::left_on(nodes);
+  };
+  within(10s, "the half without the oldest has stopped its actors", remaining_loser);
+  within(30s, "the other half serves", [&nodes = winners] { return actors::unserved(nodes); });
+  throughout(15s, "the losers stay out", remaining_loser);
+}
+
+// The timeout is 12 seconds, which is longer than gossip needs to declare a member dead.
+void split_with_lease_in_etcd(Deployment& cluster) {
+  Node* const one = cluster.nodes().front();
+  Node* const other = cluster.nodes().back();
+  actors::spawn_assortment(cluster.nodes());
+  await_actors(1s, cluster.nodes());
+  separate({one}, {other});
+  const int starts = actors::starts();
+  throughout(
+      12s, "no actor is taken over", [&] { return actors::starts() == starts ? "" : "one is"; },
+      500ms);
+  os::sleep(2s);
+  const bool is_ready = one->unreadiness().empty();
+  if (is_ready && other->unreadiness().empty()) violation("both sides are ready");
+  await_actors(15s, {is_ready ? one : other});
+}
+
+// Each record has one copy, so each crash loses some of them.
+void singletons_without_records(Deployment& cluster) {
+  Node& oldest = oldest_of(cluster.nodes());
+  const auto [alike, hosts] = divide_by_role(cluster.nodes(), oldest);
+  const std::string role = actors::role_of(hosts.front()->host());
+  const auto name = [](int number) { return "singleton-" + std::to_string(number); };
+  constexpr int kSingletons = 12;
+  for (int i = 0; i < kSingletons; ++i) actors::spawn(oldest, {name(i), true, role});
+  Node& bystander = *without(alike, oldest).front();
+  bystander.kill();
+  // Without the role, these requests go to the oldest node.
+  for (int i = 0; i < kSingletons; ++i)
+    if (actors::try_spawn(oldest, {name(i), true})) violation(name(i) + " was spawned again");
+  os::sleep(5s);
+  await_actors(20s, hosts);
+  Node& host = *actors::node_of(name(0), hosts);
+  host.kill();
+  // If the map has also lost its identity, no name can be claimed for the duration of a session.
+  await_actors(40s, without(hosts, host));
+}
+
+// The coordinator has its session and gets all gossip, but cannot call the only node that has the
+// role of a failed one.
+void coordinator_cut_off(Deployment& cluster) {
+  Node& oldest = oldest_of(cluster.nodes());
+  const Nodes hosts = divide_by_role(cluster.nodes(), oldest).second;
+  actors::spawn(oldest, {"actor", false, actors::role_of(hosts.front()->host())});
+  await_actors(1s, hosts);
+  Node& host = *actors::node_of("actor", hosts);
+  separate({&oldest}, without(hosts, host));
+  host.kill();
+  await_actors(90s, without(hosts, host));
+}
+
+// Without a failure, actors keep their state, and tells keep their order.
+void moves_and_drain(Deployment& cluster) {
+  const Nodes& nodes = cluster.nodes();
+  actors::spawn_assortment(nodes);
+  await_actors(1s, nodes);
+  Node& drained = *nodes.front();
+  actors::start_counting(*nodes[1], "actor");
+  actors::start_counting(*nodes[2], "odd-actor");
+  for (Node* const target : {nodes[1], nodes[2], &drained}) {
+    goakt::Json body;
+    body.set("to", target->name());
+    for (const std::string name : {"actor", "odd-actor"})
+      nodes[1]->post("/v1/actors/" + name + "/move", body);
+    within(2s, "the actor has moved",
+           [&] { return actors::node_of("actor", {target}) ? "" : "it has not"; });
+  }
+  drained.post("/v1/nodes/self/drain");
+  within(2s, "the node is drained", [&] {
+    const bool has_actor = actors::node_of("actor", {&drained}) != nullptr;
+    return has_actor || actors::node_of("odd-actor", {&drained}) ? "it has an actor" : "";
+  });
+  drained.stop();
+  actors::stop_counting();
+  within(5s, "the others serve", [&] { return actors::unserved(without(nodes, drained)); });
+}
+
+}  // namespace
+
+std::vector<Scenario> actor_scenarios() {
+  return {{"crashes", {.topology = Topology::majority}, crashes},
+          {"frozen-node", {.topology = Topology::majority}, frozen_node},
+          {"even-split",
+           {.topology = Topology::majority,
+            .nodes = 4,
+            .flags = {"--cluster.split-brain.stable-after=3s"}},
+           even_split},
+          {"split-with-lease-in-etcd",
+           {.nodes = 2,
+            .flags = {"--cluster.split-brain.strategy=lease", "--cluster.split-brain.timeout=12s",
+                      "--etcd.endpoints=http://10.0.0.200:2379"}},
+           split_with_lease_in_etcd},
+          {"singletons-without-records",
+           {.topology = Topology::majority, .nodes = 4, .flags = {"--cluster.replica-count=1"}},
+           singletons_without_records},
+          {"coordinator-cut-off", {.topology = Topology::etcd, .nodes = 4}, coordinator_cut_off},
+          {"moves-and-drain", {}, moves_and_drain}};
+}
+
+}  // namespace sim::goaktd
