@@ -1,10 +1,6 @@
-// Simulates clusters whose nodes fail, and reports violated invariants (cluster.h). Each seed
-// determines a run. The options are those of sweep.h, and one of these:
-//
-//   --moves   actors also move
-//   --lease   the nodes share a database, and hold its store lease (lease/cluster.h)
+// Simulates clusters whose nodes fail, and reports violated invariants (lease/cluster.h). Each
+// seed determines a run. The options are those of sweep.h, and --lease.
 
-#include "tests/simulation/failover/cluster.h"
 #include "tests/simulation/failover/lease/cluster.h"
 #include "tests/simulation/sweep.h"
 
@@ -35,11 +31,8 @@ int main(int argc, char** argv) {
   std::string_view mode;
   const auto own_option = [&](std::string_view option, const auto&) {
     mode = option;
-    return option == "--moves" || option == "--lease";
+    return option == "--lease";
   };
   if (!sweep.parse(argc, argv, own_option)) return 2;
-  return sweep.run([&](std::uint64_t seed) {
-    if (mode == "--lease") return run(sim::lease::Cluster(seed), seed, mode);
-    return run(sim::failover::Cluster(seed, mode == "--moves"), seed, mode);
-  });
+  return sweep.run([&](std::uint64_t seed) { return run(sim::lease::Cluster(seed), seed, mode); });
 }

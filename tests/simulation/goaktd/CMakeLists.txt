@@ -9,7 +9,7 @@ set_source_files_properties(os/heap.cc os/libc.cc os/libc_files.cc PROPERTIES
 goakt_simulation(goaktd)
 
 # Consecutive seeds take the scenarios in turn, so the first test runs each of them once.
-goakt_command_test(NAME sim.goaktd SLOW TIMEOUT 900 COMMAND test_sim_goaktd --sweep 30)
+goakt_command_test(NAME sim.goaktd SLOW TIMEOUT 900 COMMAND test_sim_goaktd --sweep 37)
 goakt_command_test(NAME sim.goaktd.fresh LONG TIMEOUT 3600 COMMAND test_sim_goaktd --sweep 120 --fresh)
 
 # The members of a cluster commit to one server.
@@ -27,6 +27,38 @@ goakt_planted_fault(promotion-forgotten ${agreement}
 goakt_planted_fault(copy-forgotten ${agreement} "!shows_copy(item.second)" "true" --restore-drill)
 goakt_planted_fault(new-server-used-at-once ${agreement}
   "moved_at_ > lease_.read_at - kComparisonTime" "false" --copy-in-url)
+
+# Splits and failovers of spawned actors.
+goakt_planted_fault(both-halves-win cluster/members/split_brain_strategy.cc
+  "2 * side.members > side.total" "2 * side.members >= side.total" --even-split)
+goakt_planted_fault(loser-never-pauses cluster/members/split_brain_resolver.cc
+  "state_ == ResolverState::active && !has_support()" "false" --even-split)
+goakt_planted_fault(loser-never-stops cluster/members/split_brain_resolver.cc
+  "now_ - state_since_ >= options_.stable_after" "false" --even-split)
+goakt_planted_fault(fenced-too-early cluster/members/split_brain_resolver.cc
+  "now_ - voter->answered >= options_.timeout + interval_" "true" --split-with-lease-in-etcd)
+goakt_planted_fault(fenced-without-votes cluster/members/split_brain_resolver.cc
+  "voters_.wins(options_.strategy, has_lease_, confirms)" "true" --even-split)
+goakt_planted_fault(lease-for-all cluster/members/split_brain_lease.cc
+  "written && written->applied" "written.has_value()" --split-with-lease-in-etcd)
+goakt_planted_fault(support-without-deadline cluster/members/split_brain_resolver.cc
+  "end == expiries.end()" "true" --frozen-node)
+goakt_planted_fault(crash-taken-for-split cluster/members/split_brain_resolver.cc
+  "on_refused(key)" "void()" --crashes)
+goakt_planted_fault(coordinator-never-changes cluster/placement/relocator.cc
+  "!has_stalled" "true" --coordinator-cut-off)
+
+# Singletons and roles.
+goakt_planted_fault(members-not-asked cluster/members/name_admissions.cc
+  "message.name_use == NameUse::none" "true" --singletons-without-records)
+goakt_planted_fault(singleton-not-admitted cluster/names/claims.cc
+  "ActorRecord::is_of_singleton(claim.value)" "false" --singletons-without-records)
+goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc
+  "preferred.front()" "preferred.back()" --crashes)
+goakt_planted_fault(running-singleton-refused cluster/placement/spawn.cc
+  "result.error().is(ErrorCode::actor_already_exists)" "false" --crashes)
+goakt_planted_fault(role-ignored cluster/placement/host.cc
+  "has_role(roles, role)" "true" --crashes)
 
 # Datacenters and splits.
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc

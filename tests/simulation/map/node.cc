@@ -73,9 +73,6 @@ void Node::follow_members() {
       if (const auto record = dmap::MemberRecord::decode(event.member.meta.bytes))
         options_.on_lost(*record);
   if (!events.empty()) member_.set_members(others());
-  for (const auto& event : events) options_.on_event(event);
-  for (const auto& bytes : seen.data) options_.on_data(bytes);
-  for (const auto& on_refused : seen.refusals) on_refused();
 }
 
 void Node::run_timers(TimePoint now) {

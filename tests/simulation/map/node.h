@@ -25,9 +25,6 @@ class Node final : public Machine {
     std::uint64_t random_seed = 0;
     // Called when gossip says that a member has left or failed.
     std::function<void(const dmap::MemberRecord&)> on_lost;
-    // Called for each event of gossip, and for application data.
-    std::function<void(const goakt::gossip::MemberEvent&)> on_event = [](const auto&) {};
-    std::function<void(const std::string&)> on_data = [](const auto&) {};
   };
 
   Node(World& world, MachineId id, Options options);
@@ -50,8 +47,6 @@ class Node final : public Machine {
   bool knows(const std::vector<dmap::MemberRecord>& others);
 
   const dmap::Member& member() const { return member_; }
-
-  membership::MemberMachine& gossip() { return gossip_; }
 
   std::size_t open_calls() const { return connections_.open_calls(); }
 
