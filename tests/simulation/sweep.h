@@ -9,7 +9,7 @@ namespace sim {
 
 // The command line of a simulation, which runs many seeds:
 //
-//   --sweep N            runs N seeds (default: 60)
+//   --sweep N            runs N seeds (the default depends on the simulation)
 //   --from SEED          begins with this one
 //   --seed SEED          repeats one run exactly
 //   --fresh              begins with a random one, and prints it
@@ -24,6 +24,8 @@ class Sweep {
   using OwnOption =
       std::function<bool(std::string_view option, const std::function<std::uint64_t()>& number)>;
 
+  explicit Sweep(std::uint64_t default_seeds = 60) : seeds_(default_seeds) {}
+
   // Returns false if there is an unknown option, after printing it.
   bool parse(int argc, char** argv, const OwnOption& own_option = {});
 
@@ -36,7 +38,7 @@ class Sweep {
   int run_here(const Run& run) const;
 
   std::uint64_t from_ = 1;
-  std::uint64_t seeds_ = 60;
+  std::uint64_t seeds_;
   // Runs every `stride`-th seed.
   std::uint64_t stride_ = 1;
   std::uint64_t jobs_ = 1;

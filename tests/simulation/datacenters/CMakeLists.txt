@@ -1,8 +1,7 @@
 # The test runs a short sweep. To run a longer one:
-#   build/release/tests/test_sim_datacenters --sweep 5000 [--store]
-file(GLOB sources CONFIGURE_DEPENDS *.cc store/*.cc)
+#   build/release/tests/test_sim_datacenters --sweep 5000
+file(GLOB sources CONFIGURE_DEPENDS *.cc)
 goakt_simulation(datacenters 100)
-goakt_sweep(sim.datacenters.store datacenters 60 --store)
 
 set(controller cluster/datacenter/core/controller.cc)
 set(view cluster/datacenter/core/view.cc)
@@ -30,15 +29,5 @@ goakt_planted_fault(clocks-compared ${view}
   "refresh_began_ - entry.changed_at >= ttl_" "true")
 goakt_planted_fault(lease-ignored ${view}
   "entry.record.lease_expiry <= clock_.wall()" "false")
-
-set(policy cluster/lease/lease_policy.cc)
-goakt_planted_fault(pass-never-expires ${policy}
-  "confirmed_at_ + own_times_.lease" "TimePoint::max()" --store)
-goakt_planted_fault(promoted-at-once ${policy}
-  "first_response_at_ > now_ - times().lease" "false" --store)
-goakt_planted_fault(promotion-without-step ${policy}
-  "std::max(record_.epoch.number, claim.epoch) + kPromotionStep" "record_.epoch.number + 1" --store)
-goakt_planted_fault(tombstone-ignored ${policy}
-  "!node_.datacenter.empty() && record_.is_tombstone()" "false" --store)
 
 goakt_fault_tests(datacenters)

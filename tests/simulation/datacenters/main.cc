@@ -1,18 +1,14 @@
 // Simulates several datacenters and their control plane. Each seed determines a series of episodes,
 // each of which has its own expectations besides the invariants of deployment.h. After each one,
-// all nodes must agree with the truth again. The options are those of sweep.h, and this one:
-//
-//   --store   the datacenters share a store instead, and transfer its lease (store/estate.h)
+// all nodes must agree with the truth again. The options are those of sweep.h.
 
 #include "tests/simulation/datacenters/deployment.h"
-#include "tests/simulation/datacenters/store/estate.h"
 #include "tests/simulation/sweep.h"
 
 #include <algorithm>
 #include <array>
 #include <iostream>
 #include <optional>
-#include <string_view>
 
 namespace sim::datacenters {
 
@@ -214,29 +210,12 @@ std::optional<std::uint64_t> run_seed(std::uint64_t seed) {
   }
 }
 
-std::optional<std::uint64_t> run_store_seed(std::uint64_t seed) {
-  store::Estate estate(seed);
-  try {
-    store::run_episodes(estate);
-    return estate.world.digest();
-  } catch (const Violation& violation) {
-    std::cout << estate.history << "invariant \"" << violation.invariant
-              << "\" is violated: " << violation.what() << "; to repeat: --seed " << seed
-              << " --store" << std::endl;
-    return std::nullopt;
-  }
-}
-
 }  // namespace
 
 }  // namespace sim::datacenters
 
 int main(int argc, char** argv) {
   sim::Sweep sweep;
-  bool has_store = false;
-  const auto own_option = [&](std::string_view option, const auto&) {
-    return has_store = option == "--store";
-  };
-  if (!sweep.parse(argc, argv, own_option)) return 2;
-  return sweep.run(has_store ? sim::datacenters::run_store_seed : sim::datacenters::run_seed);
+  if (!sweep.parse(argc, argv)) return 2;
+  return sweep.run(sim::datacenters::run_seed);
 }

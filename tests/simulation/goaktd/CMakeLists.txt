@@ -8,8 +8,8 @@ set_source_files_properties(os/heap.cc os/libc.cc os/libc_files.cc PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "-fvisibility=default;-U_FORTIFY_SOURCE")
 goakt_simulation(goaktd)
 
-# Consecutive seeds take the scenarios in turn, so the first test runs each of them once.
-goakt_command_test(NAME sim.goaktd SLOW TIMEOUT 900 COMMAND test_sim_goaktd --sweep 37)
+# The first test runs each scenario once.
+goakt_command_test(NAME sim.goaktd SLOW TIMEOUT 900 COMMAND test_sim_goaktd)
 goakt_command_test(NAME sim.goaktd.fresh LONG TIMEOUT 3600 COMMAND test_sim_goaktd --sweep 120 --fresh)
 
 # The members of a cluster commit to one server.
@@ -67,6 +67,79 @@ goakt_planted_fault(paused-datacenter-serves cluster/lease/lease_policy.cc
   "cluster_.role == LeaseSurvey::Role::waiting" "false" --owner-loses-majority)
 goakt_planted_fault(arbiter-isolates-itself cluster/members/split_brain_arbitration.cc
   "clock_.now() < end_of_lease()" "false" --broken-link)
+
+# Entering and leaving the store lease.
+set(policy cluster/lease/lease_policy.cc)
+set(arbitration cluster/members/split_brain_arbitration.cc)
+set(resolver cluster/members/split_brain_resolver.cc)
+goakt_planted_fault(renewed-too-often cluster/lease/store_lease.cc
+  "LeaseTimes::of(options_.timeout).interval()" "options_.timeout / 8" --members-come-and-go)
+goakt_planted_fault(member-expires ${policy}
+  "process == self_ || cluster_.members.contains(process)" "process == self_" --members-come-and-go)
+goakt_planted_fault(ended-member-kept ${policy}
+  "cluster_.ended.contains(process)" "false" --members-come-and-go)
+goakt_planted_fault(stop-keeps-lease ${policy}
+  "unlist(change.record, self_)" "void()" --members-come-and-go)
+goakt_planted_fault(predecessor-kept ${policy}
+  "unlist(change.record, predecessor_)" "void()" --members-come-and-go)
+goakt_planted_fault(store-taken-at-once ${policy}
+  "std::ranges::all_of(record.members, has_expired)" "true" --second-cluster)
+goakt_planted_fault(no-grace-period ${policy}
+  "renewals_.restart(times().lease)" "void()" --second-cluster)
+goakt_planted_fault(renewal-overtaken ${policy}
+  "change.unrenewed.push_back(renewals_.counter_of(process))" "void()" --second-cluster)
+goakt_planted_fault(lease-never-expires ${policy}
+  "renewals_.silence_of(process) < silence" "true" --second-cluster)
+goakt_planted_fault(stranger-enters ${policy}
+  "cluster_.companions.contains(member.process)" "true" --second-cluster)
+goakt_planted_fault(removed-node-continues ${resolver}
+  "has_actors(state_) && is_excluded()" "false" --second-cluster)
+goakt_planted_fault(deposed-cluster-accepted ${arbitration}
+  "store_.deposed.contains(stranger.key)" "false" --second-cluster)
+goakt_planted_fault(loser-renews ${policy}
+  "cluster_.role != LeaseSurvey::Role::retired" "true" --lost-session)
+
+# The arbiter of a split.
+goakt_planted_fault(no-head-start ${arbitration}
+  "voters_.wins({}, false, is_punctual)" "true" --larger-side-wins)
+goakt_planted_fault(two-arbiters ${policy}
+  "arbiter == self_ && now_ >= facts_.arbiter_until" "now_ >= facts_.arbiter_until" --larger-side-wins)
+goakt_planted_fault(founded-without-store ${resolver}
+  "may_found_cluster()" "true" --larger-side-wins)
+goakt_planted_fault(arbiter-never-resigns ${policy}
+  "facts_.arbiter_until <= now_ - times().last_vote()" "false" --larger-side-wins)
+goakt_planted_fault(arbiter-not-asked ${resolver}
+  "ask_arbiter()" "void()" --smaller-side-has-database)
+goakt_planted_fault(arbiter-waits-for-gossip ${resolver}
+  "declare_lost_members()" "void()" --lone-survivor)
+goakt_planted_fault(mandate-never-ends ${policy}
+  "own_times_.mandate()" "100 * own_times_.lease" --lost-arbiter)
+goakt_planted_fault(lost-arbiter-kept ${policy}
+  "rely_on_expiry(change, arbiter, times().succession())" "false" --lost-arbiter)
+goakt_planted_fault(down-without-database ${resolver}
+  "awaits_arbiter()" "false" --split-without-database)
+goakt_planted_fault(no-head-start-after-outage ${policy}
+  "std::max(smaller_side_from_, now_ + delay)" "smaller_side_from_" --split-without-database)
+goakt_planted_fault(arbiter-stays-paused ${resolver}
+  "is_with_arbiter()" "false" --split-without-database)
+goakt_planted_fault(fenced-before-removal ${resolver}
+  "is_unlisted(absent.key)" "true" --split-without-database)
+goakt_planted_fault(rewind-accepted ${policy}
+  "can_follow(view.record.epoch, record_.epoch)" "true" --failover-forgets-split)
+goakt_planted_fault(new-server-trusted ${policy}
+  "new_server_at_ = now" "new_server_at_" --failover-forgets-split)
+goakt_planted_fault(successor-ignored ${arbitration}
+  "give_way()" "void()" --winner-restarts)
+goakt_planted_fault(rival-kept ${policy}
+  "now_ - strangers_.at(process) >= patience" "false" --rejecting-firewall)
+
+# The store lease of datacenters.
+goakt_planted_fault(datacenter-ignored ${policy}
+  "node_.datacenter != record_.datacenter" "false" --evacuation)
+goakt_planted_fault(pass-never-expires ${policy}
+  "confirmed_at_ + own_times_.lease" "TimePoint::max()" --isolated-owner)
+goakt_planted_fault(promotion-without-step ${policy}
+  "std::max(record_.epoch.number, claim.epoch) + kPromotionStep" "record_.epoch.number + 1" --outage-after-promotion-without-timelines)
 
 goakt_fault_tests(goaktd)
 

@@ -1,7 +1,8 @@
 // Runs goaktd on a simulated operating system (docs/design/068-simulating-goaktd.md). Besides those
 // of sweep.h, the options are:
 //
-//   --NAME      selects a scenario; without one, the seeds take all of them in turn
+//   --NAME      selects a scenario; without one, the seeds take all of them in turn, by default
+//               once
 //   --list      prints their names
 //   --verbose   prints the story of each run, and keeps the logs of its nodes
 
@@ -32,7 +33,7 @@ constexpr rlimit kCpuSeconds{.rlim_cur = 120, .rlim_max = 125};
 std::vector<Scenario> all_scenarios() {
   std::vector<Scenario> all;
   for (const auto& some : {network_scenarios(), database_scenarios(), datacenter_scenarios(),
-                           actor_scenarios(), random_faults()})
+                           lease_scenarios(), actor_scenarios(), random_faults()})
     all.insert(all.end(), some.begin(), some.end());
   return all;
 }
@@ -84,7 +85,7 @@ int main(int argc, char** argv) {
   using namespace sim::goaktd;
   const std::vector<Scenario> all = all_scenarios();
   std::vector<Scenario> chosen;
-  sim::Sweep sweep;
+  sim::Sweep sweep(all.size());
   const auto own_option = [&](std::string_view option, const auto&) {
     if (option == "--list") {
       for (const Scenario& scenario : all) std::cout << scenario.name << "\n";

@@ -18,6 +18,7 @@ struct Scenario {
 // Each of these is defined in the file of that name.
 std::vector<Scenario> network_scenarios();
 std::vector<Scenario> database_scenarios();
+std::vector<Scenario> lease_scenarios();
 std::vector<Scenario> datacenter_scenarios();
 std::vector<Scenario> actor_scenarios();
 std::vector<Scenario> random_faults();

@@ -29,6 +29,15 @@ void Network::set_loss(const Host& from, const Host& to, double share) {
   if (&from != &to) losses_[{from.address, to.address}] = share;
 }
 
+void Network::reject(const Host& from, const Host& to) {
+  set_loss(from, to, 1);
+  if (&from != &to) rejections_.emplace(from.address, to.address);
+}
+
+bool Network::rejects(const Host& from, const Host& to) const {
+  return rejections_.contains({from.address, to.address});
+}
+
 bool Network::carries(const Host& from, const Host& to) const {
   if (!from.is_on || !to.is_on) return false;
   const auto loss = losses_.find({from.address, to.address});

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -43,7 +44,14 @@ class Network {
     set_loss(other, one, 1);
   }
 
-  void heal() { losses_.clear(); }
+  // Drops all packets in one direction, and tells the sender, as a firewall can.
+  void reject(const Host& from, const Host& to);
+  bool rejects(const Host& from, const Host& to) const;
+
+  void heal() {
+    losses_.clear();
+    rejections_.clear();
+  }
 
   // Decides whether the next packet arrives.
   bool carries(const Host& from, const Host& to) const;
@@ -66,6 +74,7 @@ class Network {
  private:
   std::map<std::uint32_t, Host> hosts_;
   std::map<std::pair<std::uint32_t, std::uint32_t>, double> losses_;
+  std::set<std::pair<std::uint32_t, std::uint32_t>> rejections_;
   std::map<std::pair<int, Endpoint>, Socket*> ports_;
   std::uint16_t last_port_ = 0;
 };

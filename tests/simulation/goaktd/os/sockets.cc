@@ -171,6 +171,8 @@ void TcpSocket::start_sending() {
 void TcpSocket::send(Duration retry_delay, TimePoint deadline) {
   after(network().latency(host_, *remote_host_), [=, this, alive = self()] {
     if (state_ == State::ended || !exists()) return;
+    if (network().rejects(host_, *remote_host_))
+      return end(state_ == State::connecting ? ECONNREFUSED : ECONNRESET);
     if (network().connects(host_, *remote_host_))
       return state_ == State::connecting ? arrive_at_listener() : arrive_at_peer();
     if (now() + retry_delay >= deadline)

@@ -45,6 +45,12 @@ bool travel(const PostgresServer& server, TimePoint deadline) {
   const os::Host& own = os::this_process().host;
   const os::Network& network = os::Network::instance();
   os::sleep(network.latency(own, server.host()));
+  if (server.slowness > Duration::zero()) {
+    const auto delay =
+        std::chrono::duration_cast<Duration>(server.slowness * os::random().uniform());
+    os::sleep(std::min(delay, deadline - os::now()));
+    if (os::now() >= deadline) return false;
+  }
   return retry_until(deadline, [&] { return network.connects(own, server.host()); });
 }
 
@@ -276,6 +282,7 @@ class SimulatedLease final : public LeaseConnection {
 
   Result<LeaseView> exchange(const LeaseRequest& request) override {
     return session_.execute(Access::write, timeout_, [&](PostgresServer& server) {
+      if (const auto observer = server.before_exchange) observer(request);
       // Others see the row only after the commit, so nodes that start together can miss each other.
       MemoryLease before_commit = server.data().lease;
       if (!request.change) os::sleep(server.commit_time());

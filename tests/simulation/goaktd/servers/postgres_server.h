@@ -5,6 +5,7 @@
 #include "tests/simulation/goaktd/os/scheduler.h"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -59,6 +60,11 @@ class PostgresServer {
   goakt::Duration commit_time() const;
   // Call it before each write. Returns false if the commit has to wait for the replica.
   bool replicate();
+
+  // Each packet is delayed by up to this time. A late response is lost.
+  goakt::Duration slowness{};
+  // Gets each request of the store lease when it arrives, and may delay it.
+  std::function<void(const storage::LeaseRequest&)> before_exchange;
 
  private:
   os::Host& host_;

@@ -249,6 +249,37 @@ TEST_CASE("store lease: a restore does not readmit the loser of a split") {
   CHECK(cluster.after(10s) == "dA");
 }
 
+TEST_CASE("store lease: after a restore, the losers remove an absent winner before they continue") {
+  Anchored cluster(2);
+  const storage::MemoryLease backup = cluster.database;
+  cluster.isolate({0}, {1});
+  REQUIRE(cluster.after(20s) == "pA");
+  cluster.database.restore(backup);
+  cluster.without_database = {1};
+  cluster.latency = 400ms;
+  for (int step = 0; step < 100 && cluster.database.record().arbiter == 0; ++step)
+    cluster.after(200ms);
+  CHECK(cluster.database.record().arbiter == Members::process(0).key());
+  CHECK(cluster.database.record().find(Members::process(1).key()) == nullptr);
+}
+
+TEST_CASE("store lease: an old response of a fenced member does not pause the winner") {
+  Anchored cluster(2);
+  const TimePoint split_at = cluster.now();
+  cluster.isolate({1}, {0});
+  REQUIRE(cluster.after(20s) == "Ap");
+  const Heartbeat response{.is_response = true,
+                           .sender = Members::process(1),
+                           .receiver = Members::process(0).key(),
+                           .sent = cluster.now(),
+                           .term = 1,
+                           .state = ResolverState::down,
+                           .request_sent = split_at};
+  cluster[0].on_message(response.encode());
+  cluster[0].tick();
+  CHECK(cluster[0].status().state == ResolverState::active);
+}
+
 TEST_CASE("store lease: one side remains behind a firewall that rejects") {
   Anchored cluster(3);
   cluster.cuts_refuse = true;
