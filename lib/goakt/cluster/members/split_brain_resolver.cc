@@ -525,8 +525,12 @@ void SplitBrainResolver::take_state(Voter& voter, const Heartbeat& message) {
     } else if (voter.is_member() && message.state == ResolverState::active) {
       Voter* const other = voters_.find(fence.process);
       if (other != nullptr && other->is_member() && fence.term >= other->latest.term &&
-          (other->has_resolver || !other->is_present()))
+          (other->has_resolver || !other->is_present())) {
         other->standing = Voter::Standing::fenced;
+        // If most members are lost, gossip may have told only these of the arbiter's declaration.
+        if (store_decides_ && other->is_present() && is_silent(other->key))
+          strand_->output(std::bind_front(transport_.declare_dead, other->process));
+      }
     }
   }
 }
