@@ -142,18 +142,6 @@ void World::run_task(const End& process, const std::function<void()>& task) {
   });
 }
 
-void World::transmit(MachineId from, MachineId to, std::function<void()> task) {
-  after(delay(), [this, from, process = end(to, 0), task = std::move(task)] {
-    transmit_now(from, process, task);
-  });
-}
-
-void World::transmit_now(MachineId from, const End& process, const std::function<void()>& task) {
-  if (!is_alive(process) || cut_between(from, process.machine) != Cut::all)
-    return run_task(process, task);
-  after(kRetransmit, [=, this] { transmit_now(from, process, task); });
-}
-
 void World::stepped(MachineId id, std::string_view kind, std::size_t size) {
   const auto mix = [this](std::uint64_t value) { digest_ = (digest_ ^ value) * 1099511628211u; };
   mix(static_cast<std::uint64_t>(now_.time_since_epoch().count()));
@@ -221,9 +209,7 @@ void World::connect(const End& from, MachineId to, Port port) {
   const bool blocked =
       cut_between(from.machine, to) == Cut::all || cut_between(to, from.machine) == Cut::all;
   const bool is_listening = to < machines_.size() && machines_[to].core;
-  const bool is_refused =
-      blocked ? cuts_refuse || (!is_listening && !cuts_hide_refusals) : !is_listening;
-  if (is_refused) return fail(from, "connection refused");
+  if (!is_listening || (blocked && cuts_refuse)) return fail(from, "connection refused");
   if (blocked || machines_[to].paused)
     return after(kRetransmit, [this, from, to, port] { connect(from, to, port); });
 

@@ -59,7 +59,7 @@ class Machine {
   virtual std::optional<TimePoint> wakeup() const = 0;
   virtual void advance(TimePoint now) = 0;
 
-  // Runs a task of World::post or World::transmit.
+  // Runs a task of World::post.
   virtual void run(TimePoint, const std::function<void()>& task) { task(); }
 };
 
@@ -98,8 +98,6 @@ class World {
 
   // -- the network
   NetworkConditions conditions;
-  // A machine without a process does not refuse connections across a cut, so that it seems lost.
-  bool cuts_hide_refusals = false;
   // Cuts refuse connections and reset those that send, as a firewall that rejects does.
   bool cuts_refuse = false;
   void cut(MachineId from, MachineId to, Cut how);
@@ -113,8 +111,6 @@ class World {
   void close_stream(MachineId from, StreamId stream);
   // Closes the stream, and discards what has not arrived yet.
   void reset_stream(MachineId from, StreamId stream);
-  // Runs the task in the current process of `to`, as a request in a connection: a cut delays it.
-  void transmit(MachineId from, MachineId to, std::function<void()> task);
 
   // -- time
   TimePoint now() const { return now_; }
@@ -230,7 +226,6 @@ class World {
   template <class Action>
   void input(MachineId id, std::uint32_t generation, Action action);
   void run_task(const End& process, const std::function<void()>& task);
-  void transmit_now(MachineId from, const End& process, const std::function<void()>& task);
   void stepped(MachineId id, std::string_view kind, std::size_t size);
   void schedule_wakeup(MachineId id);
   void connect(const End& from, MachineId to, Port port);

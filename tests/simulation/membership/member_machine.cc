@@ -57,13 +57,7 @@ void MemberMachine::execute_outputs() {
     } else if (auto* event = std::get_if<MemberEvent>(&output)) {
       if (join_policy_) on_event(*event);
       seen_.events.push_back(std::move(*event));
-    } else if (auto* data = std::get_if<UserData>(&output)) {
-      seen_.data.push_back(std::move(data->bytes));
     } else if (const auto* done = std::get_if<CallDone>(&output)) {
-      if (const auto sent = sends_.extract(done->call)) {
-        if (done->error == kConnectionRefused) seen_.refusals.push_back(sent.mapped());
-        continue;
-      }
       if (const auto contact = contacts_.extract(done->call))
         join_policy_->contacted(world_.local_now(id_), contact.mapped(), done->reached > 0);
       else if (calls_.erase(done->call) == 0)
@@ -142,23 +136,6 @@ void MemberMachine::update(TimePoint now, std::string meta) {
 
 void MemberMachine::connection_lost(TimePoint now, const std::string& member) {
   memberlist_.connection_lost(now, member);
-  execute_outputs();
-}
-
-void MemberMachine::declare_dead(TimePoint now, const std::string& member) {
-  memberlist_.declare_dead(now, member);
-  execute_outputs();
-}
-
-void MemberMachine::send_packet(TimePoint now, MachineId to, std::string_view bytes) {
-  memberlist_.send_best_effort_to(now, endpoint_of(to), bytes);
-  execute_outputs();
-}
-
-void MemberMachine::send_reliably(TimePoint now, MachineId to, std::string bytes,
-                                  std::function<void()> on_refused) {
-  sends_.emplace(memberlist_.send_to(now, endpoint_of(to), std::move(bytes)),
-                 std::move(on_refused));
   execute_outputs();
 }
 

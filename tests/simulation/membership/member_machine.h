@@ -25,10 +25,6 @@ MachineId machine_at(const gossip::Endpoint& endpoint);
 // The outputs of a member since the last check.
 struct Observed {
   std::vector<gossip::MemberEvent> events;
-  // Application data of other members.
-  std::vector<std::string> data;
-  // The functions of send_reliably() that are to be called.
-  std::vector<std::function<void()>> refusals;
   // Sizes of the packets that it sent.
   std::vector<std::size_t> packets;
   // Number of results for unknown calls, or for calls that had ended.
@@ -61,11 +57,6 @@ class MemberMachine final : public Machine {
   void leave(TimePoint now);
   void update(TimePoint now, std::string meta);
   void connection_lost(TimePoint now, const std::string& member);
-  void declare_dead(TimePoint now, const std::string& member);
-  // Send application data.
-  void send_packet(TimePoint now, MachineId to, std::string_view bytes);
-  void send_reliably(TimePoint now, MachineId to, std::string bytes,
-                     std::function<void()> on_refused);
   // Receives a packet from an unknown address.
   void inject(TimePoint now, std::string_view bytes);
 
@@ -95,7 +86,6 @@ class MemberMachine final : public Machine {
   std::optional<goakt::cluster::JoinPolicy> join_policy_;
   // The addresses of the contacts that have not ended.
   std::map<gossip::CallId, std::string> contacts_;
-  std::map<gossip::CallId, std::function<void()>> sends_;
   std::map<StreamId, TimePoint> accepted_;
 };
 
