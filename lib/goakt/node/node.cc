@@ -376,6 +376,7 @@ Status Node::start() {
   const ClusterMode mode = cluster_mode(reloader_.settings());
   const bool is_member = mode != ClusterMode::standalone;
   const bool has_registry = mode == ClusterMode::registry;
+  const Stage actors{"actors", {}, [this] { return system_->stop(); }};
   Status started = stages_.start({
       only_if(trace_exporter_ != nullptr, {"tracing", {}, [this] { trace_exporter_->close(); }}),
       {"database", [this] { return try_database(); }},
@@ -383,15 +384,13 @@ Status Node::start() {
       {"last hooks", {}, [this] { return application_->stop(HookTime::after_actors, *system_); }},
       only_if(remoting_ != nullptr,
               {"remoting", {}, [this] { remoting_->close(kRemotingCloseTimeout); }}),
-      // Unless the start fails, the stage "actors" has stopped it already.
-      {"actor system", [this] { return system_->start(); },
-       [this] { return system_->is_running() ? system_->stop() : Status(); }},
+      {"actor system", [this] { return system_->start(); }},
       {"kinds of grains", [this] { return plugin::register_grains(*system_, *kinds_); }},
       // As in GoAkt, the node stays a member until its actors have stopped.
       only_if(is_member, {"cluster", [this] { return join_cluster(); }}),
       only_if(has_registry, {"maintenance", [this] { start_maintenance(); }}),
       only_if(is_member, {"placement", [this] { return services_->start_placement(stages_); }}),
-      {"actors", {}, [this] { return system_->stop(); }},
+      actors,
       only_if(has_registry, {"forwarding", {}, [this] { maintenance_->finish_forwarding(); }}),
       {"crash note", {}, [this] { crashes_->note_stop(); }},
       only_if(has_registry, {"hand-over", {}, [this] { services_->hand_over(); }}),
@@ -404,10 +403,11 @@ Status Node::start() {
       {"replicated data", [this] { crdt::await_data(*system_); }},
       {"first hooks", {}, [this] { return prepare_stop(); }},
   });
-  if (started)
-    lifecycle_->has_started = true;
-  else
-    static_cast<void>(stop());
+  lifecycle_->has_started = started.has_value();
+  if (started) return {};
+  // The stage "actors" was not reached, but other members may have spawned some already.
+  static_cast<void>(stages_.start({only_if(system_->is_running(), actors)}));
+  static_cast<void>(stop());
   return started;
 }
 

@@ -163,6 +163,9 @@ void moves_and_drain(Deployment& cluster) {
       nodes[1]->post("/v1/actors/" + name + "/move", body);
     within(2s, "the actor has moved",
            [&] { return actors::node_of("actor", {target}) ? "" : "it has not"; });
+    if (actors::role_of(target->host()) == "odd")
+      within(2s, "the other actor has moved, too",
+             [&] { return actors::node_of("odd-actor", {target}) ? "" : "it has not"; });
   }
   drained.post("/v1/nodes/self/drain");
   within(2s, "the node is drained", [&] {

@@ -156,6 +156,21 @@ void standby_starts_together(Deployment& world) {
   within(20s, "all nodes are healthy", [&] { return world.unhealthy(world.nodes()); });
 }
 
+// Its server was promoted by mistake, while the owner keeps using the primary.
+void standby_on_a_copy(Deployment& world) {
+  const Nodes standby = world.site(1);
+  for (Node* const node : standby) node->stop();
+  world.second_server.promote();
+  for (Node* const node : standby)
+    node->start(
+        {"--database=postgres://" + os::address_text(world.second_server.host()) + "/goakt"});
+  within(40s, "the standby reports the copy", [&] {
+    const std::string findings = standby.front()->findings();
+    return findings.find("uses a copy") == std::string::npos ? "it reports: " + findings : "";
+  });
+  within(0s, "the owner serves", [&] { return world.unserved(world.site(0)); });
+}
+
 }  // namespace
 
 std::vector<Scenario> datacenter_scenarios() {
@@ -172,6 +187,7 @@ std::vector<Scenario> datacenter_scenarios() {
       {"promotion-directly-after-loss", small, promotion_directly_after_loss},
       {"owner-loses-majority", automatic, owner_loses_majority},
       {"datacenters-reach-only-the-primary", small, datacenters_reach_only_the_primary},
+      {"standby-on-a-copy", small, standby_on_a_copy},
       {"evacuation", small, evacuation},
       {"promotion-under-load", small, promotion_under_load},
       {"return-without-successor", small, return_without_successor},

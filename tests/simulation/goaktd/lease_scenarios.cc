@@ -100,7 +100,7 @@ void members_come_and_go(Deployment& cluster) {
   server.before_exchange = [&](const auto&) { ++exchanges; };
   os::sleep(3s);
   server.before_exchange = nullptr;
-  if (exchanges > 3 * 4)
+  if (exchanges < 3 * 2 || exchanges > 3 * 4)
     violation("3 nodes made " + std::to_string(exchanges) + " exchanges in 3 s");
   cut_off(last, server.host());
   os::sleep(9s);

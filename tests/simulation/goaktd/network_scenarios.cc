@@ -113,7 +113,7 @@ void first_calls_while_partitions_move(Deployment& cluster) {
     within(20s, "n3 is ready", [&] { return third.unreadiness(); });
   });
 
-  // The requests that wait for a member end with its failure, long before their timeout.
+  // The patience with a slow member does not delay the recovery from one that hangs.
   const Nodes all{&first, &second, &third, &fourth};
   within(30s, "the cluster is healthy", [&] { return cluster.unhealthy(all); });
   second.freeze();

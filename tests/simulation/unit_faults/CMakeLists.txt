@@ -12,6 +12,9 @@ goakt_planted_fault(promoted-at-once cluster/lease/lease_policy.cc
 # The nodes also avoid a superseded server if their URL has another one.
 goakt_planted_fault(tombstone-ignored cluster/lease/lease_policy.cc
   "!node_.datacenter.empty() && record_.is_tombstone()" "false")
+# It takes a pooler.
+goakt_planted_fault(former-server-not-fenced cluster/lease/lease_policy.cc
+  "record_.epoch.number <= former_epoch_" "false")
 
 # Each takes a failure at one particular step of a move.
 set(locator cluster/names/actor_locator.cc)

@@ -183,11 +183,11 @@ void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint se
                               storage::LeaseView view) {
   now_ = now;
   first_response_at_ = std::min(first_response_at_, now);
-  if (view.record.epoch != stored_.record.epoch) server_of_epoch_ = view.server;
   // A tombstone belongs to one server, and must not be written to another.
   if (record_.is_tombstone() || can_follow(view.record.epoch, record_.epoch)) adopt(view.record);
   const bool is_new_server =
       stored_at_ && (view.server != stored_.server || view.record.epoch != record_.epoch);
+  if (stored_at_ && view.server != stored_.server) former_epoch_ = record_.epoch.number;
   const Duration elapsed = now - stored_at_.value_or(now);
   // A database that is slow for this node may delay the renewals of the others as well.
   renewals_.observe(view, std::min(elapsed, own_times_.interval() * 3 / 2));
@@ -403,7 +403,7 @@ bool LeasePolicy::should_fence_former_server() const {
   const auto has_moved = [this](const storage::LeaseRow& row) {
     return record_.find(row.node.process) == nullptr || row.silence < times().lease / 2;
   };
-  return server_of_epoch_ != stored_.server && std::ranges::all_of(stored_.rows, has_moved);
+  return record_.epoch.number <= former_epoch_ && std::ranges::all_of(stored_.rows, has_moved);
 }
 
 bool LeasePolicy::should_bid(ProcessKey arbiter) const {

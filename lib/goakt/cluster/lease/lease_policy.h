@@ -127,8 +127,8 @@ class LeasePolicy {
   RenewalWatch renewals_;
   TimePoint first_response_at_ = TimePoint::max();
   TimePoint new_server_at_ = TimePoint::min();
-  // The server on which this node has first read the stored epoch.
-  std::uint64_t server_of_epoch_ = 0;
+  // The highest epoch that the previous server may have.
+  std::int64_t former_epoch_ = 0;
   // When the database has last returned from an outage.
   TimePoint returned_at_ = TimePoint::min();
   // Until then, only the larger side of a split bids.

@@ -55,13 +55,17 @@ void ServerAgreement::observe(TimePoint now, const LeaseStatus& lease) {
     latest_timeline_ = lease.server.timeline;
 }
 
+bool ServerAgreement::Conflict::is_lasting() const {
+  return is_certain && confirmed_at - since >= kLastingConflict;
+}
+
 bool ServerAgreement::Conflict::is_outdated(TimePoint now) const {
   return confirmed_at + kLinkReportTime <= now;
 }
 
 // A copy remains one when production falls silent, so only production's next report can end this.
 bool ServerAgreement::shows_copy(const Conflict& conflict) const {
-  return conflict.is_certain && conflict.gives_way && !lease_.is_held() &&
+  return conflict.is_lasting() && conflict.gives_way && !lease_.is_held() &&
          conflict.peer.report->cluster != 0 && conflict.peer.report->server != lease_.server.id;
 }
 
@@ -229,9 +233,7 @@ bool ServerAgreement::may_enter(const std::set<ProcessKey>& members) const {
 std::vector<std::string> ServerAgreement::on_other_servers(TimePoint now) const {
   std::vector<std::string> names;
   for (const auto& [process, conflict] : conflicts_)
-    if (conflict.is_certain && conflict.confirmed_at - conflict.since >= kLastingConflict &&
-        !conflict.is_outdated(now))
-      names.push_back(conflict.peer.name);
+    if (conflict.is_lasting() && !conflict.is_outdated(now)) names.push_back(conflict.peer.name);
   std::ranges::sort(names);
   return names;
 }

@@ -49,6 +49,7 @@ class GOAKT_INTERNAL_API ServerAgreement {
     bool is_certain = false;
     bool gives_way = false;  // this node does
 
+    bool is_lasting() const;
     bool is_outdated(TimePoint now) const;
   };
 

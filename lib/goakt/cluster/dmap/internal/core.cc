@@ -221,9 +221,13 @@ Pending<Result<Reply>> Core::call(const std::string& address, std::string reques
 
 Pending<Result<Reply>> Core::ask_length(const std::string& address, std::size_t partition,
                                         CopyKind kind) {
+  constexpr std::string_view kCommand = "internal.node.lengthofpart";
   const std::string number = std::to_string(partition);
-  if (kind == CopyKind::backup) return ask(address, "internal.node.lengthofpart", number, "RC");
-  return ask(address, "internal.node.lengthofpart", number);
+  // The coordinator waits for these before it computes the next table.
+  return call(address,
+              kind == CopyKind::backup ? encode_request({kCommand, number, "RC"})
+                                       : encode_request({kCommand, number}),
+              std::min(config.call_timeout, kPromptTimeout));
 }
 
 }  // namespace goakt::dmap::internal

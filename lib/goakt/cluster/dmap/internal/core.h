@@ -11,6 +11,7 @@
 #include "goakt/cluster/dmap/peers.h"
 #include "goakt/cluster/dmap/routing_table.h"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -54,6 +55,9 @@ const Fragment& entries_of(const Partition::Maps& maps, std::string_view map);
 
 // A client writes through the owner of a partition; a member sends copies.
 enum class Writer : std::uint8_t { client, member };
+
+// Limits the timeout of a request whose late reply would do harm.
+inline constexpr Duration kPromptTimeout = std::chrono::seconds(3);
 
 // What the parts of a Member share: who is alive, who has which partition, and the entries.
 class Core {

@@ -269,7 +269,10 @@ Task<std::string> KeyService::forward_to_go_member(const KeyCommand& command, st
 }
 
 Task<std::string> KeyService::emulate(const KeyCommand& command, std::string owner) {
-  const auto before = co_await core_.ask(owner, "dm.get", command.map, command.key, "RW");
+  // The write is unconditional, so it must follow before the caller's lock of the key expires.
+  std::string read = encode_request({"dm.get", command.map, command.key, "RW"});
+  const Duration timeout = std::min(core_.config.call_timeout, kPromptTimeout);
+  const auto before = co_await core_.call(owner, std::move(read), timeout);
   if (!before) co_return network_error(before.error(), owner);
   const bool is_hash_taken = is_of_other_key(*before, command.key);
   std::optional<Entry> entry;

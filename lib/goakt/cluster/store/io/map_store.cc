@@ -241,7 +241,10 @@ void MapStore::renew(std::string key, Callback<bool> done) {
     if (const auto found = ttls_.find(key); found != ttls_.end()) ttl = found->second;
   }
   if (ttl == Duration::zero()) return done(false);
-  call({"goaktd.renew", kMapName, key, "PX", milliseconds(ttl)}, options_.write_timeout,
+  // A request that is lost must leave time for another one before the actors pause.
+  const Duration timeout =
+      std::min(options_.write_timeout, std::max<Duration>(ttl / 4, std::chrono::seconds(1)));
+  call({"goaktd.renew", kMapName, key, "PX", milliseconds(ttl)}, timeout,
        [this, key, done = std::move(done)](Result<dmap::Reply> reply) {
          if (!reply) return done(unexpected(std::move(reply).error()));
          const bool exists = reply->integer == 1;

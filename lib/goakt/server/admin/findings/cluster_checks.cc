@@ -40,6 +40,9 @@ namespace {
 
 using cluster::kProbeTimeout;
 
+// A node that has written nothing to a server for this time, but says that it works, uses another.
+constexpr Duration kLastingSilence = std::chrono::seconds(15);
+
 std::string describe_redundancy(const MemberInspection& in) {
   const std::size_t failures = in.node.cluster()->roster.tolerated_failures();
   if (failures == 0) return "the cluster survives no further failure";
@@ -158,14 +161,21 @@ void inspect_store(MemberInspection& in) {
   });
 }
 
+bool is_abandoned(const cluster::LeaseStatus& lease) {
+  const auto is_writing = [&](const storage::LeaseRow& row) {
+    return lease.record.find(row.node.process) != nullptr && row.silence < kLastingSilence;
+  };
+  return lease.error.empty() && !lease.record.members.empty() &&
+         std::ranges::none_of(lease.rows, is_writing);
+}
+
 void inspect_standby(MemberInspection& in, const node::RoleStatus& role,
                      const cluster::LeaseStatus& lease) {
   if (role.role == cluster::StoreRole::superseded && lease.error.empty())
     in.add(FindingKind::store_superseded, role.owner,
            "this datacenter uses a former primary: " + role.owner +
                " has a later epoch of the store on another server");
-  if (role.role == cluster::StoreRole::standby && lease.error.empty() && !lease.is_renewed &&
-      role.can_forward && !role.is_in_transit)
+  if (role.role == cluster::StoreRole::standby && role.can_forward && is_abandoned(lease))
     in.add(FindingKind::store_superseded, role.owner,
            "this datacenter uses a copy of the store: " + role.owner +
                " commits to another server, so a promotion would lose its changes");
@@ -176,7 +186,6 @@ void inspect_standby(MemberInspection& in, const node::RoleStatus& role,
 
 // Members of release 3.0 report no server, but their writes are missing from this one.
 void inspect_servers(MemberInspection& in, const node::LeaseKeeper& keeper) {
-  constexpr auto kLastingSilence = std::chrono::seconds(15);
   const cluster::ServerAgreement servers = keeper.servers();
   const TimePoint now = SystemClock::instance().now();
   std::vector<std::string> names = servers.on_other_servers(now);

@@ -53,7 +53,7 @@ constexpr std::string_view severity_word(Severity severity) {
   X(store_unserved, "store-unserved", critical,                                                    \
     "restore that datacenter or the link to it, or run goaktctl dc promote")                       \
   X(store_superseded, "store-superseded", critical,                                                \
-    "stop the former primary of PostgreSQL, and make it a standby of the new one")                 \
+    "stop the server of PostgreSQL that lacks the latest changes, and make it a standby")          \
   X(state_store, "state-store", critical,                                                          \
     "check the database, and the settings state.* of that member")                                 \
   X(state_blocked, "state-blocked", critical,                                                      \
