@@ -159,11 +159,9 @@ void standby_starts_together(Deployment& world) {
 // Its server was promoted by mistake, while the owner keeps using the primary.
 void standby_on_a_copy(Deployment& world) {
   const Nodes standby = world.site(1);
-  for (Node* const node : standby) node->stop();
   world.second_server.promote();
-  for (Node* const node : standby)
-    node->start(
-        {"--database=postgres://" + os::address_text(world.second_server.host()) + "/goakt"});
+  for (const Node* node : standby)
+    os::Network::instance().cut(node->host(), world.first_server.host());
   within(40s, "the standby reports the copy", [&] {
     const std::string findings = standby.front()->findings();
     return findings.find("uses a copy") == std::string::npos ? "it reports: " + findings : "";
