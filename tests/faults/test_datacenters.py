@@ -458,10 +458,12 @@ def test_a_datacenter_that_returns_with_an_empty_control_plane_waits_for_its_suc
             fra.plug_in()
             fra.database.start()
             fra.database.wait_until_ready()
-            fra.launch()
-            eventually("fra says why it waits", lambda: invariant(refuses_payment(fra, "third"), "fra has committed")
-                       or "nyc, which may have been promoted" in readiness(fra.node))
-            holds_for(LONG, "fra commits nothing", lambda: refuses_payment(fra, "third"))
+            # Otherwise the node would find its successor on that server.
+            with world.cut(fra.hosts, [nyc.database.host]):
+                fra.launch()
+                eventually("fra says why it waits", lambda: invariant(refuses_payment(fra, "third"), "fra has committed")
+                           or "nyc, which may have been promoted" in readiness(fra.node))
+                holds_for(LONG, "fra commits nothing", lambda: refuses_payment(fra, "third"))
         assert [pay(fra, "third"), pay(nyc, "fourth")] == [3, 4]
         assert not fra.grains(KIND) and nyc.roles() == {"serving"}
 

@@ -57,7 +57,11 @@ void return_with_empty_control_plane(Deployment& world) {
   world.first_server.start();
   world.etcd.lose_data();
   world.etcd.start();
-  for (Node* const node : world.site(kFra)) node->start();
+  for (Node* const node : world.site(kFra)) {
+    // Otherwise it would find its successor on that server.
+    os::Network::instance().cut(node->host(), world.second_server.host());
+    node->start();
+  }
   within(90s, "all nodes serve", [&] { return world.unserved(world.nodes()); });
 }
 

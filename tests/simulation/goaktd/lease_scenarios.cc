@@ -146,7 +146,7 @@ void second_cluster(Deployment& cluster) {
   throughout(8s, "the second node waits", intrusion);
   reconnect(first, server.host());
   expect_service(10s, cluster, first);
-  os::sleep(2s);
+  os::sleep(8s);  // The new epoch that follows a restart would also defeat the delayed request.
 
   bool is_overtaken = false;
   server.before_exchange = [&](const storage::LeaseRequest& request) {
