@@ -430,8 +430,10 @@ def test_a_promoted_datacenter_does_not_move_to_the_former_primary_while_its_ser
         fra.database.wait_until_ready()
         # Without its synchronous standby, the former primary cannot commit a mark.
         if not is_synchronous:
-            fra.launch()
-            eventually("the former primary is marked", lambda: fra.database.sql("SELECT cluster FROM goakt.meta") == "0")
+            # A node that reaches the new primary begins there, and leaves no mark.
+            with world.cut(fra.hosts, [nyc.database.host]):
+                fra.launch()
+                eventually("the former primary is marked", lambda: fra.database.sql("SELECT cluster FROM goakt.meta") == "0")
         contents = "SELECT datacenter, cluster, epoch FROM goakt.meta", "SELECT id, state FROM goakt.actors ORDER BY id"
         before = fra.database.sql(*contents)
         nyc.database.stop()
