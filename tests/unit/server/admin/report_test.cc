@@ -90,6 +90,12 @@ TEST_CASE(
                     by("a", {Kind::store, {}, "etcd is down"})}) == "failed port store");
 }
 
+TEST_CASE("broken links explain why some members report an isolated node as failed") {
+  CHECK(outline_of({by("a", member_finding(Kind::port, "c", "has isolated itself")),
+                    by("b", member_finding(Kind::failed, "c", "has failed")),
+                    by("a", waiting_actors())}) == "port(failed waiting)");
+}
+
 TEST_CASE("a finding that several faults could explain stays at the top") {
   CHECK(outline_of({by("a", member_finding(Kind::failed, "b", "has failed")),
                     by("a", member_finding(Kind::failed, "c", "has failed")),

@@ -14,11 +14,24 @@ namespace goakt::admin {
 
 namespace {
 
-// Orders findings as the table of kinds does, and unknown kinds last.
+// The finding `port` of an isolated node has that member as its subject, and not one of its ports.
+bool is_isolation(const Json& finding) {
+  const Json* const resource = finding.find("resource");
+  return finding.text("check") == info_of(FindingKind::port).name && resource != nullptr &&
+         resource->text("name") == finding.text("subject");
+}
+
+// Orders findings as the table of kinds does, and unknown kinds last. An isolation comes first: it
+// explains why members at the other end of the broken links report that the node has failed.
+std::ptrdiff_t rank_of_finding(const Json& finding) {
+  if (is_isolation(finding)) return -1;
+  return std::ranges::find(kFindingInfos, finding.text("check"), &FindingInfo::name) -
+         kFindingInfos;
+}
+
 struct FindingKey {
   explicit FindingKey(const Json& finding)
-      : rank(std::ranges::find(kFindingInfos, finding.text("check"), &FindingInfo::name) -
-             kFindingInfos),
+      : rank(rank_of_finding(finding)),
         check(finding.text("check")),
         subject(finding.text("subject")) {}
 
