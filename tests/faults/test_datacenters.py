@@ -17,7 +17,7 @@ from faults.customers import ACCOUNTS, PLUGINS, Customers, ask, ask_once
 from faults.runs import RECOVERY, keeping_evidence
 from support import build
 from support.admin import request
-from support.findings import check_says, check_says_healthy, findings
+from support.findings import check_says, check_says_healthy, check_says_one, findings
 from support.ledger import KIND, Outcome, Transfer
 from support.standby import PLANES, SHORT_RECORDS, World, is_ready
 from support.waiting import eventually, holds_for, invariant
@@ -521,6 +521,21 @@ def test_a_standby_that_starts_after_the_loss_can_be_promoted(folder):
         check_says(nyc.node, {"store-unserved": ""})
         promote(nyc)
         assert [pay(nyc, "first"), pay(nyc, "second")] == [1, 2]
+
+
+def test_a_standby_that_starts_without_the_control_plane_names_it_as_the_cause(folder):
+    with idle(folder) as world:
+        fra, nyc = world.datacenters
+        fra.start()
+        assert pay(fra, "first") == 1
+        with world.without_control_plane():
+            nyc.launch()
+            nyc.node.ready()
+            check_says(nyc.node, {"store-unserved": "the control plane has not responded yet"})
+            check_says_one(nyc.node, "datacenter")
+            assert "the control plane has not responded yet" in readiness(nyc.node)
+        world.wait_until_served_by(fra)
+        assert pay(nyc, "second") == 2
 
 
 def test_the_store_keeps_its_datacenter_when_both_restart(folder):

@@ -51,10 +51,12 @@ storage::Client::Role role_of_client(const datacenter::GrainRouting& routing,
 }  // namespace
 
 std::string RoleStatus::why_unserved() const {
-  if (role != StoreRole::taking_over || missing.empty())
-    return "no member of " + owner + " confirms that it serves the store";
-  return "the store knows the datacenter " + *missing.begin() +
-         ", which may have been promoted; this one waits for its record in the control plane";
+  if (role == StoreRole::taking_over && !missing.empty())
+    return "the store knows the datacenter " + *missing.begin() +
+           ", which may have been promoted; this one waits for its record in the control plane";
+  if (!has_records)
+    return "the control plane has not responded yet, so the members of " + owner + " are unknown";
+  return "no member of " + owner + " confirms that it serves the store";
 }
 
 // Until start(), messages for durable grains wait.
@@ -93,7 +95,8 @@ void DatacenterRole::stop() {
 }
 
 RoleStatus DatacenterRole::status() const {
-  RoleStatus status{router_->routing(), router_->reaches_store()};
+  RoleStatus status{router_->routing(), router_->reaches_store(),
+                    parts_.datacenters->snapshot().is_ready};
   MutexLock lock(mutex_);
   status.missing = missing_.names();
   return status;

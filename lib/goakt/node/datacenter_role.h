@@ -44,6 +44,8 @@ class LeaseKeeper;
 struct RoleStatus : datacenter::GrainRouting {
   // A member of the owner has recently confirmed that it serves the store.
   bool can_forward = false;
+  // The control plane has responded at least once. Until then, no other datacenter can be found.
+  bool has_records = false;
   // See cluster::MissingDatacenters.
   std::set<std::string> missing = {};
 

@@ -179,9 +179,11 @@ void inspect_standby(MemberInspection& in, const node::RoleStatus& role,
     in.add(FindingKind::store_superseded, role.owner,
            "this datacenter uses a copy of the store: " + role.owner +
                " commits to another server, so a promotion would lose its changes");
-  if (!role.can_forward && !role.is_in_transit)
-    in.add(FindingKind::store_unserved, role.owner,
-           "calls to durable grains fail, because " + role.why_unserved());
+  if (role.can_forward || role.is_in_transit) return;
+  Finding& unserved = in.add(FindingKind::store_unserved, role.owner,
+                             "calls to durable grains fail, because " + role.why_unserved());
+  // The owner may be healthy, so a promotion is not the remedy.
+  if (!role.has_records) unserved.caused_by(FindingKind::datacenter);
 }
 
 // Members of release 3.0 report no server, but their writes are missing from this one.

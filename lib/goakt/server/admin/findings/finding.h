@@ -50,6 +50,7 @@ constexpr std::string_view severity_word(Severity severity) {
     "let that member join the nodes that serve the store, or give it a store of its own")          \
   X(store_contender, "store-contender", warning,                                                   \
     "let that node reach the members, give it a store of its own, or stop it")                     \
+  X(datacenter, "datacenter", critical, "check the control plane and the settings datacenter.*")   \
   X(store_unserved, "store-unserved", critical,                                                    \
     "restore that datacenter or the link to it, or run goaktctl dc promote")                       \
   X(store_superseded, "store-superseded", critical,                                                \
@@ -121,7 +122,6 @@ constexpr std::string_view severity_word(Severity severity) {
   X(security, "security", warning, "correct that setting; goaktd config check explains it")        \
   X(clock, "clock", warning, "synchronize the clocks of the machines, for example with NTP")       \
   X(discovery, "discovery", warning, "check the provider's server and credentials")                \
-  X(datacenter, "datacenter", critical, "check the control plane and the settings datacenter.*")   \
   X(datacenter_failed, "datacenter-failed", critical,                                              \
     "start its nodes; if it will not return: goaktctl dc forget NAME")                             \
   X(datacenter_evacuation, "datacenter-evacuation", critical,                                      \
