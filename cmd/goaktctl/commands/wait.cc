@@ -239,6 +239,7 @@ class WaitLoop {
     const auto timeout = std::min(session_.settings().duration("timeout"), milliseconds(5'000));
     session_.client().set_timeout(timeout);
     bool has_responded = false;
+    bool was_seen = false;
     for (goakt::PollLoop poll(kPause);; poll.pause()) {
       const Snapshot snapshot = take_snapshot(session_, o_.target, path_, subjects_);
       // A node that starts creates its socket. Once a node has responded, no other may replace it.
@@ -251,12 +252,17 @@ class WaitLoop {
       if (const auto exit = check_failure(snapshot)) return *exit;
       const Json* object = snapshot.object ? &*snapshot.object : nullptr;
       if (!snapshot.failure) {
+        was_seen = was_seen || object != nullptr;
         if (const auto exit = check_impossible(object)) return *exit;
         const bool met = is_met(object);
         if (!met) met_since.reset();
         if (met && !met_since) met_since = Clock::now();
         if (met && Clock::now() - *met_since >= stable_) {
           status.clear();
+          // This is no error, because the object may have ended just before the first request.
+          if (!was_seen)
+            session_.info("warning: " + printable(o_.target) +
+                          " did not exist when the wait began; check the spelling");
           return done(seconds());
         }
         if (const auto exit = met ? std::nullopt : check_missing(object)) {
