@@ -46,11 +46,14 @@ bool can_match_an_issued_subject(std::string_view pattern) {
   return false;
 }
 
+std::string client_authority_subject() {
+  return std::string("CN=") + tls_directory::kClientAuthorityName;
+}
+
 bool has_only_authorities_of_goaktd(const std::string& file) {
   const auto subjects = net::TlsContext::authority_subjects(file);
   return !subjects.empty() &&
-         std::ranges::count(subjects, std::string("CN=") + tls_directory::kClientAuthorityName) ==
-             std::ssize(subjects);
+         std::ranges::count(subjects, client_authority_subject()) == std::ssize(subjects);
 }
 
 class UnsafeSettings {
@@ -60,6 +63,7 @@ class UnsafeSettings {
   std::vector<UnsafeSetting> find() {
     check_rules(config::kAdminTlsRoles,
                 [this](const server::RoleRule& rule) { return why_no_certificate_matches(rule); });
+    check_issued_roles();
     check_rules(config::kAdminJwtRoles, [this](const server::RoleRule&) {
       return is_set(config::kAdminJwtJwks) ? "" : "admin.jwt.jwks is not set";
     });
@@ -104,6 +108,25 @@ class UnsafeSettings {
       return "the subjects of clients have the form CN=ROLE/NAME, such as CN=operator/alice";
     return can_match_a_subject(rule.pattern) ? ""
                                              : "a subject begins with an attribute, such as CN=";
+  }
+
+  // tls.dir adds its rules only if admin.tls.client-ca is not set, because another authority in
+  // that file could issue the same subjects.
+  void check_issued_roles() {
+    if (!is_set(config::kTlsDir) || !is_set(config::kAdminTlsClientCa)) return;
+    for (const std::string& text : settings_.get(config::kAdminTlsRoles))
+      if (const auto rule = server::RoleRule::parse(text);
+          rule && rule->grant.role != server::Role::none &&
+          can_match_an_issued_subject(rule->pattern))
+        return;
+    const auto subjects =
+        net::TlsContext::authority_subjects(settings_.get(config::kAdminTlsClientCa));
+    if (std::ranges::count(subjects, client_authority_subject()) == 0) return;
+    found_.push_back(
+        {config::kAdminTlsClientCa,
+         "the certificates of goaktd tls issue grant no role, because this setting turns "
+         "off the rules of tls.dir; remove it, or add rules such as \"" +
+             tls_directory::default_rule("admin") + "\" to admin.tls.roles"});
   }
 
   void check_servers() {
