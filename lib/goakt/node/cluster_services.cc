@@ -250,6 +250,7 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
   const bool has_lease = environment_.store_lease != nullptr;
   const Stage lease_entry =
       only_if(has_lease, {"lease entry", [this] { return await_store_lease(); }});
+  const Stage status{"own status", [this] { update_status(); }};
   const Stage rules{"rules", [this] { return restore_rules(); }};
   GOAKT_CHECK(stages.start({
       {"replication", [this] { crdt::replicate_with(system_, environment_.members); }},
@@ -258,7 +259,7 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
   }));
   if (!directory_) return stages.start({lease_entry});
   return stages.start({
-      {"own status", [this] { update_status(); }},
+      status,
       only_if(!has_lease, rules),
       {"names", [this] { create_registry(); }, [this] { close_registry(); }},
       only_if(environment_.resolver != nullptr, {"resolver", [this] { return await_resolver(); }}),
@@ -266,6 +267,7 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
       {"common store", [this] { return await_same_store(); }},
       // The database serves this node only now that the cluster has accepted it.
       lease_entry,
+      only_if(has_lease, status),
       only_if(has_lease, rules),
       {"directory", [this] { open_directory(); }},
       {"placement service", [this] { open_placement_service(); }, [this] { placement_->close(); }},
@@ -297,7 +299,6 @@ Status ClusterServices::start_moves(Stages& stages) {
 // Reads the backup before this node can get any work. If that fails, the node starts nevertheless,
 // and operations::Maintenance merges the backup later, as it does the rules of the other members.
 Status ClusterServices::restore_rules() {
-  update_status();
   rules_ = std::make_shared<cluster::SharedRules>(
       environment_.store, cluster::OwnRules{self_.peers_address(), self_.name},
       make_rules_backup(system_, settings_), environment_.bulk);
@@ -558,9 +559,9 @@ void ClusterServices::update_status() {
   std::erase_if(durable, [&](const std::string& name) { return !grains.is_durable(name); });
   const storage::Client* const database = state_client(system_);
   const auto& lease = environment_.store_lease;
-  const bool lacks_database =
-      (database != nullptr && !database->write_health()) || (lease && !lease().serves());
   const cluster::LeaseStatus last_read = lease ? lease() : cluster::LeaseStatus();
+  const bool lacks_database =
+      (database != nullptr && !database->write_health()) || (lease && !last_read.serves());
   states_->change_own([&](cluster::MemberStatus& status) {
     // The handlers of a kind never change.
     if (kinds != status.grain_kinds) status.grain_handlers = digests_of_handlers(grains, kinds);

@@ -140,14 +140,18 @@ Status LeaseKeeper::join(cluster::Membership& members, const KeepWaiting& keep_w
   for (;;) {
     Status joined = members.join(settings_.get(config::kClusterBootstrapTimeout));
     has_joined_ = joined.has_value();
-    if (joined || joined.error().is(ErrorCode::system_shutting_down) ||
-        servers().obstacle().empty())
+    if (joined || joined.error().is(ErrorCode::system_shutting_down) || server_obstacle().empty())
       return joined;
   }
 }
 
+std::string LeaseKeeper::server_obstacle() const {
+  MutexLock lock(mutex_);
+  return servers_.obstacle();
+}
+
 std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const {
-  if (std::string obstacle = servers().obstacle(); !obstacle.empty()) return obstacle;
+  if (std::string obstacle = server_obstacle(); !obstacle.empty()) return obstacle;
   const cluster::LeaseStatus lease = status();
   if (lease.is_held() || lease.state == cluster::LeaseState::foreign) return {};
   const auto present = members.present();

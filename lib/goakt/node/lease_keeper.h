@@ -100,6 +100,7 @@ class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
  private:
   void publish_pass() GOAKT_REQUIRES(mutex_);
   void on_status(const cluster::LeaseStatus& status);
+  std::string server_obstacle() const;
   // Returns why the node may neither join nor begin a cluster yet, or an empty text.
   std::string find_obstacle(const cluster::Membership& members) const;
 

@@ -1,0 +1,332 @@
+// The start and the stop of a Node: its stages in their order, and what each of them does.
+
+#include "goakt/actor/ports/remote.h"
+#include "goakt/base/async/task_thread.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/thread_role.h"
+#include "goakt/cluster/crdt/io/replication.h"
+#include "goakt/cluster/crdt/io/snapshot_file.h"
+#include "goakt/cluster/datacenter/datacenters.h"
+#include "goakt/cluster/discovery/peer_finder.h"
+#include "goakt/cluster/dmap/io/map_service.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/io/roster.h"
+#include "goakt/config/data_directory.h"
+#include "goakt/config/etcd.h"
+#include "goakt/config/node_keys.h"
+#include "goakt/durable/storage/storage_client.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/node/cluster_services.h"
+#include "goakt/node/crash_log_store.h"
+#include "goakt/node/datacenter_role.h"
+#include "goakt/node/internal/clustering.h"
+#include "goakt/node/internal/datacenter_setup.h"
+#include "goakt/node/internal/providers.h"
+#include "goakt/node/internal/shared_store.h"
+#include "goakt/node/lease_keeper.h"
+#include "goakt/node/node.h"
+#include "goakt/node/operations/ending_schedules.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/remoting.h"
+#include "goakt/node/state_engine.h"
+#include "goakt/node/store_admission.h"
+#include "goakt/node/system_options.h"
+#include "goakt/plugin/application.h"
+#include "goakt/plugin/hosting.h"
+#include "goakt/remote/peer_client.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+
+namespace goakt::node {
+
+namespace {
+
+// How long frames that are in flight to other nodes may take when the node stops.
+constexpr std::chrono::seconds kRemotingCloseTimeout{5};
+// Same as GoAkt's cluster engine.
+constexpr std::chrono::seconds kLeaveTimeout{5};
+constexpr std::chrono::seconds kStartReviewInterval{5};
+
+// See crdt::OtherDatacenters. Stale records are better than none, because data merges anywhere.
+std::map<std::string, std::vector<std::string>> other_endpoints(
+    const std::weak_ptr<datacenter::Datacenters>& known) {
+  std::map<std::string, std::vector<std::string>> endpoints;
+  if (const auto datacenters = known.lock())
+    for (const controlplane::Record& record : datacenters->snapshot().records)
+      if (!datacenters->is_self(record.id)) endpoints[record.id] = record.endpoints;
+  return endpoints;
+}
+
+}  // namespace
+
+Status Node::start() {
+  const ClusterMode mode = cluster_mode(reloader_.settings());
+  const bool is_member = mode != ClusterMode::standalone;
+  const bool has_registry = mode == ClusterMode::registry;
+  const Stage actors{"actors", {}, [this] { return system_->stop(); }};
+  Status started = stages_.start({
+      only_if(trace_exporter_ != nullptr, {"tracing", {}, [this] { trace_exporter_->close(); }}),
+      {"database", [this] { return try_database(); }},
+      {"snapshots", [this] { return restore_replicated_data(); }, [this] { snapshots_.reset(); }},
+      {"last hooks", {}, [this] { return application_->stop(HookTime::after_actors, *system_); }},
+      only_if(remoting_ != nullptr,
+              {"remoting", {}, [this] { remoting_->close(kRemotingCloseTimeout); }}),
+      {"actor system", [this] { return system_->start(); }},
+      {"kinds of grains", [this] { return plugin::register_grains(*system_, *kinds_); }},
+      // As in GoAkt, the node stays a member until its actors have stopped.
+      only_if(is_member, {"cluster", [this] { return join_cluster(); }}),
+      only_if(has_registry, {"maintenance", [this] { start_maintenance(); }}),
+      only_if(is_member, {"placement", [this] { return services_->start_placement(stages_); }}),
+      actors,
+      only_if(has_registry, {"forwarding", {}, [this] { maintenance_->finish_forwarding(); }}),
+      {"crash note", {}, [this] { crashes_->note_stop(); }},
+      only_if(has_registry, {"hand-over", {}, [this] { services_->hand_over(); }}),
+      only_if(is_member, {"moves", [this] { return services_->start_moves(stages_); }}),
+      {"schedules", {}, [this] { operations::log_ending_schedules(*system_, options_.log); }},
+      only_if(has_registry, {"drain", {}, [this] { maintenance_->shut_down(); }}),
+      only_if(is_member, {"operations", [this] { publish_cluster(); }}),
+      only_if(datacenters_ != nullptr, {"datacenters", [this] { start_datacenters(); }}),
+      {"durable work", [this] { start_polling(); }},
+      {"replicated data", [this] { crdt::await_data(*system_); }},
+      {"first hooks", {}, [this] { return prepare_stop(); }},
+  });
+  lifecycle_->has_started = started.has_value();
+  if (started) return {};
+  // The stage "actors" was not reached, but other members may have spawned some already.
+  static_cast<void>(stages_.start({only_if(system_->is_running(), actors)}));
+  static_cast<void>(stop());
+  return started;
+}
+
+Status Node::join_cluster() {
+  const bool has_lease = lease_ != nullptr;
+  return stages_.start({
+      {"replicator", [this] { services_->prepare_join(remoting_->shared_client()); }},
+      {"store", [this] { return open_store(); }, [this] { store_->close(); }},
+      {"control thread",
+       [this] { control_ = std::make_unique<TaskThread>("goakt-control", ThreadRole::control); },
+       [this] { control_->stop(); }},
+      {"gossip", [this] { return open_membership(); }, [this] { membership_->stop(); }},
+      only_if(has_lease, {"store lease", [this] { start_lease(); }, [this] { lease_->stop(); }}),
+      only_if(has_lease, {"server", [this] { return lease_->await_server(keep_waiting_); }}),
+      {"discovery", [this] { return start_discovery(); }, [this] { peer_finder_->stop(); }},
+      {"membership", [this] { return join(); }, [this] { leave(); }},
+      {"roster", [this] { follow_members(); }},
+      // Actors may send messages through the gateways until they have stopped.
+      only_if(datacenters_ != nullptr, {"gateways", {}, [this] { stop_datacenters(); }}),
+      {"registry", [this] { return open_services(); }},
+      {"crash log", [this] { share_crash_log(); }},
+  });
+}
+
+Status Node::stop() {
+  lifecycle_->is_stopping = true;
+  const std::uint64_t earlier_dead_letters = system_->dead_letters_count();
+  Status stopped = stages_.stop();
+  if (const std::uint64_t lost = system_->dead_letters_count() - earlier_dead_letters; lost != 0)
+    options_.log.warn("messages have become dead letters during the stop", {{"messages", lost}});
+  return stopped;
+}
+
+// -- The stages
+
+// A node waits for a database that is away, but no waiting helps an application that does not fit.
+// TypeCheck::admit cannot serve here: it writes to the store, which must first be migrated and
+// known to be that of the cluster.
+Status Node::try_database() const {
+  Status tried = try_state_engine(reloader_.settings(), *kinds_);
+  return !tried && tried.error().is(ErrorCode::state_unreadable) ? std::move(tried) : Status();
+}
+
+Status Node::restore_replicated_data() {
+  const config::Settings settings = reloader_.settings();
+  const Duration interval = settings.get(config::kReplicationSnapshotInterval);
+  if (interval <= Duration::zero()) return {};
+  const std::string path =
+      config::data_directory(settings) + "/replicated-" + std::string(system_->name()) + ".pb";
+  GOAKT_CHECK(crdt::SnapshotFile::restore(*system_, path));
+  snapshots_ = std::make_unique<crdt::SnapshotFile>(*system_, path, interval);
+  return {};
+}
+
+void Node::start_polling() {
+  if (storage::Client* const client = state_client(*system_)) client->start_polling();
+}
+
+Status Node::prepare_stop() {
+  if (storage::Client* const client = state_client(*system_)) client->poller().retire();
+  return application_->stop(HookTime::before_drain, *system_);
+}
+
+Status Node::open_store() {
+  GOAKT_TRY(SharedStore store, SharedStore::open(reloader_.settings(), *remoting_,
+                                                 std::bind_front(&cluster::NodeNames::of, names_)));
+  store_ = std::make_unique<SharedStore>(std::move(store));
+  return {};
+}
+
+Status Node::open_membership() {
+  GOAKT_TRY(membership_,
+            open_gossip(reloader_.settings(), *remoting_, *system_, *store_, lease_.get(),
+                        {.node = services_->self(),
+                         .names = names_,
+                         .birthdate = birthdate_,
+                         .seeds = {},
+                         .control = control_->executor(),
+                         .log = options_.log.named("cluster"),
+                         .keep_waiting = keep_waiting_}));
+  return {};
+}
+
+void Node::start_lease() {
+  lease_->start({birthdate_.time_since_epoch().count(), membership_->id(),
+                 describe_self(reloader_.settings(), remoting_->host()).address},
+                *membership_, control_->executor());
+}
+
+Status Node::start_discovery() {
+  GOAKT_TRY(peer_finder_, find_peers(reloader_.settings(), kinds_->adapters(), remoting_->host(),
+                                     lease_.get(), options_.log, *membership_));
+  lifecycle_->peer_finder.set(peer_finder_);
+  return {};
+}
+
+Status Node::join() {
+  if (lease_) return lease_->join(*membership_, keep_waiting_);
+  return membership_->join(reloader_.settings().get(config::kClusterBootstrapTimeout));
+}
+
+void Node::follow_members() {
+  reloader_.set_hook("servers",
+                     [this](const config::Settings& fresh) { return prepare_servers(fresh); });
+  if (store_->store)
+    store_admission_->open(
+        {membership_, services_->states(), remoting_->shared_client(), store_->etcd});
+  bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
+  roster_ =
+      std::make_unique<cluster::Roster>(*membership_, services_->states(), remoting_->client());
+  const auto update = [this, bulk = bulk_->executor()] {
+    bulk(Duration::zero(), [this] { roster_->members(); });
+  };
+  membership_->on_change(update);
+  update();
+}
+
+void Node::leave() {
+  // New nodes must not find this one while it leaves.
+  peer_finder_->stop();
+  if (lease_) lease_->expect_removal();
+  membership_->leave(kLeaveTimeout);
+}
+
+Status Node::open_services() {
+  return services_->open({.members = membership_,
+                          .client = remoting_->shared_client(),
+                          .store = store_->store,
+                          .session_ttl = store_->session_ttl,
+                          .resolver = store_->resolver,
+                          .control = control_->executor(),
+                          .bulk = bulk_->executor(),
+                          .keep_waiting = keep_waiting_,
+                          .check_store = [this] { return store_->check_partitions(); },
+                          .take_over = std::bind_front(&CrashLogStore::take_over, crashes_.get()),
+                          .store_lease = lease_ ? std::bind_front(&LeaseKeeper::poll, lease_.get())
+                                                : std::function<cluster::LeaseStatus()>(),
+                          .router = role_ ? role_->router() : nullptr},
+                         stages_);
+}
+
+void Node::share_crash_log() {
+  crashes_->join({membership_, remoting_->shared_client(), store_->store});
+}
+
+void Node::publish_cluster() {
+  operations::Cluster parts{*membership_, *roster_, *peer_finder_, datacenters_.get()};
+  if (store_->store)
+    parts.registry.emplace(
+        operations::Registry{*store_->store, services_->directory(), *services_->relocator(),
+                             *maintenance_, store_->map.get(), services_->stopped_duplicates()});
+  parts.lease = lease_.get();
+  parts.role = role_.get();
+  local_.set_cluster(parts);
+}
+
+void Node::start_datacenters() {
+  node::start_datacenters(local_, datacenters_, events_);
+  if (reloader_.settings().get(config::kReplicationDatacenters))
+    crdt::replicate_with(*system_, std::bind_front(&other_endpoints, std::weak_ptr(datacenters_)));
+}
+
+void Node::stop_datacenters() {
+  role_->stop();
+  datacenters_->stop();
+}
+
+bool Node::continue_start(std::string awaited) {
+  lifecycle_->awaited.set(std::move(awaited));
+  const TimePoint now = SystemClock::instance().now();
+  if (!next_start_review_) next_start_review_ = now + kStartReviewInterval;
+  if (now >= *next_start_review_) {
+    next_start_review_.reset();
+    if (options_.on_waiting) options_.on_waiting(health_.awaited());
+    // A starting node cannot be reloaded, and would wait for ever with an outdated password.
+    if (lease_ && options_.load_settings)
+      if (const auto fresh = options_.load_settings())
+        database_url_->set(fresh->get(config::kStatePostgresUrl));
+  }
+  return !options_.is_cancelled || !options_.is_cancelled();
+}
+
+void Node::start_maintenance() {
+  store_->check_replica_count(reloader_.settings(), options_.log.named("cluster"));
+  const auto on_state = [this](std::string state) {
+    ++attributes_.version;
+    events_.add("node.state", local_.name(), std::move(state));
+  };
+  maintenance_thread_ = std::make_unique<TaskThread>("goakt-operation", ThreadRole::application);
+  maintenance_ = std::make_unique<operations::Maintenance>(operations::Dependencies{
+      .system = *system_,
+      .kinds = *kinds_,
+      .settings = [this] { return reloader_.settings(); },
+      .membership = *membership_,
+      .id = membership_->id(),
+      .birthdate = birthdate_,
+      .placement = services_->placement(),
+      .rules = services_->rules(),
+      .mover = services_->mover(),
+      .client = remoting_->client(),
+      .map = store_->map.get(),
+      .operations = operations_,
+      .clock = SystemClock::instance(),
+      .executor = maintenance_thread_->executor(),
+      .log = options_.log.named("cluster"),
+      .tells_for_former_actors = [this] { return remoting_->tells_for_former_actors(); },
+      .on_state = on_state,
+      .on_leave = options_.on_leave});
+}
+
+// Applies changes of discovery.*, etcd.* and nats.*.
+Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
+  const config::Settings current = reloader_.settings();
+  const bool has_changed =
+      config::etcd_connection(fresh, config::kDiscoveryEtcdConnection) !=
+          config::etcd_connection(current, config::kDiscoveryEtcdConnection) ||
+      std::any_of(config::keys().begin(), config::keys().end(), [&](const config::Key& key) {
+        return (key.name.starts_with("discovery.") || key.name.starts_with("nats.")) &&
+               fresh.text(key) != current.text(key);
+      });
+  const auto providers = std::make_shared<std::vector<std::unique_ptr<discovery::Provider>>>();
+  if (has_changed) {
+    GOAKT_TRY(*providers, make_providers(fresh, kinds_->adapters(),
+                                         describe_self(current, remoting_->host()), lease_.get()));
+  }
+  return config::PreparedReload{{}, [this, fresh, has_changed, providers] {
+                                  store_->reload(fresh);
+                                  if (has_changed)
+                                    peer_finder_->set_providers(std::move(*providers));
+                                }};
+}
+
+}  // namespace goakt::node
