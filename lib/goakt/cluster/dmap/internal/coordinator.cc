@@ -14,8 +14,6 @@ namespace {
 // An open epoch gets this long without a periodic table, because even an unchanged table makes the
 // members begin their handover again.
 constexpr Duration kEpochLimit = std::chrono::seconds(15);
-// Time for all members to report what they have. Some may still have another coordinator.
-constexpr Duration kReportTime = std::chrono::seconds(3);
 // Before a member is asked again.
 constexpr Duration kPause = std::chrono::milliseconds(100);
 
@@ -114,7 +112,8 @@ std::vector<MemberRecord> Coordinator::possible_members() const {
 Task<> Coordinator::ask_members() {
   reports_.clear();
   has_go_members_ = false;
-  const TimePoint limit = core_.clock.now() + kReportTime;
+  // Some members may still have another coordinator, and are asked again.
+  const TimePoint limit = core_.clock.now() + kPromptTimeout;
   while (core_.is_coordinator() && core_.clock.now() < limit) {
     // A slow member must not hold up the table that replaces a failed one.
     const Duration timeout = std::min(core_.config.call_timeout, limit - core_.clock.now());
