@@ -414,6 +414,25 @@ def test_a_datacenter_that_returns_with_its_old_primary_does_not_serve(folder):
         assert pay(fra, "fifth") == 5
 
 
+def test_a_standby_on_a_copy_is_promoted_only_after_a_restart(folder):
+    """Its server is promoted by mistake, while fra keeps committing to the primary."""
+    with idle(folder, is_synchronous=False) as world:
+        fra, nyc = world.start()
+        assert pay(fra, "first") == 1
+        nyc.database.catch_up_with(fra.database)
+        nyc.database.promote()
+        with world.cut(nyc.hosts, [fra.database.host]):
+            check_says(nyc.node, {"store-superseded": "uses a copy"}, deadline=RECOVERY)
+            assert pay(nyc, "second") == 2
+            fra.lose()
+            refusal = nyc.node.try_ctl("dc", "promote", "nyc", "-y")
+            assert refusal.returncode != 0 and "is a copy of the store" in refusal.stderr, refusal
+            nyc.node.stop()
+            nyc.launch()
+            promote(nyc)
+            assert pay(nyc, "third") == 2, "the operator has accepted the loss of the second payment"
+
+
 @pytest.mark.parametrize("is_synchronous", [False, True], ids=["asynchronous", "synchronous"])
 def test_a_promoted_datacenter_does_not_move_to_the_former_primary_while_its_server_is_away(folder, is_synchronous):
     with idle(folder, is_synchronous=is_synchronous) as world:

@@ -98,6 +98,7 @@ RoleStatus DatacenterRole::status() const {
   RoleStatus status{router_->routing(), router_->reaches_store(),
                     parts_.datacenters->snapshot().is_ready};
   MutexLock lock(mutex_);
+  status.uses_copy = copies_.is_copy();
   status.missing = missing_.names();
   return status;
 }
@@ -154,7 +155,13 @@ Status DatacenterRole::check_promotion() const {
     return unexpected(Error(ErrorCode::state_conflict, "the datacenter " + lease.owner +
                                                            " serves the store on another primary")
                           .with_hint("stop the former primary, and make it a standby"));
-  if (lease.is_renewed || router_->reaches_store())
+  const RoleStatus role = status();
+  if (role.uses_copy)
+    return unexpected(
+        Error(ErrorCode::state_conflict,
+              "this node's database is a copy of the store, and lacks commits of " + lease.owner)
+            .with_hint("if the copy is all that is left, accept the loss by restarting this node"));
+  if (lease.is_renewed || role.can_forward)
     return unexpected(Error(ErrorCode::state_conflict,
                             "the store lease is still being renewed; it belongs to " + lease.owner)
                           .with_hint("for a planned switch, use goaktctl dc drain " +
@@ -229,6 +236,7 @@ Duration DatacenterRole::step() {
     const LeaseStatus lease = parts_.lease->status();
     routing.role = awaits_others(lease, known) ? StoreRole::taking_over : lease.role;
     routing.owner = lease.owner;
+    detect_copy(lease);
     if (routing.role != before.role) role_since_ = SystemClock::instance().now();
     routing.is_in_transit = is_in_transit(lease, before);
     if (parts_.system.is_running())
@@ -260,6 +268,12 @@ bool DatacenterRole::awaits_others(const LeaseStatus& lease, const datacenter::S
   if (has_serving_member && lease.role == StoreRole::serving) missing_.end_wait();
   facts_.forgotten = missing_.forgotten();
   return lease.role == StoreRole::serving && missing_.are_awaited();
+}
+
+void DatacenterRole::detect_copy(const LeaseStatus& lease) {
+  const bool does_owner_renew = router_->reaches_renewing_member();
+  MutexLock lock(mutex_);
+  copies_.observe(lease, does_owner_renew);
 }
 
 // The store is in transit while the record lists nodes that are not of its owner.

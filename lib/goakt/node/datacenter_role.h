@@ -6,6 +6,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/datacenter/grain_router.h"
+#include "goakt/cluster/lease/copy_detector.h"
 #include "goakt/cluster/lease/datacenter_facts.h"
 #include "goakt/cluster/lease/lease_status.h"
 #include "goakt/cluster/lease/missing_datacenters.h"
@@ -46,6 +47,8 @@ struct RoleStatus : datacenter::GrainRouting {
   bool can_forward = false;
   // The control plane has responded at least once. Until then, no other datacenter can be found.
   bool has_records = false;
+  // See cluster::CopyDetector.
+  bool uses_copy = false;
   // See cluster::MissingDatacenters.
   std::set<std::string> missing = {};
 
@@ -101,7 +104,7 @@ class GOAKT_INTERNAL_API DatacenterRole {
 
   // Tells whether promote() can succeed, without a change. Errors: invalid_argument (there is no
   // PostgreSQL store), state_unavailable (no writable primary), state_conflict (the owner is
-  // alive).
+  // alive, or the primary is a copy that lacks its commits).
   [[nodiscard]] Status check_promotion() const;
   // Takes the store from a datacenter whose lease has expired, and returns when this one holds it.
   // Blocks for up to three leases and 10 seconds. Errors: those of check_promotion(), and
@@ -118,6 +121,7 @@ class GOAKT_INTERNAL_API DatacenterRole {
   Duration step();
   std::string store_id() const;
   bool awaits_others(const cluster::LeaseStatus& lease, const datacenter::Snapshot& known);
+  void detect_copy(const cluster::LeaseStatus& lease);
   bool is_in_transit(const cluster::LeaseStatus& lease, const datacenter::GrainRouting& before);
   void report(const datacenter::GrainRouting& before, const datacenter::GrainRouting& now) const;
   // Begins to deactivate the grains that belong to another datacenter, and returns their kinds.
@@ -133,6 +137,7 @@ class GOAKT_INTERNAL_API DatacenterRole {
   std::atomic<bool> is_transferring_{false};
   mutable Mutex mutex_;
   cluster::MissingDatacenters missing_ GOAKT_GUARDED_BY(mutex_);
+  cluster::CopyDetector copies_ GOAKT_GUARDED_BY(mutex_){datacenter::Gateways::kValidity};
 
   // These belong to the thread.
   cluster::DatacenterFacts facts_;

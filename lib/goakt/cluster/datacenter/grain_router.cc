@@ -145,6 +145,14 @@ bool GrainRouter::reaches_store() const {
   return gateways_->choose(0, std::bind_front(&serves_store, std::cref(*routing))).has_value();
 }
 
+bool GrainRouter::reaches_renewing_member() const {
+  const auto routing = routing_.get();
+  const auto renews = [&](const std::string& datacenter, const MemberStatus& member) {
+    return serves_store(*routing, datacenter, member) && member.store_owner == datacenter;
+  };
+  return gateways_->choose(0, renews).has_value();
+}
+
 bool GrainRouter::reaches_successor() const {
   const auto routing = routing_.get();
   return gateways_->choose(0, std::bind_front(&succeeds, std::cref(*routing))).has_value();

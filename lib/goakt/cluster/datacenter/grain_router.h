@@ -82,6 +82,8 @@ class GOAKT_INTERNAL_API GrainRouter {
 
   // Returns true if a member of another datacenter has recently confirmed that it serves the store.
   bool reaches_store() const;
+  // The same, if that member's last renewal of the store lease has succeeded as well.
+  bool reaches_renewing_member() const;
   // The same for a member of the successor that is not evacuated itself.
   bool reaches_successor() const;
 

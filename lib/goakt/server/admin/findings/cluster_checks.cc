@@ -161,24 +161,16 @@ void inspect_store(MemberInspection& in) {
   });
 }
 
-bool is_abandoned(const cluster::LeaseStatus& lease) {
-  const auto is_writing = [&](const storage::LeaseRow& row) {
-    return lease.record.find(row.node.process) != nullptr && row.silence < kLastingSilence;
-  };
-  return lease.error.empty() && !lease.record.members.empty() &&
-         std::ranges::none_of(lease.rows, is_writing);
-}
-
 void inspect_standby(MemberInspection& in, const node::RoleStatus& role,
                      const cluster::LeaseStatus& lease) {
   if (role.role == cluster::StoreRole::superseded && lease.error.empty())
     in.add(FindingKind::store_superseded, role.owner,
            "this datacenter uses a former primary: " + role.owner +
                " has a later epoch of the store on another server");
-  if (role.role == cluster::StoreRole::standby && role.can_forward && is_abandoned(lease))
+  if (role.uses_copy && lease.error.empty())
     in.add(FindingKind::store_superseded, role.owner,
            "this datacenter uses a copy of the store: " + role.owner +
-               " commits to another server, so a promotion would lose its changes");
+               " has committed to another server, so this one cannot be promoted");
   if (role.can_forward || role.is_in_transit) return;
   Finding& unserved = in.add(FindingKind::store_unserved, role.owner,
                              "calls to durable grains fail, because " + role.why_unserved());
