@@ -8,8 +8,9 @@ import shutil
 import pytest
 
 from faults.bank import Bank, busy_bank, commits
+from faults.runs import RECOVERY
 from support.admin import request
-from support.anchored import AnchoredCluster, wait_until_united
+from support.anchored import AnchoredCluster, cut_off, wait_until_united
 from support.findings import check_says
 from support.pgbouncer import PgBouncer
 from support.postgres import PASSWORD, USER, Postgres, url_of
@@ -114,6 +115,26 @@ def test_a_node_on_a_restored_backup_neither_joins_nor_disturbs_production(clust
         check_passes(nodes[0])
         drill.stop()
     assert states(copy) == restored
+
+
+@pytest.mark.whole
+def test_a_drill_stops_serving_when_its_isolation_ends(cluster):
+    """Its URL has the server of production too, so it finally joins that cluster."""
+    nodes = cluster.form(2)
+    with busy_bank(cluster, nodes):
+        copy = restore_elsewhere(cluster, cluster.database.dump())
+        host = cluster.network.add_host()
+        with cut_off(host, [cluster.database]):
+            host.drop(*(node.host for node in nodes))
+            seeds = ",".join(f"{node.host.address}:3322" for node in nodes)
+            drill = cluster.start("--discovery.providers=postgres,static", f"--discovery.static.hosts={seeds}", host=host, url=url_of(copy, cluster.database))
+            eventually("the drill commits to its copy", lambda: commits(drill), deadline=RECOVERY)
+        wait_until_united(*nodes, drill)
+        before = states(copy)
+        eventually("the drill commits to production", lambda: commits(drill))
+        check_passes(nodes[0])
+    assert states(copy) == before
+    assert not any(node.lines("this node has lost the store lease") for node in nodes)
 
 
 @pytest.mark.parametrize("role", ROLES)

@@ -18,6 +18,11 @@ void unlist(storage::LeaseRecord& record, ProcessKey process) {
   if (record.members.empty()) record.arbiter = 0;
 }
 
+// This is measured by the server's clock, so it may guide a decision, but grants nothing.
+bool is_writing(const storage::LeaseRow& row, Duration lease) {
+  return row.silence < lease / 2;
+}
+
 bool can_follow(const storage::Epoch& later, const storage::Epoch& earlier) {
   return later == earlier || later.number > earlier.number;
 }
@@ -86,10 +91,9 @@ LeaseStatus LeasePolicy::status() const {
 
 // The silence of a row does not suffice, because a node that has lost its cluster keeps reading.
 bool LeasePolicy::is_renewed() const {
-  const Duration limit = times().lease / 2;
   return std::ranges::any_of(stored_.rows, [&](const storage::LeaseRow& row) {
-    return stored_.record.find(row.node.process) != nullptr && row.silence < limit &&
-           renewals_.silence_of(row.node.process) < limit;
+    return stored_.record.find(row.node.process) != nullptr && is_writing(row, times().lease) &&
+           renewals_.silence_of(row.node.process) < times().lease / 2;
   });
 }
 
@@ -100,7 +104,7 @@ bool LeasePolicy::set_datacenters(DatacenterFacts facts) {
 }
 
 bool LeasePolicy::is_paused() const {
-  return !node_.datacenter.empty() && cluster_.role == LeaseSurvey::Role::waiting;
+  return !node_.datacenter.empty() && cluster_.role <= LeaseSurvey::Role::waiting;
 }
 
 std::set<std::string> LeasePolicy::silent_datacenters() const {
@@ -108,7 +112,7 @@ std::set<std::string> LeasePolicy::silent_datacenters() const {
   if (node_.datacenter.empty()) return silent;
   for (const storage::LeaseRow& row : stored_.rows) silent.insert(row.node.datacenter);
   for (const storage::LeaseRow& row : stored_.rows)
-    if (row.silence < times().lease / 2) silent.erase(row.node.datacenter);
+    if (is_writing(row, times().lease)) silent.erase(row.node.datacenter);
   silent.erase(node_.datacenter);
   silent.erase("");
   return silent;
@@ -183,8 +187,7 @@ void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint se
                               storage::LeaseView view) {
   now_ = now;
   first_response_at_ = std::min(first_response_at_, now);
-  // A tombstone belongs to one server, and must not be written to another.
-  if (record_.is_tombstone() || can_follow(view.record.epoch, record_.epoch)) adopt(view.record);
+  if (should_adopt(view)) adopt(view.record);
   const bool is_new_server =
       stored_at_ && (view.server != stored_.server || view.record.epoch != record_.epoch);
   if (stored_at_ && view.server != stored_.server) former_epoch_ = record_.epoch.number;
@@ -209,6 +212,15 @@ void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint se
   facts_.current_until =
       is_server_older_than(times().lease) ? sent + times().lease : TimePoint::min();
   renew_mandate(request, sent);
+}
+
+// Otherwise the store was rewound, and the node writes its own record again.
+bool LeasePolicy::should_adopt(const storage::LeaseView& view) const {
+  // A tombstone belongs to one server, and must not be written to another.
+  if (record_.is_tombstone() || can_follow(view.record.epoch, record_.epoch)) return true;
+  // This node's cluster has never committed to its new server, and another one is renewing there.
+  return view.identity.id != stored_.identity.id && view.identity.is_served &&
+         view.record.cluster != record_.cluster && view.record.datacenter == record_.datacenter;
 }
 
 void LeasePolicy::adopt(const storage::LeaseRecord& record) {
@@ -330,7 +342,9 @@ void LeasePolicy::take_store(storage::LeaseChange& change) {
   };
   if (!std::ranges::all_of(record.members, has_expired)) return;
   if (record.arbiter != 0 && !rely_on_expiry(change, record.arbiter, times().succession())) return;
-  record = {.datacenter = node_.datacenter, .cluster = draw(), .duration = own_times_.lease};
+  record = {.datacenter = node_.datacenter,
+            .cluster = storage::successor_of(record.cluster, draw()),
+            .duration = own_times_.lease};
   record.members.push_back({self_, draw()});
 }
 
@@ -401,7 +415,7 @@ void LeasePolicy::shorten_lease(storage::LeaseChange& change) const {
 // moved, because ServerAgreement takes a change of the epoch for a sign of a split.
 bool LeasePolicy::should_fence_former_server() const {
   const auto has_moved = [this](const storage::LeaseRow& row) {
-    return record_.find(row.node.process) == nullptr || row.silence < times().lease / 2;
+    return record_.find(row.node.process) == nullptr || is_writing(row, times().lease);
   };
   return record_.epoch.number <= former_epoch_ && std::ranges::all_of(stored_.rows, has_moved);
 }

@@ -76,6 +76,7 @@ class LeasePolicy {
   // Returns true if the server has not been replaced or rewound for that long.
   bool is_server_older_than(Duration age) const { return new_server_at_ <= now_ - age; }
 
+  bool should_adopt(const storage::LeaseView& view) const;
   void adopt(const storage::LeaseRecord& record);
   void renew_mandate(const storage::LeaseRequest& request, TimePoint sent);
   void delay_smaller_side(Duration delay);

@@ -65,8 +65,10 @@ bool ServerAgreement::Conflict::is_outdated(TimePoint now) const {
 
 // A copy remains one when production falls silent, so only production's next report can end this.
 bool ServerAgreement::shows_copy(const Conflict& conflict) const {
-  return conflict.is_lasting() && conflict.gives_way && !lease_.is_held() &&
-         conflict.peer.report->cluster != 0 && conflict.peer.report->server != lease_.server.id;
+  if (!conflict.is_lasting() || !conflict.gives_way) return false;
+  const ServerReport& theirs = *conflict.peer.report;
+  const bool is_own_cluster = lease_.is_held() && theirs.cluster == lease_.record.cluster;
+  return theirs.cluster != 0 && !is_own_cluster && theirs.server != lease_.server.id;
 }
 
 void ServerAgreement::note_writes(const LeaseStatus& lease) {
@@ -124,31 +126,34 @@ Status ServerAgreement::compare(TimePoint now, const PeerServer& peer, bool has_
              known->second.gives_way) {
     return note_conflict(now, peer, true, true);  // An outage of its server changes nothing.
   } else if (can_compare && peer.has_started && lease_.state == LeaseState::waiting &&
-             !sharing_.contains(process) && !shares_server_with_listed()) {
+             !sharing_.contains(process) && listed_on_own_server() == 0) {
     return note_conflict(now, peer, false, true);
   }
   conflicts_.erase(process);
   return {};
 }
 
-bool ServerAgreement::shares_server_with_listed() const {
-  return std::ranges::any_of(lease_.record.members, [this](const storage::LeaseMember& member) {
+std::ptrdiff_t ServerAgreement::listed_on_own_server() const {
+  return std::ranges::count_if(lease_.record.members, [this](const storage::LeaseMember& member) {
     return sharing_.contains(member.process);
   });
 }
 
 bool ServerAgreement::should_give_way(const ServerReport& theirs, bool has_started) const {
   if (!lease_.is_held())
-    return (theirs.cluster != 0 || !has_started) && !shares_server_with_listed();
-  // Two clusters that serve different copies of a store need an operator.
-  if (theirs.cluster != lease_.record.cluster) return false;
+    return (theirs.cluster != 0 || !has_started) && listed_on_own_server() == 0;
+  const storage::Timeline other{theirs.system, theirs.timeline};
+  const storage::Timeline& own = lease_.server.timeline;
+  // This cluster has taken the store from one that still runs, so one of the servers is a copy.
+  // Unless a failover may have left that cluster behind, it is this one's.
+  if (const std::uint64_t cluster = lease_.record.cluster; theirs.cluster != cluster)
+    return theirs.cluster != 0 && cluster == storage::successor_of(theirs.cluster, cluster) &&
+           own.system != 0 && other.system != 0 && !other.precedes(own);
   const bool has_left = previous_server_ == theirs.server;
   const bool has_one_left = has_left != (theirs.previous_server == lease_.server.id);
   // The cluster has not split, and its server still runs and has all commits. A higher timeline may
   // be that of a restored copy.
   if (has_one_left && theirs.epoch == lease_.record.epoch.token) return has_left;
-  const storage::Timeline other{theirs.system, theirs.timeline};
-  const storage::Timeline& own = lease_.server.timeline;
   if (own.precedes(other) || other.precedes(own)) return own.precedes(other);
   return has_one_left ? has_left : lease_.server.id > theirs.server;
 }
@@ -190,12 +195,8 @@ std::vector<std::string> ServerAgreement::in_doubt(
 // A member cannot tell a failover from a copy of its server until another one has followed it, or
 // has had the time to object.
 bool ServerAgreement::is_comparing() const {
-  const std::vector<storage::LeaseMember>& members = lease_.record.members;
-  const auto is_here = [this](const storage::LeaseMember& member) {
-    return sharing_.contains(member.process);
-  };
-  return lease_.is_held() && members.size() > 1 && moved_at_ > lease_.read_at - kComparisonTime &&
-         std::ranges::count_if(members, is_here) < 2;
+  return lease_.is_held() && lease_.record.members.size() > 1 &&
+         moved_at_ > lease_.read_at - kComparisonTime && listed_on_own_server() < 2;
 }
 
 storage::ServerRule ServerAgreement::rule() const {

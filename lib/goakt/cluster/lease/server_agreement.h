@@ -6,6 +6,7 @@
 #include "goakt/cluster/members/server_check.h"
 #include "goakt/durable/storage/lease/server_rule.h"
 
+#include <cstddef>
 #include <map>
 #include <set>
 #include <string>
@@ -57,7 +58,8 @@ class GOAKT_INTERNAL_API ServerAgreement {
   bool shows_copy(const Conflict& conflict) const;
   bool is_comparing() const;
   void note_writes(const LeaseStatus& lease);
-  bool shares_server_with_listed() const;
+  // Counts the listed processes that are known to use this node's server.
+  std::ptrdiff_t listed_on_own_server() const;
   bool should_give_way(const ServerReport& theirs, bool has_started) const;
   Status note_conflict(TimePoint now, const PeerServer& peer, bool is_certain, bool gives_way);
   static std::string describe(const Conflict& conflict);

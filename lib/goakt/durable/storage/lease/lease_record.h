@@ -31,10 +31,16 @@ struct LeaseMember {
   bool operator==(const LeaseMember&) const = default;
 };
 
+// Returns the id for a cluster that takes the store from another one. It contains the random half
+// of that one's id, so all its members can recognize their predecessor.
+constexpr std::uint64_t successor_of(std::uint64_t cluster, std::uint64_t random) {
+  return cluster << 32 | (random & 0xffff'ffff);
+}
+
 // The cluster that serves a store.
 struct LeaseRecord {
   std::string datacenter = {};
-  std::uint64_t cluster = 0;  // random
+  std::uint64_t cluster = 0;  // see successor_of()
   Epoch epoch = {};
   Duration duration{};                    // for which a renewal lasts
   std::vector<LeaseMember> members = {};  // The database keeps their order.
