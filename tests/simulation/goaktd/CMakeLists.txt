@@ -27,6 +27,16 @@ goakt_planted_fault(promotion-forgotten ${agreement}
 goakt_planted_fault(copy-forgotten ${agreement} "!shows_copy(item.second)" "true" --restore-drill)
 goakt_planted_fault(new-server-used-at-once ${agreement}
   "moved_at_ > lease_.read_at - kComparisonTime" "false" --copy-in-url)
+goakt_planted_fault(both-clusters-serve ${agreement}
+  "cluster == storage::successor_of(theirs.cluster, cluster)" "false" --drill-meets-production)
+goakt_planted_fault(failover-taken-for-copy ${agreement}
+  "!other.precedes(own)" "true" --cluster-left-behind)
+goakt_planted_fault(serving-cluster-overwritten cluster/lease/lease_policy.cc
+  "view.identity.is_served" "false" --later-cluster-moves)
+goakt_planted_fault(copy-forgotten-with-owner cluster/lease/copy_detector.cc
+  "is_copy_ && is_unchanged" "is_copy_ && is_unchanged && does_owner_renew" --standby-on-a-copy)
+goakt_planted_fault(outage-taken-for-copy cluster/lease/copy_detector.cc
+  "!does_owner_renew" "false" --owner-loses-database)
 
 # Splits and failovers of spawned actors.
 goakt_planted_fault(both-halves-win cluster/members/split_brain_strategy.cc
@@ -64,7 +74,7 @@ goakt_planted_fault(role-ignored cluster/placement/host.cc
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc
   "stored_.rows.size() < kMaxKeptRows" "false" --return-with-empty-control-plane)
 goakt_planted_fault(paused-datacenter-serves cluster/lease/lease_policy.cc
-  "cluster_.role == LeaseSurvey::Role::waiting" "false" --owner-loses-majority)
+  "cluster_.role <= LeaseSurvey::Role::waiting" "false" --owner-loses-majority)
 goakt_planted_fault(arbiter-isolates-itself cluster/members/split_brain_arbitration.cc
   "clock_.now() < end_of_lease()" "false" --broken-link)
 

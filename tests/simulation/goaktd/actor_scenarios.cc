@@ -38,14 +38,6 @@ std::pair<Nodes, Nodes> divide_by_role(const Nodes& nodes, const Node& example) 
   return both;
 }
 
-void separate(const Nodes& side, const Nodes& other_side) {
-  for (const Node* one : side)
-    for (const Node* other : other_side) {
-      note("the link between " + one->name() + " and " + other->name() + " breaks");
-      os::Network::instance().cut(one->host(), other->host());
-    }
-}
-
 void await_actors(Duration limit, const Nodes& nodes) {
   within(limit, "the actors run", [&] { return actors::missing(nodes); });
 }
@@ -82,19 +74,47 @@ void frozen_node(Deployment& cluster) {
   within(60s, "the cluster is healthy", [&] { return cluster.unhealthy(cluster.nodes()); });
 }
 
+// A Condition: none of the nodes is ready or runs an actor.
+std::string remaining(const Nodes& losers) {
+  for (const Node* node : losers)
+    if (node->unreadiness().empty()) return node->name() + " is ready";
+  return actors::left_on(losers);
+}
+
 void even_split(Deployment& cluster) {
   actors::spawn_assortment(cluster.nodes());
   os::sleep_up_to(3s);
   const auto [winners, losers] = divide_by_role(cluster.nodes(), oldest_of(cluster.nodes()));
   separate(winners, losers);
-  const auto remaining_loser = [&, &nodes = losers] {
-    for (const Node* node : nodes)
-      if (node->unreadiness().empty()) return node->name() + " is ready";
-    return actors::left_on(nodes);
-  };
+  const auto remaining_loser = [&nodes = losers] { return remaining(nodes); };
   within(10s, "the half without the oldest has stopped its actors", remaining_loser);
   within(30s, "the other half serves", [&nodes = winners] { return actors::unserved(nodes); });
   throughout(15s, "the losers stay out", remaining_loser);
+}
+
+// Separates the oldest of five nodes and one with the other role from the rest. Returns both sides.
+std::pair<Nodes, Nodes> split_off_oldest(Deployment& cluster) {
+  actors::spawn_assortment(cluster.nodes());
+  os::sleep_up_to(3s);
+  Node& oldest = oldest_of(cluster.nodes());
+  Node& partner = *divide_by_role(cluster.nodes(), oldest).second.front();
+  const std::pair sides(Nodes{&oldest, &partner},
+                        without(without(cluster.nodes(), oldest), partner));
+  separate(sides.first, sides.second);
+  return sides;
+}
+
+void keep_oldest(Deployment& cluster) {
+  const auto sides = split_off_oldest(cluster);
+  within(15s, "the majority has stopped its actors", [&] { return remaining(sides.second); });
+  within(60s, "the side of the oldest serves", [&] { return actors::unserved(sides.first); });
+}
+
+// The quorum is four.
+void static_quorum(Deployment& cluster) {
+  split_off_oldest(cluster);
+  within(15s, "both sides have stopped their actors", [&] { return remaining(cluster.nodes()); });
+  throughout(15s, "they stay out", [&] { return remaining(cluster.nodes()); });
 }
 
 // The timeout is 12 seconds, which is longer than gossip needs to declare a member dead.
@@ -187,6 +207,16 @@ std::vector<Scenario> actor_scenarios() {
             .nodes = 4,
             .flags = {"--cluster.split-brain.stable-after=3s"}},
            even_split},
+          {"keep-oldest",
+           {.nodes = 5,
+            .flags = {"--cluster.split-brain.strategy=keep-oldest",
+                      "--cluster.split-brain.stable-after=3s"}},
+           keep_oldest},
+          {"static-quorum",
+           {.nodes = 5,
+            .flags = {"--cluster.split-brain.strategy=static-quorum",
+                      "--cluster.split-brain.quorum=4", "--cluster.split-brain.stable-after=3s"}},
+           static_quorum},
           {"split-with-lease-in-etcd",
            {.nodes = 2,
             .flags = {"--cluster.split-brain.strategy=lease", "--cluster.split-brain.timeout=12s",

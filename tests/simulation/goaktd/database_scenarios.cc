@@ -2,6 +2,7 @@
 #include "tests/simulation/goaktd/scenarios.h"
 
 #include <chrono>
+#include <utility>
 
 namespace sim::goaktd {
 
@@ -143,6 +144,68 @@ void drill_before_its_database(Deployment& cluster) {
   within(0s, "production serves", [&] { return cluster.unserved(cluster.nodes()); });
 }
 
+// Starts a node on a backup while it cannot reach production, so it takes that for a restore.
+Node& start_isolated_drill(Deployment& cluster, const std::vector<const PostgresServer*>& url) {
+  Node& drill = cluster.add_node("drill", url);
+  os::Network::instance().cut(drill.host(), cluster.first_server.host());
+  separate({&drill}, cluster.nodes());
+  drill.start();
+  within(60s, "the drill is ready", [&] { return drill.unreadiness(); });
+  return drill;
+}
+
+void drill_meets_production(Deployment& cluster) {
+  PostgresServer& copy = cluster.add_server();
+  copy.restore(cluster.first_server.data());
+  Node& drill = start_isolated_drill(cluster, {&copy});
+  note("the drill reaches production");
+  os::Network::instance().heal();
+  within(30s, "the drill stops serving", [&] {
+    const std::string lack = cluster.unserved(cluster.nodes());
+    return drill.unreadiness().empty() ? "it is ready" : lack;
+  });
+  os::sleep(10s);
+  throughout(20s, "production is healthy, and the drill waits", [&] {
+    return drill.add("drill", 1) ? "the drill commits" : cluster.unhealthy(cluster.nodes());
+  });
+  separate({&drill}, cluster.nodes());
+  throughout(20s, "the drill still waits",
+             [&] { return drill.add("drill", 1) ? "it commits" : ""; });
+}
+
+// Nothing tells this failover from a drill on a base backup, so both clusters serve, and say so.
+void cluster_left_behind(Deployment& cluster) {
+  cluster.second_server.promote();
+  const Node& successor = start_isolated_drill(cluster, {&cluster.second_server});
+  os::Network::instance().heal();
+  const auto lacks_finding = [&] {
+    for (const Node* node : {&successor, &std::as_const(*cluster.nodes().front())})
+      if (node->findings().find("store-superseded") == std::string::npos) return node->name();
+    return std::string();
+  };
+  within(30s, "both clusters report the other one", lacks_finding);
+  throughout(10s, "both serve", [&] {
+    return successor.add("successor", 1) ? cluster.unserved(cluster.nodes()) : "it does not";
+  });
+}
+
+// A cluster that has changed its record more often moves to the server of another one.
+void later_cluster_moves(Deployment& cluster) {
+  PostgresServer& copy = cluster.add_server();
+  copy.restore(cluster.first_server.data());
+  Node& drill = start_isolated_drill(cluster, {&copy, &cluster.first_server});
+  const storage::Epoch epoch = cluster.first_server.data().lease.record().epoch;
+  note("the copy stops, and the drill reaches the server of production");
+  copy.stop();
+  os::Network::instance().heal();
+  separate({&drill}, cluster.nodes());
+  throughout(30s, "production keeps its lease", [&] {
+    return cluster.first_server.data().lease.record().epoch == epoch ? ""
+                                                                     : "the record has changed";
+  });
+  within(0s, "production serves", [&] { return cluster.unserved(cluster.nodes()); });
+}
+
 }  // namespace
 
 std::vector<Scenario> database_scenarios() {
@@ -155,6 +218,9 @@ std::vector<Scenario> database_scenarios() {
       {"new-node-beside-former-primary", {}, new_node_beside_former_primary},
       {"outage-beside-former-primary", {}, outage_beside_former_primary},
       {"drill-before-its-database", {.topology = Topology::majority}, drill_before_its_database},
+      {"drill-meets-production", {.topology = Topology::majority}, drill_meets_production},
+      {"cluster-left-behind", {.topology = Topology::majority}, cluster_left_behind},
+      {"later-cluster-moves", {}, later_cluster_moves},
       {"copy-in-url", {}, copy_in_url<false>},
       {"later-timeline-in-url", {}, copy_in_url<true>},
       {"primary-on-each-side", {}, primary_on_each_side}};

@@ -20,6 +20,12 @@ void lose_fra(Deployment& world) {
   world.second_server.promote();
 }
 
+// A Condition: the store lease on that server names the datacenter.
+std::string lacks_store(PostgresServer& server, const std::string& datacenter) {
+  const std::string owner = server.data().lease.record().datacenter;
+  return owner == datacenter ? "" : "the store belongs to " + owner;
+}
+
 void promote_nyc(Deployment& world) {
   const Nodes nyc = world.site(kNyc);
   within(60s, "nyc is promoted", [&] {
@@ -103,11 +109,20 @@ void owner_loses_majority(Deployment& world) {
   within(20s, "nyc serves", [&] { return world.unserved(nyc); });
 }
 
+// The renewals end while fra responds, which must not look like a copy of the store to nyc.
+void owner_loses_database(Deployment& world) {
+  if (os::random().chance(0.5)) world.clients.stop();
+  for (const Node* node : world.site(kFra))
+    os::Network::instance().cut(node->host(), world.first_server.host());
+  const Node& nyc = *world.site(kNyc).front();
+  within(70s, "nyc serves", [&] {
+    if (nyc.findings().find("uses a copy") != std::string::npos) violation("nyc reports a copy");
+    return lacks_store(world.first_server, "nyc");
+  });
+}
+
 void datacenters_reach_only_the_primary(Deployment& world) {
-  note("the nodes of fra and nyc lose their links");
-  for (const Node* one : world.site(kFra))
-    for (const Node* other : world.site(kNyc))
-      os::Network::instance().cut(one->host(), other->host());
+  separate(world.site(kFra), world.site(kNyc));
   for (const Node* node : world.site(kNyc))
     within(15s, node->name() + " is not ready",
            [&] { return node->unreadiness().empty() ? "it is ready" : ""; });
@@ -148,7 +163,7 @@ void standby_starts_together(Deployment& world) {
   const Nodes nyc = world.site(kNyc);
   for (Node* const node : nyc) node->stop();
   for (Node* const node : nyc) node->start();
-  const auto separate = [&]() -> std::string {
+  const auto apart = [&]() -> std::string {
     Nodes ready = nyc;
     std::erase_if(ready, [](const Node* node) { return !node->unreadiness().empty(); });
     for (const Node* node : ready)
@@ -156,13 +171,13 @@ void standby_starts_together(Deployment& world) {
         return node->name() + " is in a cluster of its own";
     return {};
   };
-  throughout(4s, "the ready nodes of nyc know each other", separate, 200ms);
+  throughout(4s, "the ready nodes of nyc know each other", apart, 200ms);
   within(20s, "all nodes are healthy", [&] { return world.unhealthy(world.nodes()); });
 }
 
 // Its server was promoted by mistake, while the owner keeps using the primary.
 void standby_on_a_copy(Deployment& world) {
-  const Nodes standby = world.site(1);
+  const Nodes standby = world.site(kNyc);
   world.second_server.promote();
   for (const Node* node : standby)
     os::Network::instance().cut(node->host(), world.first_server.host());
@@ -170,7 +185,17 @@ void standby_on_a_copy(Deployment& world) {
     const std::string findings = standby.front()->findings();
     return findings.find("uses a copy") == std::string::npos ? "it reports: " + findings : "";
   });
-  within(0s, "the owner serves", [&] { return world.unserved(world.site(0)); });
+  within(0s, "the owner serves", [&] { return world.unserved(world.site(kFra)); });
+  world.clients.stop();
+  for (Node* const node : world.site(kFra)) node->power_off();
+  throughout(30s, "the copy is not promoted",
+             [&] { return lacks_store(world.second_server, "fra"); });
+  const Reply refusal = standby.front()->post("/v1/dcs/nyc/promote");
+  if (refusal.text().find("is a copy") == std::string::npos) violation(refusal.text());
+  note("the operator accepts the loss");
+  standby.front()->stop();
+  standby.front()->start();
+  within(60s, "the copy is promoted", [&] { return lacks_store(world.second_server, "nyc"); });
 }
 
 }  // namespace
@@ -178,9 +203,11 @@ void standby_on_a_copy(Deployment& world) {
 std::vector<Scenario> datacenter_scenarios() {
   const DeploymentOptions small{.topology = Topology::datacenters, .nodes = 1};
   const DeploymentOptions large{.topology = Topology::datacenters};
-  DeploymentOptions synchronous = small, automatic = large;
+  DeploymentOptions synchronous = small, automatic = large, small_automatic = small;
   synchronous.is_synchronous = true;
-  automatic.flags = {"--datacenter.failover-after=10s"};
+  automatic.flags = small_automatic.flags = {"--datacenter.failover-after=10s"};
+  DeploymentOptions patient = small_automatic;
+  patient.flags.emplace_back("--state.timeout=30s");
   return {
       {"outage-after-promotion", small, outage_after_promotion},
       {"outage-after-promotion-synchronous", synchronous, outage_after_promotion},
@@ -188,8 +215,9 @@ std::vector<Scenario> datacenter_scenarios() {
       {"return-with-empty-control-plane", small, return_with_empty_control_plane},
       {"promotion-directly-after-loss", small, promotion_directly_after_loss},
       {"owner-loses-majority", automatic, owner_loses_majority},
+      {"owner-loses-database", patient, owner_loses_database},
       {"datacenters-reach-only-the-primary", small, datacenters_reach_only_the_primary},
-      {"standby-on-a-copy", small, standby_on_a_copy},
+      {"standby-on-a-copy", small_automatic, standby_on_a_copy},
       {"evacuation", small, evacuation},
       {"promotion-under-load", small, promotion_under_load},
       {"return-without-successor", small, return_without_successor},

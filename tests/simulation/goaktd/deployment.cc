@@ -32,6 +32,14 @@ std::string url_of(const std::vector<const PostgresServer*>& servers) {
 
 }  // namespace
 
+void separate(const Nodes& side, const Nodes& other_side) {
+  for (const Node* one : side)
+    for (const Node* other : other_side) {
+      note("the link between " + one->name() + " and " + other->name() + " breaks");
+      os::Network::instance().cut(one->host(), other->host());
+    }
+}
+
 Deployment::Deployment(DeploymentOptions chosen)
     : options(std::move(chosen)),
       first_server(new_host(0, kFirstServerHost)),

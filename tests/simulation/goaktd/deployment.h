@@ -14,6 +14,9 @@ namespace sim::goaktd {
 
 using Nodes = std::vector<Node*>;
 
+// Drops all packets between the two sides.
+void separate(const Nodes& side, const Nodes& other_side);
+
 enum class Topology : std::uint8_t {
   // The nodes know only the URL of PostgreSQL, which also decides splits.
   one_url,

@@ -61,10 +61,6 @@ void reconnect(const Nodes& nodes, const os::Host& other) {
   set_link(nodes, other, true);
 }
 
-void separate_sides(const Nodes& one, const Nodes& other) {
-  for (const Node* node : other) cut_off(one, node->host());
-}
-
 // Returns that many random nodes, and the others. Waits for a random moment between heartbeats.
 std::pair<Nodes, Nodes> choose_sides(const Deployment& cluster, int count) {
   Nodes all = cluster.nodes();
@@ -170,7 +166,7 @@ void second_cluster(Deployment& cluster) {
 // The node still reaches the database, but must not keep its place there.
 void lost_session(Deployment& cluster) {
   const auto [loser, winners] = choose_sides(cluster, 1);
-  separate_sides(loser, winners);
+  separate(loser, winners);
   cut_off(loser, cluster.etcd.host());
   within(40s, "it is not listed", [&] { return miscount(cluster.first_server, winners.size()); });
   expect_service(20s, cluster, winners);
@@ -180,7 +176,7 @@ void lost_session(Deployment& cluster) {
 
 void larger_side_wins(Deployment& cluster) {
   const auto [loser, winners] = choose_sides(cluster, 1);
-  separate_sides(loser, winners);
+  separate(loser, winners);
   expect_logged(10s, loser, kStopsActors);
   expect_service(5s, cluster, winners);
   os::sleep(9s);  // Until then, it waits for the map to merge.
@@ -191,7 +187,7 @@ void larger_side_wins(Deployment& cluster) {
 
 void smaller_side_has_database(Deployment& cluster) {
   const auto [winners, losers] = choose_sides(cluster, 2);
-  separate_sides(losers, winners);
+  separate(losers, winners);
   cut_off(losers, cluster.first_server.host());
   os::sleep(5s);
   expect_service(7s, cluster, winners);
@@ -201,7 +197,7 @@ void smaller_side_has_database(Deployment& cluster) {
 void lost_arbiter(Deployment& cluster) {
   PostgresServer& server = cluster.first_server;
   auto [loser, rest] = choose_sides(cluster, 1);
-  separate_sides(loser, rest);
+  separate(loser, rest);
   cut_off(loser, server.host());
   std::map<std::uint64_t, std::string> names;
   server.before_exchange = [&](const auto& request) {
@@ -224,7 +220,7 @@ void split_without_database(Deployment& cluster) {
   PostgresServer& server = cluster.first_server;
   const auto [loser, winners] = choose_sides(cluster, 1);
   cut_off(cluster.nodes(), server.host());
-  separate_sides(loser, winners);
+  separate(loser, winners);
   os::sleep(26s);
   reconnect(loser, server.host());
   os::sleep(2s);
@@ -244,7 +240,7 @@ void split_without_database(Deployment& cluster) {
 void split_with_unsteady_database(Deployment& cluster) {
   PostgresServer& server = cluster.first_server;
   const auto [one, other] = choose_sides(cluster, 1);
-  separate_sides(one, other);
+  separate(one, other);
   for (int step = 0; step < 3; ++step) {
     if (os::random().chance(0.6)) cut_off(os::random().chance(0.5) ? one : other, server.host());
     server.slowness = os::random().chance(0.5) ? 1500ms : 0ms;
@@ -265,7 +261,7 @@ void failover_forgets_split(Deployment& cluster) {
   PostgresServer& next = cluster.second_server;
   const auto [winner, losers] = choose_sides(cluster, 1);
   os::Network::instance().cut(former.host(), next.host());
-  separate_sides(winner, losers);
+  separate(winner, losers);
   cut_off(losers, former.host());
   within(10s, "the losers are not listed", [&] { return miscount(former, 1); });
   os::sleep(1s);
@@ -285,7 +281,7 @@ void failover_forgets_split(Deployment& cluster) {
 // The loser has no database, and the process that has fenced it is gone when they meet again.
 void winner_restarts(Deployment& cluster) {
   const auto [loser, winner] = choose_sides(cluster, 1);
-  separate_sides(loser, winner);
+  separate(loser, winner);
   cut_off(loser, cluster.first_server.host());
   expect_service(12s, cluster, winner);
   winner.front()->kill();
