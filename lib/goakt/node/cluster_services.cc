@@ -10,6 +10,7 @@
 #include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/crdt/io/replication.h"
+#include "goakt/cluster/datacenter/grain_router.h"
 #include "goakt/cluster/events/event_relay.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
@@ -562,6 +563,8 @@ void ClusterServices::update_status() {
   const cluster::LeaseStatus last_read = lease ? lease() : cluster::LeaseStatus();
   const bool lacks_database =
       (database != nullptr && !database->write_health()) || (lease && !last_read.serves());
+  const bool reads_primary =
+      last_read.error.empty() && !(environment_.router && environment_.router->routing().uses_copy);
   states_->change_own([&](cluster::MemberStatus& status) {
     // The handlers of a kind never change.
     if (kinds != status.grain_kinds) status.grain_handlers = digests_of_handlers(grains, kinds);
@@ -571,7 +574,7 @@ void ClusterServices::update_status() {
     status.lacks_database = lacks_database;
     status.is_overloaded = grains.is_overloaded();
     status.roles = self_.roles;
-    status.store_owner = last_read.error.empty() ? last_read.record.datacenter : "";
+    status.store_owner = reads_primary ? last_read.record.datacenter : "";
   });
 }
 

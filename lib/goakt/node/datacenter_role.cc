@@ -98,7 +98,6 @@ RoleStatus DatacenterRole::status() const {
   RoleStatus status{router_->routing(), router_->reaches_store(),
                     parts_.datacenters->snapshot().is_ready};
   MutexLock lock(mutex_);
-  status.uses_copy = copies_.is_copy();
   status.missing = missing_.names();
   return status;
 }
@@ -236,7 +235,8 @@ Duration DatacenterRole::step() {
     const LeaseStatus lease = parts_.lease->status();
     routing.role = awaits_others(lease, known) ? StoreRole::taking_over : lease.role;
     routing.owner = lease.owner;
-    detect_copy(lease);
+    copies_.observe(lease, router_->reaches_renewing_member());
+    routing.uses_copy = copies_.is_copy();
     if (routing.role != before.role) role_since_ = SystemClock::instance().now();
     routing.is_in_transit = is_in_transit(lease, before);
     if (parts_.system.is_running())
@@ -268,12 +268,6 @@ bool DatacenterRole::awaits_others(const LeaseStatus& lease, const datacenter::S
   if (has_serving_member && lease.role == StoreRole::serving) missing_.end_wait();
   facts_.forgotten = missing_.forgotten();
   return lease.role == StoreRole::serving && missing_.are_awaited();
-}
-
-void DatacenterRole::detect_copy(const LeaseStatus& lease) {
-  const bool does_owner_renew = router_->reaches_renewing_member();
-  MutexLock lock(mutex_);
-  copies_.observe(lease, does_owner_renew);
 }
 
 // The store is in transit while the record lists nodes that are not of its owner.

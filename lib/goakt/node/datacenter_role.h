@@ -47,8 +47,6 @@ struct RoleStatus : datacenter::GrainRouting {
   bool can_forward = false;
   // The control plane has responded at least once. Until then, no other datacenter can be found.
   bool has_records = false;
-  // See cluster::CopyDetector.
-  bool uses_copy = false;
   // See cluster::MissingDatacenters.
   std::set<std::string> missing = {};
 
@@ -121,7 +119,6 @@ class GOAKT_INTERNAL_API DatacenterRole {
   Duration step();
   std::string store_id() const;
   bool awaits_others(const cluster::LeaseStatus& lease, const datacenter::Snapshot& known);
-  void detect_copy(const cluster::LeaseStatus& lease);
   bool is_in_transit(const cluster::LeaseStatus& lease, const datacenter::GrainRouting& before);
   void report(const datacenter::GrainRouting& before, const datacenter::GrainRouting& now) const;
   // Begins to deactivate the grains that belong to another datacenter, and returns their kinds.
@@ -137,10 +134,10 @@ class GOAKT_INTERNAL_API DatacenterRole {
   std::atomic<bool> is_transferring_{false};
   mutable Mutex mutex_;
   cluster::MissingDatacenters missing_ GOAKT_GUARDED_BY(mutex_);
-  cluster::CopyDetector copies_ GOAKT_GUARDED_BY(mutex_){datacenter::Gateways::kValidity};
 
   // These belong to the thread.
   cluster::DatacenterFacts facts_;
+  cluster::CopyDetector copies_{datacenter::Gateways::kValidity};
   std::map<std::string, std::string> published_labels_;
   TimePoint role_since_{};
   TimePoint transit_until_ = TimePoint::min();

@@ -31,6 +31,8 @@ goakt_planted_fault(both-clusters-serve ${agreement}
   "cluster == storage::successor_of(theirs.cluster, cluster)" "false" --drill-meets-production)
 goakt_planted_fault(failover-taken-for-copy ${agreement}
   "!other.precedes(own)" "true" --cluster-left-behind)
+goakt_planted_fault(clusters-merge-in-outage ${agreement}
+  "own.cluster != theirs.cluster" "false" --cluster-left-behind)
 goakt_planted_fault(serving-cluster-overwritten cluster/lease/lease_policy.cc
   "view.identity.is_served" "false" --later-cluster-moves)
 goakt_planted_fault(copy-forgotten-with-owner cluster/lease/copy_detector.cc

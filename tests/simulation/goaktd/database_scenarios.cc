@@ -187,6 +187,12 @@ void cluster_left_behind(Deployment& cluster) {
   throughout(10s, "both serve", [&] {
     return successor.add("successor", 1) ? cluster.unserved(cluster.nodes()) : "it does not";
   });
+  note("the operator stops the later server");
+  cluster.second_server.stop();
+  throughout(20s, "the clusters stay apart", [&] {
+    const Reply status = cluster.nodes().front()->get("/v1/cluster");
+    return status.body.count("members.active") == 3 ? "" : status.text();
+  });
 }
 
 // A cluster that has changed its record more often moves to the server of another one.

@@ -186,6 +186,9 @@ void standby_on_a_copy(Deployment& world) {
     return findings.find("uses a copy") == std::string::npos ? "it reports: " + findings : "";
   });
   within(0s, "the owner serves", [&] { return world.unserved(world.site(kFra)); });
+  os::sleep(2s);  // The status of a member follows within a second.
+  if (world.site(kFra).front()->post("/v1/dcs/fra/evacuate", {{"to", "nyc"}}).status != 409)
+    violation("the evacuation to the copy was not refused");
   world.clients.stop();
   for (Node* const node : world.site(kFra)) node->power_off();
   throughout(30s, "the copy is not promoted",

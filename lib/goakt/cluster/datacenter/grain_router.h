@@ -37,6 +37,8 @@ struct GrainRouting {
   std::string successor = {};
   // The former owner still holds the lease, or the new one has had it for only a moment.
   bool is_in_transit = false;
+  // See cluster::CopyDetector.
+  bool uses_copy = false;
 
   // Returns true if no durable grain may be activated in this datacenter.
   bool forwards_durable() const {

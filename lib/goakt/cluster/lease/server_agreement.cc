@@ -125,6 +125,10 @@ Status ServerAgreement::compare(TimePoint now, const PeerServer& peer, bool has_
   } else if (can_compare && peer.report && known != conflicts_.end() && known->second.is_certain &&
              known->second.gives_way) {
     return note_conflict(now, peer, true, true);  // An outage of its server changes nothing.
+  } else if (own.cluster != 0 && theirs.cluster != 0 && own.cluster != theirs.cluster &&
+             theirs.store == own.store) {
+    // Two clusters stay apart while one of them lacks its server, or their merge would stop one.
+    return note_conflict(now, peer, false, false);
   } else if (can_compare && peer.has_started && lease_.state == LeaseState::waiting &&
              !sharing_.contains(process) && listed_on_own_server() == 0) {
     return note_conflict(now, peer, false, true);

@@ -32,7 +32,7 @@ std::string version_tag(const controlplane::Record& record) {
 std::string serving_datacenter(const std::string& store, const datacenter::Snapshot& known,
                                const operations::LocalNode& node) {
   const datacenter::GrainRouting own = node.datacenter_role()->router()->routing();
-  if (own.store == store && !own.owner.empty() && !own.is_in_transit)
+  if (own.store == store && !own.owner.empty() && !own.is_in_transit && !own.uses_copy)
     if (const cluster::LeaseStatus lease = node.store_lease()->status(); lease.error.empty()) {
       const bool is_served = own.role == cluster::StoreRole::superseded ||
                              (lease.is_renewed && own.role != cluster::StoreRole::taking_over);
