@@ -8,6 +8,7 @@ import headers
 import layers
 import limits
 import views
+import words
 
 
 class TestConfigKeys:
@@ -169,3 +170,17 @@ def test_functions_that_return_views_are_found():
         const std::string& name(std::string_view of) const;  // not std::string_view name()
         const std::string_view text(name);
         """) == ["subject", "claims", "pairs", "late", "operator"]
+
+
+class TestRetiredTerms:
+    @pytest.mark.parametrize("name, text", [
+        ("lib/a.h", "struct LeaseSurvey;"), ("cmd/a.cc", "refuges_.clear();"), ("lib/lease_survey.h", ""),
+        ("docs/a.md", "Its mandate ends."), ("examples/README.md", "Witnesses agree."),
+        ("lib/a.cc", "is_companion = record.has_reliable_companion();")])
+    def test_refuses(self, name, text):
+        assert len(words.retired_terms(name, text)) == 1
+
+    @pytest.mark.parametrize("name, text", [
+        ("tests/a.cc", "Witness witness;"), ("lib/a.cc", "GetReliableCompanionRequest query;"), ("docs/a.md", "It is mandatory.")])
+    def test_accepts(self, name, text):
+        assert words.retired_terms(name, text) == []

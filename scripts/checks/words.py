@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Text that must not be committed: unfinished work, paths of one machine, conflict markers."""
+"""Text that must not be committed: unfinished work, paths of one machine, conflict markers, retired terms."""
 
 import re
 
-from files import finish, project_files, read
+from files import PRODUCT, finish, project_files, read
 
 # Spelled so that this file does not find itself.
 FORBIDDEN = {
@@ -11,6 +11,32 @@ FORBIDDEN = {
     r"(?<![\w.}])/" r"work/": "a path of one machine",
     r"^(<<<<<<<|>>>>>>>) ": "a conflict marker",
 }
+
+# Terms that a reader had to learn, and what to write instead. Tests may use them for their own purposes.
+RETIRED = {
+    "survey": "report",
+    "sighting": "observation",
+    "witness": "observer or source",
+    "companion": "peer",
+    "mandate": "term",
+    "refuge": "destination",
+    "episode": "run",
+}
+# GoAkt has chosen these, and they are part of its protocol.
+PROTOCOL_NAMES = re.compile(r"reliable(_| delivery )?companion", re.I)
+
+
+def retired_terms(name, text):
+    """Returns the problems of a file. A term also counts inside an identifier, and in the name of the file."""
+    is_readme = name.rpartition("/")[2].startswith("README") and not name.startswith("tests/")
+    if not is_readme and not name.startswith((*PRODUCT, "docs/")):
+        return []
+    problems = []
+    for number, line in enumerate([name, *text.split("\n")]):
+        line = PROTOCOL_NAMES.sub("", line).lower()
+        problems += [f"{name}:{max(number, 1)}: a retired term: {term}; write {better}"
+                     for term, better in RETIRED.items() if term in line]
+    return problems
 
 
 def main():
@@ -23,6 +49,7 @@ def main():
         for pattern, why in FORBIDDEN.items():
             for match in re.finditer(pattern, text, re.M):
                 problems.append(f"{name}:{text.count(chr(10), 0, match.start()) + 1}: {why}: {match.group()}")
+        problems += retired_terms(name, text)
     finish(problems)
 
 

@@ -72,9 +72,9 @@ void KnownStore::remember(Uuid store) {
               {{"store", store.to_string()}, {"error", written.error().message()}});
 }
 
-std::string describe_other_store(Uuid found, const std::string& known, const std::string& witness) {
+std::string describe_other_store(Uuid found, const std::string& known, const std::string& source) {
   return "the store has the id " + found.to_string() + " instead of " + known + ", which " +
-         witness +
+         source +
          " names; correct the settings state.*, or accept this store with --state.store-id=" +
          found.to_string();
 }

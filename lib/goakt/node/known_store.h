@@ -44,7 +44,7 @@ class KnownStore {
   Guarded<Uuid> accepted_{Uuid()};
 };
 
-// Says that a store is not the one that `witness` knows, and what an operator can do.
-std::string describe_other_store(Uuid found, const std::string& known, const std::string& witness);
+// Says that a store is not the one that `source` knows, and what an operator can do.
+std::string describe_other_store(Uuid found, const std::string& known, const std::string& source);
 
 }  // namespace goakt::node

@@ -31,14 +31,14 @@ Result<std::string> note_store_in(cluster::Store& etcd, const std::string& id, b
 
 }  // namespace
 
-void StoreAdmission::open(Witnesses witnesses) {
+void StoreAdmission::open(IdSources id_sources) {
   MutexLock lock(mutex_);
-  witnesses_ = std::move(witnesses);
+  id_sources_ = std::move(id_sources);
 }
 
 Status StoreAdmission::admit(storage::Connection& connection) {
   MutexLock lock(mutex_);
-  const auto members = witnesses_.members.lock();
+  const auto members = id_sources_.members.lock();
   if (is_member_ && !members)
     return fail(ErrorCode::state_unavailable, "the node has not joined the cluster");
   if (proposed_.is_none() && refusal_.empty()) {
@@ -80,7 +80,7 @@ Status StoreAdmission::confirm(const cluster::MemberList& members) {
   const auto uses_same = [own = proposed_](const cluster::MemberStatus& status) {
     return announces_store(status, own);
   };
-  if (silent.empty() || witnesses_.states->any_other(uses_same)) return {};
+  if (silent.empty() || id_sources_.states->any_other(uses_same)) return {};
   return fail(ErrorCode::state_unavailable, "the member " + members.name_of(silent.front()) +
                                                 " has not reported which database it uses");
 }
@@ -90,10 +90,10 @@ Status StoreAdmission::compare_with_members(Uuid store, const cluster::MemberLis
     return !status.database.empty() && !announces_store(status, store);
   };
   // Unlike members(), this does not wait for the gossip thread.
-  if (!witnesses_.states->any_other(uses_another)) return {};
+  if (!id_sources_.states->any_other(uses_another)) return {};
   for (const cluster::MemberInfo& member : members.members()) {
     if (member.self && !proposed_.is_none()) break;
-    if (!member.is_present() || !uses_another(witnesses_.states->of(member))) continue;
+    if (!member.is_present() || !uses_another(id_sources_.states->of(member))) continue;
     set_proposed({});
     remember_store_of(members);
     exchange_statuses(members);
@@ -104,7 +104,7 @@ Status StoreAdmission::compare_with_members(Uuid store, const cluster::MemberLis
 }
 
 Status StoreAdmission::compare_with_etcd(Uuid store) {
-  const auto etcd = witnesses_.etcd.lock();
+  const auto etcd = id_sources_.etcd.lock();
   if (!etcd) return {};
   const auto noted = note_store_in(*etcd, store.to_string(), !known_->relies_on_memory());
   if (!noted) {
@@ -119,7 +119,7 @@ Status StoreAdmission::compare_with_etcd(Uuid store) {
 // The oldest member that announces a store gives way to no other.
 void StoreAdmission::remember_store_of(const cluster::MemberList& members) {
   for (const cluster::MemberInfo& member : members.members()) {
-    const auto store = Uuid::parse(witnesses_.states->of(member).database);
+    const auto store = Uuid::parse(id_sources_.states->of(member).database);
     if (store && member.is_present()) return known_->remember(*store);
   }
 }
@@ -132,15 +132,15 @@ Status StoreAdmission::refuse(std::string reason) {
 
 void StoreAdmission::set_proposed(Uuid store) {
   proposed_ = store;
-  if (witnesses_.states)
-    witnesses_.states->change_own(
+  if (id_sources_.states)
+    id_sources_.states->change_own(
         [&](cluster::MemberStatus& status) { status.database = store.to_string(); });
 }
 
 std::vector<std::string> StoreAdmission::exchange_statuses(const cluster::MemberList& members) {
-  const auto client = witnesses_.client.lock();
+  const auto client = id_sources_.client.lock();
   if (!client) return {};
-  return witnesses_.states->announce(members.members(), *client);
+  return id_sources_.states->announce(members.members(), *client);
 }
 
 }  // namespace goakt::node

@@ -36,8 +36,8 @@ class KnownStore;
 // node restarts, and the node remembers the store that has won. Thread-safe.
 class StoreAdmission {
  public:
-  // What a member asks.
-  struct Witnesses {
+  // Where a member learns the id of its cluster's store.
+  struct IdSources {
     std::weak_ptr<const cluster::MemberList> members;
     std::shared_ptr<cluster::MemberStates> states;
     std::weak_ptr<remote::Client> client;
@@ -48,7 +48,7 @@ class StoreAdmission {
       : known_(std::move(known)), is_member_(is_member), log_(std::move(log)) {}
 
   // A member calls it when it has joined the cluster.
-  void open(Witnesses witnesses);
+  void open(IdSources id_sources);
 
   // For storage::Options::admit. For a member, it fails until all other goaktd have acknowledged
   // the announcement, or one has announced the same store; until then, each call waits for their
@@ -73,7 +73,7 @@ class StoreAdmission {
   const bool is_member_;
   const Logger log_;
   Mutex mutex_;
-  Witnesses witnesses_ GOAKT_GUARDED_BY(mutex_);
+  IdSources id_sources_ GOAKT_GUARDED_BY(mutex_);
   Uuid proposed_ GOAKT_GUARDED_BY(mutex_);
   bool is_admitted_ GOAKT_GUARDED_BY(mutex_) = false;
   std::string refusal_ GOAKT_GUARDED_BY(mutex_);

@@ -76,7 +76,7 @@ goakt_planted_fault(role-ignored cluster/placement/host.cc
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc
   "stored_.rows.size() < kMaxKeptRows" "false" --return-with-empty-control-plane)
 goakt_planted_fault(paused-datacenter-serves cluster/lease/lease_policy.cc
-  "cluster_.role <= LeaseSurvey::Role::waiting" "false" --owner-loses-majority)
+  "cluster_.role <= ClusterReport::Role::waiting" "false" --owner-loses-majority)
 goakt_planted_fault(arbiter-isolates-itself cluster/members/split_brain_arbitration.cc
   "clock_.now() < end_of_lease()" "false" --broken-link)
 
@@ -103,13 +103,13 @@ goakt_planted_fault(renewal-overtaken ${policy}
 goakt_planted_fault(lease-never-expires ${policy}
   "renewals_.silence_of(process) < silence" "true" --second-cluster)
 goakt_planted_fault(stranger-enters ${policy}
-  "cluster_.companions.contains(member.process)" "true" --second-cluster)
+  "cluster_.active_peers.contains(member.process)" "true" --second-cluster)
 goakt_planted_fault(removed-node-continues ${resolver}
   "has_actors(state_) && is_excluded()" "false" --second-cluster)
 goakt_planted_fault(deposed-cluster-accepted ${arbitration}
   "store_.deposed.contains(stranger.key)" "false" --second-cluster)
 goakt_planted_fault(loser-renews ${policy}
-  "cluster_.role != LeaseSurvey::Role::retired" "true" --lost-session)
+  "cluster_.role != ClusterReport::Role::retired" "true" --lost-session)
 
 # The arbiter of a split.
 goakt_planted_fault(no-head-start ${arbitration}
@@ -125,7 +125,7 @@ goakt_planted_fault(arbiter-not-asked ${resolver}
 goakt_planted_fault(arbiter-waits-for-gossip ${resolver}
   "declare_lost_members()" "void()" --lone-survivor)
 goakt_planted_fault(mandate-never-ends ${policy}
-  "own_times_.mandate()" "100 * own_times_.lease" --lost-arbiter)
+  "own_times_.arbiter_term()" "100 * own_times_.lease" --lost-arbiter)
 goakt_planted_fault(lost-arbiter-kept ${policy}
   "rely_on_expiry(change, arbiter, times().succession())" "false" --lost-arbiter)
 goakt_planted_fault(down-without-database ${resolver}

@@ -104,7 +104,7 @@ bool LeasePolicy::set_datacenters(DatacenterFacts facts) {
 }
 
 bool LeasePolicy::is_paused() const {
-  return !node_.datacenter.empty() && cluster_.role <= LeaseSurvey::Role::waiting;
+  return !node_.datacenter.empty() && cluster_.role <= ClusterReport::Role::waiting;
 }
 
 std::set<std::string> LeasePolicy::silent_datacenters() const {
@@ -166,7 +166,7 @@ std::optional<storage::LeaseChange> LeasePolicy::next_change_of_standby() {
     change.record = {.datacenter = claim.datacenter, .duration = record_.duration};
     return seal(std::move(change));
   }
-  if (!is_transferring_to(node_.datacenter) || cluster_.role != LeaseSurvey::Role::accepted)
+  if (!is_transferring_to(node_.datacenter) || cluster_.role != ClusterReport::Role::accepted)
     return std::nullopt;
   // Even if no member is listed, a standby may still have a pass for the previous server.
   if (first_response_at_ > now_ - times().lease) return std::nullopt;
@@ -211,7 +211,7 @@ void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint se
   if (request.renews || !is_listed()) confirmed_at_ = sent;
   facts_.current_until =
       is_server_older_than(times().lease) ? sent + times().lease : TimePoint::min();
-  renew_mandate(request, sent);
+  extend_arbiter_term(request, sent);
 }
 
 // Otherwise the store was rewound, and the node writes its own record again.
@@ -238,16 +238,17 @@ void LeasePolicy::adopt(const storage::LeaseRecord& record) {
   if (!facts_.listed.contains(predecessor_)) predecessor_ = 0;
 }
 
-void LeasePolicy::renew_mandate(const storage::LeaseRequest& request, TimePoint sent) {
+void LeasePolicy::extend_arbiter_term(const storage::LeaseRequest& request, TimePoint sent) {
   if (record_.arbiter != self_ || !is_listed()) {
     facts_.arbiter_until = std::min(facts_.arbiter_until, now_);
     return;
   }
-  if (cluster_.bid == LeaseSurvey::Bid::none || !is_server_older_than(times().succession())) return;
-  // After a mandate has ended, a resignation may be on its way. Only a new epoch makes that fail.
+  if (cluster_.bid == ClusterReport::Bid::none || !is_server_older_than(times().succession()))
+    return;
+  // After an arbiter's term, its resignation may be on its way. Only a new epoch makes that fail.
   const bool has_changed = request.change && request.change->record.epoch == record_.epoch;
   if (has_changed || sent < facts_.arbiter_until)
-    facts_.arbiter_until = sent + own_times_.mandate();
+    facts_.arbiter_until = sent + own_times_.arbiter_term();
 }
 
 void LeasePolicy::delay_smaller_side(Duration delay) {
@@ -256,15 +257,15 @@ void LeasePolicy::delay_smaller_side(Duration delay) {
 
 // --- Requests ---
 
-storage::LeaseRequest LeasePolicy::next_request(TimePoint now, LeaseSurvey cluster) {
+storage::LeaseRequest LeasePolicy::next_request(TimePoint now, ClusterReport cluster) {
   now_ = now;
   cluster_ = std::move(cluster);
   note_strangers();
   storage::LeaseRequest request{
       .node = node_, .change = next_change(), .retention = row_retention()};
   const storage::LeaseRecord& intended = request.change ? request.change->record : record_;
-  request.renews = intended.find(self_) != nullptr && cluster_.role != LeaseSurvey::Role::retired &&
-                   !is_paused();
+  request.renews = intended.find(self_) != nullptr &&
+                   cluster_.role != ClusterReport::Role::retired && !is_paused();
   return request;
 }
 
@@ -307,7 +308,7 @@ std::optional<storage::LeaseChange> LeasePolicy::next_change() {
     shorten_lease(change);
     if (should_bid(change.record.arbiter)) {
       change.record.arbiter = self_;
-      if (cluster_.role != LeaseSurvey::Role::accepted) remove_absent(change);
+      if (cluster_.role != ClusterReport::Role::accepted) remove_absent(change);
       return seal(std::move(change));
     }
     if (should_fence_former_server()) return seal(std::move(change));
@@ -324,13 +325,13 @@ storage::LeaseChange LeasePolicy::restoration() {
 }
 
 void LeasePolicy::enter(storage::LeaseChange& change) {
-  if (cluster_.role < LeaseSurvey::Role::candidate || !cluster_.may_enter) return;
+  if (cluster_.role < ClusterReport::Role::candidate || !cluster_.may_enter) return;
   storage::LeaseRecord& record = change.record;
-  const auto is_companion = [&](const storage::LeaseMember& member) {
-    return cluster_.companions.contains(member.process);
+  const auto is_active_peer = [&](const storage::LeaseMember& member) {
+    return cluster_.active_peers.contains(member.process);
   };
-  if (std::ranges::none_of(record.members, is_companion)) return take_store(change);
-  if (cluster_.role != LeaseSurvey::Role::accepted) return;
+  if (std::ranges::none_of(record.members, is_active_peer)) return take_store(change);
+  if (cluster_.role != ClusterReport::Role::accepted) return;
   record.duration = times().lease;
   record.members.push_back({self_, draw()});
 }
@@ -364,10 +365,11 @@ void LeasePolicy::remove_others(storage::LeaseChange& change) const {
   // The network that has brought the database back may be about to bring the members back too.
   if (now_ < facts_.arbiter_until && returned_at_ <= now_ - times().head_start())
     for (const ProcessKey process : cluster_.silent) unlist(change.record, process);
-  if (cluster_.role < LeaseSurvey::Role::candidate) return;
+  if (cluster_.role < ClusterReport::Role::candidate) return;
   // Behind a firewall that rejects, each side has counted the other one out, and both renew. A side
   // that wins regards the other one as ended. If there is none, a side with actors goes first.
-  const Duration patience = (cluster_.role == LeaseSurvey::Role::accepted ? 1 : 2) * times().lease;
+  const Duration patience =
+      (cluster_.role == ClusterReport::Role::accepted ? 1 : 2) * times().lease;
   for (const ProcessKey process : facts_.listed) {
     if (process == self_ || cluster_.members.contains(process)) continue;
     const bool is_rival = strangers_.contains(process) && now_ - strangers_.at(process) >= patience;
@@ -381,7 +383,7 @@ void LeasePolicy::remove_others(storage::LeaseChange& change) const {
 // must lose their tickets before this node continues.
 void LeasePolicy::remove_absent(storage::LeaseChange& change) const {
   for (const ProcessKey process : facts_.listed)
-    if (process != self_ && !cluster_.companions.contains(process) &&
+    if (process != self_ && !cluster_.active_peers.contains(process) &&
         rely_on_expiry(change, process, 2 * times().interval()))
       unlist(change.record, process);
 }
@@ -390,7 +392,7 @@ void LeasePolicy::remove_absent(storage::LeaseChange& change) const {
 void LeasePolicy::dismiss_arbiter(storage::LeaseChange& change) const {
   ProcessKey& arbiter = change.record.arbiter;
   if (arbiter == self_) {
-    if (cluster_.bid == LeaseSurvey::Bid::none &&
+    if (cluster_.bid == ClusterReport::Bid::none &&
         facts_.arbiter_until <= now_ - times().last_vote())
       arbiter = 0;
   } else if (arbiter != 0) {
@@ -405,7 +407,7 @@ void LeasePolicy::shorten_lease(storage::LeaseChange& change) const {
   const auto has_own_timeout = [this](const storage::LeaseMember& member) {
     return member.process == self_ || cluster_.alike.contains(member.process);
   };
-  if (cluster_.role == LeaseSurvey::Role::accepted && record_.arbiter == 0 &&
+  if (cluster_.role == ClusterReport::Role::accepted && record_.arbiter == 0 &&
       std::ranges::all_of(record_.members, has_own_timeout))
     change.record.duration = own_times_.lease;
 }
@@ -421,7 +423,7 @@ bool LeasePolicy::should_fence_former_server() const {
 }
 
 bool LeasePolicy::should_bid(ProcessKey arbiter) const {
-  using Bid = LeaseSurvey::Bid;
+  using Bid = ClusterReport::Bid;
   // The previous server may have named an arbiter of which this one knows nothing.
   if (cluster_.bid == Bid::none || !is_server_older_than(times().succession())) return false;
   if (arbiter != 0) return arbiter == self_ && now_ >= facts_.arbiter_until;

@@ -7,7 +7,7 @@
 #include "goakt/cluster/lease/lease_status.h"
 #include "goakt/cluster/lease/lease_times.h"
 #include "goakt/cluster/lease/renewal_watch.h"
-#include "goakt/cluster/members/lease_survey.h"
+#include "goakt/cluster/members/cluster_report.h"
 #include "goakt/durable/storage/lease/lease_connection.h"
 
 #include <cstdint>
@@ -21,7 +21,7 @@ namespace goakt::cluster {
 // Decides how a node changes the record of the store lease: when it enters or takes the store, whom
 // it removes, when it becomes the arbiter of a split, and how the store changes its datacenter.
 //
-// Each change follows from the last record and a survey of the cluster, and none is remembered. So
+// Each change follows from the last record and the node's ClusterReport, and none is remembered. So
 // a change whose response was lost needs no treatment: the next record shows what is left to do.
 // Not thread-safe.
 class LeasePolicy {
@@ -34,7 +34,7 @@ class LeasePolicy {
   bool set_datacenters(DatacenterFacts facts);
 
   // Returns what to send now. A request without a change can wait until a renewal is due.
-  storage::LeaseRequest next_request(TimePoint now, LeaseSurvey cluster);
+  storage::LeaseRequest next_request(TimePoint now, ClusterReport cluster);
   // Returns the request that removes this node for good. Repeat it while is_listed().
   storage::LeaseRequest leave();
 
@@ -78,7 +78,7 @@ class LeasePolicy {
 
   bool should_adopt(const storage::LeaseView& view) const;
   void adopt(const storage::LeaseRecord& record);
-  void renew_mandate(const storage::LeaseRequest& request, TimePoint sent);
+  void extend_arbiter_term(const storage::LeaseRequest& request, TimePoint sent);
   void delay_smaller_side(Duration delay);
   void note_strangers();
 
@@ -110,9 +110,9 @@ class LeasePolicy {
   ProcessKey predecessor_;
   Rng random_;
 
-  // The time of the current input, and the latest survey.
+  // The time of the current input, and the latest report.
   TimePoint now_{};
-  LeaseSurvey cluster_;
+  ClusterReport cluster_;
   DatacenterFacts datacenters_;
   bool has_left_ = false;
 

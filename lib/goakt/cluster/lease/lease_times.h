@@ -18,13 +18,13 @@ struct LeaseTimes {
   Duration interval() const { return std::min<Duration>(std::chrono::seconds(1), lease / 3); }
 
   // For how long a renewal lets the arbiter act (4 s).
-  Duration mandate() const { return lease * 2 / 3; }
+  Duration arbiter_term() const { return lease * 2 / 3; }
 
   // For how long its last vote supports another member, with a margin (5 s).
   Duration last_vote() const { return lease * 5 / 6; }
 
   // From the last renewal of an arbiter until nobody relies on it (9 s).
-  Duration succession() const { return mandate() + last_vote(); }
+  Duration succession() const { return arbiter_term() + last_vote(); }
 
   // By how much a side precedes the next one when both have been waiting (3 s).
   Duration head_start() const { return lease / 2; }

@@ -5,20 +5,20 @@
 namespace goakt::cluster {
 
 void RenewalWatch::observe(const storage::LeaseView& view, Duration elapsed) {
-  const auto previous = std::exchange(sightings_, {});
-  for (const storage::LeaseMember& member : view.record.members) sightings_[member.process] = {};
-  if (view.record.arbiter != 0) sightings_[view.record.arbiter] = {};
+  const auto previous = std::exchange(states_, {});
+  for (const storage::LeaseMember& member : view.record.members) states_[member.process] = {};
+  if (view.record.arbiter != 0) states_[view.record.arbiter] = {};
   for (const storage::LeaseRow& row : view.rows)
-    if (sightings_.contains(row.node.process)) sightings_[row.node.process].renewals = row.renewals;
-  for (auto& [process, sighting] : sightings_) {
+    if (states_.contains(row.node.process)) states_[row.node.process].renewals = row.renewals;
+  for (auto& [process, state] : states_) {
     const auto before = previous.find(process);
-    if (before != previous.end() && before->second.renewals == sighting.renewals)
-      sighting.silence = before->second.silence + elapsed;
+    if (before != previous.end() && before->second.renewals == state.renewals)
+      state.silence = before->second.silence + elapsed;
   }
 }
 
 void RenewalWatch::restart(Duration grace) {
-  for (auto& [process, sighting] : sightings_) sighting.silence = -grace;
+  for (auto& [process, state] : states_) state.silence = -grace;
 }
 
 }  // namespace goakt::cluster

@@ -19,21 +19,21 @@ class RenewalWatch {
   void restart(Duration grace);
 
   // The process must be a member or the arbiter in the last view.
-  Duration silence_of(ProcessKey process) const { return sightings_.at(process).silence; }
+  Duration silence_of(ProcessKey process) const { return states_.at(process).silence; }
 
   // Returns the condition that it has still not renewed.
   storage::LeaseChange::Counter counter_of(ProcessKey process) const {
-    return {process, sightings_.at(process).renewals};
+    return {process, states_.at(process).renewals};
   }
 
  private:
-  struct Sighting {
+  struct RenewalState {
     std::int64_t renewals = 0;
     // Negative during a grace period.
     Duration silence{};
   };
 
-  std::map<ProcessKey, Sighting> sightings_;
+  std::map<ProcessKey, RenewalState> states_;
 };
 
 }  // namespace goakt::cluster

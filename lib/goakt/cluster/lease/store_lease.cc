@@ -19,25 +19,25 @@ StoreLease::~StoreLease() {
 
 void StoreLease::start(SplitBrainResolver& resolver) {
   // The resolver may outlive this object, but a closed strand runs no input.
-  resolver.on_survey_needed(
+  resolver.on_report_changed(
       [this, strand = strand_] { strand->dispatch([this] { changed_.set(); }); });
-  start_with(std::bind_front(&SplitBrainResolver::survey, &resolver));
+  start_with(std::bind_front(&SplitBrainResolver::report_cluster, &resolver));
 }
 
 void StoreLease::start(std::function<Sessions()> sessions) {
   // A member that is not present may still have a session, so only its expiry removes it.
   start_with([sessions = std::move(sessions)](const LeaseFacts&) {
     const Sessions now = sessions();
-    return LeaseSurvey{
-        .role = now.has_own ? LeaseSurvey::Role::accepted : LeaseSurvey::Role::retired,
+    return ClusterReport{
+        .role = now.has_own ? ClusterReport::Role::accepted : ClusterReport::Role::retired,
         .members = now.others,
-        .companions = now.others};
+        .active_peers = now.others};
   });
 }
 
-void StoreLease::start_with(Surveyor surveyor) {
+void StoreLease::start_with(Reporter reporter) {
   strand_->run([&] {
-    surveyor_ = std::move(surveyor);
+    reporter_ = std::move(reporter);
     is_running_ = true;
     strand_->start(run());
   });
@@ -80,8 +80,8 @@ coro::Task<> StoreLease::run() {
   TimePoint due = strand_->now();
   bool was_renewing = false;
   while (leaving_.empty()) {
-    // Each decision rests on a survey that is younger than the record.
-    const Result<LeaseSurvey> cluster = co_await survey();
+    // Each decision rests on a cluster report that is newer than the record.
+    const Result<ClusterReport> cluster = co_await collect_report();
     const TimePoint now = strand_->now();
     storage::LeaseRequest request = policy_->next_request(now, *cluster);
     // A node that continues after a pause needs a renewal before it can serve.
@@ -98,10 +98,10 @@ coro::Task<> StoreLease::run() {
   leaving_.finish(*strand_, left);
 }
 
-coro::Pending<Result<LeaseSurvey>> StoreLease::survey() {
-  return strand_->call<LeaseSurvey>([this, facts = policy_->facts()](const auto& done) {
-    LeaseSurvey cluster = surveyor_(facts);
-    cluster.may_enter = options_.may_enter(cluster.companions);
+coro::Pending<Result<ClusterReport>> StoreLease::collect_report() {
+  return strand_->call<ClusterReport>([this, facts = policy_->facts()](const auto& done) {
+    ClusterReport cluster = reporter_(facts);
+    cluster.may_enter = options_.may_enter(cluster.active_peers);
     done(std::move(cluster));
   });
 }

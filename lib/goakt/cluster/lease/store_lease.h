@@ -6,7 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/lease/datacenter_facts.h"
 #include "goakt/cluster/lease/lease_status.h"
-#include "goakt/cluster/members/lease_survey.h"
+#include "goakt/cluster/members/cluster_report.h"
 #include "goakt/durable/storage/lease/lease_connection.h"
 
 #include <chrono>
@@ -73,19 +73,19 @@ class GOAKT_INTERNAL_API StoreLease {
   LeaseStatus status() const;
 
  private:
-  using Surveyor = std::function<LeaseSurvey(const LeaseFacts&)>;
+  using Reporter = std::function<ClusterReport(const LeaseFacts&)>;
 
-  void start_with(Surveyor surveyor);
+  void start_with(Reporter reporter);
   void report();
   coro::Task<> run();
-  coro::Pending<Result<LeaseSurvey>> survey();
+  coro::Pending<Result<ClusterReport>> collect_report();
   coro::Task<Status> exchange(storage::LeaseRequest request);
   coro::Task<Status> withdraw();
 
   const StoreLeaseOptions options_;
   const std::unique_ptr<LeasePolicy> policy_;
   const std::shared_ptr<coro::Strand> strand_;
-  Surveyor surveyor_;
+  Reporter reporter_;
   bool is_running_ = false;
   coro::Notification changed_{*strand_};
   // The calls of leave().

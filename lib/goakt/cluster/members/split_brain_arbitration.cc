@@ -8,19 +8,19 @@
 
 namespace goakt::cluster {
 
-void SplitBrainResolver::on_survey_needed(std::function<void()> request) {
+void SplitBrainResolver::on_report_changed(std::function<void()> request) {
   const auto inside = strand_->enter();
-  request_survey_ = std::move(request);
+  report_changed_ = std::move(request);
 }
 
-LeaseSurvey SplitBrainResolver::survey(const LeaseFacts& facts) {
+ClusterReport SplitBrainResolver::report_cluster(const LeaseFacts& facts) {
   const auto inside = strand_->enter();
-  // A new mandate must not hide that the previous one has expired.
+  // A new term as the arbiter must not hide that the previous one has expired.
   begin_input();
   if (!has_lease_) arbiter_since_ = now_;
   store_ = facts;
   if (begin_input()) decide();
-  return current_survey();
+  return current_report();
 }
 
 bool SplitBrainResolver::is_arbiter() {
@@ -28,8 +28,8 @@ bool SplitBrainResolver::is_arbiter() {
   return clock_.now() < end_of_lease();
 }
 
-LeaseSurvey::Bid SplitBrainResolver::bid() const {
-  using Bid = LeaseSurvey::Bid;
+ClusterReport::Bid SplitBrainResolver::bid() const {
+  using Bid = ClusterReport::Bid;
   const auto is_punctual = responded_within(2 * interval_);
   if (voters_.all_members(is_punctual)) return Bid::none;
   const auto after = [this](Duration delay, Bid result) {
@@ -49,7 +49,7 @@ LeaseSurvey::Bid SplitBrainResolver::bid() const {
 void SplitBrainResolver::ask_arbiter() {
   const Voter* const arbiter = voters_.find(store_.arbiter);
   if (arbiter != nullptr && !arbiter->response.has_lease && state_ == ResolverState::active &&
-      bid() != LeaseSurvey::Bid::none)
+      bid() != ClusterReport::Bid::none)
     request(*arbiter, false);
 }
 
@@ -70,9 +70,9 @@ void SplitBrainResolver::declare_lost_members() {
     if (!lost.is_member() || !lost.is_present() || !is_missed_by_arbiter(lost) ||
         !is_silent(lost.key))
       continue;
-    const auto confirms = [&](const Voter& witness) {
-      return is_missed_by_arbiter(witness) ||
-             std::ranges::count(witness.response.silent, lost.key) != 0;
+    const auto confirms = [&](const Voter& observer) {
+      return is_missed_by_arbiter(observer) ||
+             std::ranges::count(observer.response.silent, lost.key) != 0;
     };
     if (voters_.all_members(confirms))
       strand_->output(std::bind_front(transport_.declare_dead, lost.process));
@@ -82,7 +82,7 @@ void SplitBrainResolver::declare_lost_members() {
 void SplitBrainResolver::request_etcd_lease() {
   // A node that has paused would get the lease when the side that has won no longer needs it.
   if (state_ != ResolverState::active && !has_lease_) return;
-  if (bid() == LeaseSurvey::Bid::none) return;
+  if (bid() == ClusterReport::Bid::none) return;
   strand_->output([this, id = voters_.self().id, now = now_] { lease_.request(id, now); });
 }
 
@@ -90,16 +90,16 @@ TimePoint SplitBrainResolver::end_of_lease() const {
   return store_decides_ ? store_.arbiter_until : lease_.held_until();
 }
 
-LeaseSurvey::Role SplitBrainResolver::lease_role() const {
-  using Role = LeaseSurvey::Role;
+ClusterReport::Role SplitBrainResolver::lease_role() const {
+  using Role = ClusterReport::Role;
   if (state_ == ResolverState::active) return Role::accepted;
   if (state_ == ResolverState::paused || state_ == ResolverState::left) return Role::waiting;
   if (store_decides_) return meets_active() && !is_excluded() ? Role::waiting : Role::candidate;
   return state_ == ResolverState::down ? Role::retired : Role::waiting;
 }
 
-LeaseSurvey SplitBrainResolver::current_survey() {
-  LeaseSurvey result{.role = lease_role()};
+ClusterReport SplitBrainResolver::current_report() {
+  ClusterReport result{.role = lease_role()};
   if (!is_open_ || state_ == ResolverState::left) return result;
   if (store_decides_) result.bid = bid();
   const bool is_active = state_ == ResolverState::active;
@@ -116,18 +116,18 @@ LeaseSurvey SplitBrainResolver::current_survey() {
     // A response from before a removal is no invitation to enter again.
     if (responds(voter) && voter.contact > store_.removed_at &&
         (!voter.has_resolver || has_actors(voter.latest.state)))
-      result.companions.insert(voter.key);
+      result.active_peers.insert(voter.key);
     if (!voter.is_present() && is_silent(voter.key)) result.silent.insert(voter.key);
   }
   return result;
 }
 
-void SplitBrainResolver::report_survey() {
-  if (!request_survey_) return;
-  LeaseSurvey current = current_survey();
-  if (current == reported_survey_) return;
-  reported_survey_ = std::move(current);
-  strand_->output(request_survey_);
+void SplitBrainResolver::notify_if_report_changed() {
+  if (!report_changed_) return;
+  ClusterReport current = current_report();
+  if (current == last_report_) return;
+  last_report_ = std::move(current);
+  strand_->output(report_changed_);
 }
 
 bool SplitBrainResolver::is_unlisted(ProcessKey process) const {

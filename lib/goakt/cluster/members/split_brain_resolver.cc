@@ -284,7 +284,7 @@ void SplitBrainResolver::decide() {
     return voter.is_present() || voter.presence() == Presence::unknown;
   });
   report_deadline();
-  report_survey();
+  notify_if_report_changed();
   send_heartbeats();
   continue_admissions();
   request_tick();
@@ -380,10 +380,10 @@ void SplitBrainResolver::fence_absent_members() {
     // A member that is still listed could become the arbiter later, and continue.
     if (store_decides_ && !is_unlisted(absent.key)) continue;
     const auto is_recent = responded_within(interval_ / 2);
-    const auto confirms = [&](const Voter& witness) {
-      const auto& silent = witness.response.silent;
-      if (!witness.has_resolver) return is_recent(witness) && witness.is_present();
-      return is_recent(witness) && std::count(silent.begin(), silent.end(), absent.key) != 0;
+    const auto confirms = [&](const Voter& observer) {
+      const auto& silent = observer.response.silent;
+      if (!observer.has_resolver) return is_recent(observer) && observer.is_present();
+      return is_recent(observer) && std::count(silent.begin(), silent.end(), absent.key) != 0;
     };
     if (voters_.wins(options_.strategy, has_lease_, confirms))
       absent.standing = Voter::Standing::fenced;

@@ -5,8 +5,8 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/cluster/members/cluster_report.h"
 #include "goakt/cluster/members/heartbeat.h"
-#include "goakt/cluster/members/lease_survey.h"
 #include "goakt/cluster/members/name_admissions.h"
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/cluster/members/split_brain_lease.h"
@@ -123,8 +123,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
 
   // These two are for StoreLease, and may precede open(). The first takes what it has read, and
   // returns what follows. The second sets a function that is called when that result changes.
-  LeaseSurvey survey(const LeaseFacts& facts);
-  void on_survey_needed(std::function<void()> request);
+  ClusterReport report_cluster(const LeaseFacts& facts);
+  void on_report_changed(std::function<void()> request);
 
   // Fences the members that do not respond, because an operator says that they do not run. Returns
   // their ids. With `is_dead`, it fences them only if that holds for all of them.
@@ -208,7 +208,7 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
 
   // -- Leases (split_brain_arbitration.cc)
 
-  LeaseSurvey::Bid bid() const;
+  ClusterReport::Bid bid() const;
   void ask_arbiter();
   bool is_missed_by_arbiter(const Voter& voter) const;
   void declare_lost_members();
@@ -217,9 +217,9 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   void request_etcd_lease();
   // Returns until when this node holds the lease that decides a split.
   TimePoint end_of_lease() const;
-  LeaseSurvey::Role lease_role() const;
-  LeaseSurvey current_survey();
-  void report_survey();
+  ClusterReport::Role lease_role() const;
+  ClusterReport current_report();
+  void notify_if_report_changed();
 
   // This and the following functions return false unless the store lease decides.
   bool has_current_record() const { return store_decides_ && now_ < store_.current_until; }
@@ -278,8 +278,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   LeaseFacts store_;
   // When this node has last become the arbiter.
   TimePoint arbiter_since_{};
-  std::function<void()> request_survey_;
-  LeaseSurvey reported_survey_;
+  std::function<void()> report_changed_;
+  ClusterReport last_report_;
   SplitBrainLease lease_;
 };
 

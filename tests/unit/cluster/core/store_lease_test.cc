@@ -221,7 +221,7 @@ TEST_CASE("store lease: a lost arbiter has no successor while its votes may last
     cluster.without_database.insert(1);
     cluster.start({});
   }
-  // A mandate and a vote last for 4 seconds each, which is longer than the lease.
+  // An arbiter's term and a vote last for 4 seconds each, which is longer than the lease.
   cluster.after(8s);
   CHECK(cluster.database.record().arbiter == first);
   cluster.after(3s);

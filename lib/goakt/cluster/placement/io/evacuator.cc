@@ -36,17 +36,17 @@ void Evacuator::update(const std::vector<KnownMember>& members) {
   storage::Client* const database = state_client(system_);
   if (database == nullptr) return;
   const bool is_stranded = !database->write_health();
-  refuges_.clear();
+  destinations_.clear();
   for (const KnownMember& member : members) {
     if (member.is_self || !member.is_present()) continue;
     const MemberStatus& status = member.host.status;
-    // If the cause is a common one, such as a full disk, an idle node must not pass for a refuge.
+    // If the cause is a common one, such as a full disk, an idle node must not seem to be healthy.
     if (!is_stranded && status.lacks_database) database->suspect_writes();
     if (is_stranded && member.is_working() && member.host.is_in_service() &&
         status.has_reported() && !status.is_impaired(/*for_durable=*/true))
-      refuges_.push_back(member);
+      destinations_.push_back(member);
   }
-  if (refuges_.empty()) return stranded_since_.reset();
+  if (destinations_.empty()) return stranded_since_.reset();
   if (!stranded_since_) stranded_since_ = strand_->now();
   // Members notice a common outage within one timeout of each other. To notice that writes fail,
   // they may need one more for each of two trials.
@@ -60,7 +60,7 @@ void Evacuator::update(const std::vector<KnownMember>& members) {
 
 std::vector<std::string> Evacuator::stranded_kinds() const {
   std::vector<Host> hosts;
-  for (const KnownMember& member : refuges_) hosts.push_back(member.host);
+  for (const KnownMember& member : destinations_) hosts.push_back(member.host);
   std::vector<std::string> kinds;
   const GrainAccess grains(system_);
   for (const GrainKindMetric& kind : grains.metrics()) {
@@ -88,7 +88,7 @@ coro::Task<> Evacuator::evacuate_grains() {
 
 std::vector<PlacedActor> Evacuator::stranded_outboxes() const {
   std::vector<PlacedActor> outboxes;
-  if (refuges_.empty()) return outboxes;
+  if (destinations_.empty()) return outboxes;
   for (const reliable::FlowStatus& flow : reliable::Flows::of(system_).status()) {
     const Pid actor = flow.needs_database ? LocalActors(system_).find({}, flow.endpoint) : Pid();
     if (actor && actor.is_relocatable())
@@ -103,7 +103,7 @@ std::vector<PlacedActor> Evacuator::stranded_outboxes() const {
 coro::Task<> Evacuator::evacuate_outboxes() {
   is_evacuating_outboxes_ = true;
   Result<std::vector<Host>> hosts =
-      co_await query_targets(*cluster_.client, refuges_, kLoadQueryTimeout);
+      co_await query_targets(*cluster_.client, destinations_, kLoadQueryTimeout);
   std::map<std::string, std::vector<std::string>> by_member;
   for (const PlacedActor& outbox : stranded_outboxes()) {
     const NodeChoice choice = choose_node(

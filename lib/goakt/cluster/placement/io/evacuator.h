@@ -39,7 +39,7 @@ class Evacuator {
  private:
   void update(const std::vector<KnownMember>& members);
 
-  // Returns the kinds of active durable grains that one of the refuges can run.
+  // Returns the kinds of active durable grains that one of the destinations can run.
   std::vector<std::string> stranded_kinds() const;
   coro::Task<> evacuate_grains();
 
@@ -52,9 +52,9 @@ class Evacuator {
   ActorMover& mover_;
   const std::shared_ptr<coro::Strand> strand_;
 
-  // The following belong to the strand. The refuges are the members that have the database, as long
-  // as this one lacks it.
-  std::vector<KnownMember> refuges_;
+  // The following belong to the strand. The destinations are the members that have the database, as
+  // long as this one lacks it.
+  std::vector<KnownMember> destinations_;
   std::optional<TimePoint> stranded_since_;
   bool is_evacuating_grains_ = false;
   bool is_evacuating_outboxes_ = false;

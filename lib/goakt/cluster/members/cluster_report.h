@@ -25,7 +25,7 @@ struct LeaseFacts {
 };
 
 // What a node knows about its own cluster. The sets do not contain the node itself.
-struct LeaseSurvey {
+struct ClusterReport {
   enum class Role : std::uint8_t {
     // It has lost a split or its session, so it must not keep another cluster from the store.
     retired,
@@ -45,7 +45,7 @@ struct LeaseSurvey {
   // The processes that may run actors of this cluster.
   std::set<ProcessKey> members = {};
   // Those of them that have actors and are in contact with this node.
-  std::set<ProcessKey> companions = {};
+  std::set<ProcessKey> active_peers = {};
   // Those of them that the arbiter would fence as soon as they are not listed.
   std::set<ProcessKey> silent = {};
   // Those of them that have the timeout of this node.
@@ -57,7 +57,7 @@ struct LeaseSurvey {
   // Nothing suggests that the members commit to another server than this node.
   bool may_enter = true;
 
-  bool operator==(const LeaseSurvey&) const = default;
+  bool operator==(const ClusterReport&) const = default;
 };
 
 }  // namespace goakt::cluster
