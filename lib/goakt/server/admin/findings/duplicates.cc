@@ -12,17 +12,17 @@
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remote/peer_client.h"
+#include "goakt/server/admin/findings/shared_names.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/grain_json.h"
 #include "goakt/server/common/query.h"
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <unordered_map>
+#include <string_view>
 #include <utility>
 
 namespace goakt::admin {
@@ -35,11 +35,6 @@ constexpr std::size_t kNamesPerPage = 20'000;
 constexpr std::size_t kGrainsPerPage = kNamesPerPage / 2;
 // The grains follow the actors. Their cursors have this bit, which no position of a scan has.
 constexpr std::uint64_t kGrainsCursor = std::uint64_t{1} << 62;
-
-// The names that several members have, with the names of those.
-using SharedNames = std::map<std::string, std::set<std::string>>;
-
-using OnName = std::function<void(std::string name)>;
 
 bool is_go(const cluster::MemberInfo& member) {
   return member.node && !member.node->goaktd;
@@ -68,7 +63,7 @@ std::optional<std::string> list_go_names(const cluster::NodeMeta& member, node::
   const auto actors =
       cluster::await_go_actors(*client, member.remoting_address(), cluster::kProbeTimeout);
   if (!actors) return errors::in_one_line(actors.error().message());
-  for (const Address& actor : *actors) on_name(std::string(actor.name()));
+  for (const Address& actor : *actors) on_name(actor.name());
   return std::nullopt;
 }
 
@@ -77,31 +72,13 @@ std::map<std::string, std::string> find_go_names(const std::vector<cluster::Memb
                                                  node::Remoting& remoting) {
   std::map<std::string, std::string> names;
   for (const cluster::MemberInfo& member : members) {
-    const auto add = [&](std::string name) { names.try_emplace(std::move(name), member.name()); };
+    const auto add = [&](std::string_view name) {
+      names.try_emplace(std::string(name), member.name());
+    };
     // find_duplicates() reports a member that does not respond.
     if (is_go(member)) list_go_names(*member.node, remoting, add);
   }
   return names;
-}
-
-// Adds a finding to `failures` for each member that does not list its names.
-SharedNames find_shared_names(const Request& request,
-                              const std::vector<cluster::MemberInfo>& members, const Router& here,
-                              const operations::LocalNode& node, node::Remoting& remoting,
-                              Findings& failures) {
-  std::unordered_map<std::string, const cluster::MemberInfo*> hosts;
-  SharedNames shared;
-  for (const cluster::MemberInfo& member : members) {
-    const auto add = [&](std::string name) {
-      const auto& [known, host] = *hosts.try_emplace(std::move(name), &member).first;
-      if (host != &member) shared[known].insert({host->name(), member.name()});
-    };
-    if (const auto reason = is_go(member) ? list_go_names(*member.node, remoting, add)
-                                          : list_goaktd_names(request, member, here, node, add))
-      failures.push_back(member_finding(FindingKind::responds, member.name(),
-                                        "does not list its actors: " + *reason));
-  }
-  return shared;
 }
 
 }  // namespace
@@ -138,22 +115,26 @@ Findings find_duplicates(const Request& request, const std::vector<cluster::Memb
                          node::Remoting& remoting) {
   Findings findings;
   if (members.size() < 2) return findings;
-  const SharedNames first = find_shared_names(request, members, here, node, remoting, findings);
-  if (first.empty()) return findings;
-  // An actor that has moved between two of the lists is in both, but not a second time.
-  SharedNames confirmed = find_shared_names(request, members, here, node, remoting, findings);
-  std::erase_if(confirmed, [&](const auto& item) {
-    const auto earlier = first.find(item.first);
-    return earlier == first.end() || earlier->second != item.second;
-  });
+  const SharedNames shared =
+      find_shared_names(members.size(), [&](std::size_t index, const OnName& add) {
+        const cluster::MemberInfo& member = members[index];
+        if (const auto reason = is_go(member) ? list_go_names(*member.node, remoting, add)
+                                              : list_goaktd_names(request, member, here, node, add))
+          findings.push_back(member_finding(FindingKind::responds, member.name(),
+                                            "does not list its actors: " + *reason));
+      });
   std::size_t named = 0;
-  for (const auto& [name, hosts] : confirmed) {
+  for (const auto& [name, indexes] : shared.hosts) {
     if (named++ == kNamedActors) {
+      const std::string count = std::to_string(shared.hosts.size());
       findings.push_back({FindingKind::duplicate,
                           {},
-                          std::to_string(confirmed.size()) + " actors in all run more than once"});
+                          shared.is_complete ? count + " actors in all run more than once"
+                                             : "at least " + count + " actors run more than once"});
       break;
     }
+    std::set<std::string> hosts;
+    for (const std::size_t index : indexes) hosts.insert(members[index].name());
     const auto grain = GrainId::from_path(name);
     std::string detail =
         (grain ? "the grain " + grain->to_string() : "the actor " + name) + " runs on ";
