@@ -56,6 +56,21 @@ void long_timeout(Deployment& cluster) {
   within(30s, "a new node serves", [&] { return cluster.unserved({&successor}); });
 }
 
+// An idle node opens at most three connections a second, whatever the size of the cluster.
+void few_new_connections(Deployment& cluster) {
+  constexpr int kSeconds = 20;
+  cluster.clients.stop();
+  os::sleep(10s);
+  for (Node* const node : cluster.nodes()) node->host().connects = 0;
+  os::sleep(std::chrono::seconds(kSeconds));
+  for (const Node* const node : cluster.nodes()) {
+    const std::string count =
+        node->name() + " has opened " + std::to_string(node->host().connects) + " connections";
+    if (node->host().connects > 3 * kSeconds) violation(count);
+    note(count);
+  }
+}
+
 using Request = std::function<void(const std::string& name)>;
 
 // Each of the requests is made for one new name after another, until `events` has returned.
@@ -129,6 +144,8 @@ std::vector<Scenario> network_scenarios() {
           {"first-calls-while-partitions-move",
            {.flags = {"--admin.rate=0"}},
            first_calls_while_partitions_move},
+          {"few-new-connections", {}, few_new_connections},
+          {"few-new-connections-of-nine", {.nodes = 9}, few_new_connections},
           {"long-timeout", {}, long_timeout}};
 }
 

@@ -135,6 +135,7 @@ std::shared_ptr<TcpSocket> TcpSocket::accept() {
 long TcpSocket::connect(Endpoint remote) {
   remote_host_ = network().route(host_, remote.address);
   if (remote_host_ == nullptr) return -ENETUNREACH;
+  if (remote_host_ != &host_) ++host_.connects;
   remote_ = remote;
   local_ = {remote_host_ == &host_ ? remote.address : host_.address, network().unused_port()};
   state_ = State::connecting;

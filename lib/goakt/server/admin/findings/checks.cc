@@ -7,8 +7,8 @@
 namespace goakt::admin {
 
 Findings run_checks(const operations::LocalNode& node, const operations::Health& health,
-                    node::Remoting& remoting) {
-  MemberInspection inspection(node, health, remoting);
+                    node::Remoting& remoting, const std::optional<PeriodicCheck>& periodic) {
+  MemberInspection inspection(node, health, remoting, periodic);
   inspect_readiness(inspection);
   inspect_cluster(inspection);
   inspect_workload(inspection);

@@ -28,6 +28,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <cstddef>
 #include <optional>
 #include <set>
 #include <string>
@@ -42,6 +43,10 @@ using cluster::kProbeTimeout;
 
 // A node that has written nothing to a server for this time, but says that it works, uses another.
 constexpr Duration kLastingSilence = std::chrono::seconds(15);
+
+// At each periodic check. With those of the link monitor, a node opens fewer than three connections
+// a second.
+constexpr std::size_t kMembersProbedInTurn = 4;
 
 std::string describe_redundancy(const MemberInspection& in) {
   const std::size_t failures = in.node.cluster()->roster.tolerated_failures();
@@ -93,29 +98,54 @@ void inspect_node_names(MemberInspection& in) {
       in.add(FindingKind::node_name, name, shared->detail());
 }
 
+// Returns the other members that are present, beginning with those whose turn it is. Each node
+// starts with its successor, so that they do not all probe the same members.
+std::vector<const cluster::MemberInfo*> members_in_probing_order(const MemberInspection& in) {
+  std::vector<const cluster::MemberInfo*> others;
+  std::size_t first = 0;
+  for (const cluster::MemberInfo& member : in.members) {
+    if (member.self)
+      first = others.size();
+    else if (member.is_present() && member.node)
+      others.push_back(&member);
+  }
+  if (!in.periodic || others.size() <= kMembersProbedInTurn) return others;
+  first = (first + in.periodic->round * kMembersProbedInTurn) % others.size();
+  std::ranges::rotate(others, others.begin() + static_cast<std::ptrdiff_t>(first));
+  return others;
+}
+
 // Gossip also works through third members, and without the other two ports.
 void inspect_ports(MemberInspection& in) {
-  for (const cluster::MemberInfo& member : in.members) {
-    if (member.self || !member.is_present() || !member.node) continue;
+  const auto others = members_in_probing_order(in);
+  for (std::size_t i = 0; i < others.size(); ++i) {
+    const cluster::MemberInfo& member = *others[i];
     const cluster::NodeMeta& meta = *member.node;
-    const auto probe_port = [&](const char* use, std::uint16_t port, const auto& start) {
+    const auto probe_port = [&](const char* use, std::uint16_t port, bool is_pooled,
+                                const auto& start) {
       Finding finding = member_finding(
           FindingKind::port, member.name(),
           std::string("does not respond to ") + use + " on port " + std::to_string(port));
       finding.subject += std::string("/") + use;
-      in.probe(std::move(finding), start);
+      const auto is_same = [&](const Finding& old) {
+        return old.kind == finding.kind && old.subject == finding.subject;
+      };
+      if (!in.periodic || is_pooled || i < kMembersProbedInTurn ||
+          std::ranges::any_of(in.periodic->previous, is_same))
+        in.probe(std::move(finding), start);
     };
     const auto connect_to = [&](const char* use, std::uint16_t port) {
-      probe_port(use, port,
+      probe_port(use, port, /*is_pooled=*/false,
                  [&](auto done) { in.remoting.try_connect(meta.host, port, kProbeTimeout, done); });
     };
     connect_to("gossip", meta.discovery_port);
     if (need_map(in.node)) connect_to("map", meta.peers_port);
     if (meta.remoting_port == 0) continue;
     const auto client = in.remoting.probe_client(meta.goaktd.has_value());
-    probe_port("remoting", meta.remoting_port, [&](auto done) {
-      client->call(meta.remoting_address(), wire::GetKinds(), kProbeTimeout).then(done);
-    });
+    probe_port("remoting", meta.remoting_port, /*is_pooled=*/meta.goaktd.has_value(),
+               [&](auto done) {
+                 client->call(meta.remoting_address(), wire::GetKinds(), kProbeTimeout).then(done);
+               });
   }
 }
 

@@ -11,11 +11,13 @@ namespace goakt::admin {
 
 MemberInspection::MemberInspection(const operations::LocalNode& inspected,
                                    const operations::Health& its_health,
-                                   node::Remoting& its_remoting)
+                                   node::Remoting& its_remoting,
+                                   std::optional<PeriodicCheck> its_period)
     : Inspection(inspected, its_health),
       remoting(its_remoting),
       cluster(node.cluster()->members),
-      members(node.cluster()->roster.members()) {}
+      members(node.cluster()->roster.members()),
+      periodic(std::move(its_period)) {}
 
 Finding& Inspection::add(Finding finding) {
   finding.detail = errors::in_one_line(finding.detail);

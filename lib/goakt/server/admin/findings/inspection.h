@@ -3,9 +3,11 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/server/admin/findings/checks.h"
 #include "goakt/server/admin/findings/finding.h"
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -58,12 +60,14 @@ class Inspection {
 class MemberInspection : public Inspection {
  public:
   MemberInspection(const operations::LocalNode& inspected, const operations::Health& its_health,
-                   goakt::node::Remoting& its_remoting);
+                   goakt::node::Remoting& its_remoting, std::optional<PeriodicCheck> its_period);
 
   goakt::node::Remoting& remoting;
   const goakt::cluster::Membership& cluster;
   // Includes the members that have failed.
   const std::vector<goakt::cluster::MemberInfo> members;
+  // Not set if an operator has asked for the check.
+  const std::optional<PeriodicCheck> periodic;
 };
 
 // Checks what keeps the node from being ready.

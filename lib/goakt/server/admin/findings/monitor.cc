@@ -61,7 +61,13 @@ FindingMonitor::FindingMonitor(const operations::LocalNode& node, const operatio
       log_(std::move(log)) {
   if (is_standalone()) return;
   thread_.emplace("goakt-checks");
-  post_repeatedly(thread_->executor(), cluster::kCheckInterval, [this] { check(); });
+  post_repeatedly(thread_->executor(), cluster::kCheckInterval,
+                  [this] { run(next_periodic_check()); });
+}
+
+PeriodicCheck FindingMonitor::next_periodic_check() {
+  MutexLock lock(mutex_);
+  return {periodic_checks_++, findings_};
 }
 
 void FindingMonitor::announce(const Finding& finding, bool is_raised) {
@@ -76,14 +82,14 @@ void FindingMonitor::announce(const Finding& finding, bool is_raised) {
                finding.to_json(server::Role::viewer).dump()});
 }
 
-Findings FindingMonitor::check() {
+Findings FindingMonitor::run(const std::optional<PeriodicCheck>& periodic) {
   if (!health_.has_started() || !node_.system().is_running()) return {};
   if (is_standalone())
     return with_configuration(with_exhausted_quotas(run_standalone_checks(node_, health_)));
   if (node_.cluster() == nullptr) return {};
   const TimePoint begin = SystemClock::instance().now();
   Findings found =
-      with_configuration(with_exhausted_quotas(run_checks(node_, health_, *remoting_)));
+      with_configuration(with_exhausted_quotas(run_checks(node_, health_, *remoting_, periodic)));
   // The node may have closed its own connections meanwhile.
   if (!node_.system().is_running()) return {};
   MutexLock lock(mutex_);

@@ -43,7 +43,8 @@ class FindingMonitor {
   bool is_standalone() const { return remoting_ == nullptr; }
 
   // Runs the checks now: see run_checks(). Finds nothing unless the node is running.
-  Findings check();
+  Findings check() { return run(std::nullopt); }
+
   // Adds the number of findings of each kind at the last check.
   void add_metrics(metrics::Exposition& out) const;
 
@@ -54,6 +55,8 @@ class FindingMonitor {
     TimePoint noticed_at{};
   };
 
+  Findings run(const std::optional<PeriodicCheck>& periodic);
+  PeriodicCheck next_periodic_check();
   void announce(const Finding& finding, bool is_raised);
   // Adds the findings about the settings and certificates that this node has loaded.
   Findings with_configuration(Findings found) const;
@@ -71,6 +74,7 @@ class FindingMonitor {
   Findings findings_ GOAKT_GUARDED_BY(mutex_);
   // When the check of `findings_` began.
   TimePoint checked_at_ GOAKT_GUARDED_BY(mutex_){};
+  std::size_t periodic_checks_ GOAKT_GUARDED_BY(mutex_) = 0;
   // By the name of the limit.
   std::map<std::string_view, Refusals> refusals_ GOAKT_GUARDED_BY(mutex_);
   std::optional<TaskThread> thread_;
