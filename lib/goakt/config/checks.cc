@@ -3,6 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/log.h"
 #include "goakt/base/text.h"
+#include "goakt/config/auto_values.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
@@ -278,7 +279,7 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
 std::vector<Diagnostic> find_warnings(const Settings& settings) {
   Checks checks(settings);
   for (const Key& key : keys()) {
-    if (!key.cluster_only || settings.is_default(key)) continue;
+    if (!key.cluster_only || has_default_value(settings, key)) continue;
     if (!settings.get(kClusterEnabled))
       checks.report(key, "has no effect unless cluster.enabled is true");
     else if (key.name.starts_with("cluster.split-brain.") && settings.get(kClusterStore) != "map")
@@ -296,7 +297,8 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
       settings.get(kClusterReplicaCount) == 1)
     checks.report(kClusterReplicaCount,
                   "with a single copy, the records of a lost member are lost");
-  if (!settings.is_default(kStatePostgresSchema) && settings.get(kStateEngine) != "postgres")
+  if (!has_default_value(settings, kStatePostgresSchema) &&
+      settings.get(kStateEngine) != "postgres")
     checks.report(kStatePostgresSchema, "has no effect unless state.engine is \"postgres\"");
   if (!settings.get(kStatePostgresUrl).empty() && settings.get(kStateEngine) != "postgres")
     checks.report(kStatePostgresUrl, "has no effect unless state.engine is \"postgres\"");

@@ -3,7 +3,9 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/config/actors.h"
+#include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/remoting.h"
 
 #include <utility>
 
@@ -54,7 +56,7 @@ std::string toml_value(const Key& key, const std::string& text) {
     case KeyType::number:
     case KeyType::real:
     case KeyType::flag:
-      return text.empty() ? "\"\"" : text;
+      return text.empty() || text == kAutoValue ? in_quotes(text) : text;
     case KeyType::list: {
       std::string items;
       for (const std::string& item : parse_list(text))
@@ -296,12 +298,15 @@ std::string defaults_as_toml(const KeyTable& table) {
 std::string settings_as_toml(const Settings& settings, const ShowOptions& options) {
   std::string out;
   std::string pending;
+  const bool has_remoting = is_remoting_enabled(settings);
   for_each_key(
       settings.keys(), [&](std::string_view section) { pending = toml_head(section); },
       [&](const Key& key) {
         if (options.omit_defaults && settings.is_default(key)) return;
         if (!pending.empty()) out += (out.empty() ? "" : "\n") + std::exchange(pending, {});
-        const std::string& text = settings.text(key);
+        std::string text = is_auto(settings, key) ? std::string(kAutoValue) : settings.text(key);
+        if (options.has_demo_kinds && KeyRef(key) == kDemoKinds) text = "true";
+        if (!has_remoting && implies_remoting(key) && settings.is_default(key)) out += "# ";
         out += std::string(without_section(key.name)) + " = " +
                (key.secret && !text.empty() ? in_quotes(kHidden)
                                             : mask_credentials(toml_value(key, text)));
@@ -370,6 +375,16 @@ std::string json_schema(const KeyTable& all) {
       rest.remove_prefix(dot + 1);
     }
     Json property = one_of(key);
+    // As a string or an item of a list, "auto" is valid already.
+    if (accepts_auto(key) && (key.type == KeyType::number || !key.choices.empty())) {
+      Json forms = Json::array();
+      forms.push_back(std::move(property));
+      Json word = Json::object();
+      word["const"] = kAutoValue;
+      forms.push_back(std::move(word));
+      property = Json::object();
+      property["anyOf"] = std::move(forms);
+    }
     property["description"] = key.doc;
     property["default"] = key.default_value;
     (*table)["properties"][rest] = std::move(property);
@@ -438,7 +453,15 @@ In files, `${NAME}` and `${NAME:-default}` within strings are replaced by enviro
 | `goaktd config show --origin` | prints the effective configuration and where each value comes from |
 | `goaktd config defaults` | prints a configuration file with all settings, to start from |
 | `goaktd config schema` | prints a JSON Schema for editors |
+
+A node that starts from the output of `goaktd config show` behaves like the one whose configuration was printed, once you have filled in
+the secrets. If remoting is off, its settings are printed as comments, because setting any of them turns it on.
+
+The following settings are `auto` unless you choose a value. The node then starts from the default in the tables below, and may adapt it: for
+example, it takes a free port if the default one is in use. It never adapts a value that you have chosen, even if that equals the default.
+
 )";
+  for (const KeyRef key : auto_keys()) out += "- `" + key.name() + "`\n";
   for_each_key(
       KeyTable(),
       [&](std::string_view section) {

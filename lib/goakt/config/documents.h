@@ -14,6 +14,8 @@ GOAKT_INTERNAL_API std::string defaults_as_toml(const KeyTable& table = {});
 struct ShowOptions {
   bool origin = false;  // Add a comment with the location of each value.
   bool omit_defaults = false;
+  // Print demo.kinds as "true", because "auto" means false once it is in a file.
+  bool has_demo_kinds = false;
 };
 
 // The settings as a configuration file. Secrets are replaced by "<secret>".

@@ -1,5 +1,6 @@
 #include "goakt/base/text.h"
 #include "goakt/config/actors.h"
+#include "goakt/config/auto_values.h"
 #include "goakt/config/checks.h"
 #include "goakt/config/file.h"
 #include "goakt/config/node_keys.h"
@@ -174,6 +175,10 @@ class Loader {
   void set(const Key& key, const std::string& text, Origin origin, const std::string& location,
            const std::vector<std::string>& item_locations = {}) {
     if (key.type == KeyType::tables) return set_actors(key, text, origin, location, item_locations);
+    if (text == kAutoValue && accepts_auto(key)) {
+      settings_.values_[std::string(key.name)] = {std::string(key.default_value)};
+      return;
+    }
     const auto wrong = value_error(key, text);
     if (!wrong) {
       settings_.values_[std::string(key.name)] = {text, origin, location};

@@ -6,13 +6,16 @@
 
 namespace goakt::config {
 
+bool implies_remoting(const Key& key) {
+  const std::string section = section_of(key.name);
+  return (section == "remoting" || section == "tls") && KeyRef(key) != kRemotingEnabled;
+}
+
 bool is_remoting_enabled(const Settings& settings) {
   if (settings.get(kRemotingEnabled) != "auto") return settings.get(kRemotingEnabled) == "true";
   if (settings.get(kClusterEnabled)) return true;
   return std::any_of(keys().begin(), keys().end(), [&](const Key& key) {
-    const std::string section = section_of(key.name);
-    return (section == "remoting" || section == "tls") && KeyRef(key) != kRemotingEnabled &&
-           !settings.is_default(key);
+    return implies_remoting(key) && !settings.is_default(key);
   });
 }
 

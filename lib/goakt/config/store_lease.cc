@@ -1,5 +1,6 @@
 #include "goakt/config/store_lease.h"
 
+#include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 
 #include <algorithm>
@@ -19,7 +20,7 @@ bool does_database_decide_splits(const Settings& settings) {
   // An etcd that is only meant for other purposes does not change the default strategy.
   return has_store_lease(settings) && settings.get(kClusterStore) == "map" &&
          settings.get(kClusterSplitBrainStrategy) == "lease" &&
-         (settings.is_default(kEtcdEndpoints) || settings.is_default(kClusterSplitBrainStrategy));
+         (is_auto(settings, kEtcdEndpoints) || is_auto(settings, kClusterSplitBrainStrategy));
 }
 
 }  // namespace goakt::config

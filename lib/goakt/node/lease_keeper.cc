@@ -8,6 +8,7 @@
 #include "goakt/cluster/lease/store_lease.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/config/auto_values.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/store_lease.h"
@@ -171,7 +172,7 @@ std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const
   std::string reason =
       lease.reason() + "; this node, at " + address_ + ", has no contact with " + serving;
   if (const std::string links = members.isolation(); !links.empty()) return reason + ": " + links;
-  if (settings_.is_default(config::kRemotingBind) &&
+  if (config::is_auto(settings_, config::kRemotingBind) &&
       is_loopback(settings_.get(config::kRemotingBind)))
     reason += "; nodes on several machines need --tls";
   return reason;

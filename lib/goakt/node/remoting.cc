@@ -2,6 +2,7 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
+#include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 #include "goakt/net/connect.h"
@@ -112,7 +113,7 @@ Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& setting
   auto server =
       remote::Server::open(impl->loops, server_options(settings, impl->tls, endpoint, log));
   if (!server && server.error().is(ErrorCode::address_in_use) &&
-      settings.is_default(config::kRemotingPort)) {
+      config::is_auto(settings, config::kRemotingPort)) {
     endpoint = endpoint.with_port(0);
     server = remote::Server::open(impl->loops, server_options(settings, impl->tls, endpoint, log));
   }

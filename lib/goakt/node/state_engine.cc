@@ -1,5 +1,6 @@
 #include "goakt/node/state_engine.h"
 
+#include "goakt/config/auto_values.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/durable/storage/engine.h"
@@ -38,7 +39,7 @@ Result<std::shared_ptr<storage::Engine>> open_sqlite_file(const std::filesystem:
 }  // namespace
 
 bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
-  return !settings.is_default(config::kStateEngine) ||
+  return !config::is_auto(settings, config::kStateEngine) ||
          settings.get(config::kStateEngine) == "postgres" ||
          std::ranges::any_of(kinds.all(),
                              [](const Kind* kind) { return kind->durable.has_value(); });

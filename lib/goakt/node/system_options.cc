@@ -1,6 +1,7 @@
 #include "goakt/node/system_options.h"
 
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/plugin/http_client/transfers.h"
 
@@ -72,7 +73,7 @@ Result<SystemOptions> system_options(const config::Settings& settings) {
       static_cast<int>(settings.get(config::kSystemMemoryRefusePercent));
   options.mailbox_soft_limit =
       static_cast<std::uint64_t>(settings.get(config::kSystemMailboxSoftLimit));
-  if (!settings.is_default(config::kSystemDefaultSupervisor)) {
+  if (!config::is_auto(settings, config::kSystemDefaultSupervisor)) {
     auto supervisor = std::make_shared<Supervisor>();
     supervisor->any_error(directive_of(settings.get(config::kSystemDefaultSupervisor)));
     options.default_supervisor = std::move(supervisor);

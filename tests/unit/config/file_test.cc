@@ -1,11 +1,13 @@
 #include "goakt/config/file.h"
 
+#include "goakt/config/auto_values.h"
 #include "goakt/config/documents.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/reload.h"
 #include "goakt/config/remoting.h"
 #include "goakt/config/settings.h"
+#include "goakt/config/store_lease.h"
 #include "tests/paths.h"
 
 #include <doctest/doctest.h>
@@ -345,6 +347,60 @@ TEST_CASE("printed settings can be read back, and so can the defaults without co
     CHECK(plain->origin(key) == Origin::file);
     CHECK(plain->text(key) == std::string(key.default_value));
   }
+}
+
+TEST_CASE("printed settings lead to the same values, decisions and warnings") {
+  const Folder folder;
+  const auto behaviour = [](const Settings& settings) {
+    std::ostringstream out;
+    for (const Key& key : keys())
+      out << key.name << '=' << settings.text(key) << (is_auto(settings, key) ? " auto\n" : "\n");
+    out << is_remoting_enabled(settings) << does_database_list_members(settings)
+        << does_database_decide_splits(settings) << does_store_use_etcd(settings)
+        << " warnings: " << settings.warnings().size();
+    return out.str();
+  };
+  const std::pair<std::string, std::string> member{"cluster.enabled", "true"};
+  const std::pair<std::string, std::string> url{"state.postgres.url", "host=db"};
+  const std::vector<Settings::KeyValues> cases = {
+      {},
+      {{"remoting.insecure", "false"}},
+      {{"remoting.port", "50052"}, {"admin.loopback-role", "viewer"}},
+      {{"cluster.peers-port", "3420"}},
+      {{"admin.jwt.jwks", "/keys.json"},
+       {"admin.jwt.issuer", "https://id.example"},
+       {"admin.jwt.audience", "ops"},
+       {"admin.jwt.roles", "groups=ops:operator"}},
+      {member, url},
+      {member, url, {"tls.dir", folder.path()}},
+      {member, url, {"discovery.static.hosts", "a:1"}},
+      {member, url, {"etcd.endpoints", "e:2379"}},
+      {member, url, {"etcd.endpoints", "e:2379"}, {"cluster.split-brain.strategy", "lease"}},
+      {member, url, {"cluster.store", "etcd"}},
+      {member,
+       url,
+       {"datacenter.enabled", "true"},
+       {"datacenter.name", "east"},
+       {"datacenter.control-plane", "etcd"}}};
+  for (const Settings::KeyValues& flags : cases) {
+    const auto settings = Settings::load(Sources{.flags = flags, .check_files = false});
+    if (!settings) FAIL(settings.error().message());
+    Sources printed{.files = {folder.write("shown.toml", settings_as_toml(*settings))},
+                    .check_files = false};
+    // The URL is a secret, so it is not printed.
+    printed.flags.emplace_back(url.first, settings->get(kStatePostgresUrl));
+    const auto again = Settings::load(printed);
+    if (!again) FAIL(again.error().message());
+    CHECK(behaviour(*again) == behaviour(*settings));
+  }
+}
+
+TEST_CASE("auto overrides a value from a source of lower precedence") {
+  const auto settings =
+      Settings::load({{"remoting.port", "auto"}}, with({{"GOAKTD_REMOTING_PORT", "7"}}));
+  REQUIRE(settings);
+  CHECK(is_auto(*settings, kRemotingPort));
+  CHECK(settings->get(kRemotingPort) == 50052);
 }
 
 TEST_CASE("a table for another etcd replaces the whole section") {

@@ -5,6 +5,7 @@
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/deleted_members.h"
+#include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/peer_tls.h"
@@ -32,7 +33,7 @@ std::uint16_t port_of(const config::Settings& settings, config::NumberKey key) {
 // the default one is in use.
 std::uint16_t admin_port(const config::Settings& settings) {
   const std::string& listen = settings.get(config::kAdminListen);
-  if (settings.is_default(config::kAdminListen) || listen.empty()) return 0;
+  if (config::is_auto(settings, config::kAdminListen) || listen.empty()) return 0;
   const auto address = parse_host_port(listen);
   return address ? address->port : 0;
 }
@@ -49,10 +50,10 @@ std::string configured_name(const config::Settings& settings, const std::string&
 // Returns the remedies for the defaults that do not suit a cluster with GoAkt (Go) members.
 std::vector<std::string> warnings_beside_go(const config::Settings& settings, bool has_tls) {
   std::vector<std::string> remedies;
-  if (settings.is_default(config::kClusterReplicaCount))
+  if (config::is_auto(settings, config::kClusterReplicaCount))
     remedies.emplace_back(
         "set cluster.replica-count to its value: 1 for GoAkt 4.2.13, and 2 by default later");
-  if (has_tls && settings.is_default(config::kClusterSplitBrainTimeout))
+  if (has_tls && config::has_default_value(settings, config::kClusterSplitBrainTimeout))
     remedies.emplace_back("with TLS, set cluster.split-brain.timeout to 20s");
   return remedies;
 }

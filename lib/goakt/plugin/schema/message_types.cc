@@ -1,5 +1,6 @@
 #include "goakt/plugin/schema/message_types.h"
 
+#include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/plugin/schema/internal/descriptor_sets.h"
@@ -136,7 +137,7 @@ std::unique_ptr<google::protobuf::Message> MessageTypes::make(const Descriptor& 
 
 Result<std::shared_ptr<const MessageTypes>> load_types(const config::Settings& settings) {
   return MessageTypes::load(settings.get(config::kPluginsProtoDir),
-                            !settings.is_default(config::kPluginsProtoDir));
+                            !config::is_auto(settings, config::kPluginsProtoDir));
 }
 
 }  // namespace goakt::schema

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/service.h"
 
+#include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/net/reactor.h"
@@ -141,7 +142,8 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   std::optional<net::ServerSocket> tcp;
   if (!address.empty()) {
     GOAKT_TRY(const net::Endpoint at, parse_listen_address(address));
-    auto listener = listen_tcp(at, settings.is_default(config::kAdminListen), service->moved_);
+    auto listener =
+        listen_tcp(at, config::is_auto(settings, config::kAdminListen), service->moved_);
     if (!listener) return unexpected(std::move(listener).error().while_doing("admin.listen"));
     tcp.emplace(*std::move(listener));
   }

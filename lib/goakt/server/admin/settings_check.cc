@@ -1,6 +1,7 @@
 #include "goakt/server/admin/settings_check.h"
 
 #include "goakt/base/host_port.h"
+#include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/unsafe_settings.h"
@@ -79,7 +80,7 @@ class Checks {
   }
 
   void check_no_anonymous_callers() {
-    if (!settings_.is_default(config::kApiLoopbackRole) &&
+    if (!config::is_auto(settings_, config::kApiLoopbackRole) &&
         settings_.get(config::kApiLoopbackRole) != "none")
       report(config::kApiLoopbackRole,
              "must be none with api.jwt.jwks, because end users behind a proxy could omit their "

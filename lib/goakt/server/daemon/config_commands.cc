@@ -100,8 +100,11 @@ int show(const CommandLine& line, const Kinds& kinds) {
   const auto settings = config::Settings::load(sources_of(line, kinds));
   if (!settings) return print_errors(settings.error());
   if (line.json) return print_output(config::settings_as_json(*settings));
-  return print_output(config::settings_as_toml(
-      *settings, {.origin = line.origin, .omit_defaults = line.omit_defaults}));
+  const bool has_demo_kinds =
+      std::ranges::any_of(kinds.all(), [](const Kind* kind) { return kind->from == "demo"; });
+  return print_output(config::settings_as_toml(*settings, {.origin = line.origin,
+                                                           .omit_defaults = line.omit_defaults,
+                                                           .has_demo_kinds = has_demo_kinds}));
 }
 
 // Prints the settings of one file, regardless of flags and variables.

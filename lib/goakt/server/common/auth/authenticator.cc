@@ -1,5 +1,6 @@
 #include "goakt/server/common/auth/authenticator.h"
 
+#include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 
@@ -41,7 +42,7 @@ std::optional<RoleRule> parse_claim_rule(std::string_view text) {
 Role admin_loopback_role(const config::Settings& settings, bool has_issuer) {
   const bool expects_tokens = has_issuer || !settings.get(config::kAdminJwtJwks).empty();
   Role role = Role::none;
-  if (!expects_tokens || !settings.is_default(config::kAdminLoopbackRole))
+  if (!expects_tokens || !config::is_auto(settings, config::kAdminLoopbackRole))
     parse_role(settings.get(config::kAdminLoopbackRole), role);
   return role;
 }
