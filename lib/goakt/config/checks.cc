@@ -7,7 +7,7 @@
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -132,7 +132,7 @@ void check_memory(const Settings& settings, Checks& checks) {
 }
 
 void check_remoting(const Settings& settings, Checks& checks) {
-  if (settings.get(kClusterEnabled) && settings.get(kRemotingEnabled) == "false")
+  if (topology_of(settings).is_cluster && settings.get(kRemotingEnabled) == "false")
     checks.report(kClusterEnabled, "requires remoting.enabled = true");
   const std::string& bind = settings.get(kRemotingBind);
   const bool is_protected = !settings.get(kTlsCert).empty() || is_loopback(bind);
@@ -150,7 +150,7 @@ void check_member(const Settings& settings, Checks& checks) {
   if (!checks.are_valid(kDiscoveryProviders, kClusterEnabled)) return;
   for (const std::string& provider : settings.get(kDiscoveryProviders)) {
     if (provider == "kubernetes" && !settings.get(kDiscoveryKubernetesService).empty()) continue;
-    if (provider == "postgres" && !has_store_lease(settings))
+    if (provider == "postgres" && !topology_of(settings).has_store_lease)
       checks.report(kDiscoveryProviders,
                     "\"postgres\" requires a store in PostgreSQL: state.postgres.url");
     for (const auto& [name, key] : kRequiredKeys)
@@ -169,7 +169,8 @@ void check_datacenter(const Settings& settings, Checks& checks) {
   for (const auto key : {kDatacenterName, kDatacenterControlPlane})
     if (settings.text(key).empty() && checks.are_valid(key, kDatacenterEnabled))
       checks.report(kDatacenterEnabled, "requires " + key.name());
-  if (settings.get(kClusterStore) == "none")
+  const Topology topology = topology_of(settings);
+  if (topology.is_cluster && !topology.has_registry())
     checks.report(kDatacenterEnabled, "requires an actor registry: cluster.store = map or etcd");
   // They are part of the key of the record, and of NAME@DATACENTER.
   for (const auto key : {kDatacenterName, kDatacenterRegion, kDatacenterZone}) {
@@ -183,11 +184,11 @@ void check_datacenter(const Settings& settings, Checks& checks) {
       checks.report(kDatacenterLabels, "\"" + label + "\" has the reserved prefix goaktd.");
   for (const auto key : {kDatacenterHeartbeat, kDatacenterMaxStaleness, kDatacenterRequestTimeout})
     if (settings.get(key).count() <= 0) checks.report(key, "must be greater than 0");
-  if (does_database_decide_splits(settings))
+  if (topology.arbiter == Arbiter::database)
     checks.report(kDatacenterEnabled,
                   "requires another cluster.split-brain.strategy than \"lease\" in PostgreSQL, "
                   "because a standby does not hold that lease");
-  if (settings.get(kDatacenterFailoverAfter).count() != 0 && !has_store_lease(settings))
+  if (settings.get(kDatacenterFailoverAfter).count() != 0 && !topology.has_store_lease)
     checks.report(kDatacenterFailoverAfter, "requires state.postgres.url");
   const std::string& plane = settings.get(kDatacenterControlPlane);
   if (plane.empty()) return;
@@ -235,8 +236,9 @@ void check_cluster(const Settings& settings, Checks& checks) {
   for (const auto& [key, credentials] : kServerKeys)
     if (settings.text(key).find('@') != std::string::npos)
       checks.report(key, "must not contain credentials; use " + std::string(credentials));
-  if (settings.get(kClusterEnabled)) check_member(settings, checks);
-  if (settings.get(kDatacenterEnabled)) check_datacenter(settings, checks);
+  const Topology topology = topology_of(settings);
+  if (topology.is_cluster) check_member(settings, checks);
+  if (topology.is_datacenter) check_datacenter(settings, checks);
 }
 
 }  // namespace
@@ -278,13 +280,14 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
 
 std::vector<Diagnostic> find_warnings(const Settings& settings) {
   Checks checks(settings);
+  const Topology topology = topology_of(settings);
   for (const Key& key : keys()) {
     if (!key.cluster_only || has_default_value(settings, key)) continue;
-    if (!settings.get(kClusterEnabled))
+    if (!topology.is_cluster)
       checks.report(key, "has no effect unless cluster.enabled is true");
-    else if (key.name.starts_with("cluster.split-brain.") && settings.get(kClusterStore) != "map")
+    else if (key.name.starts_with("cluster.split-brain.") && topology.registry != Registry::map)
       checks.report(key, "has no effect unless cluster.store is \"map\"");
-    else if (KeyRef(key) == kClusterEtcdTtl && settings.get(kClusterStore) != "etcd" &&
+    else if (KeyRef(key) == kClusterEtcdTtl && topology.registry != Registry::etcd &&
              std::ranges::count(settings.get(kDiscoveryProviders), std::string_view("etcd")) == 0)
       checks.report(key, "has no effect unless cluster.store is \"etcd\"");
   }
@@ -293,8 +296,7 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
     checks.report(kTlsClientAuth, "without client certificates, every machine that reaches " +
                                       settings.get(kRemotingBind) +
                                       " can spawn, ask and stop actors");
-  if (settings.get(kClusterEnabled) && settings.get(kClusterStore) == "map" &&
-      settings.get(kClusterReplicaCount) == 1)
+  if (topology.registry == Registry::map && settings.get(kClusterReplicaCount) == 1)
     checks.report(kClusterReplicaCount,
                   "with a single copy, the records of a lost member are lost");
   if (!has_default_value(settings, kStatePostgresSchema) &&

@@ -2,7 +2,7 @@
 
 #include "goakt/base/formats/json.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 
 #include <algorithm>
 #include <iterator>
@@ -73,13 +73,6 @@ EtcdConnection etcd_connection(const Settings& settings, TypedKey<KeyType::table
   return parse_etcd_connection(json).value_or(EtcdConnection());
 }
 
-bool does_store_use_etcd(const Settings& settings) {
-  const std::string& store = settings.get(kClusterStore);
-  return store == "etcd" ||
-         (store == "map" && settings.get(kClusterSplitBrainStrategy) == "lease" &&
-          !does_database_decide_splits(settings));
-}
-
 bool does_etcd_need_restart(const Settings& current, const Settings& fresh) {
   const auto server_of = [](const Settings& settings) {
     EtcdConnection connection = etcd_connection(settings);
@@ -87,8 +80,7 @@ bool does_etcd_need_restart(const Settings& current, const Settings& fresh) {
     connection.password.clear();
     return connection;
   };
-  return current.get(kClusterEnabled) && does_store_use_etcd(current) &&
-         server_of(current) != server_of(fresh);
+  return topology_of(current).uses_etcd() && server_of(current) != server_of(fresh);
 }
 
 }  // namespace goakt::config

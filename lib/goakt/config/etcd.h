@@ -34,8 +34,6 @@ GOAKT_INTERNAL_API EtcdConnection etcd_connection(const Settings& settings,
 // Reads the value of such a table. Error: invalid_argument, whose text has none of the values.
 [[nodiscard]] Result<EtcdConnection> parse_etcd_connection(std::string_view json);
 
-// Returns true if etcd has the names of the cluster, or the lease of its split-brain resolver.
-GOAKT_INTERNAL_API bool does_store_use_etcd(const Settings& settings);
 // Returns true if a node that runs with `current` cannot apply the section etcd.* of `fresh`. The
 // store keeps its server until a restart, and the new credentials may be those of another one.
 bool does_etcd_need_restart(const Settings& current, const Settings& fresh);

@@ -6,8 +6,8 @@
 #include "goakt/config/node_keys.h"
 #include "goakt/config/removed_keys.h"
 #include "goakt/config/settings.h"
-#include "goakt/config/store_lease.h"
 #include "goakt/config/tls_directory.h"
+#include "goakt/config/topology.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -136,12 +136,13 @@ class Loader {
   void apply_database_defaults() {
     if (settings_.get(kStatePostgresUrl).empty()) return;
     change_default(kStateEngine, "postgres");
-    if (!has_store_lease(settings_) || settings_.get(kClusterStore) != "map") return;
+    const Topology given = topology_of(settings_);
+    if (!given.has_store_lease || given.registry != Registry::map) return;
     if (settings_.get(kDiscoveryStaticHosts).empty())
       change_default(kDiscoveryProviders, "postgres");
-    if (!does_database_list_members(settings_)) return;
+    if (!topology_of(settings_).has_database_discovery) return;
     // A standby datacenter does not hold the lease.
-    if (!settings_.get(kDatacenterEnabled)) change_default(kClusterSplitBrainStrategy, "lease");
+    if (!given.is_datacenter) change_default(kClusterSplitBrainStrategy, "lease");
     if (!settings_.get(kTlsCert).empty() || settings_.get(kRemotingInsecure))
       change_default(kRemotingBind, "0.0.0.0");
   }

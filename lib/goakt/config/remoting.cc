@@ -1,6 +1,7 @@
 #include "goakt/config/remoting.h"
 
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 
 #include <algorithm>
 
@@ -13,7 +14,7 @@ bool implies_remoting(const Key& key) {
 
 bool is_remoting_enabled(const Settings& settings) {
   if (settings.get(kRemotingEnabled) != "auto") return settings.get(kRemotingEnabled) == "true";
-  if (settings.get(kClusterEnabled)) return true;
+  if (topology_of(settings).is_cluster) return true;
   return std::any_of(keys().begin(), keys().end(), [&](const Key& key) {
     return implies_remoting(key) && !settings.is_default(key);
   });

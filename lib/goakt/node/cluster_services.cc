@@ -34,7 +34,7 @@
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/internal/clustering.h"
@@ -132,17 +132,11 @@ std::vector<std::uint32_t> digests_of_handlers(const GrainAccess& grains,
 
 }  // namespace
 
-ClusterMode cluster_mode(const config::Settings& settings) {
-  if (!settings.get(config::kClusterEnabled)) return ClusterMode::standalone;
-  return settings.get(config::kClusterStore) == "none" ? ClusterMode::local_names
-                                                       : ClusterMode::registry;
-}
-
-ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds) {
+ClusterPorts cluster_ports(const config::Topology& topology, const Kinds& kinds) {
   ClusterPorts ports;
-  if (mode != ClusterMode::standalone)
+  if (topology.is_cluster)
     ports.topic_relay = std::make_shared<cluster::RemoteTopics>(kinds.serializers());
-  if (mode == ClusterMode::registry) {
+  if (topology.has_registry()) {
     ports.directory = std::make_shared<cluster::ActorDirectory>();
     ports.grains = std::make_shared<cluster::GrainPlacer>();
   }
@@ -406,7 +400,9 @@ Status ClusterServices::await_resolver() {
     if (accepted) return true;
     reason = accepted.error().message();
     // The database decides sooner or later, and a restart would not hasten that.
-    if (clock_.now() < deadline || config::does_database_decide_splits(settings_)) return false;
+    if (clock_.now() < deadline ||
+        config::topology_of(settings_).arbiter == config::Arbiter::database)
+      return false;
     return unexpected(std::move(accepted).error().with_hint(
         "check goaktctl cluster status on another member, and cluster.split-brain.quorum"));
   });

@@ -11,6 +11,7 @@
 #include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/config/settings.h"
+#include "goakt/config/topology.h"
 #include "goakt/node/stages.h"
 #include "goakt/node/telemetry/event_log.h"
 #include "goakt/plugin/kinds.h"
@@ -51,18 +52,8 @@ class ActorPause;
 // that text after "waits for". Returns false if the start has been cancelled.
 using KeepWaiting = std::function<bool(std::string awaited)>;
 
-enum class ClusterMode : std::uint8_t {
-  standalone,
-  // Each member has its own names of actors.
-  local_names,
-  // The members share a store of names, which makes them unique.
-  registry,
-};
-
-ClusterMode cluster_mode(const config::Settings& settings);
-
 // Returns the ports that the actor system of a ClusterServices must have.
-GOAKT_INTERNAL_API ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds);
+GOAKT_INTERNAL_API ClusterPorts cluster_ports(const config::Topology& topology, const Kinds& kinds);
 
 // Publishes the event on the system's stream. Watchers of a departed node's actors get Terminated,
 // and open calls to a failed one fail.
@@ -86,7 +77,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   struct Environment {
     std::shared_ptr<cluster::MemberList> members;
     std::shared_ptr<remote::Client> client;
-    // The rest is for ClusterMode::registry.
+    // The rest is for a topology with a registry.
     std::shared_ptr<cluster::Store> store = {};
     // For how long the names of a node that has failed remain taken.
     Duration session_ttl{};
@@ -149,7 +140,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   // What the members report to each other.
   const std::shared_ptr<cluster::MemberStates>& states() const { return states_; }
 
-  // Requires ClusterMode::registry.
+  // Requires a topology with a registry.
   cluster::PlacementService& placement() const { return *placement_; }
 
   const std::shared_ptr<cluster::GrainHandOver>& grain_hand_over() const {

@@ -3,6 +3,7 @@
 #include "goakt/base/replace_file.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 
 #include <fstream>
 #include <system_error>
@@ -13,7 +14,8 @@ namespace goakt::node {
 namespace {
 
 bool is_alone_on_sqlite(const config::Settings& settings) {
-  return settings.get(config::kStateEngine) == "sqlite" && !settings.get(config::kClusterEnabled);
+  return settings.get(config::kStateEngine) == "sqlite" &&
+         !config::topology_of(settings).is_cluster;
 }
 
 std::filesystem::path file_of_store_id(const config::Settings& settings) {

@@ -11,7 +11,7 @@
 #include "goakt/config/auto_values.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/node/internal/process_file.h"
 #include "goakt/node/internal/start_wait.h"
@@ -30,13 +30,13 @@ constexpr Duration kMinExchangeTimeout = std::chrono::seconds(4);
 // Unless the lease decides splits, a long one would only delay the restart of a crashed cluster.
 Duration lease_timeout(const config::Settings& settings) {
   const Duration timeout = settings.get(config::kClusterSplitBrainTimeout);
-  return config::does_database_decide_splits(settings)
+  return config::topology_of(settings).arbiter == config::Arbiter::database
              ? timeout
              : std::min(timeout, cluster::SplitBrainOptions().timeout);
 }
 
 std::string datacenter_of_lease(const config::Settings& settings) {
-  return settings.get(config::kDatacenterEnabled) ? settings.get(config::kDatacenterName) : "";
+  return config::topology_of(settings).is_datacenter ? settings.get(config::kDatacenterName) : "";
 }
 
 // The nodes of two datacenters do not contend for the store, because one of them is a standby.
@@ -78,8 +78,8 @@ LeaseKeeper::LeaseKeeper(config::Settings settings, storage::Engine& engine, Log
 LeaseKeeper::~LeaseKeeper() = default;
 
 bool LeaseKeeper::governs_start() const {
-  return config::does_database_list_members(settings_) ||
-         config::does_database_decide_splits(settings_);
+  const config::Topology topology = config::topology_of(settings_);
+  return topology.has_database_discovery || topology.arbiter == config::Arbiter::database;
 }
 
 void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership& members,
@@ -108,7 +108,8 @@ void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership&
   cluster::SplitBrainResolver* const resolver = members.resolver();
   if (resolver != nullptr && resolver->status().state != cluster::ResolverState::off)
     return lease_->start(*resolver);
-  lease_->start([this, &members, has_etcd = settings_.get(config::kClusterStore) == "etcd"] {
+  const bool has_etcd = config::topology_of(settings_).registry == config::Registry::etcd;
+  lease_->start([this, &members, has_etcd] {
     return has_joined_ ? sessions_of(members, has_etcd) : cluster::StoreLease::Sessions();
   });
 }
@@ -168,7 +169,8 @@ std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const
       serving += (serving.empty() ? "" : ", ") + row.node.address;
   // With other strategies, a cluster forms first, and takes the store afterwards.
   if (serving.empty())
-    return config::does_database_decide_splits(settings_) ? lease.reason() : std::string();
+    return config::topology_of(settings_).arbiter == config::Arbiter::database ? lease.reason()
+                                                                               : std::string();
   std::string reason =
       lease.reason() + "; this node, at " + address_ + ", has no contact with " + serving;
   if (const std::string links = members.isolation(); !links.empty()) return reason + ": " + links;

@@ -42,7 +42,7 @@ GOAKT_INTERNAL_API cluster::StoreLease::Sessions sessions_of(const cluster::Memb
 // functions are thread-safe; the others belong to the thread that starts or stops the node.
 class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
  public:
-  // Requires config::has_store_lease(). Does not connect yet.
+  // Requires config::Topology::has_store_lease. Does not connect yet.
   LeaseKeeper(config::Settings settings, storage::Engine& engine, Logger log);
   ~LeaseKeeper() override;
 

@@ -19,7 +19,7 @@
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/net/reactor.h"
@@ -93,14 +93,14 @@ std::string origin_of_events(const config::Settings& settings, WallTime birthdat
 
 // Ids of operations contain only the node, so that any run can tell whose they are.
 std::string tag_of_operations(const config::Settings& settings, const operations::LocalNode& node) {
-  return settings.get(config::kClusterEnabled)
+  return config::topology_of(settings).is_cluster
              ? operations::Operations::member_tag(node.remoting_address())
              : stable_hash_text(settings.get(config::kSystemName), 4);
 }
 
 // See LocalNode::id.
 std::string id_of_node(const config::Settings& settings, const cluster::NodeMeta& self) {
-  return settings.get(config::kClusterEnabled)
+  return config::topology_of(settings).is_cluster
              ? self.peers_address()
              : self.host + ":" + std::to_string(self.remoting_port);
 }
@@ -151,14 +151,14 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
                   settings, [url] { return url->get(); }, known_store, options.log.named("state")));
   }
   std::unique_ptr<LeaseKeeper> lease;
-  if (config::has_store_lease(settings)) {
+  const config::Topology topology = config::topology_of(settings);
+  if (topology.has_store_lease) {
     lease = std::make_unique<LeaseKeeper>(settings, *system_options.state.engine,
                                           options.log.named("cluster"));
     system_options.state.engine = lease->engine();
   }
-  const ClusterMode mode = cluster_mode(settings);
-  const auto admission = std::make_shared<StoreAdmission>(
-      known_store, mode == ClusterMode::registry, options.log.named("state"));
+  const auto admission = std::make_shared<StoreAdmission>(known_store, topology.has_registry(),
+                                                          options.log.named("state"));
   const auto types = std::make_shared<TypeCheck>(kinds, settings.get(config::kClusterAppVersion));
   system_options.state.admit = [admission, types,
                                 keeper = lease.get()](storage::Connection& database) -> Status {
@@ -175,7 +175,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
             make_control_plane(settings, kinds.adapters(), options.log.named("dc")));
   auto audit_log = std::make_unique<telemetry::AuditLog>(options.logs);
   GOAKT_CHECK(audit_log->open(settings.get(config::kAdminAuditFile)));
-  ClusterPorts ports = cluster_ports(mode, kinds);
+  ClusterPorts ports = cluster_ports(topology, kinds);
   std::shared_ptr<net::Reactor> reactor;
   if (config::is_remoting_enabled(settings) || !settings.get(config::kApiListen).empty()) {
     reactor = std::make_shared<net::Reactor>();
@@ -263,7 +263,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
       local_, settings, remoting_ ? remoting_->shared_client() : nullptr,
       std::move(dependencies.control_plane), services_->placer(), options_.log.named("dc"));
   set_backfill_host(*system_, std::make_shared<BackfillOperations>(
-                                  local_, operations_, settings.get(config::kClusterEnabled)));
+                                  local_, operations_, config::topology_of(settings).is_cluster));
   const auto add_event = [this](std::string_view type, std::string name, std::string reason) {
     events_.add(type, std::move(name), std::move(reason));
   };
@@ -288,7 +288,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
 
 void Node::keep_crash_log(const config::Settings& settings) {
   // The port of a node without a cluster may differ from start to start.
-  NodeProcess self{settings.get(config::kClusterEnabled)
+  NodeProcess self{config::topology_of(settings).is_cluster
                        ? services_->self().remoting_address().text()
                        : "standalone",
                    birthdate_.time_since_epoch().count()};

@@ -14,6 +14,7 @@
 #include "goakt/config/data_directory.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/cluster_services.h"
@@ -62,9 +63,9 @@ std::map<std::string, std::vector<std::string>> other_endpoints(
 }  // namespace
 
 Status Node::start() {
-  const ClusterMode mode = cluster_mode(reloader_.settings());
-  const bool is_member = mode != ClusterMode::standalone;
-  const bool has_registry = mode == ClusterMode::registry;
+  const config::Topology topology = config::topology_of(reloader_.settings());
+  const bool is_member = topology.is_cluster;
+  const bool has_registry = topology.has_registry();
   const Stage actors{"actors", {}, [this] { return system_->stop(); }};
   Status started = stages_.start({
       only_if(trace_exporter_ != nullptr, {"tracing", {}, [this] { trace_exporter_->close(); }}),

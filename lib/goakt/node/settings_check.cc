@@ -5,7 +5,7 @@
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 #include "goakt/net/http/client/address.h"
 #include "goakt/net/http/client/proxy.h"
 #include "goakt/node/internal/clustering.h"
@@ -88,11 +88,11 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
         findings.push_back(settings.diagnostic(key, problem.file + ": " + problem.reason));
     }
     // Such a node could take the store, and would then lock out all proper ones.
-    if (config::does_database_list_members(settings))
+    if (config::topology_of(settings).has_database_discovery)
       if (auto untrusted = find_untrusted_certificate(settings))
         findings.push_back(*std::move(untrusted));
   }
-  if (settings.get(config::kClusterEnabled)) {
+  if (config::topology_of(settings).is_cluster) {
     const Status carried = cluster::check_node(describe_node(
         settings, std::string(kLongestAddress), std::numeric_limits<std::uint16_t>::max()));
     if (!carried)
@@ -137,7 +137,7 @@ Status check_control_plane(const config::Settings& settings, const Adapters& ada
 }  // namespace
 
 Status check_adapters(const config::Settings& settings, const Adapters& adapters) {
-  if (!settings.get(config::kClusterEnabled)) return {};
+  if (!config::topology_of(settings).is_cluster) return {};
   GOAKT_CHECK(make_providers(settings, adapters, describe_self(settings, "127.0.0.1")));
   GOAKT_CHECK(make_control_plane(settings, adapters, {}));
   return {};
@@ -145,7 +145,8 @@ Status check_adapters(const config::Settings& settings, const Adapters& adapters
 
 std::vector<Error> check_servers(const config::Settings& settings, const Adapters& adapters) {
   std::vector<Error> errors;
-  if (!settings.get(config::kClusterEnabled)) return errors;
+  const config::Topology topology = config::topology_of(settings);
+  if (!topology.is_cluster) return errors;
   const auto add = [&](const std::string& keys, Status status) {
     if (!status) errors.push_back(std::move(status).error().while_doing(keys));
   };
@@ -156,7 +157,7 @@ std::vector<Error> check_servers(const config::Settings& settings, const Adapter
     for (const auto& provider : *providers)
       add("discovery." + std::string(provider->name()), provider->check(kMaxCheckTime));
   }
-  add("cluster." + settings.get(config::kClusterStore), SharedStore::check(settings));
+  add("cluster." + std::string(to_string(topology.registry)), SharedStore::check(settings));
   add("datacenter." + settings.get(config::kDatacenterControlPlane),
       check_control_plane(settings, adapters));
   return errors;

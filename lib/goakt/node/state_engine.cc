@@ -3,6 +3,7 @@
 #include "goakt/config/auto_values.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/sqlite/sqlite.h"
@@ -48,7 +49,8 @@ bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
 Status check_state_engine(const config::Settings& settings, const Kinds& kinds) {
   const std::string& engine = settings.get(config::kStateEngine);
   const bool is_private = engine == "sqlite" && settings.get(config::kStateSqlitePath).empty();
-  if (!is_private || !settings.get(config::kClusterEnabled) || !needs_state_engine(settings, kinds))
+  if (!is_private || !config::topology_of(settings).is_cluster ||
+      !needs_state_engine(settings, kinds))
     return {};
   return unexpected(
       Error(ErrorCode::invalid_argument,

@@ -7,7 +7,7 @@
 #include "goakt/config/reload.h"
 #include "goakt/config/remoting.h"
 #include "goakt/config/settings.h"
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 #include "tests/paths.h"
 
 #include <doctest/doctest.h>
@@ -355,8 +355,7 @@ TEST_CASE("printed settings lead to the same values, decisions and warnings") {
     std::ostringstream out;
     for (const Key& key : keys())
       out << key.name << '=' << settings.text(key) << (is_auto(settings, key) ? " auto\n" : "\n");
-    out << is_remoting_enabled(settings) << does_database_list_members(settings)
-        << does_database_decide_splits(settings) << does_store_use_etcd(settings)
+    out << is_remoting_enabled(settings) << to_string(topology_of(settings))
         << " warnings: " << settings.warnings().size();
     return out.str();
   };

@@ -7,6 +7,7 @@
 #include "goakt/cluster/members/deleted_members.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
@@ -83,7 +84,7 @@ Result<std::unique_ptr<cluster::Membership>> open_gossip(const config::Settings&
                                                          LeaseKeeper* lease,
                                                          cluster::MembershipOptions options) {
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.
-  if (!store.map) options.store_kind = settings.get(config::kClusterStore);
+  if (!store.map) options.store_kind = to_string(config::topology_of(settings).registry);
   options.expects_seeds = true;
   options.needs_permission = lease != nullptr && lease->governs_start();
   options.server_tls = remoting.tls().server;

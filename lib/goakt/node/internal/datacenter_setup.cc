@@ -9,6 +9,7 @@
 #include "goakt/config/etcd.h"
 #include "goakt/config/keys.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 #include "goakt/node/datacenter_role.h"
 #include "goakt/node/internal/providers.h"
 
@@ -58,7 +59,8 @@ datacenter::Members datacenter_members(const operations::LocalNode& node) {
 }  // namespace
 
 std::string datacenter_id(const config::Settings& settings) {
-  return settings.get(config::kDatacenterEnabled) ? own_datacenter(settings).id() : std::string();
+  return config::topology_of(settings).is_datacenter ? own_datacenter(settings).id()
+                                                     : std::string();
 }
 
 std::shared_ptr<datacenter::Datacenters> set_up_datacenters(

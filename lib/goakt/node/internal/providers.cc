@@ -5,7 +5,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/discovery/postgres.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 #include "goakt/node/lease_keeper.h"
 
 #include <map>
@@ -64,7 +64,7 @@ Result<std::vector<std::unique_ptr<discovery::Provider>>> make_providers(
     const LeaseKeeper* lease) {
   const auto table = lease != nullptr ? lease->table() : std::make_shared<discovery::NodeTable>();
   auto factories = adapters.discovery_providers;
-  if (config::has_store_lease(settings))
+  if (config::topology_of(settings).has_store_lease)
     factories["postgres"] = [table](const auto&, const auto&) { return table->make_provider(); };
   std::vector<std::unique_ptr<discovery::Provider>> providers;
   for (const std::string& name : settings.get(config::kDiscoveryProviders)) {
@@ -77,7 +77,7 @@ Result<std::vector<std::unique_ptr<discovery::Provider>>> make_providers(
 
 Result<std::unique_ptr<controlplane::ControlPlane>> make_control_plane(
     const config::Settings& settings, const Adapters& adapters, const Logger& log) {
-  if (!settings.get(config::kDatacenterEnabled)) return nullptr;
+  if (!config::topology_of(settings).is_datacenter) return nullptr;
   const auto key = config::kDatacenterControlPlane;
   GOAKT_TRY(const auto* make, find_factory(adapters.control_planes, key.name(), settings.get(key)));
   return (*make)(settings, log);

@@ -5,7 +5,7 @@
 #include "goakt/base/replace_file.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 #include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
@@ -117,13 +117,12 @@ cluster::RulesBackup backup_in_file(const std::string& path) {
 cluster::RulesBackup make_rules_backup(ActorSystem& system, const config::Settings& settings) {
   // Each datacenter is a cluster with its own rules, even if they share a database.
   std::string cluster_name(system.name());
-  if (settings.get(config::kDatacenterEnabled))
-    cluster_name += "." + settings.get(config::kDatacenterName);
+  const config::Topology topology = config::topology_of(settings);
+  if (topology.is_datacenter) cluster_name += "." + settings.get(config::kDatacenterName);
   if (storage::Client* const client = state_client(system)) {
     const std::string id = PlacementRules::kRowPrefix + cluster_name;
-    return settings.get(config::kDatacenterEnabled) && config::has_store_lease(settings)
-               ? backup_beside_lease(*client, id)
-               : backup_in_row(*client, id);
+    return topology.is_datacenter && topology.has_store_lease ? backup_beside_lease(*client, id)
+                                                              : backup_in_row(*client, id);
   }
   return backup_in_file(config::data_directory(settings) + "/placement-" + cluster_name + ".json");
 }

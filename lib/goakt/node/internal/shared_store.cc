@@ -9,6 +9,7 @@
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
+#include "goakt/config/topology.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/split_brain.h"
 
@@ -123,7 +124,7 @@ Status SharedStore::check_partitions() const {
 }
 
 Status SharedStore::check(const config::Settings& settings) {
-  if (!config::does_store_use_etcd(settings)) return {};
+  if (!config::topology_of(settings).uses_etcd()) return {};
   const auto store = open_etcd(settings, [&] { return etcd_credentials(settings); });
   GOAKT_CHECK(block_on_call<std::optional<cluster::StoreEntry>>(
       [&](auto done) { store->get("check", std::move(done)); }));
@@ -133,9 +134,9 @@ Status SharedStore::check(const config::Settings& settings) {
 Result<SharedStore> SharedStore::open(const config::Settings& settings, const Remoting& remoting,
                                       cluster::NameOf name_of) {
   SharedStore shared;
-  const std::string& kind = settings.get(config::kClusterStore);
+  const config::Topology topology = config::topology_of(settings);
   std::shared_ptr<cluster::Store> etcd;
-  if (config::does_store_use_etcd(settings)) {
+  if (topology.uses_etcd()) {
     const auto credentials =
         std::make_shared<Guarded<etcd::Credentials>>(etcd_credentials(settings));
     etcd = open_etcd(settings, [credentials] { return credentials->get(); });
@@ -144,11 +145,11 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
       credentials->set(etcd_credentials(fresh));
     };
   }
-  if (kind == "etcd") {
+  if (topology.registry == config::Registry::etcd) {
     shared.store = std::make_shared<operations::MeteredStore>(etcd);
     shared.session_ttl = settings.get(config::kClusterEtcdTtl);
   }
-  if (kind != "map") return shared;
+  if (topology.registry != config::Registry::map) return shared;
   GOAKT_TRY(shared.map, open_map(settings, remoting));
   shared.resolver = std::make_shared<cluster::SplitBrainResolver>(
       SystemClock::instance(), split_brain_options(settings, std::move(name_of)), std::move(etcd));

@@ -5,6 +5,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -40,7 +41,7 @@ cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,
                                                cluster::NameOf name_of) {
   using Strategy = cluster::SplitBrainStrategy;
   cluster::SplitBrainOptions options;
-  options.strategy.kind = Strategy::parse(settings.get(config::kClusterSplitBrainStrategy))
+  options.strategy.kind = Strategy::parse(strategy_name(config::topology_of(settings)))
                               .value_or(Strategy::Kind::keep_majority);
   if (options.strategy.kind == Strategy::Kind::static_quorum)
     options.strategy.quorum =

@@ -6,6 +6,7 @@
 #include "goakt/config/node_keys.h"
 #include "goakt/config/role_rules.h"
 #include "goakt/config/tls_directory.h"
+#include "goakt/config/topology.h"
 #include "goakt/net/http/client/address.h"
 #include "goakt/net/tls.h"
 #include "goakt/server/common/auth/role_rule.h"
@@ -68,7 +69,7 @@ class UnsafeSettings {
       return is_set(config::kAdminJwtJwks) ? "" : "admin.jwt.jwks is not set";
     });
     // With remoting.insecure, the operator has declared the whole network trusted.
-    if (settings_.get(config::kClusterEnabled) && !settings_.get(config::kRemotingInsecure))
+    if (config::topology_of(settings_).is_cluster && !settings_.get(config::kRemotingInsecure))
       check_servers();
     return std::move(found_);
   }
@@ -130,11 +131,11 @@ class UnsafeSettings {
   }
 
   void check_servers() {
-    if (settings_.get(config::kDatacenterEnabled))
+    if (config::topology_of(settings_).is_datacenter)
       check_service(
           settings_.get(config::kDatacenterControlPlane), config::kDatacenterEtcdConnection,
           "forge the records of the control plane, and so redirect messages or stop the store");
-    if (config::does_store_use_etcd(settings_))
+    if (config::topology_of(settings_).uses_etcd())
       check_etcd(config::kEtcdEndpoints, config::etcd_connection(settings_),
                  "forge the records of the cluster, and so stop or duplicate actors");
     for (const std::string& provider : settings_.get(config::kDiscoveryProviders))

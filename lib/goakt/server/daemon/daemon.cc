@@ -8,6 +8,7 @@
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
+#include "goakt/config/topology.h"
 #include "goakt/node/crash_log_store.h"
 #include "goakt/node/node.h"
 #include "goakt/node/operations/maintenance.h"
@@ -120,7 +121,8 @@ const char* signal_of(StopCause cause) {
 // Returns nothing if the node keeps running without a quorum.
 std::optional<QuorumLoss> watch_quorum(const config::Settings& settings) {
   constexpr auto kKey = config::kShutdownExitOnQuorumLoss;
-  if (!settings.get(config::kClusterEnabled) || settings.text(kKey) == "never") return std::nullopt;
+  if (!config::topology_of(settings).is_cluster || settings.text(kKey) == "never")
+    return std::nullopt;
   return QuorumLoss(settings.get(kKey));
 }
 

@@ -5,6 +5,7 @@
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/actors.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 #include "goakt/durable/storage/migration/migrator.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
@@ -59,7 +60,7 @@ class ActorStarter {
   ActorStarter(node::Node& node, const Logger& log)
       : node_(node),
         log_(log),
-        is_clustered_(node.reloader().settings().get(config::kClusterEnabled)) {}
+        is_clustered_(config::topology_of(node.reloader().settings()).is_cluster) {}
 
   Status start(const SpawnRequest& actor) {
     if (const GrainOptions* const options = grain_options_of(actor, node_.local().kinds()))

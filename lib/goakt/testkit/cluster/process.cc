@@ -10,6 +10,7 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/cluster_services.h"
@@ -148,7 +149,8 @@ Status Process::create_system() {
     of_kit.on_failure = [this, report = of_kit.on_failure](const Pid& actor, const Error& error) {
       if (is_up()) report(actor, error);
     };
-    ClusterPorts ports = node::cluster_ports(node::ClusterMode::registry, kinds_);
+    ClusterPorts ports =
+        node::cluster_ports({.is_cluster = true, .registry = config::Registry::etcd}, kinds_);
     GOAKT_TRY(auto system, RemoteAccess::create_system(settings_.get(config::kSystemName),
                                                        std::move(of_kit), std::move(ports)));
     services_ = std::make_unique<node::ClusterServices>(

@@ -1,6 +1,7 @@
 #include "goakt/server/admin/routes/routes.h"
 
 #include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
 #include "goakt/node/node.h"
 #include "goakt/server/admin/findings/monitor.h"
 #include "goakt/server/admin/resources/rates.h"
@@ -42,7 +43,7 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, 
                               whole.trace_exporter()};
   const auto rates = std::make_shared<Rates>();
   const auto monitor = std::make_shared<FindingMonitor>(
-      node, health, settings.get(config::kClusterEnabled) ? whole.remoting() : nullptr,
+      node, health, config::topology_of(settings).is_cluster ? whole.remoting() : nullptr,
       whole.reloader(),
       [&admin_metrics, remoting = whole.remoting()] {
         return certificate_expiries(admin_metrics.tls(), remoting);

@@ -1,4 +1,4 @@
-#include "goakt/config/store_lease.h"
+#include "goakt/config/topology.h"
 
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
@@ -18,7 +18,7 @@ std::string defaults_on_postgres(Settings::KeyValues flags) {
   const auto settings = Settings::load(flags, {});
   if (!settings) return settings.error().message();
   return settings->text(kDiscoveryProviders) + " " + settings->get(kClusterSplitBrainStrategy) +
-         (does_store_use_etcd(*settings) ? "+etcd " : " ") + settings->get(kRemotingBind);
+         (topology_of(*settings).uses_etcd() ? "+etcd " : " ") + settings->get(kRemotingBind);
 }
 
 }  // namespace
