@@ -6,6 +6,7 @@
 #include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
+#include "goakt/config/topology.h"
 
 #include <utility>
 
@@ -321,6 +322,9 @@ std::string settings_as_toml(const Settings& settings, const ShowOptions& option
 
 std::string settings_as_json(const Settings& settings) {
   Json all = Json::object();
+  // It has the members of a setting, so that a script can treat all entries alike.
+  all["topology"]["value"] = to_string(topology_of(settings));
+  all["topology"]["origin"] = "derived";
   for (const Key& key : settings.keys()) {
     const std::string& text = settings.text(key);
     auto& one = all[key.name];
@@ -456,6 +460,10 @@ In files, `${NAME}` and `${NAME:-default}` within strings are replaced by enviro
 
 A node that starts from the output of `goaktd config show` behaves like the one whose configuration was printed, once you have filled in
 the secrets. If remoting is off, its settings are printed as comments, because setting any of them turns it on.
+
+The first line of the output is a comment with the *topology* that follows from the settings: whether the node is standalone or part of a
+cluster, where the actor registry is kept, and which *arbiter* decides a network partition. With `--json`, it is the member `topology`.
+The log line `goaktd ready` names it too.
 
 The following settings are `auto` unless you choose a value. The node then starts from the default in the tables below, and may adapt it: for
 example, it takes a free port if the default one is in use. It never adapts a value that you have chosen, even if that equals the default.

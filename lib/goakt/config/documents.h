@@ -21,7 +21,8 @@ struct ShowOptions {
 // The settings as a configuration file. Secrets are replaced by "<secret>".
 GOAKT_INTERNAL_API std::string settings_as_toml(const Settings& settings,
                                                 const ShowOptions& options = {});
-// A JSON object with a member for each key, which holds value, origin and place.
+// A JSON object with a member for each key, which holds value, origin and place, and one for the
+// topology.
 GOAKT_INTERNAL_API std::string settings_as_json(const Settings& settings);
 
 // The JSON Schema (2020-12) of configuration files.

@@ -2,6 +2,7 @@
 
 #include "goakt/base/text.h"
 #include "goakt/config/documents.h"
+#include "goakt/config/topology.h"
 #include "goakt/node/settings_check.h"
 #include "goakt/node/state_engine.h"
 #include "goakt/plugin/schema/message_types.h"
@@ -102,9 +103,10 @@ int show(const CommandLine& line, const Kinds& kinds) {
   if (line.json) return print_output(config::settings_as_json(*settings));
   const bool has_demo_kinds =
       std::ranges::any_of(kinds.all(), [](const Kind* kind) { return kind->from == "demo"; });
-  return print_output(config::settings_as_toml(*settings, {.origin = line.origin,
-                                                           .omit_defaults = line.omit_defaults,
-                                                           .has_demo_kinds = has_demo_kinds}));
+  const config::ShowOptions options{
+      .origin = line.origin, .omit_defaults = line.omit_defaults, .has_demo_kinds = has_demo_kinds};
+  return print_output("# topology: " + to_string(config::topology_of(*settings)) + "\n\n" +
+                      config::settings_as_toml(*settings, options));
 }
 
 // Prints the settings of one file, regardless of flags and variables.

@@ -297,11 +297,13 @@ void announce(node::Node& node, const admin::Service& admin, const api::Service*
   std::string endpoints;
   for (const std::string& url : admin.urls()) endpoints += (endpoints.empty() ? "" : ", ") + url;
   const std::string data = data_directory(node.reloader().settings());
+  const std::string topology = to_string(config::topology_of(node.reloader().settings()));
   if (!on_terminal()) {
     if (api != nullptr) log.info("serving applications", {{"api", api->url()}});
     log.info("goaktd ready", {{"version", GOAKT_VERSION},
                               {"system", name},
                               {"node", node.local().name()},
+                              {"topology", topology},
                               {"admin", endpoints},
                               {"data", data},
                               {"kinds", node.local().kinds().all().size()},
@@ -316,8 +318,10 @@ void announce(node::Node& node, const admin::Service& admin, const api::Service*
   std::fprintf(stderr,
                "goaktd %s\n"
                "  system  %s at %s\n"
+               "          %s\n"
                "  admin   %s\n",
-               GOAKT_VERSION, name.c_str(), node.local().name().c_str(), endpoints.c_str());
+               GOAKT_VERSION, name.c_str(), node.local().name().c_str(), topology.c_str(),
+               endpoints.c_str());
   if (admin.moved())
     std::fprintf(stderr, "          the default address is in use by another node\n");
   for (const std::string& url : admin.urls())
