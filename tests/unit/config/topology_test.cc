@@ -1,11 +1,12 @@
 #include "goakt/config/topology.h"
 
-#include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <string>
+#include <vector>
 
 namespace goakt::config {
 
@@ -22,6 +23,68 @@ std::string defaults_on_postgres(Settings::KeyValues flags) {
 }
 
 }  // namespace
+
+TEST_CASE("settings select a topology, and a deprecated one causes a warning") {
+  using Flag = Settings::KeyValues::value_type;
+  const Flag member{"cluster.enabled", "true"};
+  const Flag url{"state.postgres.url", "host=db"};
+  const Flag seeds{"discovery.static.hosts", "a:1"};
+  const Flag endpoints{"etcd.endpoints", "e:2379"};
+  const auto strategy = [](const char* name) { return Flag{"cluster.split-brain.strategy", name}; };
+  const auto store = [](const char* name) { return Flag{"cluster.store", name}; };
+  const std::string map = "cluster, registry: map, arbiter: ";
+  const std::string anchored = ", store lease, discovery through the database";
+
+  struct Row {
+    Settings::KeyValues flags;
+    std::string topology;
+    // What the resolver is told, if the registry is the map.
+    std::string strategy = {};
+    bool is_deprecated = false;
+  };
+
+  const std::vector<Row> rows = {
+      {{}, "standalone"},
+      {{url, store("none"), strategy("keep-oldest")}, "standalone"},
+      {{member}, map + "majority", "keep-majority"},
+      {{member, strategy("off")}, map + "none", "off"},
+      {{member, url}, map + "database" + anchored, "lease"},
+      {{member, url, endpoints}, map + "database" + anchored, "lease"},
+      {{member, url, strategy("keep-majority")}, map + "majority" + anchored, "keep-majority"},
+      {{member, url, seeds}, map + "majority, store lease", "keep-majority"},
+      {{member, url, seeds, strategy("lease")}, map + "database, store lease", "lease"},
+      {{member, store("etcd"), strategy("keep-oldest")}, "cluster, registry: etcd, arbiter: etcd"},
+      {{member, url, store("etcd")}, "cluster, registry: etcd, arbiter: etcd, store lease"},
+      {{member,
+        url,
+        {"datacenter.enabled", "true"},
+        {"datacenter.name", "east"},
+        {"datacenter.control-plane", "etcd"}},
+       "datacenter, registry: map, arbiter: majority" + anchored,
+       "keep-majority"},
+      {{member, strategy("keep-oldest")}, map + "majority (keep-oldest)", "keep-oldest", true},
+      {{member, strategy("static-quorum")},
+       map + "majority (static-quorum)",
+       "static-quorum",
+       true},
+      {{member, strategy("lease")}, map + "etcd", "lease", true},
+      {{member, url, endpoints, strategy("lease")}, map + "etcd" + anchored, "lease", true},
+      {{member, store("none")}, "cluster, registry: none, arbiter: none", "", true},
+  };
+  for (const Row& row : rows) {
+    CAPTURE(row.topology);
+    const auto settings = Settings::load(row.flags, {});
+    if (!settings) FAIL(settings.error().message());
+    const Topology topology = topology_of(*settings);
+    CHECK(to_string(topology) == row.topology);
+    if (topology.registry == Registry::map)
+      CHECK(std::string(strategy_name(topology)) == row.strategy);
+    const bool warns = std::ranges::any_of(settings->warnings(), [](const Diagnostic& warning) {
+      return warning.text.find("is deprecated") != std::string::npos;
+    });
+    CHECK(warns == row.is_deprecated);
+  }
+}
 
 TEST_CASE("the URL of PostgreSQL changes the defaults of a cluster that has no seeds") {
   CHECK(defaults_on_postgres({}) == "postgres lease 127.0.0.1");
