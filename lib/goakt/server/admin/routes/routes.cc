@@ -3,6 +3,7 @@
 #include "goakt/config/node_keys.h"
 #include "goakt/config/topology.h"
 #include "goakt/node/node.h"
+#include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/findings/monitor.h"
 #include "goakt/server/admin/resources/rates.h"
 #include "goakt/server/admin/routes/grains.h"
