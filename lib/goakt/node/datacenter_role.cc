@@ -65,7 +65,7 @@ DatacenterRole::DatacenterRole(Parts parts)
       name_(parts_.datacenters->self().name),
       router_(std::make_shared<datacenter::GrainRouter>(
           datacenter::GrainRouter::Parts{parts_.system, parts_.datacenters, parts_.client,
-                                         parts_.states, parts_.request_timeout},
+                                         parts_.states, parts_.datacenters->directory()},
           datacenter::GrainRouting{
               .role = parts_.lease != nullptr ? StoreRole::taking_over : StoreRole::none,
               .owner = name_,

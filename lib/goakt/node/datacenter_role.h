@@ -137,7 +137,7 @@ class GOAKT_INTERNAL_API DatacenterRole {
 
   // These belong to the thread.
   cluster::DatacenterFacts facts_;
-  cluster::CopyDetector copies_{datacenter::Gateways::kValidity};
+  cluster::CopyDetector copies_{datacenter::MemberDirectory::kValidity};
   std::map<std::string, std::string> published_labels_;
   TimePoint role_since_{};
   TimePoint transit_until_ = TimePoint::min();

@@ -6,7 +6,7 @@
 #include "goakt/base/names.h"
 #include "goakt/cluster/datacenter/core/silent_datacenters.h"
 #include "goakt/cluster/datacenter/datacenters.h"
-#include "goakt/cluster/datacenter/endpoint_search.h"
+#include "goakt/cluster/datacenter/member_directory.h"
 #include "goakt/cluster/datacenter/selection.h"
 
 #include <algorithm>
@@ -62,9 +62,8 @@ class FirstFound {
 class ActorFinder final : public cluster::OtherClusters,
                           public std::enable_shared_from_this<ActorFinder> {
  public:
-  ActorFinder(std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remote::Client> client,
-              Duration timeout)
-      : datacenters_(std::move(datacenters)), client_(std::move(client)), timeout_(timeout) {}
+  ActorFinder(std::shared_ptr<const Datacenters> datacenters, Duration timeout)
+      : datacenters_(std::move(datacenters)), timeout_(timeout) {}
 
   std::optional<std::string> local_name(const std::string& name) const override {
     const auto [actor, place] = split_name(name);
@@ -119,13 +118,13 @@ class ActorFinder final : public cluster::OtherClusters,
     const auto first = std::make_shared<FirstFound>(places->size(), errors::actor_not_found(name),
                                                     std::move(done));
     using Request = SilentDatacenters::Request;
-    for (Record& place : *places) {
+    for (const Record& place : *places) {
       const Request request = parts.datacenter.empty() ? begin_request(place.id) : Request::awaited;
       if (request != Request::awaited)
         first->add(fail(ErrorCode::unreachable,
                         "the datacenter " + place.id + " is skipped after a timeout"));
       if (request != Request::none)
-        search_in(std::move(place), parts.actor, request == Request::awaited ? first : nullptr);
+        search_in(place, parts.actor, request == Request::awaited ? first : nullptr);
     }
   }
 
@@ -135,7 +134,7 @@ class ActorFinder final : public cluster::OtherClusters,
   }
 
   // `first` gets the result, unless it is null.
-  void search_in(Record place, std::string_view actor, std::shared_ptr<FirstFound> first) {
+  void search_in(const Record& place, std::string_view actor, std::shared_ptr<FirstFound> first) {
     // Members that refuse connections cost no time.
     auto done = [self = shared_from_this(), id = place.id, first = std::move(first),
                  slow_from =
@@ -147,7 +146,7 @@ class ActorFinder final : public cluster::OtherClusters,
       }
       if (first) first->add(std::move(result));
     };
-    search_endpoints(client_, std::move(place), std::string(actor), timeout_, std::move(done));
+    datacenters_->directory()->find_actor(place, std::string(actor), timeout_, std::move(done));
   }
 
   // The address is valid until any datacenter changes.
@@ -160,7 +159,6 @@ class ActorFinder final : public cluster::OtherClusters,
   }
 
   const std::shared_ptr<const Datacenters> datacenters_;
-  const std::weak_ptr<remote::Client> client_;
   const Duration timeout_;
   Mutex mutex_;
   LruCache<FoundElsewhere> cache_ GOAKT_GUARDED_BY(mutex_){kCachedNames, Limit::name_cache};
@@ -170,9 +168,8 @@ class ActorFinder final : public cluster::OtherClusters,
 }  // namespace
 
 std::shared_ptr<cluster::OtherClusters> make_actor_finder(
-    std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remote::Client> client,
-    Duration timeout) {
-  return std::make_shared<ActorFinder>(std::move(datacenters), std::move(client), timeout);
+    std::shared_ptr<const Datacenters> datacenters, Duration timeout) {
+  return std::make_shared<ActorFinder>(std::move(datacenters), timeout);
 }
 
 }  // namespace goakt::datacenter

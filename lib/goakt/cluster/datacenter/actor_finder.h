@@ -6,10 +6,6 @@
 
 #include <memory>
 
-namespace goakt::remote {
-class Client;
-}
-
 namespace goakt::datacenter {
 
 class Datacenters;
@@ -17,7 +13,6 @@ class Datacenters;
 // Returns what finds actors in the other datacenters, drained ones included. It asks all of them at
 // the same time, for at most `timeout`, and takes the first actor that is found.
 GOAKT_INTERNAL_API std::shared_ptr<cluster::OtherClusters> make_actor_finder(
-    std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remote::Client> client,
-    Duration timeout);
+    std::shared_ptr<const Datacenters> datacenters, Duration timeout);
 
 }  // namespace goakt::datacenter

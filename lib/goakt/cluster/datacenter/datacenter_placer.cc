@@ -3,7 +3,7 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/datacenter/datacenters.h"
-#include "goakt/cluster/datacenter/endpoint_search.h"
+#include "goakt/cluster/datacenter/member_directory.h"
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/peer_client.h"
 
@@ -27,16 +27,17 @@ bool is_refusal(const Error& error) {
 }
 
 Result<Address> spawn_in(Record place, const remote::RemoteSpawn& actor,
-                         const std::shared_ptr<remote::Client>& client, Duration timeout) {
+                         const MemberDirectory& directory, remote::Client& client,
+                         Duration timeout) {
   const auto search = [&](auto done) {
-    search_endpoints(client, place, actor.name, timeout, std::move(done));
+    directory.find_actor(place, actor.name, timeout, std::move(done));
   };
   for (;;) {
     // Unlike a spawn, a lookup can always be repeated, so it finds the member that gets the spawn.
     GOAKT_TRY(const SearchResult found, block_on_call<SearchResult>(search));
     if (found.actor) return unexpected(errors::actor_already_exists(actor.name));
     const HostPort& member = found.endpoint;
-    auto address = client->call(member, actor, kSpawnTimeout).get();
+    auto address = client.call(member, actor, kSpawnTimeout).get();
     std::erase_if(place.endpoints,
                   [&](const auto& text) { return parse_host_port(text) == member; });
     if (address || !is_refusal(address.error()) || place.endpoints.empty()) return address;
@@ -63,7 +64,8 @@ Result<Pid> DatacenterPlacer::spawn(std::string_view name, std::string_view kind
       .name = std::string(name), .kind = std::string(kind), .options = options.actor};
   actor.options.unique = true;
   for (std::size_t i = 0;; ++i) {
-    auto address = spawn_in(places[i], actor, client, options_.timeout);
+    auto address =
+        spawn_in(places[i], actor, *options_.datacenters->directory(), *client, options_.timeout);
     if (address) return client->pid_of(*address);
     if (i + 1 == places.size() || !is_refusal(address.error()))
       return unexpected(std::move(address).error());

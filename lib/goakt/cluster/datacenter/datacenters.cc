@@ -37,8 +37,10 @@ Result<Record> write_drain(controlplane::ControlPlane& plane, const std::string&
 }  // namespace
 
 Datacenters::Datacenters(DatacentersOptions options,
-                         std::unique_ptr<controlplane::ControlPlane> plane)
+                         std::unique_ptr<controlplane::ControlPlane> plane,
+                         std::shared_ptr<MemberDirectory> directory)
     : options_(std::move(options)),
+      directory_(std::move(directory)),
       controller_(options_.controller, plane->ttl(), SystemClock::instance(), Rng::entropy()),
       plane_(std::move(plane)) {}
 

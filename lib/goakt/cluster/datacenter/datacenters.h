@@ -23,6 +23,8 @@
 
 namespace goakt::datacenter {
 
+class MemberDirectory;
+
 struct DatacentersOptions {
   ControllerOptions controller;
   // The members are read at least this often.
@@ -44,7 +46,8 @@ class GOAKT_INTERNAL_API Datacenters {
     std::function<void(const std::string& id, std::string_view state)> on_change;
   };
 
-  Datacenters(DatacentersOptions options, std::unique_ptr<controlplane::ControlPlane> plane);
+  Datacenters(DatacentersOptions options, std::unique_ptr<controlplane::ControlPlane> plane,
+              std::shared_ptr<MemberDirectory> directory);
   // Calls stop().
   ~Datacenters();
 
@@ -64,6 +67,8 @@ class GOAKT_INTERNAL_API Datacenters {
   bool is_self(std::string_view name) const { return name == self().name || name == self().id(); }
 
   Snapshot snapshot() const;
+
+  const std::shared_ptr<MemberDirectory>& directory() const { return directory_; }
 
   // Counts the changes that Hooks::on_change reports.
   std::uint64_t changes() const { return changes_; }
@@ -94,6 +99,7 @@ class GOAKT_INTERNAL_API Datacenters {
   void report(const Snapshot& before, const Snapshot& now, const Hooks& hooks);
 
   const DatacentersOptions options_;
+  const std::shared_ptr<MemberDirectory> directory_;
   std::atomic<std::uint64_t> changes_{0};
   mutable Mutex mutex_;
   Controller controller_ GOAKT_GUARDED_BY(mutex_);

@@ -46,9 +46,7 @@ bool succeeds(const GrainRouting& routing, const std::string& datacenter,
 }  // namespace
 
 GrainRouter::GrainRouter(Parts parts, GrainRouting routing)
-    : parts_(std::move(parts)),
-      grains_(parts_.system),
-      gateways_(std::make_shared<Gateways>(parts_.client, parts_.timeout)) {
+    : parts_(std::move(parts)), grains_(parts_.system) {
   set_routing(std::move(routing));
 }
 
@@ -70,7 +68,8 @@ bool GrainRouter::is_durable(const GrainId& id) const {
     return std::ranges::count(member.durable_kinds, kind) != 0;
   };
   return parts_.states->any_other(has_it) ||
-         gateways_->choose(0, [&](const auto&, const auto& member) { return has_it(member); });
+         parts_.directory->choose(0,
+                                  [&](const auto&, const auto& member) { return has_it(member); });
 }
 
 bool GrainRouter::stays(const GrainId& id) const {
@@ -78,8 +77,8 @@ bool GrainRouter::stays(const GrainId& id) const {
   return is_durable(id) ? !routing->forwards_durable() : !gateway_of(id, *routing);
 }
 
-std::optional<Gateway> GrainRouter::gateway_of(const GrainId& id,
-                                               const GrainRouting& routing) const {
+std::optional<cluster::ForeignMember> GrainRouter::gateway_of(const GrainId& id,
+                                                              const GrainRouting& routing) const {
   const std::string kind = id.kind(), named = id.datacenter();
   const bool follows_store = named.empty() && is_durable(id);
   // A gateway has confirmed that it does not forward these messages, so they make no circles.
@@ -88,9 +87,10 @@ std::optional<Gateway> GrainRouter::gateway_of(const GrainId& id,
     if (follows_store) return serves_store(routing, datacenter, member);
     return succeeds(routing, datacenter, member) && member.has_grain_kind(kind);
   };
-  return gateways_->choose(id.hash(), [&](const auto& datacenter, const MemberStatus& member) {
-    return suits(datacenter, member) ? rank_of_gateway(member, kind) : 0;
-  });
+  return parts_.directory->choose(
+      id.hash(), [&](const auto& datacenter, const MemberStatus& member) {
+        return suits(datacenter, member) ? rank_of_gateway(member, kind) : 0;
+      });
 }
 
 std::optional<RemoteActor> GrainRouter::find(const GrainId& id) {
@@ -98,8 +98,8 @@ std::optional<RemoteActor> GrainRouter::find(const GrainId& id) {
   note_demand(id, gateway.has_value());
   const auto client = parts_.client.lock();
   if (!gateway || !client) return std::nullopt;
-  auto grain = client->remote_actor(wire::grain_address(id.without_datacenter(), gateway->system,
-                                                        gateway->node.host, gateway->node.port));
+  auto grain = client->remote_actor(wire::grain_address(
+      id.without_datacenter(), gateway->system, gateway->remoting.host, gateway->remoting.port));
   return grain ? std::optional(*std::move(grain)) : std::nullopt;
 }
 
@@ -142,7 +142,8 @@ Status GrainRouter::check_wait(const GrainId& id, Duration waited) const {
 
 bool GrainRouter::reaches_store() const {
   const auto routing = routing_.get();
-  return gateways_->choose(0, std::bind_front(&serves_store, std::cref(*routing))).has_value();
+  return parts_.directory->choose(0, std::bind_front(&serves_store, std::cref(*routing)))
+      .has_value();
 }
 
 bool GrainRouter::reaches_renewing_member() const {
@@ -150,12 +151,12 @@ bool GrainRouter::reaches_renewing_member() const {
   const auto renews = [&](const std::string& datacenter, const MemberStatus& member) {
     return serves_store(*routing, datacenter, member) && member.store_owner == datacenter;
   };
-  return gateways_->choose(0, renews).has_value();
+  return parts_.directory->choose(0, renews).has_value();
 }
 
 bool GrainRouter::reaches_successor() const {
   const auto routing = routing_.get();
-  return gateways_->choose(0, std::bind_front(&succeeds, std::cref(*routing))).has_value();
+  return parts_.directory->choose(0, std::bind_front(&succeeds, std::cref(*routing))).has_value();
 }
 
 Duration GrainRouter::refresh(const Snapshot& known) {
@@ -179,7 +180,7 @@ Duration GrainRouter::refresh(const Snapshot& known) {
              named.contains(record.id));
   });
   const Duration interval = is_urgent ? kUrgentGatewayInterval : kGatewayInterval;
-  gateways_->refresh(wanted, interval / 2);
+  parts_.directory->refresh(wanted, interval / 2);
   return interval;
 }
 

@@ -7,7 +7,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/datacenter/gateways.h"
+#include "goakt/cluster/datacenter/member_directory.h"
 #include "goakt/cluster/lease/lease_status.h"
 
 #include <atomic>
@@ -54,6 +54,8 @@ struct GrainRouting {
 //   - the successor of an evacuated datacenter, as long as that responds;
 //   - this one.
 //
+// A gateway is a member of that datacenter, which passes the messages on in its cluster.
+//
 // No function blocks. Thread-safe.
 class GOAKT_INTERNAL_API GrainRouter {
  public:
@@ -62,7 +64,7 @@ class GOAKT_INTERNAL_API GrainRouter {
     std::weak_ptr<const Datacenters> datacenters;
     std::weak_ptr<remote::Client> client;
     std::shared_ptr<const cluster::MemberStates> states;
-    Duration timeout;  // see Gateways
+    std::shared_ptr<MemberDirectory> directory;
   };
 
   GrainRouter(Parts parts, GrainRouting routing);
@@ -104,12 +106,12 @@ class GOAKT_INTERNAL_API GrainRouter {
  private:
   bool stays(const GrainId& id) const;
   bool is_durable(const GrainId& id) const;
-  std::optional<Gateway> gateway_of(const GrainId& id, const GrainRouting& routing) const;
+  std::optional<cluster::ForeignMember> gateway_of(const GrainId& id,
+                                                   const GrainRouting& routing) const;
   void note_demand(const GrainId& id, bool has_gateway);
 
   const Parts parts_;
   const GrainAccess grains_;
-  const std::shared_ptr<Gateways> gateways_;
   std::function<void()> on_demand_ = [] {};
   Guarded<std::shared_ptr<const GrainRouting>> routing_{nullptr};
   std::atomic<bool> forwards_{false};

@@ -4,6 +4,7 @@
 #include "goakt/cluster/datacenter/actor_finder.h"
 #include "goakt/cluster/datacenter/datacenter_placer.h"
 #include "goakt/cluster/datacenter/datacenters.h"
+#include "goakt/cluster/datacenter/member_directory.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/config/etcd.h"
@@ -71,16 +72,16 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
   datacenter::DatacenterPlacer::Options placer{std::move(local)};
   std::shared_ptr<datacenter::Datacenters> datacenters;
   if (control_plane) {
-    datacenters = std::make_shared<datacenter::Datacenters>(datacenter_options(settings, log),
-                                                            std::move(control_plane));
-    placer.datacenters = datacenters;
     placer.client = std::move(client);
     placer.timeout = settings.get(config::kDatacenterRequestTimeout);
+    datacenters = std::make_shared<datacenter::Datacenters>(
+        datacenter_options(settings, log), std::move(control_plane),
+        std::make_shared<datacenter::MemberDirectory>(placer.client, placer.timeout));
+    placer.datacenters = datacenters;
     // ActorSystem::actor_of must report "not found" before its own timeout has elapsed.
     const Duration lookup_timeout = std::min(placer.timeout, node.ask_timeout() * 3 / 4);
     static_cast<cluster::ActorDirectory&>(*RemoteAccess(node.system()).ports().directory)
-        .set_other_clusters(
-            datacenter::make_actor_finder(datacenters, placer.client, lookup_timeout));
+        .set_other_clusters(datacenter::make_actor_finder(datacenters, lookup_timeout));
   }
   RemoteAccess(node.system())
       .set_placer(std::make_shared<datacenter::DatacenterPlacer>(std::move(placer)));

@@ -2,19 +2,22 @@
 
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/poll_loop.h"
+#include "goakt/base/names.h"
 #include "goakt/cluster/datacenter/datacenters.h"
+#include "goakt/cluster/datacenter/member_directory.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/datacenter_role.h"
-#include "goakt/node/operations/internal/successor.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/move_operation.h"
 #include "goakt/remote/peer_client.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <set>
 #include <utility>
 
 namespace goakt::operations {
@@ -52,6 +55,91 @@ coro::Task<Result<std::uint64_t>> count_active_grains(const LocalNode& node) {
     for (const wire::GrainLoad& load : *loads) active += load.active;
   }
   co_return active;
+}
+
+// -- The successor
+
+coro::Task<Result<Host>> query_foreign_host(remote::Client& client, cluster::MemberStatus status) {
+  coro::Strand& strand = coro::Strand::current();
+  const cluster::ForeignMember member = *cluster::ForeignMember::from_id(status.id);
+  auto of_kinds = client.call(member.remoting, wire::GetKinds(), cluster::kProbeTimeout).on(strand);
+  auto of_load = client.call(member.remoting, wire::GetLoad(), cluster::kProbeTimeout).on(strand);
+  GOAKT_CO_TRY(std::vector<std::string> kinds, co_await of_kinds);
+  const Result<std::uint64_t> load = co_await of_load;
+  Host host{.status = std::move(status),
+            .kinds = std::move(kinds),
+            .actors = load.value_or(0),
+            .known_name = member.name()};
+  host.roles = host.status.roles;
+  co_return std::move(host);
+}
+
+// Returns the goaktd that respond. Error: unreachable if there is none.
+coro::Task<Result<std::vector<Host>>> query_foreign_hosts(const LocalNode& node,
+                                                          const controlplane::Record& successor) {
+  auto query = node.datacenters()->directory()->query(successor);
+  GOAKT_CO_TRY(const auto members, co_await query);
+  std::vector<coro::Pending<Result<Host>>> answers;
+  for (const cluster::MemberStatus& member : members)
+    answers.push_back(coro::Strand::current().spawn(query_foreign_host(*node.client(), member)));
+  std::vector<Host> hosts;
+  for (auto& answer : answers)
+    if (auto host = co_await answer) hosts.push_back(*std::move(host));
+  if (hosts.empty())
+    co_return fail(ErrorCode::unreachable,
+                   "no member of " + successor.datacenter.name + " responds");
+  co_return std::move(hosts);
+}
+
+// The result may be incomplete, so each move checks its name again.
+coro::Task<std::set<std::string>> query_taken_names(const LocalNode& node,
+                                                    const std::vector<Host>& members) {
+  std::vector<coro::Pending<Result<std::vector<Address>>>> answers;
+  for (const Host& member : members)
+    for (const std::string_view parent : {names::kUserGuardian, names::kSingletonManager})
+      answers.push_back(node.client()
+                            ->call(member.status.remoting, wire::GetChildren{std::string(parent)},
+                                   cluster::kProbeTimeout)
+                            .on(coro::Strand::current()));
+  std::set<std::string> taken;
+  for (auto& answer : answers)
+    if (const auto actors = co_await answer)
+      for (const Address& actor : *actors) taken.emplace(actor.name());
+  co_return std::move(taken);
+}
+
+// Chooses one of the `members` of the successor for each actor, or says why it stays. Does not
+// fail.
+coro::Task<Result<cluster::MovePlan>> assign_emigrants(const LocalNode& node,
+                                                       const std::string& successor,
+                                                       std::vector<cluster::PlacedActor> actors,
+                                                       std::vector<Host> members) {
+  if (actors.empty()) co_return cluster::MovePlan();
+  const std::set<std::string> taken = co_await query_taken_names(node, members);
+  std::vector<cluster::PlacedActor> leaving;
+  std::vector<cluster::PlannedMove> staying;
+  std::vector<cluster::PlannedMove> doubled;
+  for (cluster::PlacedActor& actor : actors) {
+    if (taken.contains(actor.name) && !actor.failed_targets.empty())
+      doubled.push_back(
+          {actor.name,
+           actor.node,
+           {},
+           "its move has failed, but " + successor +
+               " has an actor of that name now, which may be a copy; stop one of them",
+           Problem::already_exists});
+    else if (taken.contains(actor.name))
+      staying.push_back({actor.name, actor.node, {}, "the name also exists in " + successor});
+    else if (actor.is_singleton)
+      staying.push_back({actor.name, actor.node, {}, "a singleton stays in its cluster"});
+    else
+      leaving.push_back(std::move(actor));
+  }
+  // The rules of this cluster name its own members, and those of the other one are unknown.
+  cluster::MovePlan plan = cluster::plan_evacuation(leaving, std::move(members), {}, {});
+  plan.staying.insert(plan.staying.end(), staying.begin(), staying.end());
+  plan.blocked.insert(plan.blocked.end(), doubled.begin(), doubled.end());
+  co_return std::move(plan);
 }
 
 // -- The plan
@@ -193,28 +281,33 @@ Status await_deactivation(Operation& operation, const LocalNode& node, std::uint
 }
 
 // Succeeds if the successor can be left with the work.
-Status check_successor(const Successor& successor, bool serves_store) {
-  const auto members = coro::block_on([&] { return successor.query_members(); });
+Status check_successor(const LocalNode& node, const controlplane::Record& record,
+                       bool serves_store) {
+  using cluster::MemberStatus;
+  const std::string& successor = record.datacenter.name;
+  const auto members =
+      coro::block_on([&] { return node.datacenters()->directory()->query(record); });
   if (!members) return fail(ErrorCode::request_timeout, members.error().message());
-  if (std::ranges::all_of(*members, [](const Host& one) { return one.status.is_evacuated; }))
+  if (std::ranges::all_of(*members, &MemberStatus::is_evacuated))
     return fail(ErrorCode::request_timeout,
-                successor.name() + " is evacuated too; activate one of the datacenters");
-  const auto serves = [&](const Host& one) {
-    return one.status.store_owner == successor.name() && !one.status.lacks_database;
+                successor + " is evacuated too; activate one of the datacenters");
+  const auto serves = [&](const MemberStatus& one) {
+    return one.store_owner == successor && !one.lacks_database;
   };
   if (!serves_store || std::ranges::any_of(*members, serves)) return {};
   return fail(ErrorCode::request_timeout,
-              "the store belongs to " + successor.name() + ", but none of its members serves it");
+              "the store belongs to " + successor + ", but none of its members serves it");
 }
 
 coro::Task<Result<cluster::MovePlan>> plan_emigration(const LocalNode& node,
-                                                      const Successor& successor,
+                                                      const controlplane::Record& successor,
                                                       const cluster::MoveProgress& progress) {
   GOAKT_CO_TRY(auto actors, co_await placement_of(node).find_actors());
   actors = progress.remaining(std::move(actors));
   if (actors.empty()) co_return cluster::MovePlan();
-  GOAKT_CO_TRY(auto members, co_await successor.query_members());
-  co_return co_await successor.plan_moves(std::move(actors), std::move(members));
+  GOAKT_CO_TRY(auto members, co_await query_foreign_hosts(node, successor));
+  co_return co_await assign_emigrants(node, successor.datacenter.name, std::move(actors),
+                                      std::move(members));
 }
 
 }  // namespace
@@ -224,21 +317,20 @@ OrProblem<EvacuationPlan> plan_datacenter_evacuation(const LocalNode& node,
   const auto record = find_successor(*node.datacenters(), successor_name);
   if (!record) return problem(record.error());
   EvacuationPlan plan{*record};
-  const Successor successor(node, *record);
-  const auto theirs = coro::block_on([&] { return successor.query_members(); });
+  const std::string& successor = record->datacenter.name;
+  const auto theirs = coro::block_on([&] { return query_foreign_hosts(node, *record); });
   // The code node-unreachable would mean that the request may have been executed.
   if (!theirs) return problem(Problem::wrong_state, theirs.error().message());
   if (const std::size_t all = record->endpoints.size(); theirs->size() < all)
     plan.warnings.push_back("only " + std::to_string(theirs->size()) + " of the " +
-                            std::to_string(all) + " members of " + successor.name() + " respond");
+                            std::to_string(all) + " members of " + successor + " respond");
   if (std::ranges::none_of(*theirs, &Host::is_active) &&
       std::ranges::any_of(*theirs, &Host::is_cordoned))
-    plan.warnings.push_back("all members of " + successor.name() +
-                            " that are in service are cordoned");
+    plan.warnings.push_back("all members of " + successor + " that are in service are cordoned");
 
   const std::vector<Host> ours = placement_of(node).members();
   for (const Host& own : ours)
-    if (const auto fits = check_application(own, *theirs, successor.name()); !fits)
+    if (const auto fits = check_application(own, *theirs, successor); !fits)
       return problem(fits.error());
   if (const auto planned = plan_store(node, ours, *theirs, plan); !planned)
     return problem(planned.error());
@@ -248,13 +340,13 @@ OrProblem<EvacuationPlan> plan_datacenter_evacuation(const LocalNode& node,
   plan.grains = *grains;
   const auto actors = coro::block_on([&] { return placement_of(node).find_actors(); });
   if (!actors) return problem(actors.error());
-  plan.actors = *coro::block_on([&] { return successor.plan_moves(*actors, *theirs); });
+  plan.actors =
+      *coro::block_on([&] { return assign_emigrants(node, successor, *actors, *theirs); });
   if (!plan.actors.blocked.empty()) {
     const cluster::PlannedMove& first = plan.actors.blocked.front();
     return problem(
         first.problem == Problem::kind_not_registered ? first.problem : Problem::wrong_state,
-        "no member of " + successor.name() + " can run the actor " + first.name + ": " +
-            first.reason);
+        "no member of " + successor + " can run the actor " + first.name + ": " + first.reason);
   }
   if (!plan.store.empty() && !plan.actors.staying.empty())
     plan.warnings.emplace_back(
@@ -265,23 +357,23 @@ OrProblem<EvacuationPlan> plan_datacenter_evacuation(const LocalNode& node,
 
 Status evacuate_datacenter(Operation& operation, const LocalNode& node, const EvacuationPlan& plan,
                            const std::string& reason) {
-  const Successor successor(node, plan.successor);
-  operation.add_result({{"successor", successor.name()}, {"warnings", plan.warnings}});
+  const std::string& successor = plan.successor.datacenter.name;
+  operation.add_result({{"successor", successor}, {"warnings", plan.warnings}});
   operation.set_phase("draining");
-  GOAKT_CHECK(announce_evacuation(node, successor.name(), reason));
+  GOAKT_CHECK(announce_evacuation(node, successor, reason));
   if (plan.hands_over) {
     operation.set_phase("handing-over-store");
-    GOAKT_CHECK(node.datacenter_role()->hand_over(successor.name(), operation.stop_token()));
+    GOAKT_CHECK(node.datacenter_role()->hand_over(successor, operation.stop_token()));
   }
   operation.set_phase("deactivating-grains");
   GOAKT_CHECK(await_deactivation(operation, node, plan.grains));
   operation.set_phase("awaiting-successor");
-  GOAKT_CHECK(
-      await_step(operation, [&] { return check_successor(successor, !plan.store.empty()); }));
+  GOAKT_CHECK(await_step(
+      operation, [&] { return check_successor(node, plan.successor, !plan.store.empty()); }));
   if (!plan.store.empty()) operation.add_result({{"store", plan.store}});
 
   // Only now, because actors may need the store when they start.
-  const MoveWork work{std::bind_front(plan_emigration, std::cref(node), std::cref(successor)),
+  const MoveWork work{std::bind_front(plan_emigration, std::cref(node), std::cref(plan.successor)),
                       {.concurrency = kEmigrantsPerBatch}};
   return coro::block_on([&] { return run_moves(operation, placement_of(node), work); });
 }

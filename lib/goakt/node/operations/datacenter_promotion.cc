@@ -55,7 +55,8 @@ std::string loss_warning(const std::optional<Json>& replication, const std::stri
 // promoted, and to see that the renewals have ended. An owner that responds is no reason to wait,
 // unless that response may be older than the command.
 Status await_promotable(const node::DatacenterRole& role) {
-  const TimePoint informed_at = SystemClock::instance().now() + datacenter::Gateways::kValidity;
+  const TimePoint informed_at =
+      SystemClock::instance().now() + datacenter::MemberDirectory::kValidity;
   for (PollLoop poll(kPromotablePoll, kPromotableTime);;) {
     Status possible = role.check_promotion();
     const bool is_alive = SystemClock::instance().now() >= informed_at && role.status().can_forward;

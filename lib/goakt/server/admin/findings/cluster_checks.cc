@@ -1,6 +1,6 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/cluster/datacenter/datacenters.h"
-#include "goakt/cluster/datacenter/endpoint_search.h"
+#include "goakt/cluster/datacenter/member_directory.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/cluster/discovery/peer_finder.h"
 #include "goakt/cluster/members/io/roster.h"
@@ -361,8 +361,8 @@ void inspect_datacenters(MemberInspection& in) {
     // No actor has an empty name, so the member responds without a lookup.
     in.probe({FindingKind::datacenter_link, other.id, "messages cannot reach " + other.id},
              [&](auto done) {
-               datacenter::search_endpoints(in.remoting.probe_client(is_goaktd), other, {},
-                                            kProbeTimeout, done);
+               in.node.datacenters()->directory()->find_actor(other, {}, kProbeTimeout, done,
+                                                              in.remoting.probe_client(is_goaktd));
              });
   }
 }

@@ -4,6 +4,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/cluster/datacenter/datacenters.h"
+#include "goakt/cluster/datacenter/member_directory.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/remote/admin_request.h"
@@ -15,11 +16,9 @@
 #include "goakt/server/admin/resources/stream_pump.h"
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
-#include <memory>
+#include <functional>
 #include <utility>
-#include <vector>
 
 namespace goakt::admin {
 
@@ -29,10 +28,7 @@ namespace {
 // refuses both, and does not take them for requests of a member.
 constexpr std::string_view kRelayedPath = "/datacenter";
 
-// The other members are probed, too, if the preferred one has not responded for this time.
-constexpr std::chrono::seconds kPreferredMemberWait{1};
 constexpr std::chrono::seconds kMemberSearchTimeout{5};
-constexpr std::size_t kMaxRememberedMembers = 256;
 
 // These exceed what the member may wait for in turn: other members, and an actor's reply.
 constexpr std::chrono::seconds kRelayedReadTimeout{30};
@@ -47,31 +43,22 @@ OrProblem<controlplane::Record> record_to_relay_to(std::string_view name,
   return *std::move(record);
 }
 
-// Returns the callback for `count` probes. It finishes `first` with the first member that would
-// handle a request, or else with the last error.
-Callback<std::string> first_of(std::shared_ptr<Completion<std::string>> first, std::size_t count) {
-  return [first = std::move(first),
-          open = std::make_shared<std::atomic<std::size_t>>(count)](Result<std::string> member) {
-    if (member || --*open == 0) first->finish(std::move(member));
-  };
-}
-
-void probe_member(remote::Client& client, const std::string& endpoint, const std::string& id,
-                  Duration timeout, Callback<std::string> done) {
+void probe_member(remote::Client& client, const std::string& id, const HostPort& member,
+                  Duration timeout, Callback<datacenter::SearchResult> done) {
   const remote::AdminRequest probe{.method = "GET",
                                    .path = std::string(kRelayedPath),
                                    .query = {{"dc", id}},
                                    .role = std::string(role_name(Role::viewer)),
                                    .max_response = remote::AdminRequest::kMaxBody};
-  client.call(parse_host_port(endpoint).value_or(HostPort()), probe, timeout)
-      .then([endpoint, done = std::move(done)](Result<remote::AdminResponse> response) {
-        if (response && response->status == 204) return done(endpoint);
+  client.call(member, probe, timeout)
+      .then([member, done = std::move(done)](Result<remote::AdminResponse> response) {
+        if (response && response->status == 204) return done(datacenter::SearchResult{member});
         const std::string reason =
             !response                 ? response.error().message()
             : response->status == 0   ? "it does not serve the admin API"
             : response->status == 404 ? "it runs an older goaktd"
                                       : Json::parse(response->body).value_or(Json()).text("detail");
-        done(fail(ErrorCode::unreachable, endpoint + ": " + reason));
+        done(fail(ErrorCode::unreachable, reason));
       });
 }
 
@@ -121,8 +108,14 @@ HandlerResult DatacenterRelay::relay(const Request& request) {
   const TimePoint begin = SystemClock::instance().now();
   const Duration limit =
       time_for_peer(request, request.is_safe() ? kRelayedReadTimeout : kRelayedChangeTimeout);
-  const auto member = find_member(*record, std::min<Duration>(limit / 2, kMemberSearchTimeout));
-  if (!member) return problem(member.error());
+  const auto member = node_.datacenters()->directory()->find_preferred(
+      *record, std::bind_front(&probe_member, std::ref(*node_.client()), id),
+      std::min<Duration>(limit / 2, kMemberSearchTimeout));
+  if (!member)
+    return problem(
+        ProblemDetails(Problem::node_unreachable, errors::in_one_line(member.error().message()))
+            .not_executed()
+            .with_hint("see goaktctl dc list, and goaktctl cluster check"));
 
   const Duration timeout = std::max(limit - (SystemClock::instance().now() - begin), limit / 2);
   auto received = block_on_call<remote::AdminResponse>([&](auto done) {
@@ -136,41 +129,6 @@ HandlerResult DatacenterRelay::relay(const Request& request) {
     if (name == "Location")
       value += (value.find('?') == std::string::npos ? "?dc=" : "&dc=") + percent_encode(id);
   return response;
-}
-
-OrProblem<HostPort> DatacenterRelay::find_member(const controlplane::Record& datacenter,
-                                                 Duration timeout) {
-  std::vector<std::string> endpoints = datacenter.endpoints;
-  {
-    MutexLock lock(mutex_);
-    if (last_members_.size() >= kMaxRememberedMembers) last_members_.clear();
-    const auto last = std::ranges::find(endpoints, last_members_[datacenter.id]);
-    if (last != endpoints.end()) std::rotate(endpoints.begin(), last, endpoints.end());
-  }
-  endpoints.resize(std::min(endpoints.size(), controlplane::kMaxUsedEndpoints));
-
-  const auto found = std::make_shared<Completion<std::string>>();
-  const Callback<std::string> report = first_of(found, endpoints.size());
-  const auto preferred = std::make_shared<Completion<>>();
-  probe_member(*node_.client(), endpoints.front(), datacenter.id, timeout,
-               [report, preferred](Result<std::string> member) {
-                 report(std::move(member));
-                 preferred->finish({});
-               });
-  const Duration head_start = std::min<Duration>(kPreferredMemberWait, timeout / 2);
-  preferred->wait_for(head_start);
-  for (std::size_t i = 1; i < endpoints.size() && !found->is_done(); ++i)
-    probe_member(*node_.client(), endpoints[i], datacenter.id, timeout - head_start, report);
-  const auto member = found->wait(timeout);
-  if (!member)
-    return problem(ProblemDetails(Problem::node_unreachable,
-                                  "no member of the datacenter " + datacenter.id + " responds; " +
-                                      errors::in_one_line(member.error().message()))
-                       .not_executed()
-                       .with_hint("see goaktctl dc list, and goaktctl cluster check"));
-  MutexLock lock(mutex_);
-  last_members_[datacenter.id] = *member;
-  return parse_host_port(*member).value_or(HostPort());
 }
 
 Relayed unwrap_relayed(remote::AdminRequest& request, const operations::LocalNode& node) {

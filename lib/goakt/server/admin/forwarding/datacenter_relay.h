@@ -1,15 +1,8 @@
 #pragma once
 
-#include "goakt/base/host_port.h"
-#include "goakt/base/mutex.h"
 #include "goakt/server/admin/rest.h"
 
-#include <map>
 #include <string>
-
-namespace goakt::controlplane {
-struct Record;
-}
 
 namespace goakt::operations {
 class LocalNode;
@@ -33,7 +26,8 @@ OrProblem<std::string> find_target_datacenter(const Request& request,
 // clients, except that they do not leave its datacenter. Thread-safe.
 //
 // After a lost connection, it is unknown whether a change was made, but a probe can be repeated. So
-// probes find a member that responds, and the request itself is sent once.
+// probes find a member that responds, and the request itself is sent once. Successive requests go
+// to the same member, because cursors, the ids of events and idempotency keys belong to one node.
 class DatacenterRelay {
  public:
   // The references must outlive it.
@@ -44,14 +38,8 @@ class DatacenterRelay {
   HandlerResult relay(const Request& request);
 
  private:
-  OrProblem<HostPort> find_member(const controlplane::Record& datacenter, Duration timeout);
-
   const operations::LocalNode& node_;
   StreamPump& pump_;
-  Mutex mutex_;
-  // The member that has responded last, by datacenter. It is preferred, because cursors, the ids of
-  // events and idempotency keys belong to one node.
-  std::map<std::string, std::string> last_members_ GOAKT_GUARDED_BY(mutex_);
 };
 
 // What a request that has arrived from another node is to DatacenterRelay.
