@@ -54,11 +54,20 @@ SplitBrainResolver::SplitBrainResolver(Clock& clock, SplitBrainOptions options,
 
 // --- Inputs ---
 
+void SplitBrainResolver::on_verdict(OnVerdict observer) {
+  const auto inside = strand_->enter();
+  on_verdict_ = std::move(observer);
+  last_inactive_ = inactive_members();
+  was_settled_ = is_settled_;
+  if (on_verdict_) on_verdict_(last_inactive_, was_settled_);
+}
+
 void SplitBrainResolver::open(MemberProcess self, Transport transport) {
   const auto inside = strand_->enter();
   transport_ = std::move(transport);
   voters_ = VoterTable(std::move(self));
   is_open_ = true;
+  report_verdict();
 }
 
 void SplitBrainResolver::start(Actors actors) {
@@ -83,6 +92,7 @@ void SplitBrainResolver::close() {
   is_open_ = false;
   state_ = ResolverState::left;
   is_settled_ = false;
+  report_verdict();
   continue_admissions();
 }
 
@@ -114,7 +124,7 @@ void SplitBrainResolver::on_member(const MemberProcess& process, Presence presen
   const Presence before = voter->presence();
   voter->reported = presence;
   voter->reported_birthdate = process.birthdate;
-  if (voter->presence() == before) return;
+  if (voter->presence() == before) return report_verdict();
   if (!voter->is_present()) {
     is_round_due_ = true;
   } else {
@@ -235,11 +245,8 @@ Status SplitBrainResolver::check() {
 
 SplitBrainStatus SplitBrainResolver::current_status() {
   SplitBrainStatus result{.state = state_, .downs = downs_};
-  if (!result.runs_actors()) result.inactive.push_back(voters_.self().id);
+  result.inactive = inactive_members();
   for (const Voter& voter : voters_) {
-    if (voter.has_resolver && voter.reported == Presence::present &&
-        (!voter.is_member() || voter.latest.state != ResolverState::active))
-      result.inactive.push_back(voter.process.id);
     if (!voter.is_member()) continue;
     if (std::max(voter.contact, voter.known_since) <= now_ - options_.timeout)
       result.unreachable.push_back(voter.process.id);
@@ -248,6 +255,27 @@ SplitBrainStatus SplitBrainResolver::current_status() {
   }
   std::sort(result.unreachable.begin(), result.unreachable.end());
   return result;
+}
+
+// The list is empty in a healthy cluster, so that it costs no allocation.
+std::vector<std::string> SplitBrainResolver::inactive_members() const {
+  std::vector<std::string> ids;
+  if (state_ != ResolverState::active && state_ != ResolverState::off)
+    ids.push_back(voters_.self().id);
+  for (const Voter& voter : voters_)
+    if (voter.has_resolver && voter.reported == Presence::present &&
+        (!voter.is_member() || voter.latest.state != ResolverState::active))
+      ids.push_back(voter.process.id);
+  return ids;
+}
+
+void SplitBrainResolver::report_verdict() {
+  if (!on_verdict_) return;
+  std::vector<std::string> inactive = inactive_members();
+  if (inactive == last_inactive_ && is_settled_ == was_settled_) return;
+  last_inactive_ = std::move(inactive);
+  was_settled_ = is_settled_;
+  on_verdict_(last_inactive_, was_settled_);
 }
 
 // --- Decisions ---
@@ -283,6 +311,7 @@ void SplitBrainResolver::decide() {
   is_settled_ = is_active && now_ >= merging_until_ && voters_.all_members([](const Voter& voter) {
     return voter.is_present() || voter.presence() == Presence::unknown;
   });
+  report_verdict();
   report_deadline();
   notify_if_report_changed();
   send_heartbeats();
@@ -426,6 +455,7 @@ void SplitBrainResolver::set_state(ResolverState state) {
   is_settled_ = false;
   is_round_due_ = true;
   if (state == ResolverState::down) ++downs_;
+  report_verdict();
   report_deadline();
   strand_->output([on_state = actors_.on_state, changed = current_status()] { on_state(changed); });
 }

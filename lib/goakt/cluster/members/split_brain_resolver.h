@@ -62,6 +62,7 @@ struct SplitBrainOptions {
 class GOAKT_INTERNAL_API SplitBrainResolver {
  public:
   using Done = std::function<void(Status)>;
+  using OnVerdict = std::function<void(const std::vector<std::string>& inactive, bool is_settled)>;
 
   // The addresses are those of gossip.
   struct Transport {
@@ -98,6 +99,11 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
                      std::shared_ptr<Store> lease_store = nullptr);
 
   const SplitBrainOptions& options() const noexcept { return options_; }
+
+  // Sets a function that gets SplitBrainStatus::inactive and is_settled(): at once, and whenever
+  // one of them changes. It is called inside the strand, and so before Actors::on_state for the
+  // same input. It must not call the resolver. May precede open().
+  void on_verdict(OnVerdict observer);
 
   // Call it once, before all other inputs.
   void open(MemberProcess self, Transport transport);
@@ -184,6 +190,8 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   void try_to_activate();
   void set_state(ResolverState state);
   SplitBrainStatus current_status();
+  std::vector<std::string> inactive_members() const;
+  void report_verdict();
 
   Heartbeat heartbeat_for(const Voter& voter);
   void send(const MemberProcess& to, const Heartbeat& message);
@@ -250,6 +258,10 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   std::atomic<bool> is_settled_;
 
   Actors actors_;
+  OnVerdict on_verdict_;
+  // What it has last been called with.
+  std::vector<std::string> last_inactive_;
+  bool was_settled_ = false;
   bool is_open_ = false;
   bool has_started_ = false;
   VoterTable voters_;
