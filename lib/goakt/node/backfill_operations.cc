@@ -1,7 +1,6 @@
 #include "goakt/node/backfill_operations.h"
 
 #include "goakt/base/problem/problem.h"
-#include "goakt/cluster/members/io/member_states.h"
 #include "goakt/node/datacenter_role.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
@@ -85,11 +84,10 @@ bool BackfillOperations::is_responsible(std::string_view kind) const {
   if (const DatacenterRole* const datacenter = node_.datacenter_role();
       datacenter != nullptr && datacenter->status().forwards_durable())
     return false;
-  const operations::Registry* const registry = node_.registry();
-  if (registry == nullptr) return true;
-  const cluster::MemberStates& members = *registry->maintenance.placement().states();
-  const cluster::MemberStatus own = members.own();
-  return !members.any_other([&](const cluster::MemberStatus& other) {
+  if (node_.registry() == nullptr) return true;
+  const cluster::ClusterView view = node_.view();
+  const cluster::MemberStatus& own = view.self().status;
+  return !view.any_peer([&](const cluster::MemberStatus& other) {
     return can_backfill(other, kind) && (!can_backfill(own, kind) || is_newer_process(other, own));
   });
 }

@@ -7,15 +7,16 @@
 #include "goakt/actor/quarantine/construction.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/completion.h"
-#include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/crdt/io/replication.h"
 #include "goakt/cluster/datacenter/grain_router.h"
 #include "goakt/cluster/events/event_relay.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/io/go_successors.h"
 #include "goakt/cluster/lease/lease_status.h"
+#include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/cluster_watch.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -27,7 +28,6 @@
 #include "goakt/cluster/placement/io/grain_balancer.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/grain_placer.h"
-#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
@@ -104,6 +104,15 @@ NodeMeta describe_system(ActorSystem& system, const config::Settings& settings) 
   return describe_node(settings, options.host, static_cast<std::uint16_t>(options.port));
 }
 
+// A standalone node has no peers port, and leads itself.
+cluster::Member own_member(const NodeMeta& node, WallTime birthdate, bool is_standalone) {
+  cluster::Member self = cluster::member_of(node, birthdate);
+  if (is_standalone) self.id = self.status.id = cluster::MemberId(self.address().text());
+  self.name = node.name.empty() ? self.id.text() : node.name;
+  self.is_leader = is_standalone;
+  return self;
+}
+
 std::shared_ptr<cluster::ActorPlacer> make_placer(ActorSystem& system, const Kinds& kinds) {
   return std::make_shared<cluster::ActorPlacer>([&system, &kinds](
                                                     std::string_view name, std::string_view kind,
@@ -152,20 +161,19 @@ void report_membership(ActorSystem& system, const cluster::MembershipEvent& even
   const WallTime now = runtime.clock().wall();
   switch (event.kind) {
     case Kind::joined:
-      return runtime.publish(NodeJoined{event.node, now, event.name});
+      return runtime.publish(NodeJoined{event.node.text(), now, event.name});
     case Kind::left:
-      return runtime.publish(NodeLeft{event.node, now, event.name});
+      return runtime.publish(NodeLeft{event.node.text(), now, event.name});
     case Kind::failed:
-      return runtime.publish(NodeFailed{event.node, now, event.name});
+      return runtime.publish(NodeFailed{event.node.text(), now, event.name});
     case Kind::leader_changed:
-      return runtime.publish(LeaderChanged{event.node, now, event.name});
+      return runtime.publish(LeaderChanged{event.node.text(), now, event.name});
   }
 }
 
-void report_peers(remote::Client& client, const std::vector<cluster::NodeMeta>& peers,
-                  const Logger& log) {
+void report_peers(remote::Client& client, const cluster::ClusterView& view, const Logger& log) {
   auto& topics = static_cast<cluster::RemoteTopics&>(*client.runtime().ports().topic_relay);
-  if (const Status set = topics.set_peers(client, peers); !set)
+  if (const Status set = topics.set_peers(client, view); !set)
     log.log(LogLevel::warn, "a member gets no published messages", set.error());
 }
 
@@ -179,10 +187,12 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
       birthdate_(birthdate),
       log_(std::move(log)),
       add_event_(std::move(add_event)),
+      view_(std::make_shared<cluster::CurrentView>(
+          own_member(self_, birthdate_, !RemoteAccess(system).ports().topic_relay))),
+      states_(std::make_shared<cluster::MemberStates>(view_, clock_)),
       pause_(std::make_shared<ActorPause>(system)),
       placer_(make_placer(system, kinds)),
-      watch_(std::make_shared<cluster::ClusterWatch>(self_,
-                                                     !RemoteAccess(system).ports().topic_relay)),
+      watch_(std::make_shared<cluster::ClusterWatch>(view_->get())),
       directory_(std::static_pointer_cast<cluster::ActorDirectory>(
           RemoteAccess(system).ports().directory)),
       grains_(std::static_pointer_cast<cluster::GrainPlacer>(RemoteAccess(system).ports().grains)) {
@@ -190,15 +200,11 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
   crdt::configure_store(system, settings_);
   if (directory_) {
     departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
-    placement_ = std::make_shared<cluster::PlacementService>();
+    placement_ = std::make_shared<cluster::PlacementService>(states_);
     grain_hand_over_ = std::make_shared<cluster::GrainHandOver>(system);
   }
-  states_ = placement_ ? placement_->states() : std::make_shared<cluster::MemberStates>();
   states_->change_own([this](cluster::MemberStatus& status) {
-    status = {.id = self_.peers_address(),
-              .remoting = self_.remoting_address(),
-              .birthdate = birthdate_.time_since_epoch().count(),
-              .app_version = settings_.get(config::kClusterAppVersion)};
+    status.app_version = settings_.get(config::kClusterAppVersion);
   });
 }
 
@@ -248,16 +254,15 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
   const Stage status{"own status", [this] { update_status(); }};
   const Stage rules{"rules", [this] { return restore_rules(); }};
   GOAKT_CHECK(stages.start({
-      {"replication", [this] { crdt::replicate_with(system_, environment_.members); }},
-      {"cluster state", [this] { watch_->follow(environment_.members, states_); },
-       [this] { watch_->follow(nullptr, nullptr); }},
+      {"replication", [this] { crdt::replicate_with(system_, view_); }},
+      {"cluster state", [this] { watch_->follow(view_); }, [this] { watch_->follow(nullptr); }},
   }));
   if (!directory_) return stages.start({lease_entry});
   return stages.start({
       status,
       only_if(!has_lease, rules),
       {"names", [this] { create_registry(); }, [this] { close_registry(); }},
-      only_if(environment_.resolver != nullptr, {"resolver", [this] { return await_resolver(); }}),
+      {"acceptance", [this] { return await_acceptance(); }},
       {"session", [this] { return await_lease(); }},
       {"common store", [this] { return await_same_store(); }},
       // The database serves this node only now that the cluster has accepted it.
@@ -271,8 +276,8 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
 
 Status ClusterServices::start_placement(Stages& stages) {
   const cluster::PlacementDependencies cluster =
-      directory_ ? parts()
-                 : cluster::PlacementDependencies{environment_.members, environment_.client};
+      directory_ ? placement_dependencies()
+                 : cluster::PlacementDependencies{view_, environment_.client};
   return stages.start({
       {"event relay", [this] { relay_events(); }},
       only_if(grains_ != nullptr,
@@ -295,7 +300,7 @@ Status ClusterServices::start_moves(Stages& stages) {
 // and operations::Maintenance merges the backup later, as it does the rules of the other members.
 Status ClusterServices::restore_rules() {
   rules_ = std::make_shared<cluster::SharedRules>(
-      environment_.store, cluster::OwnRules{self_.peers_address(), self_.name},
+      environment_.store, cluster::OwnRules{view_->self_id(), self_.name},
       make_rules_backup(system_, settings_), environment_.bulk);
   const auto read = Completion<>::of([this](auto done) { rules_->sync_backup(std::move(done)); });
   GOAKT_CHECK(await("the placement rules", [&](std::string& reason) -> Result<bool> {
@@ -309,7 +314,6 @@ Status ClusterServices::restore_rules() {
 }
 
 void ClusterServices::create_registry() {
-  const auto& members = environment_.members;
   cluster::RegistryOptions options;
   options.ttl = environment_.session_ttl;
   options.node = self_.remoting_address();
@@ -327,11 +331,8 @@ void ClusterServices::create_registry() {
                cluster::kCacheConfirmationTimeout)
         .then(std::move(done));
   };
-  options.members = [members] {
-    std::vector<NodeAddress> nodes;
-    for (const NodeMeta& peer : members->peers())
-      if (peer.goaktd) nodes.push_back(peer.remoting_address());
-    return nodes;
+  options.members = [view = view_] {
+    return view->get().addresses_of_peers(&cluster::Abilities::takes_notices);
   };
   options.on_deadline =
       std::bind_front(&ActorPause::set_deadline, pause_, ActorPause::Reason::store);
@@ -339,7 +340,7 @@ void ClusterServices::create_registry() {
     log_.error("the actor registry does not respond; actors wait until it does");
     environment_.bulk(Duration::zero(), [this] {
       has_announced_store_ = false;
-      if (!environment_.resolver) environment_.members->announce_store({});
+      environment_.authority->on_session({});
     });
   };
   options.on_resumed = [this] { log_.info("the actor registry responds again; actors continue"); };
@@ -350,31 +351,26 @@ void ClusterServices::create_registry() {
     add_event_("actor.duplicate", name, kText);
     give_up_name(system_, name);
   };
-  if (const auto& resolver = environment_.resolver) {
-    if (resolver->status().state != cluster::ResolverState::off)
-      options.admit = std::bind_front(&cluster::SplitBrainResolver::admit, resolver.get());
-    options.admits_at_once =
-        std::bind_front(&cluster::SplitBrainResolver::admits_at_once, resolver.get());
+  if (has_partitions())
     options.on_singleton =
         std::bind_front(&cluster::KnownSingletons::set_own, placement_->singletons());
-    options.are_members_complete =
-        std::bind_front(&cluster::SplitBrainResolver::is_settled, resolver.get());
-    options.trusts_gossip = true;
-  }
+  environment_.authority->govern(options);
   registry_ = cluster::Registry::create(*environment_.store, clock_, environment_.control,
                                         environment_.bulk, std::move(options));
 }
 
-// Tells the other members in which store this node registers names, once it has a session there.
-// The members of a map need not, because they are their store.
+// Tells the authority in which store this node registers names, once it has a session there.
 void ClusterServices::announce_store() {
   has_announced_store_ = true;
-  if (environment_.resolver) return;
   const std::string identity = registry_->run(&cluster::Session::usable_store);
   if (identity.empty())
     has_announced_store_ = false;
   else if (has_announced_store_)
-    environment_.members->announce_store(stable_hash_text(identity, cluster::kStoreIdLength));
+    environment_.authority->on_session(identity);
+}
+
+bool ClusterServices::has_partitions() const {
+  return environment_.store->partitioning().count != 0;
 }
 
 Status ClusterServices::await(const std::string& what,
@@ -382,21 +378,20 @@ Status ClusterServices::await(const std::string& what,
   return await_at_start(clock_, log_, environment_.keep_waiting, what, check);
 }
 
-// Waits until the split-brain resolver lets this node use the store.
-Status ClusterServices::await_resolver() {
-  cluster::SplitBrainResolver::Actors actors;
-  actors.on_state =
-      obey_resolver(system_, add_event_, log_, environment_.resolver->options().name_of);
+// Waits until the authority lets this node use the store.
+Status ClusterServices::await_acceptance() {
+  cluster::ControlledActors actors;
+  actors.on_state = obey_verdicts(system_, add_event_, log_, view_);
   actors.use_of = [weak = std::weak_ptr(registry_)](const auto& name, cluster::Version version) {
     const auto registry = weak.lock();
     return registry ? registry->use_of(name, version) : cluster::NameUse::none;
   };
   actors.on_deadline =
       std::bind_front(&ActorPause::set_deadline, pause_, ActorPause::Reason::split_brain);
-  environment_.resolver->start(std::move(actors));
+  environment_.authority->start(std::move(actors));
   const TimePoint deadline = clock_.now() + 3 * environment_.session_ttl;
   return await("the split-brain resolver", [&](std::string& reason) -> Result<bool> {
-    Status accepted = environment_.resolver->check();
+    Status accepted = environment_.authority->check();
     if (accepted) return true;
     reason = accepted.error().message();
     // The database decides sooner or later, and a restart would not hasten that.
@@ -409,11 +404,10 @@ Status ClusterServices::await_resolver() {
 }
 
 Status ClusterServices::await_lease() {
-  if (!environment_.resolver)
-    post_repeatedly(environment_.bulk,
-                    cluster::SessionTimes{environment_.session_ttl}.retry_delay(), [this] {
-                      if (!has_announced_store_) announce_store();
-                    });
+  post_repeatedly(environment_.bulk, cluster::SessionTimes{environment_.session_ttl}.retry_delay(),
+                  [this] {
+                    if (!has_announced_store_) announce_store();
+                  });
   // The registry has a timeout of its own.
   auto started = Completion<>::of([this](auto done) { registry_->start(std::move(done)); });
   GOAKT_CHECK(await("the actor registry", [&](std::string& reason) -> Result<bool> {
@@ -423,7 +417,7 @@ Status ClusterServices::await_lease() {
     return false;
   }));
   if (const Status status = started->wait(); !status)
-    return unexpected(start_error(status.error(), environment_.resolver != nullptr));
+    return unexpected(start_error(status.error(), has_partitions()));
   announce_store();
   return {};
 }
@@ -433,15 +427,15 @@ Status ClusterServices::await_lease() {
 Status ClusterServices::await_same_store() {
   const TimePoint deadline = clock_.now() + kStoreChangeTimeout;
   return await("the members to use the same etcd", [&](std::string& reason) -> Result<bool> {
-    std::string stranger;
-    for (const cluster::MemberInfo& member : environment_.members->members()) {
-      if (!member.is_other_goaktd()) continue;
-      if (member.health == cluster::MemberHealth::working) return true;
-      if (member.health == cluster::MemberHealth::other_store && stranger.empty())
-        stranger = member.name();
+    const cluster::ClusterView view = view_->get();
+    std::string other;
+    for (const cluster::Member& peer : view.peers()) {
+      if (!peer.abilities.coordinates) continue;
+      if (peer.is_working()) return true;
+      if (peer.standing == cluster::Standing::other_store && other.empty()) other = peer.name;
     }
-    reason = "the member " + stranger + " uses another etcd";
-    if (stranger.empty() || clock_.now() < deadline) return stranger.empty();
+    reason = "the member " + other + " uses another etcd";
+    if (other.empty() || clock_.now() < deadline) return other.empty();
     return unexpected(Error(ErrorCode::invalid_argument,
                             "etcd.endpoints: " + reason + ", so names could exist twice")
                           .with_hint("configure the same etcd for all members"));
@@ -463,25 +457,24 @@ Status ClusterServices::await_store_lease() {
 
 void ClusterServices::open_directory() {
   cluster::ActorDirectory::Options options;
-  options.has_quorum = std::bind_front(&cluster::MemberList::has_quorum, environment_.members);
+  options.has_quorum = [view = view_] { return view->get().has_quorum(); };
   if (settings_.get(config::kSystemRelocation))
     options.is_relocatable = [&kinds = kinds_](const std::string& kind) {
       return kinds.find(kind) != nullptr;
     };
   options.store = environment_.store;
-  options.members.present = [self = self_.remoting_address(), members = environment_.members] {
-    std::vector<NodeAddress> nodes{self};
-    for (const NodeMeta& peer : members->peers()) nodes.push_back(peer.remoting_address());
+  options.members.present = [current = view_] {
+    const cluster::ClusterView view = current->get();
+    std::vector<NodeAddress> nodes{view.self().address()};
+    for (const cluster::Member& peer : view.peers()) nodes.push_back(peer.address());
     return nodes;
   };
-  if (environment_.resolver)
-    options.members.are_complete =
-        std::bind_front(&cluster::SplitBrainResolver::is_settled, environment_.resolver);
+  options.members.are_complete = [view = view_] { return view->get().is_settled(); };
   directory_->open(system_, environment_.client, registry_, std::move(options));
 }
 
-cluster::PlacementDependencies ClusterServices::parts() const {
-  return {.membership = environment_.members,
+cluster::PlacementDependencies ClusterServices::placement_dependencies() const {
+  return {.view = view_,
           .client = environment_.client,
           .store = environment_.store,
           .registry = registry_,
@@ -491,40 +484,43 @@ cluster::PlacementDependencies ClusterServices::parts() const {
           .hand_over = grain_hand_over_,
           .singletons = placement_->singletons(),
           .departed_go_nodes = departed_go_nodes_,
-          .resolver = environment_.resolver,
+          .authority = environment_.authority,
           .router = environment_.router,
           .log = log_,
           .on_event = add_event_};
 }
 
 void ClusterServices::open_placement_service() {
-  mover_ = std::make_unique<cluster::ActorMover>(system_, environment_.bulk, parts());
-  placement_->open({*environment_.members, *environment_.client, *environment_.store, *rules_,
-                    *directory_, *mover_, *grain_hand_over_});
+  mover_ =
+      std::make_unique<cluster::ActorMover>(system_, environment_.bulk, placement_dependencies());
+  placement_->open({*view_, *environment_.client, *environment_.store, *rules_, *directory_,
+                    *mover_, *grain_hand_over_});
 }
 
 void ClusterServices::relay_events() {
   if (storage::Client* const client = state_client(system_))
-    client->watchers().set_relay(std::bind_front(
-        &cluster::EventRelay::send,
-        std::make_shared<cluster::EventRelay>(environment_.members, environment_.client)));
+    client->watchers().set_relay(
+        std::bind_front(&cluster::EventRelay::send,
+                        std::make_shared<cluster::EventRelay>(view_, environment_.client)));
 }
 
 void ClusterServices::start_relocator() {
-  relocator_ = std::make_unique<cluster::RelocationService>(system_, environment_.bulk, parts());
-  environment_.members->on_change([this] { relocator_->wake(); });
+  relocator_ = std::make_unique<cluster::RelocationService>(system_, environment_.bulk,
+                                                            placement_dependencies());
+  view_->on_change([this] { relocator_->wake(); });
 }
 
 void ClusterServices::start_balancer() {
   balancer_ = std::make_unique<cluster::GrainBalancer>(
-      parts(), environment_.bulk,
+      placement_dependencies(), environment_.bulk,
       cluster::GrainBalancer::Options{
           .rate = static_cast<std::uint64_t>(settings_.get(config::kClusterGrainRebalanceRate)),
           .delay = settings_.get(config::kClusterGrainRebalanceDelay)});
 }
 
 void ClusterServices::start_evacuator() {
-  evacuator_ = std::make_unique<cluster::Evacuator>(parts(), *mover_, environment_.bulk);
+  evacuator_ =
+      std::make_unique<cluster::Evacuator>(placement_dependencies(), *mover_, environment_.bulk);
 }
 
 void ClusterServices::start_reports() {
@@ -533,9 +529,8 @@ void ClusterServices::start_reports() {
   post_repeatedly(environment_.bulk, cluster::kStatusInterval, [this, paused] {
     if (!system_.is_running()) return;
     report_status();
-    for (const auto& member : paused->update(*environment_.members->present(), clock_.now()))
-      fail_calls_to(system_, member.node->remoting_address(),
-                    member.name() + " has lost the actor registry");
+    for (const cluster::Member& member : paused->update(view_->get(), clock_.now()))
+      fail_calls_to(system_, member.address(), member.name + " has lost the actor registry");
   });
 }
 
@@ -576,13 +571,12 @@ void ClusterServices::update_status() {
 
 void ClusterServices::report_status() {
   update_status();
-  const auto members = environment_.members->present();
-  states_->begin_announcing(*members, *environment_.client);
+  states_->begin_announcing(*environment_.client);
   watch_->publish(system_);
   if (!balancer_) return;
-  std::vector<cluster::KnownMember> known = cluster::known_members(*members, states_.get());
-  evacuator_->observe(known);
-  balancer_->observe(std::move(known));
+  const cluster::ClusterView view = view_->get();
+  evacuator_->observe(view);
+  balancer_->observe(view);
 }
 
 // -- Stop
@@ -595,8 +589,7 @@ void ClusterServices::halt() {
 void ClusterServices::hand_over() {
   placement_->close();  // Other members must not move actors to this node any more.
   relocator_->hand_over_singletons();
-  cluster::hand_over_to_go_members(*environment_.members, *environment_.client, *environment_.store,
-                                   log_);
+  cluster::hand_over_to_go_members(view_->get(), *environment_.client, *environment_.store, log_);
 }
 
 void ClusterServices::close_registry() {

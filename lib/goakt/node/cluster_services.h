@@ -7,7 +7,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/config/settings.h"
@@ -28,6 +28,7 @@
 namespace goakt::cluster {
 class ActorMover;
 class ActorPlacer;
+class Authority;
 class ClusterWatch;
 class Evacuator;
 class GrainBalancer;
@@ -59,13 +60,12 @@ GOAKT_INTERNAL_API ClusterPorts cluster_ports(const config::Topology& topology, 
 // and open calls to a failed one fail.
 GOAKT_INTERNAL_API void report_membership(ActorSystem& system,
                                           const cluster::MembershipEvent& event);
-// Lets the topics of the client's system reach these members, and no others.
-GOAKT_INTERNAL_API void report_peers(remote::Client& client,
-                                     const std::vector<cluster::NodeMeta>& peers,
+// Lets the topics of the client's system reach the peers of the view, and no others.
+GOAKT_INTERNAL_API void report_peers(remote::Client& client, const cluster::ClusterView& view,
                                      const Logger& log);
 
-// Creates, connects and stops the parts that give the actors of a node their names and places in
-// the cluster: registry, directory, placers, mover, relocator and the balancer of grains.
+// Creates, connects and stops the components that give the actors of a node their names and places
+// in the cluster: registry, directory, placers, mover, relocator and the balancer of grains.
 //
 // It has no threads or sockets, and waits only on the clock of the actor system, so goaktd and the
 // nodes of a TestCluster run it alike. One thread calls open(), start_placement() and
@@ -75,14 +75,12 @@ class GOAKT_INTERNAL_API ClusterServices {
  public:
   // What a real node and a simulated one provide in different ways.
   struct Environment {
-    std::shared_ptr<cluster::MemberList> members;
+    std::shared_ptr<cluster::Authority> authority;  // publishes view()
     std::shared_ptr<remote::Client> client;
     // The rest is for a topology with a registry.
     std::shared_ptr<cluster::Store> store = {};
     // For how long the names of a node that has failed remain taken.
     Duration session_ttl{};
-    // Set if the store is the distributed map.
-    std::shared_ptr<cluster::SplitBrainResolver> resolver = {};
     // The executors of docs/threads.md. Stop them after the stages, and before this object is
     // destroyed.
     Executor control = {};
@@ -106,7 +104,8 @@ class GOAKT_INTERNAL_API ClusterServices {
   ClusterServices(const ClusterServices&) = delete;
   ClusterServices& operator=(const ClusterServices&) = delete;
 
-  // Returns the options with which remoting serves the kinds and these parts. They lack a client.
+  // Returns the options with which remoting serves the kinds and these components. They lack a
+  // client.
   remote::ServiceOptions service_options() const;
 
   // Starts what other members expect of this one. Call it when the system runs, before it joins.
@@ -133,6 +132,9 @@ class GOAKT_INTERNAL_API ClusterServices {
 
   // What other members learn about this one.
   const cluster::NodeMeta& self() const { return self_; }
+
+  // Until the node has joined a cluster, it is the only member.
+  const std::shared_ptr<cluster::CurrentView>& view() const { return view_; }
 
   // Without a cluster, it spawns all actors here.
   const std::shared_ptr<cluster::ActorPlacer>& placer() const { return placer_; }
@@ -162,7 +164,7 @@ class GOAKT_INTERNAL_API ClusterServices {
 
  private:
   void create_registry();
-  Status await_resolver();
+  Status await_acceptance();
   Status await_lease();
   Status await_same_store();
   Status await_store_lease();
@@ -175,9 +177,11 @@ class GOAKT_INTERNAL_API ClusterServices {
   void start_balancer();
   void start_evacuator();
   void start_reports();
-  cluster::PlacementDependencies parts() const;
+  cluster::PlacementDependencies placement_dependencies() const;
   void announce_store();
-  // Updates the parts of this node's MemberStatus that no operator sets.
+  // Returns true if the store is spread over the members, which can lose partitions of it.
+  bool has_partitions() const;
+  // Updates the fields of this node's MemberStatus that no operator sets.
   void update_status();
   // Updates and announces the status, and shows the members to the application and the balancer.
   void report_status();
@@ -193,6 +197,8 @@ class GOAKT_INTERNAL_API ClusterServices {
   const WallTime birthdate_;
   const Logger log_;
   const telemetry::AddEvent add_event_;
+  const std::shared_ptr<cluster::CurrentView> view_;
+  const std::shared_ptr<cluster::MemberStates> states_;
   const std::shared_ptr<ActorPause> pause_;
   const std::shared_ptr<cluster::ActorPlacer> placer_;
   const std::shared_ptr<cluster::ClusterWatch> watch_;
@@ -202,7 +208,6 @@ class GOAKT_INTERNAL_API ClusterServices {
   std::shared_ptr<cluster::PlacementService> placement_;
   std::shared_ptr<cluster::GrainHandOver> grain_hand_over_;
   std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes_;
-  std::shared_ptr<cluster::MemberStates> states_;
 
   Environment environment_;
   std::atomic<bool> has_announced_store_{false};

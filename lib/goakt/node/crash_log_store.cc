@@ -1,7 +1,7 @@
 #include "goakt/node/crash_log_store.h"
 
 #include "goakt/base/async/completion.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
@@ -106,7 +106,7 @@ void CrashLogStore::join(Cluster cluster) {
     cluster_ = cluster;
     catch_up(done);
   });
-  cluster.members->on_change([strand = strand_, catch_up] {
+  cluster.view->on_change([strand = strand_, catch_up] {
     strand->after(Duration::zero(), [catch_up] { catch_up(Step()); });
   });
 }
@@ -219,9 +219,8 @@ coro::Task<> CrashLogStore::share_with_cluster(Waiting waiting) {
   std::vector<coro::Pending<Status>> responses;
   if (const CrashLog log = quarantine_.log(); !log.notes().empty()) {
     const wire::ShareCrashes request{log.encode()};
-    for (const cluster::NodeMeta& peer : cluster_->members->peers()) {
-      if (!peer.goaktd) continue;
-      const cluster::NodeAddress node = peer.remoting_address();
+    for (const cluster::NodeAddress& node :
+         cluster_->view->get().addresses_of_peers(&cluster::Abilities::takes_notices)) {
       auto response =
           cluster_->peers->call(node, request, cluster::kCrashShareTimeout).on(*strand_);
       if (node != waiting.failed) responses.push_back(std::move(response));
@@ -263,8 +262,8 @@ coro::Task<Status> CrashLogStore::merge_with_store() {
 // A process that is only out of reach withdraws its note later, which undoes this.
 void CrashLogStore::note_absent_members() {
   std::set<std::string> present{own_.process.node};
-  for (const cluster::NodeMeta& peer : cluster_->members->peers())
-    present.insert(peer.remoting_address().text());
+  const cluster::ClusterView view = cluster_->view->get();
+  for (const cluster::Member& peer : view.peers()) present.insert(peer.address().text());
   const CrashLog log = quarantine_.log();
   for (const CrashNote& note : log.notes())
     if (!present.contains(note.process.node)) quarantine_.note_end(note.process);

@@ -18,7 +18,7 @@
 #include <utility>
 
 namespace goakt::cluster {
-class MemberList;
+class CurrentView;
 class Store;
 }  // namespace goakt::cluster
 
@@ -36,7 +36,7 @@ class GOAKT_INTERNAL_API CrashLogStore {
  public:
   // What the log is shared with.
   struct Cluster {
-    std::shared_ptr<cluster::MemberList> members;
+    std::shared_ptr<cluster::CurrentView> view;
     std::shared_ptr<wire::RpcClient> peers;
     std::shared_ptr<cluster::Store> store;  // null if the members have none
   };

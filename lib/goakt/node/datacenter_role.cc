@@ -60,21 +60,21 @@ std::string RoleStatus::why_unserved() const {
 }
 
 // Until start(), messages for durable grains wait.
-DatacenterRole::DatacenterRole(Parts parts)
-    : parts_(std::move(parts)),
-      name_(parts_.datacenters->self().name),
+DatacenterRole::DatacenterRole(Dependencies deps)
+    : deps_(std::move(deps)),
+      name_(deps_.datacenters->self().name),
       router_(std::make_shared<datacenter::GrainRouter>(
-          datacenter::GrainRouter::Parts{parts_.system, parts_.datacenters, parts_.client,
-                                         parts_.states, parts_.datacenters->directory()},
+          datacenter::GrainRouter::Dependencies{deps_.system, deps_.datacenters, deps_.client,
+                                                deps_.view, deps_.datacenters->directory()},
           datacenter::GrainRouting{
-              .role = parts_.lease != nullptr ? StoreRole::taking_over : StoreRole::none,
+              .role = deps_.lease != nullptr ? StoreRole::taking_over : StoreRole::none,
               .owner = name_,
               .is_in_transit = true})),
-      missing_(parts_.ttl) {
+      missing_(deps_.ttl) {
   router_->on_demand([this] { wake(); });
-  if (parts_.lease != nullptr) parts_.lease->on_role_change([this] { wake(); });
-  parts_.states->change_own([this](cluster::MemberStatus& status) {
-    status.datacenter = parts_.datacenters->self().id();
+  if (deps_.lease != nullptr) deps_.lease->on_role_change([this] { wake(); });
+  deps_.states->change_own([this](cluster::MemberStatus& status) {
+    status.datacenter = deps_.datacenters->self().id();
   });
 }
 
@@ -82,8 +82,8 @@ DatacenterRole::~DatacenterRole() = default;
 
 void DatacenterRole::start() {
   // Only the control plane can tell that this node has found a former primary.
-  for (PollLoop poll(kRoleBusyInterval, parts_.request_timeout); parts_.lease != nullptr;) {
-    const datacenter::Snapshot known = parts_.datacenters->snapshot();
+  for (PollLoop poll(kRoleBusyInterval, deps_.request_timeout); deps_.lease != nullptr;) {
+    const datacenter::Snapshot known = deps_.datacenters->snapshot();
     if (known.is_ready || !known.error.empty() || !poll.pause()) break;
   }
   const Duration pause = step();
@@ -96,29 +96,29 @@ void DatacenterRole::stop() {
 
 RoleStatus DatacenterRole::status() const {
   RoleStatus status{router_->routing(), router_->reaches_store(),
-                    parts_.datacenters->snapshot().is_ready};
+                    deps_.datacenters->snapshot().is_ready};
   MutexLock lock(mutex_);
   status.missing = missing_.names();
   return status;
 }
 
 std::string DatacenterRole::store_id() const {
-  const Uuid store = parts_.lease != nullptr ? parts_.store->presumed_id() : Uuid();
+  const Uuid store = deps_.lease != nullptr ? deps_.store->presumed_id() : Uuid();
   return store.is_none() ? std::string() : store.to_string();
 }
 
 std::map<std::string, std::string> DatacenterRole::labels() const {
   std::map<std::string, std::string> labels{
-      {controlplane::kSystemLabel, std::string(parts_.system.name())}};
+      {controlplane::kSystemLabel, std::string(deps_.system.name())}};
   const std::string store = store_id();
   if (store.empty()) return labels;
   labels[controlplane::kStoreLabel] = store;
   // A node that is starting has not compared the claims of the others yet.
   if (router_->routing().role == StoreRole::serving)
-    if (const LeaseStatus lease = parts_.lease->status(); lease.role == StoreRole::serving)
+    if (const LeaseStatus lease = deps_.lease->status(); lease.role == StoreRole::serving)
       labels[controlplane::kEpochLabel] = std::to_string(lease.record.epoch.number);
   if (labels.contains(controlplane::kEpochLabel))
-    if (auto replication = replication_label(parts_.system))
+    if (auto replication = replication_label(deps_.system))
       labels[controlplane::kReplicationLabel] = *std::move(replication);
   return labels;
 }
@@ -126,7 +126,7 @@ std::map<std::string, std::string> DatacenterRole::labels() const {
 // -- Transfers by an operator
 
 Status DatacenterRole::hand_over(const std::string& datacenter, std::stop_token cancelled) {
-  if (parts_.lease == nullptr)
+  if (deps_.lease == nullptr)
     return fail(ErrorCode::state_unavailable, "this datacenter has no PostgreSQL store");
   return transfer({name_, datacenter}, kStoreHandOverTimeout, std::move(cancelled),
                   [&](const LeaseStatus& lease) -> Result<bool> {
@@ -137,10 +137,10 @@ Status DatacenterRole::hand_over(const std::string& datacenter, std::stop_token 
 }
 
 Status DatacenterRole::check_promotion() const {
-  if (parts_.lease == nullptr)
+  if (deps_.lease == nullptr)
     return fail(ErrorCode::invalid_argument,
                 "the datacenter " + name_ + " has no PostgreSQL store");
-  const LeaseStatus lease = parts_.lease->status();
+  const LeaseStatus lease = deps_.lease->status();
   if (!lease.error.empty() || lease.record.epoch == storage::Epoch())
     return unexpected(
         Error(ErrorCode::state_unavailable,
@@ -150,7 +150,7 @@ Status DatacenterRole::check_promotion() const {
   if (lease.state != cluster::LeaseState::foreign && lease.role != StoreRole::handing_over)
     return {};
   if (lease.role == StoreRole::superseded &&
-      says_it_serves(parts_.datacenters->snapshot(), lease.owner))
+      says_it_serves(deps_.datacenters->snapshot(), lease.owner))
     return unexpected(Error(ErrorCode::state_conflict, "the datacenter " + lease.owner +
                                                            " serves the store on another primary")
                           .with_hint("stop the former primary, and make it a standby"));
@@ -174,7 +174,7 @@ Status DatacenterRole::promote(std::stop_token cancelled) {
     MutexLock lock(mutex_);
     missing_.end_wait();
   }
-  const LeaseStatus begun = parts_.lease->status();
+  const LeaseStatus begun = deps_.lease->status();
   // After a failover, the members get one lease to reconnect, and expire in the next.
   const Duration timeout = 3 * begun.record.duration + kTakeOverTime;
   return transfer({begun.owner, name_}, timeout, std::move(cancelled),
@@ -204,7 +204,7 @@ Status DatacenterRole::transfer(cluster::StoreTransfer wanted, Duration timeout,
   wake();
   const auto wait = [&]() -> Status {
     for (PollLoop poll(kRoleBusyInterval, timeout);;) {
-      const LeaseStatus lease = parts_.lease->status();
+      const LeaseStatus lease = deps_.lease->status();
       GOAKT_TRY(const bool is_done, has_ended(lease));
       if (is_done) return {};
       if (cancelled.stop_requested() || thread_.is_stop_requested())
@@ -225,31 +225,31 @@ Status DatacenterRole::transfer(cluster::StoreTransfer wanted, Duration timeout,
 // -- The thread
 
 Duration DatacenterRole::step() {
-  const datacenter::Snapshot known = parts_.datacenters->snapshot();
+  const datacenter::Snapshot known = deps_.datacenters->snapshot();
   const datacenter::GrainRouting before = router_->routing();
   datacenter::GrainRouting routing{.store = store_id(), .successor = known.successor};
-  if (parts_.lease != nullptr) {
+  if (deps_.lease != nullptr) {
     facts_.claim = datacenter::latest_claim(known, routing.store);
     facts_.transfer = is_transferring_ ? transfer_.get() : automatic_failover(known);
-    parts_.lease->set_datacenters(facts_);
-    const LeaseStatus lease = parts_.lease->status();
+    deps_.lease->set_datacenters(facts_);
+    const LeaseStatus lease = deps_.lease->status();
     routing.role = awaits_others(lease, known) ? StoreRole::taking_over : lease.role;
     routing.owner = lease.owner;
     copies_.observe(lease, router_->reaches_renewing_member());
     routing.uses_copy = copies_.is_copy();
     if (routing.role != before.role) role_since_ = SystemClock::instance().now();
     routing.is_in_transit = is_in_transit(lease, before);
-    if (parts_.system.is_running())
-      state_client(parts_.system)->set_role(role_of_client(routing, lease));
+    if (deps_.system.is_running())
+      state_client(deps_.system)->set_role(role_of_client(routing, lease));
   }
   router_->set_routing(routing);
-  parts_.states->change_own([&](cluster::MemberStatus& status) {
+  deps_.states->change_own([&](cluster::MemberStatus& status) {
     status.is_evacuated = !known.successor.empty();
     status.serves_store = routing.role == StoreRole::serving;
   });
   report(before, routing);
   if (auto current = labels(); current != std::exchange(published_labels_, current))
-    parts_.datacenters->members_changed();
+    deps_.datacenters->members_changed();
 
   const Duration pause = router_->refresh(known);
   const std::vector<std::string> remaining = evacuate_grains();
@@ -262,7 +262,7 @@ bool DatacenterRole::awaits_others(const LeaseStatus& lease, const datacenter::S
   std::set<std::string> listed;
   for (const controlplane::Record& record : datacenter::listed_records(known))
     listed.insert(record.datacenter.name);
-  const bool has_serving_member = parts_.states->any_other(&cluster::MemberStatus::serves_store);
+  const bool has_serving_member = deps_.view->get().any_peer(&cluster::MemberStatus::serves_store);
   MutexLock lock(mutex_);
   missing_.observe(SystemClock::instance().now(), lease, listed);
   if (has_serving_member && lease.role == StoreRole::serving) missing_.end_wait();
@@ -288,21 +288,21 @@ void DatacenterRole::report(const datacenter::GrainRouting& before,
   if (now.role == before.role && now.owner == before.owner) return;
   const std::string role(to_string(now.role));
   if (now.role == StoreRole::superseded)
-    parts_.log.warn("another datacenter has a later epoch of the store", {{"owner", now.owner}});
+    deps_.log.warn("another datacenter has a later epoch of the store", {{"owner", now.owner}});
   else if (now.role != StoreRole::none)
-    parts_.log.info("the role of this datacenter has changed",
-                    {{"role", role}, {"owner", now.owner}});
-  if (now.role != StoreRole::none) parts_.add_event("dc.role", name_, role);
+    deps_.log.info("the role of this datacenter has changed",
+                   {{"role", role}, {"owner", now.owner}});
+  if (now.role != StoreRole::none) deps_.add_event("dc.role", name_, role);
 }
 
 std::vector<std::string> DatacenterRole::evacuate_grains() const {
   std::vector<std::string> kinds;
-  if (!parts_.system.is_running()) return kinds;
-  const Duration grace = RemoteAccess(parts_.system).options().ask_timeout;
-  for (GrainKindMetric& kind : GrainAccess(parts_.system).metrics()) {
+  if (!deps_.system.is_running()) return kinds;
+  const Duration grace = RemoteAccess(deps_.system).options().ask_timeout;
+  for (GrainKindMetric& kind : GrainAccess(deps_.system).metrics()) {
     // All grains of a kind belong to the same datacenter.
     if (kind.active == 0 || router_->is_local(GrainId(kind.kind, "0"))) continue;
-    parts_.hand_over->evacuate_some(kind.kind, grace);
+    deps_.hand_over->evacuate_some(kind.kind, grace);
     kinds.push_back(std::move(kind.kind));
   }
   return kinds;
@@ -310,8 +310,8 @@ std::vector<std::string> DatacenterRole::evacuate_grains() const {
 
 bool DatacenterRole::has_released(StoreRole role, const std::vector<std::string>& remaining_kinds) {
   // A node that stops releases the lease when its actors have ended.
-  if (role != StoreRole::handing_over || !parts_.system.is_running()) return false;
-  const auto is_durable = std::bind_front(&GrainAccess::is_durable, GrainAccess(parts_.system));
+  if (role != StoreRole::handing_over || !deps_.system.is_running()) return false;
+  const auto is_durable = std::bind_front(&GrainAccess::is_durable, GrainAccess(deps_.system));
   return std::ranges::none_of(remaining_kinds, is_durable) ||
          SystemClock::instance().now() - role_since_ >= kMaxReleaseTime;
 }
@@ -320,17 +320,17 @@ bool DatacenterRole::has_released(StoreRole role, const std::vector<std::string>
 std::optional<cluster::StoreTransfer> DatacenterRole::automatic_failover(
     const datacenter::Snapshot& known) {
   const datacenter::GrainRouting routing = router_->routing();
-  if (parts_.failover_after == Duration::zero() || routing.role != StoreRole::standby ||
+  if (deps_.failover_after == Duration::zero() || routing.role != StoreRole::standby ||
       known.is_drained || !check_promotion()) {
     unserved_since_.reset();
     return std::nullopt;
   }
   const TimePoint now = SystemClock::instance().now();
   if (!unserved_since_) unserved_since_ = now;
-  if (now - *unserved_since_ < parts_.failover_after) return std::nullopt;
+  if (now - *unserved_since_ < deps_.failover_after) return std::nullopt;
   if (!facts_.transfer)
-    parts_.log.warn("this datacenter takes the store, because datacenter.failover-after has passed",
-                    {{"owner", routing.owner}});
+    deps_.log.warn("this datacenter takes the store, because datacenter.failover-after has passed",
+                   {{"owner", routing.owner}});
   return cluster::StoreTransfer{routing.owner, name_};
 }
 

@@ -27,6 +27,7 @@ class ActorSystem;
 }
 
 namespace goakt::cluster {
+class CurrentView;
 class GrainHandOver;
 class MemberStates;
 }  // namespace goakt::cluster
@@ -61,10 +62,11 @@ struct RoleStatus : datacenter::GrainRouting {
 class GOAKT_INTERNAL_API DatacenterRole {
  public:
   // All of them must exist until stop().
-  struct Parts {
+  struct Dependencies {
     ActorSystem& system;
     std::shared_ptr<datacenter::Datacenters> datacenters;
     std::shared_ptr<remote::Client> client;
+    std::shared_ptr<const cluster::CurrentView> view;
     std::shared_ptr<cluster::MemberStates> states;
     std::shared_ptr<cluster::GrainHandOver> hand_over;
     LeaseKeeper* lease;  // null unless the state database is PostgreSQL
@@ -77,7 +79,7 @@ class GOAKT_INTERNAL_API DatacenterRole {
     telemetry::AddEvent add_event;
   };
 
-  explicit DatacenterRole(Parts parts);
+  explicit DatacenterRole(Dependencies deps);
   ~DatacenterRole();
 
   const std::shared_ptr<datacenter::GrainRouter>& router() const { return router_; }
@@ -126,7 +128,7 @@ class GOAKT_INTERNAL_API DatacenterRole {
   bool has_released(cluster::StoreRole role, const std::vector<std::string>& remaining_kinds);
   std::optional<cluster::StoreTransfer> automatic_failover(const datacenter::Snapshot& known);
 
-  const Parts parts_;
+  const Dependencies deps_;
   const std::string name_;  // of this datacenter
   const std::shared_ptr<datacenter::GrainRouter> router_;
   // What an operator has asked for.

@@ -6,8 +6,8 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/discovery/postgres.h"
 #include "goakt/cluster/lease/store_lease.h"
+#include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
@@ -26,13 +26,15 @@ namespace {
 
 // It applies to each round trip of an exchange. During a login, the hosts of the URL share it.
 constexpr Duration kMinExchangeTimeout = std::chrono::seconds(4);
+// The default of cluster.split-brain.timeout.
+constexpr Duration kMaxTimeoutWithoutSplits = std::chrono::seconds(4);
 
 // Unless the lease decides splits, a long one would only delay the restart of a crashed cluster.
 Duration lease_timeout(const config::Settings& settings) {
   const Duration timeout = settings.get(config::kClusterSplitBrainTimeout);
   return config::topology_of(settings).arbiter == config::Arbiter::database
              ? timeout
-             : std::min(timeout, cluster::SplitBrainOptions().timeout);
+             : std::min(timeout, kMaxTimeoutWithoutSplits);
 }
 
 std::string datacenter_of_lease(const config::Settings& settings) {
@@ -51,21 +53,6 @@ bool seems_to_run(const storage::LeaseRow& row, const storage::LeaseRecord& reco
 
 }  // namespace
 
-cluster::StoreLease::Sessions sessions_of(const cluster::MemberList& members, bool has_etcd) {
-  cluster::StoreLease::Sessions sessions;
-  const auto present = members.present();
-  for (const cluster::MemberInfo& member : *present) {
-    if (!member.node || !member.node->goaktd || member.health != cluster::MemberHealth::working)
-      continue;
-    if (has_etcd && member.node->goaktd->store.empty()) continue;
-    if (member.self)
-      sessions.has_own = true;
-    else
-      sessions.others.insert(member.process());
-  }
-  return sessions;
-}
-
 LeaseKeeper::LeaseKeeper(config::Settings settings, storage::Engine& engine, Logger log)
     : settings_(std::move(settings)),
       log_(std::move(log)),
@@ -82,14 +69,16 @@ bool LeaseKeeper::governs_start() const {
   return topology.has_database_discovery || topology.arbiter == config::Arbiter::database;
 }
 
-void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership& members,
+void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Authority& authority,
                         Executor control) {
+  view_ = authority.view();
   address_ = self.address;
   process_file_ = std::make_unique<ProcessFile>(
       config::data_directory(settings_) + "/process-" + settings_.get(config::kSystemName) + ".id",
       self.key());
   cluster::StoreLeaseOptions options;
-  options.node = {.process = self.key(), .name = members.name(), .address = self.address};
+  options.node = {
+      .process = self.key(), .name = view_->name_of(view_->self_id()), .address = self.address};
   options.node.datacenter = datacenter_of_lease(settings_);
   options.timeout = lease_timeout(settings_);
   options.predecessor = process_file_->predecessor();
@@ -105,13 +94,7 @@ void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Membership&
   options.on_status = std::bind_front(&LeaseKeeper::on_status, this);
   lease_ = std::make_unique<cluster::StoreLease>(SystemClock::instance(), std::move(control),
                                                  std::move(options));
-  cluster::SplitBrainResolver* const resolver = members.resolver();
-  if (resolver != nullptr && resolver->status().state != cluster::ResolverState::off)
-    return lease_->start(*resolver);
-  const bool has_etcd = config::topology_of(settings_).registry == config::Registry::etcd;
-  lease_->start([this, &members, has_etcd] {
-    return has_joined_ ? sessions_of(members, has_etcd) : cluster::StoreLease::Sessions();
-  });
+  authority.start_lease(*lease_, [this] { return has_joined_.load(); });
 }
 
 Status LeaseKeeper::await_server(const KeepWaiting& keep_waiting) const {
@@ -156,11 +139,11 @@ std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const
   if (std::string obstacle = server_obstacle(); !obstacle.empty()) return obstacle;
   const cluster::LeaseStatus lease = status();
   if (lease.is_held() || lease.state == cluster::LeaseState::foreign) return {};
-  const auto present = members.present();
+  const cluster::ClusterView view = view_->get();
   // Members that remember this address find it without the database, and then need its map.
   if (!lease.error.empty() || lease.state == cluster::LeaseState::unknown)
-    return present->size() > 1 ? std::string() : lease.reason();
-  for (const cluster::MemberInfo& member : *present)
+    return view.size() > 1 ? std::string() : lease.reason();
+  for (const cluster::Member& member : view.present())
     if (lease.record.find(member.process()) != nullptr) return {};
   std::string serving;
   for (const storage::LeaseRow& row : lease.rows)

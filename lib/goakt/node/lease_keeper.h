@@ -16,6 +16,7 @@
 #include <vector>
 
 namespace goakt::cluster {
+class Authority;
 class Membership;
 }  // namespace goakt::cluster
 
@@ -31,11 +32,6 @@ class LeaseConnection;
 namespace goakt::node {
 
 class ProcessFile;
-
-// Describes a cluster without a resolver to its lease. Without etcd, there are no sessions, and
-// each member counts.
-GOAKT_INTERNAL_API cluster::StoreLease::Sessions sessions_of(const cluster::MemberList& members,
-                                                             bool has_etcd);
 
 // Runs the store lease of a cluster member: it gives cluster::StoreLease a connection and a thread,
 // and passes the results on to the node's requests, its discovery and its operators. The const
@@ -56,9 +52,9 @@ class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
 
   // Returns a value for MembershipOptions::needs_permission.
   bool governs_start() const;
-  // Call it when gossip listens, because it publishes that address. `members` and `control` must
+  // Call it when gossip listens, because it publishes that address. `authority` and `control` must
   // work until stop().
-  void start(const cluster::MemberProcess& self, cluster::Membership& members, Executor control);
+  void start(const cluster::MemberProcess& self, cluster::Authority& authority, Executor control);
   // Waits for the outcome of the first exchange, without which no other node can be compared.
   [[nodiscard]] Status await_server(const KeepWaiting& keep_waiting) const;
   // Calls Membership::join. If governs_start(), it first waits without a limit until the node has
@@ -112,7 +108,8 @@ class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
   const std::shared_ptr<discovery::NodeTable> table_;
   telemetry::AddEvent add_event_;
   std::function<void()> on_role_change_ = [] {};
-  std::string address_;  // of gossip
+  std::shared_ptr<const cluster::CurrentView> view_;  // set by start()
+  std::string address_;                               // of gossip
   std::unique_ptr<ProcessFile> process_file_;
   std::atomic<bool> has_joined_{false};
   std::atomic<bool> is_leaving_{false};

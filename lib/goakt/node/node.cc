@@ -30,6 +30,7 @@
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
+#include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/known_store.h"
 #include "goakt/node/lease_keeper.h"
@@ -98,13 +99,6 @@ std::string tag_of_operations(const config::Settings& settings, const operations
              : stable_hash_text(settings.get(config::kSystemName), 4);
 }
 
-// See LocalNode::id.
-std::string id_of_node(const config::Settings& settings, const cluster::NodeMeta& self) {
-  return config::topology_of(settings).is_cluster
-             ? self.peers_address()
-             : self.host + ":" + std::to_string(self.remoting_port);
-}
-
 // Lets `remoting` answer other nodes, and returns its client. Returns null without remoting.
 remote::Client* serve_peers(Remoting* remoting, ActorSystem& system,
                             const ClusterServices& services, const telemetry::AuditLog& audit_log) {
@@ -126,7 +120,6 @@ struct Node::Dependencies {
   std::unique_ptr<Remoting> remoting;
   std::shared_ptr<StoreAdmission> store_admission;
   std::unique_ptr<controlplane::ControlPlane> control_plane;
-  std::shared_ptr<cluster::NodeNames> names;
   std::shared_ptr<Guarded<std::string>> database_url;
   std::unique_ptr<LeaseKeeper> lease;
   std::shared_ptr<const KnownStore> known_store;
@@ -194,11 +187,10 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   std::ranges::copy(application->extensions(), std::back_inserter(system_options.extensions));
   const cluster::NodeMeta self =
       describe_node(settings, system_options.host, static_cast<std::uint16_t>(system_options.port));
-  const std::string id = id_of_node(settings, self);
-  const auto names = std::make_shared<cluster::NodeNames>();
-  names->add({id, self.remoting_address().text(), self.name});
-  GOAKT_TRY(const auto exporter,
-            make_trace_exporter(settings, names->of(id), options.log.named("tracing")));
+  const std::string id =
+      topology.is_cluster ? self.peers_address() : self.remoting_address().text();
+  GOAKT_TRY(const auto exporter, make_trace_exporter(settings, self.name.empty() ? id : self.name,
+                                                     options.log.named("tracing")));
   system_options.tracer = exporter;
   GOAKT_TRY(system_options.extensions.emplace_back(), make_http_client(settings));
   GOAKT_TRY(auto system, RemoteAccess::create_system(settings.get(config::kSystemName),
@@ -208,7 +200,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
       new Node(settings, std::move(options),
                {std::move(kept), std::move(application), exporter, lifecycle, std::move(audit_log),
                 std::move(reactor), std::move(system), std::move(remoting), admission,
-                std::move(control_plane), names, url, std::move(lease), known_store}));
+                std::move(control_plane), url, std::move(lease), known_store}));
   node->reloader_.on_reload("state", [url](const config::Settings& fresh) {
     url->set(fresh.get(config::kStatePostgresUrl));
   });
@@ -240,14 +232,13 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
                                events_.add("config.reloaded", "",
                                            std::to_string(report->changed.size()) + " changed");
                            }}),
-      names_(std::move(dependencies.names)),
       services_(std::make_unique<ClusterServices>(
           *system_, *kinds_, settings, birthdate_, options_.log.named("cluster"),
           [this](std::string_view type, std::string actor, std::string reason) {
             events_.add(type, std::move(actor), std::move(reason));
           })),
       // From here on, other nodes reach the system and services_, but no later member.
-      local_(*system_, *kinds_, id_of_node(settings, services_->self()), *names_, birthdate_,
+      local_(*system_, *kinds_, *services_->view(), birthdate_,
              serve_peers(remoting_.get(), *system_, *services_, *audit_log_)),
       health_(local_, *lifecycle_, *application_),
       spawner_(local_, *services_->placer()),
@@ -257,6 +248,8 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
                                 status.id + " " + std::string(to_string(status.state)));
                   }),
       stages_(options_.log) {
+  services_->view()->names().add(
+      {local_.id().text(), services_->self().remoting_address().text(), services_->self().name});
   // An actor system accepts subscribers before it starts.
   static_cast<void>(system_->subscribe(events_.subscription()));
   datacenters_ = set_up_datacenters(
@@ -269,19 +262,20 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
   };
   if (lease_) lease_->on_event(add_event);
   if (datacenters_)
-    role_ = std::make_unique<DatacenterRole>(
-        DatacenterRole::Parts{.system = *system_,
-                              .datacenters = datacenters_,
-                              .client = remoting_->shared_client(),
-                              .states = services_->states(),
-                              .hand_over = services_->grain_hand_over(),
-                              .lease = lease_.get(),
-                              .store = std::move(dependencies.known_store),
-                              .request_timeout = settings.get(config::kDatacenterRequestTimeout),
-                              .failover_after = settings.get(config::kDatacenterFailoverAfter),
-                              .ttl = settings.get(config::kDatacenterTtl),
-                              .log = options_.log.named("dc"),
-                              .add_event = add_event});
+    role_ = std::make_unique<DatacenterRole>(DatacenterRole::Dependencies{
+        .system = *system_,
+        .datacenters = datacenters_,
+        .client = remoting_->shared_client(),
+        .view = services_->view(),
+        .states = services_->states(),
+        .hand_over = services_->grain_hand_over(),
+        .lease = lease_.get(),
+        .store = std::move(dependencies.known_store),
+        .request_timeout = settings.get(config::kDatacenterRequestTimeout),
+        .failover_after = settings.get(config::kDatacenterFailoverAfter),
+        .ttl = settings.get(config::kDatacenterTtl),
+        .log = options_.log.named("dc"),
+        .add_event = add_event});
   add_reload_hooks();
   keep_crash_log(settings);
 }

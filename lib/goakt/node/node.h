@@ -88,9 +88,9 @@ struct NodeOptions {
   std::shared_ptr<const schema::MessageTypes> types = {};
 };
 
-// Creates the parts of a node, connects them, and starts and stops them in order. It does nothing
-// else: whoever needs a part is given that part. The accessors are thread-safe, and what they
-// return exists from create() on.
+// Creates the components of a node, connects them, and starts and stops them in order. It does
+// nothing else: whoever needs a component is given that one. The accessors are thread-safe, and
+// what they return exists from create() on.
 class GOAKT_INTERNAL_API Node {
  public:
   // Binds the remoting port but does not listen yet. Errors: invalid_argument for a system name,
@@ -215,7 +215,6 @@ class GOAKT_INTERNAL_API Node {
   operations::Attributes attributes_;
   schema::CurrentTypes types_;
   config::Reloader reloader_;
-  const std::shared_ptr<cluster::NodeNames> names_;
   const std::unique_ptr<ClusterServices> services_;
   operations::LocalNode local_;
   operations::Health health_;

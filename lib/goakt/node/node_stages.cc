@@ -162,8 +162,11 @@ Status Node::prepare_stop() {
 }
 
 Status Node::open_store() {
-  GOAKT_TRY(SharedStore store, SharedStore::open(reloader_.settings(), *remoting_,
-                                                 std::bind_front(&cluster::NodeNames::of, names_)));
+  const auto announce = [this](std::string store) {
+    membership_->announce_store(std::move(store));
+  };
+  GOAKT_TRY(SharedStore store,
+            SharedStore::open(reloader_.settings(), *remoting_, services_->view(), announce));
   store_ = std::make_unique<SharedStore>(std::move(store));
   return {};
 }
@@ -172,7 +175,6 @@ Status Node::open_membership() {
   GOAKT_TRY(membership_,
             open_gossip(reloader_.settings(), *remoting_, *system_, *store_, lease_.get(),
                         {.node = services_->self(),
-                         .names = names_,
                          .birthdate = birthdate_,
                          .seeds = {},
                          .control = control_->executor(),
@@ -182,14 +184,14 @@ Status Node::open_membership() {
 }
 
 void Node::start_lease() {
-  lease_->start({birthdate_.time_since_epoch().count(), membership_->id(),
+  lease_->start({birthdate_.time_since_epoch().count(), local_.id().text(),
                  describe_self(reloader_.settings(), remoting_->host()).address},
-                *membership_, control_->executor());
+                *store_->authority, control_->executor());
 }
 
 Status Node::start_discovery() {
   GOAKT_TRY(peer_finder_, find_peers(reloader_.settings(), kinds_->adapters(), remoting_->host(),
-                                     lease_.get(), options_.log, *membership_));
+                                     lease_.get(), options_.log, *membership_, *store_->authority));
   lifecycle_->peer_finder.set(peer_finder_);
   return {};
 }
@@ -204,14 +206,14 @@ void Node::follow_members() {
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store)
     store_admission_->open(
-        {membership_, services_->states(), remoting_->shared_client(), store_->etcd});
+        {services_->view(), services_->states(), remoting_->shared_client(), store_->etcd});
   bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
-  roster_ =
-      std::make_unique<cluster::Roster>(*membership_, services_->states(), remoting_->client());
+  roster_ = std::make_unique<cluster::Roster>(*services_->view(), services_->states(),
+                                              remoting_->client(), RemoteAccess(*system_).clock());
   const auto update = [this, bulk = bulk_->executor()] {
     bulk(Duration::zero(), [this] { roster_->members(); });
   };
-  membership_->on_change(update);
+  services_->view()->on_change(update);
   update();
 }
 
@@ -223,11 +225,10 @@ void Node::leave() {
 }
 
 Status Node::open_services() {
-  return services_->open({.members = membership_,
+  return services_->open({.authority = store_->authority,
                           .client = remoting_->shared_client(),
                           .store = store_->store,
                           .session_ttl = store_->session_ttl,
-                          .resolver = store_->resolver,
                           .control = control_->executor(),
                           .bulk = bulk_->executor(),
                           .keep_waiting = keep_waiting_,
@@ -240,18 +241,19 @@ Status Node::open_services() {
 }
 
 void Node::share_crash_log() {
-  crashes_->join({membership_, remoting_->shared_client(), store_->store});
+  crashes_->join({services_->view(), remoting_->shared_client(), store_->store});
 }
 
 void Node::publish_cluster() {
-  operations::Cluster parts{*membership_, *roster_, *peer_finder_, datacenters_.get()};
+  operations::Cluster joined{*store_->authority, *membership_, *roster_, *peer_finder_,
+                             datacenters_.get()};
   if (store_->store)
-    parts.registry.emplace(
+    joined.registry.emplace(
         operations::Registry{*store_->store, services_->directory(), *services_->relocator(),
                              *maintenance_, store_->map.get(), services_->stopped_duplicates()});
-  parts.lease = lease_.get();
-  parts.role = role_.get();
-  local_.set_cluster(parts);
+  joined.lease = lease_.get();
+  joined.role = role_.get();
+  local_.set_cluster(joined);
 }
 
 void Node::start_datacenters() {
@@ -291,8 +293,7 @@ void Node::start_maintenance() {
       .system = *system_,
       .kinds = *kinds_,
       .settings = [this] { return reloader_.settings(); },
-      .membership = *membership_,
-      .id = membership_->id(),
+      .view = *services_->view(),
       .birthdate = birthdate_,
       .placement = services_->placement(),
       .rules = services_->rules(),

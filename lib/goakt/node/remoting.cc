@@ -194,8 +194,8 @@ std::shared_ptr<remote::Client> Remoting::shared_client() {
   return impl_->client;
 }
 
-std::shared_ptr<remote::Client> Remoting::probe_client(bool is_goaktd) {
-  return is_goaktd ? impl_->client : impl_->unpooled_client;
+std::shared_ptr<remote::Client> Remoting::probe_client(bool keeps_connections) {
+  return keeps_connections ? impl_->client : impl_->unpooled_client;
 }
 
 void Remoting::try_connect(const std::string& ip, std::uint16_t port, Duration timeout,

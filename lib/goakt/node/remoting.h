@@ -82,9 +82,8 @@ class GOAKT_INTERNAL_API Remoting {
   // The client for actors on other nodes. Requires: serve() was called.
   remote::Client& client();
   std::shared_ptr<remote::Client> shared_client();
-  // The client for periodic requests to a node. Unless that is a goaktd, it keeps no idle
-  // connections, because GoAkt (Go) waits for their end when it stops.
-  std::shared_ptr<remote::Client> probe_client(bool is_goaktd);
+  // The client for periodic requests to a node. See Abilities::keeps_connections.
+  std::shared_ptr<remote::Client> probe_client(bool keeps_connections);
   // Opens a TCP connection, without TLS, and closes it. Calls `done` on any thread, unless remoting
   // is closed first. Errors: those of net::connect.
   void try_connect(const std::string& ip, std::uint16_t port, Duration timeout,

@@ -2,7 +2,6 @@
 
 #include "goakt/base/async/completion.h"
 #include "goakt/cluster/members/io/member_states.h"
-#include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/node/known_store.h"
@@ -38,33 +37,31 @@ void StoreAdmission::open(IdSources id_sources) {
 
 Status StoreAdmission::admit(storage::Connection& connection) {
   MutexLock lock(mutex_);
-  const auto members = id_sources_.members.lock();
-  if (is_member_ && !members)
+  if (is_member_ && !id_sources_.view)
     return fail(ErrorCode::state_unavailable, "the node has not joined the cluster");
   if (proposed_.is_none() && refusal_.empty()) {
     lock.unlock();
     const Result<Uuid> store = connection.store_id();
     lock.lock();
     // Another connection may have been faster.
-    if (proposed_.is_none() && refusal_.empty()) GOAKT_CHECK(propose(store, members.get()));
+    if (proposed_.is_none() && refusal_.empty()) GOAKT_CHECK(propose(store));
   }
   if (!refusal_.empty()) return fail(ErrorCode::state_unavailable, refusal_);
-  if (members)
-    GOAKT_CHECK(is_admitted_ ? compare_with_members(proposed_, *members) : confirm(*members));
+  if (id_sources_.view) GOAKT_CHECK(is_admitted_ ? compare_with_members(proposed_) : confirm());
   if (!std::exchange(is_admitted_, true)) known_->remember(proposed_);
   return {};
 }
 
-Status StoreAdmission::propose(const Result<Uuid>& store, const cluster::MemberList* members) {
+Status StoreAdmission::propose(const Result<Uuid>& store) {
   if (!store) {
     // The database that does not answer may be a wrong one.
-    if (members != nullptr && known_->id().is_none()) remember_store_of(*members);
+    if (id_sources_.view && known_->id().is_none()) remember_store_of_members();
     // The request that waits for this one has not been sent, so its outcome is known.
     return fail(ErrorCode::state_unavailable, store.error().message());
   }
-  if (members != nullptr) {
-    exchange_statuses(*members);
-    GOAKT_CHECK(compare_with_members(*store, *members));
+  if (id_sources_.view) {
+    exchange_statuses();
+    GOAKT_CHECK(compare_with_members(*store));
   }
   if (const Status known = known_->check(*store); !known) return refuse(known.error().message());
   GOAKT_CHECK(compare_with_etcd(*store));
@@ -74,30 +71,27 @@ Status StoreAdmission::propose(const Result<Uuid>& store, const cluster::MemberL
 
 // Responses contain the stores of the members, so of two that announce theirs at once, at least
 // one sees the other's here.
-Status StoreAdmission::confirm(const cluster::MemberList& members) {
-  const std::vector<std::string> silent = exchange_statuses(members);
-  GOAKT_CHECK(compare_with_members(proposed_, members));
+Status StoreAdmission::confirm() {
+  const std::vector<cluster::MemberId> silent = exchange_statuses();
+  GOAKT_CHECK(compare_with_members(proposed_));
   const auto uses_same = [own = proposed_](const cluster::MemberStatus& status) {
     return announces_store(status, own);
   };
-  if (silent.empty() || id_sources_.states->any_other(uses_same)) return {};
-  return fail(ErrorCode::state_unavailable, "the member " + members.name_of(silent.front()) +
+  if (silent.empty() || id_sources_.view->get().any_peer(uses_same)) return {};
+  return fail(ErrorCode::state_unavailable, "the member " +
+                                                id_sources_.view->name_of(silent.front()) +
                                                 " has not reported which database it uses");
 }
 
-Status StoreAdmission::compare_with_members(Uuid store, const cluster::MemberList& members) {
-  const auto uses_another = [store](const cluster::MemberStatus& status) {
-    return !status.database.empty() && !announces_store(status, store);
-  };
-  // Unlike members(), this does not wait for the gossip thread.
-  if (!id_sources_.states->any_other(uses_another)) return {};
-  for (const cluster::MemberInfo& member : members.members()) {
-    if (member.self && !proposed_.is_none()) break;
-    if (!member.is_present() || !uses_another(id_sources_.states->of(member))) continue;
+Status StoreAdmission::compare_with_members(Uuid store) {
+  const cluster::ClusterView view = id_sources_.view->get();
+  for (const cluster::Member& member : view.present()) {
+    if (member.is_self && !proposed_.is_none()) break;
+    if (member.status.database.empty() || announces_store(member.status, store)) continue;
     set_proposed({});
-    remember_store_of(members);
-    exchange_statuses(members);
-    return refuse("this node refuses its database, because " + member.name() +
+    remember_store_of_members();
+    exchange_statuses();
+    return refuse("this node refuses its database, because " + member.name +
                   " uses another one; correct the settings state.* and restart it");
   }
   return {};
@@ -117,11 +111,10 @@ Status StoreAdmission::compare_with_etcd(Uuid store) {
 }
 
 // The oldest member that announces a store gives way to no other.
-void StoreAdmission::remember_store_of(const cluster::MemberList& members) {
-  for (const cluster::MemberInfo& member : members.members()) {
-    const auto store = Uuid::parse(id_sources_.states->of(member).database);
-    if (store && member.is_present()) return known_->remember(*store);
-  }
+void StoreAdmission::remember_store_of_members() {
+  const cluster::ClusterView view = id_sources_.view->get();
+  for (const cluster::Member& member : view.present())
+    if (const auto store = Uuid::parse(member.status.database)) return known_->remember(*store);
 }
 
 Status StoreAdmission::refuse(std::string reason) {
@@ -137,10 +130,10 @@ void StoreAdmission::set_proposed(Uuid store) {
         [&](cluster::MemberStatus& status) { status.database = store.to_string(); });
 }
 
-std::vector<std::string> StoreAdmission::exchange_statuses(const cluster::MemberList& members) {
+std::vector<cluster::MemberId> StoreAdmission::exchange_statuses() {
   const auto client = id_sources_.client.lock();
   if (!client) return {};
-  return id_sources_.states->announce(members.members(), *client);
+  return id_sources_.states->announce(*client);
 }
 
 }  // namespace goakt::node

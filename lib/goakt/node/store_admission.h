@@ -4,6 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
+#include "goakt/cluster/members/member_id.h"
 
 #include <memory>
 #include <string>
@@ -11,7 +12,7 @@
 #include <vector>
 
 namespace goakt::cluster {
-class MemberList;
+class CurrentView;
 class MemberStates;
 class Store;
 }  // namespace goakt::cluster
@@ -38,7 +39,7 @@ class StoreAdmission {
  public:
   // Where a member learns the id of its cluster's store.
   struct IdSources {
-    std::weak_ptr<const cluster::MemberList> members;
+    std::shared_ptr<const cluster::CurrentView> view;
     std::shared_ptr<cluster::MemberStates> states;
     std::weak_ptr<remote::Client> client;
     std::weak_ptr<cluster::Store> etcd;  // empty if the cluster uses none
@@ -56,18 +57,15 @@ class StoreAdmission {
   Status admit(storage::Connection& connection);
 
  private:
-  Status propose(const Result<Uuid>& store, const cluster::MemberList* members)
-      GOAKT_REQUIRES(mutex_);
-  Status confirm(const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
-  Status compare_with_members(Uuid store, const cluster::MemberList& members)
-      GOAKT_REQUIRES(mutex_);
+  Status propose(const Result<Uuid>& store) GOAKT_REQUIRES(mutex_);
+  Status confirm() GOAKT_REQUIRES(mutex_);
+  Status compare_with_members(Uuid store) GOAKT_REQUIRES(mutex_);
   Status compare_with_etcd(Uuid store) GOAKT_REQUIRES(mutex_);
-  void remember_store_of(const cluster::MemberList& members) GOAKT_REQUIRES(mutex_);
+  void remember_store_of_members() GOAKT_REQUIRES(mutex_);
   Status refuse(std::string reason) GOAKT_REQUIRES(mutex_);
   void set_proposed(Uuid store) GOAKT_REQUIRES(mutex_);
   // See MemberStates::announce.
-  std::vector<std::string> exchange_statuses(const cluster::MemberList& members)
-      GOAKT_REQUIRES(mutex_);
+  std::vector<cluster::MemberId> exchange_statuses() GOAKT_REQUIRES(mutex_);
 
   const std::shared_ptr<KnownStore> known_;
   const bool is_member_;

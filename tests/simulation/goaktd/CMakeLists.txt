@@ -70,7 +70,7 @@ goakt_planted_fault(singleton-on-youngest cluster/placement/choose_node.cc
 goakt_planted_fault(running-singleton-refused cluster/placement/spawn.cc
   "result.error().is(ErrorCode::actor_already_exists)" "false" --crashes)
 goakt_planted_fault(role-ignored cluster/placement/host.cc
-  "has_role(roles, role)" "true" --crashes)
+  "has_role(node.roles, role)" "true" --crashes)
 
 # Datacenters and splits.
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc

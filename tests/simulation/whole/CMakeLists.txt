@@ -66,8 +66,8 @@ goakt_planted_fault(returned-tell-forgotten ${receiver}
 # The pause, and progress while a fault lasts.
 goakt_planted_fault(pause-holds-no-actor actor/internal/pause.cc
   "(cell.masked & kMaskPaused) != 0" "true" --messages)
-goakt_planted_fault(member-without-session-works cluster/members/member_health.cc
-  "MemberHealth::no_session" "MemberHealth::working" --messages)
+goakt_planted_fault(member-without-session-works cluster/members/io/etcd_authority.cc
+  "Standing::no_session" "Standing::working" --messages)
 
 goakt_fault_tests(whole)
 goakt_link(test_sim_whole_faults server)

@@ -9,7 +9,8 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/go/adapter.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
@@ -168,25 +169,6 @@ NodeMeta meta_of(std::uint16_t port) {
   return {"sys", "127.0.0.1", 0, port, port, {}, NodeMeta::Mark{}};
 }
 
-// Has only what the mover uses.
-class FixedMembers final : public MemberList {
- public:
-  explicit FixedMembers(const std::vector<NodeMeta>& members) : members_(members) {}
-
-  std::vector<MemberInfo> members() const override { return {}; }
-
-  std::vector<NodeMeta> peers() const override { return members_; }
-
-  bool has_quorum() const override { return true; }
-
-  void on_change(std::function<void()>) override {}
-
-  void announce_store(std::string) override {}
-
- private:
-  const std::vector<NodeMeta>& members_;
-};
-
 struct Member {
   Member(const std::shared_ptr<remote::Cable>& cable, const std::shared_ptr<Store>& store,
          Clock& clock, const std::vector<NodeMeta>& members, std::uint16_t port,
@@ -227,10 +209,8 @@ struct Member {
                     {.is_relocatable = [](const auto&) { return true; }, .members = {present}});
     mover = std::make_unique<ActorMover>(
         *system, bulk.executor(),
-        PlacementDependencies{.membership = std::make_shared<FixedMembers>(members),
-                              .client = client,
-                              .store = store,
-                              .directory = directory});
+        PlacementDependencies{
+            .view = view, .client = client, .store = store, .directory = directory});
     agent = *system->spawn<Agent>("agent-" + std::to_string(port));
   }
 
@@ -262,7 +242,7 @@ struct Member {
   std::vector<Status> move_all(const std::vector<std::string>& actors, const NodeMeta& target,
                                const MoveOptions& options = {}) {
     auto outcomes = block_on_call<std::vector<Status>>(
-        [&](auto done) { mover->begin_move(actors, target, options, done); });
+        [&](auto done) { mover->begin_move(actors, member_of(target, {}), options, done); });
     REQUIRE(outcomes);
     return *std::move(outcomes);
   }
@@ -295,6 +275,7 @@ struct Member {
   }
 
   const NodeMeta meta;
+  const std::shared_ptr<CurrentView> view = std::make_shared<CurrentView>(member_of(meta, {}));
   Script script;
   std::shared_ptr<ActorDirectory> directory = std::make_shared<ActorDirectory>();
   std::unique_ptr<ActorSystem> system;
@@ -311,6 +292,12 @@ struct Member {
 struct Trio {
   explicit Trio(std::shared_ptr<Clock> of_systems = nullptr) : system_clock(std::move(of_systems)) {
     members = {a.meta, b.meta, c.meta};
+    for (Member* member : {&a, &b, &c}) {
+      std::vector<cluster::Member> all;
+      for (const NodeMeta& node : members)
+        all.emplace_back(member_of(node, {})).is_self = node == member->meta;
+      member->view->publish(std::move(all), 1, true);
+    }
   }
 
   ~Trio() {

@@ -3,7 +3,8 @@
 #include "goakt/actor/ports/prepared_spawn.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/go/adapter.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/service.h"
 #include "tests/unit/cluster/core/memory_store.h"
@@ -36,11 +37,10 @@ Result<internal::ActorSpec> make_worker(SpawnOptions& options) {
   return spec;
 }
 
-// A member whose remoting is a cable, with gossip on a port that the kernel chooses.
+// A member whose remoting is a cable.
 struct Member {
   Member(const std::shared_ptr<Cable>& cable, std::shared_ptr<Store> store, std::uint16_t port,
-         std::vector<net::Endpoint> seeds, std::vector<std::string> roles = {},
-         bool has_worker = true) {
+         std::vector<std::string> roles = {}, bool has_worker = true) {
     SystemOptions options;
     options.port = port;
     auto made = ActorSystem::create("sys", std::move(options));
@@ -74,27 +74,12 @@ struct Member {
     service = std::make_unique<remote::Service>(*system, std::move(serving));
     cable->attach(port, *service);
 
-    MembershipOptions joining;
-    joining.node = {"sys", "127.0.0.1", 0, port, port, std::move(roles), NodeMeta::Mark{}};
-    joining.profile = gossip::Config::local();
-    joining.seeds = std::move(seeds);
-    auto joined = Membership::start(std::move(joining), remote::kTimeout);
-    REQUIRE(joined);
-    membership = *std::move(joined);
-
-    placer->open({membership, client, std::move(store)});
+    self = member_of({"sys", "127.0.0.1", 0, port, port, std::move(roles), NodeMeta::Mark{}}, {});
+    view = std::make_shared<CurrentView>(self);
+    placer->open({view, client, std::move(store)});
   }
 
-  ~Member() {
-    client->close(Duration::zero());
-    membership->stop();
-  }
-
-  net::Endpoint gossip() const {
-    for (const MemberInfo& member : membership->members())
-      if (member.self) return member.gossip;
-    return {};
-  }
+  ~Member() { client->close(Duration::zero()); }
 
   // Why it cannot register names, if it cannot.
   std::string refusal;
@@ -104,7 +89,8 @@ struct Member {
   std::unique_ptr<ActorSystem> system;
   std::shared_ptr<remote::Client> client;
   std::unique_ptr<remote::Service> service;
-  std::shared_ptr<Membership> membership;
+  cluster::Member self;
+  std::shared_ptr<CurrentView> view;
   std::shared_ptr<ActorPlacer> placer;
 };
 
@@ -115,8 +101,16 @@ struct Trio {
     add({});
     add({"gpu"});
     add({}, false);
-    for (const auto& member : all)
-      REQUIRE(eventually([&] { return member->membership->size() == 3; }));
+    publish();
+  }
+
+  // Gives each member a view of all.
+  void publish() {
+    for (const auto& viewer : all) {
+      std::vector<cluster::Member> members;
+      for (const auto& member : all) members.emplace_back(member->self).is_self = member == viewer;
+      viewer->view->publish(std::move(members), 1, true);
+    }
   }
 
   ~Trio() {
@@ -125,10 +119,8 @@ struct Trio {
   }
 
   void add(std::vector<std::string> roles, bool has_worker = true) {
-    std::vector<net::Endpoint> seeds;
-    if (!all.empty()) seeds.push_back(all[0]->gossip());
     all.push_back(std::make_unique<Member>(cable, store, static_cast<std::uint16_t>(all.size() + 1),
-                                           std::move(seeds), std::move(roles), has_worker));
+                                           std::move(roles), has_worker));
   }
 
   // Spawns a worker through the member `from`. Returns the port of the member that runs it, or the
@@ -205,18 +197,15 @@ TEST_CASE("a member that cannot register names is skipped") {
 
 TEST_CASE("a member with another store is not chosen") {
   Trio trio;
-  const auto count = [&](MemberHealth health) {
-    return std::ranges::count(trio.all[0]->membership->members(), health, &MemberInfo::health);
-  };
-  trio.all[0]->membership->announce_store("one");
-  trio.all[1]->membership->announce_store("two");
-  REQUIRE(eventually([&] { return count(MemberHealth::other_store) == 1; }));
+  trio.all[1]->self.standing = Standing::other_store;
+  trio.all[2]->self.standing = Standing::no_session;
+  trio.publish();
   CHECK(trio.spawn(0, "a") == "1");
   CHECK(trio.spawn(0, "b") == "1");
   CHECK(trio.spawn(0, "c", {.node = "127.0.0.1:2"}) == "no node 127.0.0.1:2 found in the cluster");
   // A member that has not registered in a store yet is chosen last.
-  trio.all[1]->membership->announce_store("");
-  REQUIRE(eventually([&] { return count(MemberHealth::no_session) == 2; }));
+  trio.all[1]->self.standing = Standing::no_session;
+  trio.publish();
   CHECK(trio.spawn(0, "d") == "1");
   CHECK(trio.spawn(0, "e", {.node = "127.0.0.1:2"}) == "2");
 }

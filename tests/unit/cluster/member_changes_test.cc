@@ -56,7 +56,7 @@ class Deployment final : private wire::RpcClient {
     for (int number = 1; number <= 3; ++number) join(number);
     run_for(3s);
     RelocatorOptions options;
-    options.view = [this] { return view_; };
+    options.view = [this] { return ClusterView(members_); };
     options.rules = [] { return std::make_shared<const PlacementRules>(); };
     options.trusts_gossip = true;
     options.activate_grain = [](const GrainId&, const auto& done) { done(Status()); };
@@ -92,9 +92,10 @@ class Deployment final : private wire::RpcClient {
     const std::string address = address_of(number);
     map_.add(address);
     const WallTime birthdate = map_.clock().wall();
-    view_.members.push_back({.host = {{.id = address, .remoting = NodeAddress(address)}},
-                             .birthdate = birthdate,
-                             .is_self = number == 1});
+    members_.push_back({.id = MemberId(address),
+                        .birthdate = birthdate,
+                        .is_self = number == 1,
+                        .status = {.remoting = NodeAddress(address)}});
     const auto send = [this, address](std::string request, Duration,
                                       goakt::Callback<dmap::Reply> done) {
       if (request.find("dm.get") != request.npos && request.find(kGrainPrefix) != request.npos)
@@ -120,7 +121,7 @@ class Deployment final : private wire::RpcClient {
     nodes_.at(number).registry->close();
     map_.remove(address_of(number));
     running_.erase(number);
-    view_.members.at(static_cast<std::size_t>(number - 1)).health = MemberHealth::gone;
+    members_.at(static_cast<std::size_t>(number - 1)).standing = Standing::gone;
     relocator_->wake();
   }
 
@@ -234,7 +235,7 @@ class Deployment final : private wire::RpcClient {
   std::multimap<TimePoint, std::function<void()>> tasks_;
   dmap::test::MapCluster map_{
       {.partitions = kPartitions, .replicas = 3, .group_of = &group_of_record}};
-  ClusterView view_;
+  std::vector<cluster::Member> members_;
   std::map<int, Node> nodes_;
   std::set<int> running_;
   std::unique_ptr<Relocator> relocator_;

@@ -1,7 +1,6 @@
 #include "goakt/cluster/members/io/member_states.h"
 
 #include "goakt/actor/system.h"
-#include "goakt/cluster/members/io/membership.h"
 #include "goakt/remote/peer_client.h"
 #include "tests/unit/remote/cable.h"
 
@@ -18,13 +17,43 @@ TEST_CASE("the status of a node that gossip does not list yet is kept for a whil
   const auto system = ActorSystem::create("sys", SystemOptions());
   REQUIRE(system);
   const auto client = std::make_shared<remote::Client>(**system, std::make_shared<remote::Cable>());
-  const auto states = std::make_shared<MemberStates>();
-  const auto is_known = [&] { return states->any_other([](const MemberStatus&) { return true; }); };
+  const Member self{.id = "self:1", .is_self = true};
+  const Member other{.id = "a:1", .birthdate = WallTime(Duration(1))};
+  const auto view = std::make_shared<CurrentView>(self);
+  const auto states = std::make_shared<MemberStates>(view, SystemClock::instance());
+  const auto appears_once_listed = [&] {
+    view->publish({self, other}, 1, true);
+    const bool appears = view->get().any_peer([](const MemberStatus&) { return true; });
+    view->publish({self}, 1, true);
+    return appears;
+  };
   states->exchange(MemberStatus{.id = "a:1", .birthdate = 1, .sequence = 1}.encode());
-  states->begin_announcing({}, *client);
-  CHECK(is_known());
-  for (int i = 0; i < 20; ++i) states->begin_announcing({}, *client);
-  CHECK_FALSE(is_known());
+  states->begin_announcing(*client);
+  CHECK(appears_once_listed());
+  for (int i = 0; i < 20; ++i) states->begin_announcing(*client);
+  CHECK_FALSE(appears_once_listed());
+}
+
+TEST_CASE("a status belongs to one process, and cannot change its address") {
+  const Member self{.id = "self:1", .is_self = true};
+  Member other{.id = "a:1", .birthdate = WallTime(Duration(1)), .status = {.remoting = "a:2"}};
+  const auto current = std::make_shared<CurrentView>(self);
+  current->publish({self, other}, 1, true);
+  const ClusterView before = current->get();
+  MemberStates states(current, SystemClock::instance());
+  states.exchange(
+      MemberStatus{.id = "a:1", .remoting = "b:2", .birthdate = 1, .sequence = 1, .weight = 7}
+          .encode());
+  const ClusterView reported = current->get();
+  CHECK(reported.version() > before.version());
+  CHECK(reported.find(other.id)->status.weight == 7);
+  CHECK(reported.find(other.id)->address().text() == "a:2");
+  CHECK_FALSE(before.find(other.id)->status.has_reported());
+
+  other.birthdate += Duration(1);
+  current->publish({self, other}, 1, true);
+  const ClusterView restarted = current->get();
+  CHECK_FALSE(restarted.find(other.id)->status.has_reported());
 }
 
 }  // namespace member_states_test

@@ -1,6 +1,8 @@
 #include "goakt/cluster/members/io/membership.h"
 
 #include "goakt/base/mutex.h"
+#include "goakt/cluster/go/adapter.h"
+#include "goakt/cluster/members/io/etcd_authority.h"
 
 #include <doctest/doctest.h>
 
@@ -36,11 +38,12 @@ bool eventually(const std::function<bool()>& condition) {
 // "leader ID".
 class TestNode {
  public:
-  explicit TestNode(MembershipOptions options, Duration timeout = kTimeout) {
+  explicit TestNode(MembershipOptions options, Duration timeout = kTimeout)
+      : current_(options.authority->view()) {
     options.on_event = [this](const MembershipEvent& event) {
       const char* const kinds[] = {"joined ", "left ", "failed ", "leader "};
       MutexLock lock(mutex_);
-      events_.push_back(kinds[static_cast<int>(event.kind)] + event.node);
+      events_.push_back(kinds[static_cast<int>(event.kind)] + event.node.text());
     };
     auto started = Membership::start(std::move(options), timeout);
     if (started)
@@ -53,9 +56,26 @@ class TestNode {
     if (membership_) membership_->stop();
   }
 
-  Membership& operator*() { return *membership_; }
-
   Membership* operator->() { return membership_.get(); }
+
+  CurrentView& current() { return *current_; }
+
+  ClusterView view() const { return current_->get(); }
+
+  Member self() const {
+    const ClusterView now = view();
+    return now.self();
+  }
+
+  MemberId leader() const {
+    const ClusterView now = view();
+    return now.leader() != nullptr ? now.leader()->id : MemberId();
+  }
+
+  // Returns the address on which its gossip listens. The kernel has chosen the port.
+  net::Endpoint gossip_address() const {
+    return net::Endpoint::loopback(self().gossip.address.port);
+  }
 
   // Returns why the start has failed, or an empty string.
   const std::string& error() const { return error_; }
@@ -70,6 +90,7 @@ class TestNode {
   }
 
  private:
+  const std::shared_ptr<CurrentView> current_;
   Mutex mutex_;
   std::vector<std::string> events_ GOAKT_GUARDED_BY(mutex_);
   std::string error_;
@@ -108,18 +129,15 @@ gossip::Config quick_profile() {
 
 // Returns the options of node 127.0.0.1:`number`. The number is the port of the distributed map,
 // which does not run here.
-MembershipOptions node_options(std::uint16_t number, const std::string& system = "Orders") {
+MembershipOptions node_options(std::uint16_t number, const std::string& system = "Orders",
+                               std::size_t quorum = 1) {
   MembershipOptions options;
   options.node = {system, "127.0.0.1", 0, number, 0, {}, NodeMeta::Mark{}};
+  options.birthdate = SystemClock::instance().wall();
+  options.authority = std::make_shared<EtcdAuthority>(
+      std::make_shared<CurrentView>(member_of(options.node, options.birthdate)), quorum, nullptr);
   options.profile = quick_profile();
   return options;
-}
-
-// Returns the address on which a node's gossip listens. The kernel has chosen the port.
-net::Endpoint gossip_address(Membership& membership) {
-  for (const auto& member : membership.members())
-    if (member.self) return member.gossip;
-  return {};
 }
 
 }  // namespace
@@ -129,64 +147,63 @@ TEST_CASE("members know each other's metadata, and the oldest is the leader") {
   first.node.roles = {"api", "web"};
   TestNode a(std::move(first));
   REQUIRE(a.error() == "");
-  CHECK(a->id() == "127.0.0.1:1");
-  CHECK(a->is_leader());
+  CHECK(a.self().id == "127.0.0.1:1");
+  CHECK(a.self().is_leader);
   auto second = node_options(2);
-  second.seeds = {gossip_address(*a)};
+  second.seeds = {a.gossip_address()};
   TestNode b(std::move(second));
   REQUIRE(b.error() == "");
   CHECK(a.eventually_has("joined 127.0.0.1:2"));
   CHECK(b.eventually_has("joined 127.0.0.1:1"));
-  CHECK(b->leader() == a->id());
-  CHECK(b->size() == 2);
-  const auto members = b->members();
+  CHECK(b.leader() == a.self().id);
+  CHECK(b.view().size() == 2);
+  const ClusterView view = b.view();
+  const std::vector<Member>& members = view.members();
   REQUIRE(members.size() == 2);
-  CHECK(members[0].id == a->id());
-  CHECK(members[0].leader);
-  CHECK(!members[0].self);
-  CHECK(members[0].state == gossip::State::alive);
-  REQUIRE(members[0].node);
-  CHECK(members[0].node->system == "Orders");
-  CHECK(members[0].node->roles == std::vector<std::string>{"api", "web"});
-  CHECK(members[0].node->goaktd);
-  CHECK(members[1].self);
+  CHECK(members[0].id == a.self().id);
+  CHECK(members[0].is_leader);
+  CHECK(!members[0].is_self);
+  CHECK(members[0].gossip.liveness == Liveness::alive);
+  CHECK(members[0].node.system == "Orders");
+  CHECK(members[0].node.roles == std::vector<std::string>{"api", "web"});
+  CHECK(members[0].abilities.coordinates);
+  CHECK(members[1].is_self);
   CHECK(members[0].birthdate < members[1].birthdate);
 
   a->leave(kTimeout);
   CHECK(b.eventually_has("left 127.0.0.1:1"));
   CHECK(b.eventually_has("leader 127.0.0.1:2"));
   CHECK(b.count("joined 127.0.0.1:1") == 1);
-  CHECK(a->members().empty());
+  CHECK(!a.self().is_present());
 }
 
-TEST_CASE("the snapshot of the members follows them, and does not need the gossip thread") {
+TEST_CASE("the view follows the members, and does not need the gossip thread") {
   std::atomic<bool> is_stuck{false};
   std::atomic<bool> is_released{false};
   TestNode a(node_options(1));
   REQUIRE(a.error() == "");
-  const auto alone = a->present();
-  CHECK(alone->size() == 1);
-  CHECK(a->present() == alone);
+  const ClusterView alone = a.view();
+  CHECK(alone.size() == 1);
 
-  a->on_change([&] {
+  a.current().on_change([&] {
     is_stuck = true;
     eventually([&] { return is_released.load(); });
     is_stuck = false;
   });
   auto second = node_options(2);
-  second.seeds = {gossip_address(*a)};
+  second.seeds = {a.gossip_address()};
   // It does not wait for the first node.
   const auto b = Membership::open(std::move(second));
   REQUIRE(b);
   CHECK(eventually([&] { return is_stuck.load(); }));
-  const auto both = a->present();
+  const ClusterView both = a.view();
   CHECK(is_stuck);
   is_released = true;
-  CHECK(alone->size() == 1);
-  REQUIRE(both->size() == 2);
-  CHECK(both->front().self);
-  CHECK(both->back().id == "127.0.0.1:2");
-  CHECK(both->back().node);
+  CHECK(alone.size() == 1);
+  REQUIRE(both.size() == 2);
+  CHECK(both.members().front().is_self);
+  CHECK(both.members().back().id == "127.0.0.1:2");
+  CHECK(both.members().back().has_metadata());
 }
 
 TEST_CASE("a node that cannot reach its seed continues alone and joins later") {
@@ -194,14 +211,14 @@ TEST_CASE("a node that cannot reach its seed continues alone and joins later") {
   {
     TestNode before(node_options(1));
     REQUIRE(before.error() == "");
-    port = gossip_address(*before).port();
+    port = before.gossip_address().port();
   }
   auto waiting = node_options(2);
   waiting.seeds = {net::Endpoint::loopback(port)};
   TestNode b(std::move(waiting), 100ms);
   REQUIRE(b.error() == "");
-  CHECK(b->size() == 1);
-  CHECK(b->is_leader());
+  CHECK(b.view().size() == 1);
+  CHECK(b.self().is_leader);
   auto late = node_options(1);
   late.node.discovery_port = port;
   TestNode a(std::move(late));
@@ -211,28 +228,45 @@ TEST_CASE("a node that cannot reach its seed continues alone and joins later") {
 }
 
 TEST_CASE("the start fails without a quorum, and waits for one until the timeout") {
-  auto alone = node_options(1);
-  alone.quorum = 2;
+  auto alone = node_options(1, "Orders", 2);
   TestNode failed(alone, 50ms);
   CHECK(failed.error().find("only 1 of 2 members") != std::string::npos);
 
   TestNode a(node_options(1));
   REQUIRE(a.error() == "");
-  auto second = node_options(2);
-  second.quorum = 2;
-  second.seeds = {gossip_address(*a)};
+  auto second = node_options(2, "Orders", 2);
+  second.seeds = {a.gossip_address()};
   TestNode b(std::move(second));
   REQUIRE(b.error() == "");
-  CHECK(b->has_quorum());
+  CHECK(b.view().has_quorum());
   a->stop();
   CHECK(b.eventually_has("failed 127.0.0.1:1"));
   CHECK(b.count("left 127.0.0.1:1") == 0);
-  CHECK(!b->has_quorum());
+  CHECK(!b.view().has_quorum());
+}
+
+TEST_CASE("a member that has failed leaves the view when gossip forgets it") {
+  auto first = node_options(1);
+  first.profile->gossip_to_the_dead = 1s;
+  TestNode a(std::move(first));
+  REQUIRE(a.error() == "");
+  auto second = node_options(2);
+  second.seeds = {a.gossip_address()};
+  TestNode b(std::move(second));
+  REQUIRE(a.eventually_has("joined 127.0.0.1:2"));
+  const auto is_listed = [&] {
+    const ClusterView view = a.view();
+    return view.find(b.self().id) != nullptr;
+  };
+  REQUIRE(is_listed());
+  b->stop();
+  REQUIRE(a.eventually_has("failed 127.0.0.1:2"));
+  CHECK(a.view().size() == 1);
+  CHECK(eventually([&] { return !is_listed(); }));
 }
 
 TEST_CASE("a start that waits for other members can be cancelled") {
-  auto alone = node_options(1);
-  alone.quorum = 2;
+  auto alone = node_options(1, "Orders", 2);
   alone.keep_waiting = [](const std::string&) { return false; };
   TestNode cancelled(alone, 24h);
   CHECK(cancelled.error() == Error(ErrorCode::system_shutting_down).message());
@@ -242,14 +276,14 @@ TEST_CASE("members of another system are rejected") {
   TestNode a(node_options(1));
   REQUIRE(a.error() == "");
   auto other = node_options(2, "Payments");
-  other.seeds = {gossip_address(*a)};
+  other.seeds = {a.gossip_address()};
   const auto errors = std::make_shared<Errors>();
   other.log = Logger(errors);
   TestNode b(std::move(other), 50ms);
   REQUIRE(b.error() == "");
   CHECK(eventually([&] { return errors->contain("does it have another system.name"); }));
-  CHECK(a->size() == 1);
-  CHECK(b->size() == 1);
+  CHECK(a.view().size() == 1);
+  CHECK(b.view().size() == 1);
 }
 
 TEST_CASE("members with another kind of store are rejected") {
@@ -257,13 +291,13 @@ TEST_CASE("members with another kind of store are rejected") {
   REQUIRE(a.error() == "");
   auto other = node_options(2);
   other.store_kind = "etcd";
-  other.seeds = {gossip_address(*a)};
+  other.seeds = {a.gossip_address()};
   const auto errors = std::make_shared<Errors>();
   other.log = Logger(errors);
   TestNode b(std::move(other), 50ms);
   REQUIRE(b.error() == "");
   CHECK(eventually([&] { return errors->contain("another system.name or cluster.store"); }));
-  CHECK(a->size() == 1);
+  CHECK(a.view().size() == 1);
 }
 
 TEST_CASE("members tell each other which store they use, and the oldest with a session leads") {
@@ -271,23 +305,24 @@ TEST_CASE("members tell each other which store they use, and the oldest with a s
   REQUIRE(a.error() == "");
   const auto join = [&](std::uint16_t number) {
     auto options = node_options(number);
-    options.seeds = {gossip_address(*a)};
+    options.seeds = {a.gossip_address()};
     return options;
   };
   TestNode b(join(2)), c(join(3)), d(join(4));
   b->announce_store("one");
   c->announce_store("two");
-  using enum MemberHealth;
-  const auto has_health = [&](const std::vector<MemberHealth>& expected) {
-    return std::ranges::equal(a->members(), expected, {}, &MemberInfo::health);
+  using enum Standing;
+  const auto have_standing = [&](const std::vector<Standing>& expected) {
+    const ClusterView view = a.view();
+    return std::ranges::equal(view.members(), expected, {}, &Member::standing);
   };
-  CHECK(eventually([&] { return has_health({no_session, working, other_store, no_session}); }));
-  CHECK(eventually([&] { return a->leader() == b->id() && b->is_leader(); }));
+  CHECK(eventually([&] { return have_standing({no_session, working, other_store, no_session}); }));
+  CHECK(eventually([&] { return a.leader() == b.self().id && b.self().is_leader; }));
   a->announce_store("one");
-  CHECK(eventually([&] { return has_health({working, working, other_store, no_session}); }));
-  CHECK(eventually([&] { return a->is_leader() && b->leader() == a->id(); }));
+  CHECK(eventually([&] { return have_standing({working, working, other_store, no_session}); }));
+  CHECK(eventually([&] { return a.self().is_leader && b.leader() == a.self().id; }));
   b->announce_store("");
-  CHECK(eventually([&] { return has_health({working, no_session, other_store, no_session}); }));
+  CHECK(eventually([&] { return have_standing({working, no_session, other_store, no_session}); }));
 }
 
 TEST_CASE("metadata that is too long is rejected, and the longest has room for the store") {
@@ -301,8 +336,8 @@ TEST_CASE("metadata that is too long is rejected, and the longest has room for t
     if (member.error() != "") continue;
     const std::string store(cluster::kStoreIdLength, 's');
     member->announce_store(store);
-    CHECK(eventually([&] { return member->members().at(0).node->goaktd->store == store; }));
-    CHECK(member->members().at(0).node->roles == roles.node.roles);
+    CHECK(eventually([&] { return member.self().node.store() == store; }));
+    CHECK(member.self().node.roles == roles.node.roles);
     break;
   }
 }

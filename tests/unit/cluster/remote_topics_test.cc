@@ -3,6 +3,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/service.h"
 #include "tests/unit/remote/cable.h"
@@ -68,9 +69,15 @@ NodeMeta meta_of(std::uint16_t port) {
   return {"sys", "127.0.0.1", 0, port, port, {}, NodeMeta::Mark()};
 }
 
-struct Member {
-  Member(const std::shared_ptr<Cable>& cable, std::uint16_t port,
-         std::shared_ptr<TopicRelay> other_relay = {}) {
+ClusterView view_of(const std::vector<NodeMeta>& peers) {
+  std::vector<cluster::Member> members;
+  for (const NodeMeta& peer : peers) members.push_back(member_of(peer, {}));
+  return ClusterView(std::move(members));
+}
+
+struct TopicNode {
+  TopicNode(const std::shared_ptr<Cable>& cable, std::uint16_t port,
+            std::shared_ptr<TopicRelay> other_relay = {}) {
     SystemOptions options;
     options.port = port;
     auto made = RemoteAccess::create_system(
@@ -99,8 +106,8 @@ struct Trio {
       std::vector<NodeMeta> peers;
       for (const std::uint16_t other : kPorts)
         if (other != port) peers.push_back(meta_of(other));
-      Member& member = *all.emplace_back(std::make_unique<Member>(cable, port));
-      REQUIRE(member.topics->set_peers(*member.client, peers));
+      TopicNode& member = *all.emplace_back(std::make_unique<TopicNode>(cable, port));
+      REQUIRE(member.topics->set_peers(*member.client, view_of(peers)));
     }
   }
 
@@ -109,11 +116,11 @@ struct Trio {
     cable->stop();
   }
 
-  Member& operator[](std::size_t index) { return *all[index]; }
+  TopicNode& operator[](std::size_t index) { return *all[index]; }
 
   static constexpr std::array<std::uint16_t, 3> kPorts = {1, 2, 3};
   const std::shared_ptr<Cable> cable = std::make_shared<Cable>();
-  std::vector<std::unique_ptr<Member>> all;
+  std::vector<std::unique_ptr<TopicNode>> all;
 };
 
 internalpb::TopicMessage topic_message(const std::string& id, const std::string& text) {
@@ -231,11 +238,11 @@ TEST_CASE("a message that only some members have received reaches the others whe
 TEST_CASE("a repeated message is not sent to GoAkt (Go), which would deliver it again") {
   const auto cable = std::make_shared<Cable>();
   const auto relay = std::make_shared<RecordingRelay>();
-  Member sender(cable, 1);
-  const Member receiver(cable, 2, relay);
+  TopicNode sender(cable, 1);
+  const TopicNode receiver(cable, 2, relay);
   NodeMeta go = meta_of(2);
   go.goaktd.reset();
-  REQUIRE(sender.topics->set_peers(*sender.client, {go}));
+  REQUIRE(sender.topics->set_peers(*sender.client, view_of({go})));
   for (const char* id : {"1", "1", "2"})
     REQUIRE(sender.system->publish("news", words("hi"), {.id = id}));
   CHECK(eventually([&] { return relay->read_ids().ends_with("2 "); }));
@@ -333,9 +340,9 @@ TEST_CASE("the statistics of a topic count the members with subscribers; all mus
 TEST_CASE("nodes send GoAkt's TopicMessage") {
   const auto cable = std::make_shared<Cable>();
   const auto relay = std::make_shared<RecordingRelay>();
-  Member sender(cable, 1);
-  const Member receiver(cable, 2, relay);
-  REQUIRE(sender.topics->set_peers(*sender.client, {meta_of(2)}));
+  TopicNode sender(cable, 1);
+  const TopicNode receiver(cable, 2, relay);
+  REQUIRE(sender.topics->set_peers(*sender.client, view_of({meta_of(2)})));
   REQUIRE(sender.system->publish("news", words("hi"), {.id = "7"}));
   CHECK(eventually([&] { return !relay->read().empty(); }));
   // id, topic, and the message in the form of a frame, as GoAkt 4.4.3 encodes them.

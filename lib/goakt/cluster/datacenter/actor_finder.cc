@@ -111,20 +111,21 @@ class ActorFinder final : public cluster::OtherClusters,
   }
 
   void search(const std::string& name, Found done) {
-    const QualifiedName parts = split_name(name);
-    auto places = places_of(parts);
+    const QualifiedName qualified = split_name(name);
+    auto places = places_of(qualified);
     if (!places) return done(unexpected(std::move(places).error()));
     if (places->empty()) return done(unexpected(errors::actor_not_found(name)));
     const auto first = std::make_shared<FirstFound>(places->size(), errors::actor_not_found(name),
                                                     std::move(done));
     using Request = SilentDatacenters::Request;
     for (const Record& place : *places) {
-      const Request request = parts.datacenter.empty() ? begin_request(place.id) : Request::awaited;
+      const Request request =
+          qualified.datacenter.empty() ? begin_request(place.id) : Request::awaited;
       if (request != Request::awaited)
         first->add(fail(ErrorCode::unreachable,
                         "the datacenter " + place.id + " is skipped after a timeout"));
       if (request != Request::none)
-        search_in(place, parts.actor, request == Request::awaited ? first : nullptr);
+        search_in(place, qualified.actor, request == Request::awaited ? first : nullptr);
     }
   }
 

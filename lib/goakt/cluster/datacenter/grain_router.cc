@@ -2,7 +2,7 @@
 
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/selection.h"
-#include "goakt/cluster/members/io/member_states.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/grain_message.h"
@@ -45,8 +45,8 @@ bool succeeds(const GrainRouting& routing, const std::string& datacenter,
 
 }  // namespace
 
-GrainRouter::GrainRouter(Parts parts, GrainRouting routing)
-    : parts_(std::move(parts)), grains_(parts_.system) {
+GrainRouter::GrainRouter(Dependencies deps, GrainRouting routing)
+    : deps_(std::move(deps)), grains_(deps_.system) {
   set_routing(std::move(routing));
 }
 
@@ -57,7 +57,7 @@ void GrainRouter::set_routing(GrainRouting routing) {
 }
 
 GrainId GrainRouter::resolve(const GrainId& id) const {
-  const auto datacenters = parts_.datacenters.lock();
+  const auto datacenters = deps_.datacenters.lock();
   return datacenters && datacenters->is_self(id.datacenter()) ? id.without_datacenter() : id;
 }
 
@@ -67,9 +67,9 @@ bool GrainRouter::is_durable(const GrainId& id) const {
   const auto has_it = [&](const MemberStatus& member) {
     return std::ranges::count(member.durable_kinds, kind) != 0;
   };
-  return parts_.states->any_other(has_it) ||
-         parts_.directory->choose(0,
-                                  [&](const auto&, const auto& member) { return has_it(member); });
+  return deps_.view->get().any_peer(has_it) ||
+         deps_.directory->choose(0,
+                                 [&](const auto&, const auto& member) { return has_it(member); });
 }
 
 bool GrainRouter::stays(const GrainId& id) const {
@@ -87,7 +87,7 @@ std::optional<cluster::ForeignMember> GrainRouter::gateway_of(const GrainId& id,
     if (follows_store) return serves_store(routing, datacenter, member);
     return succeeds(routing, datacenter, member) && member.has_grain_kind(kind);
   };
-  return parts_.directory->choose(
+  return deps_.directory->choose(
       id.hash(), [&](const auto& datacenter, const MemberStatus& member) {
         return suits(datacenter, member) ? rank_of_gateway(member, kind) : 0;
       });
@@ -96,7 +96,7 @@ std::optional<cluster::ForeignMember> GrainRouter::gateway_of(const GrainId& id,
 std::optional<RemoteActor> GrainRouter::find(const GrainId& id) {
   const auto gateway = gateway_of(id, *routing_.get());
   note_demand(id, gateway.has_value());
-  const auto client = parts_.client.lock();
+  const auto client = deps_.client.lock();
   if (!gateway || !client) return std::nullopt;
   auto grain = client->remote_actor(wire::grain_address(
       id.without_datacenter(), gateway->system, gateway->remoting.host, gateway->remoting.port));
@@ -126,7 +126,7 @@ Status GrainRouter::check_wait(const GrainId& id, Duration waited) const {
             .with_hint(
                 "see goaktctl dc list; after the loss of a datacenter, goaktctl dc promote"));
   }
-  const auto datacenters = parts_.datacenters.lock();
+  const auto datacenters = deps_.datacenters.lock();
   if (!datacenters) return fail(ErrorCode::system_shutting_down);
   const Snapshot known = datacenters->snapshot();
   if (!known.is_ready) return unexpected(staleness_error(known));
@@ -142,7 +142,7 @@ Status GrainRouter::check_wait(const GrainId& id, Duration waited) const {
 
 bool GrainRouter::reaches_store() const {
   const auto routing = routing_.get();
-  return parts_.directory->choose(0, std::bind_front(&serves_store, std::cref(*routing)))
+  return deps_.directory->choose(0, std::bind_front(&serves_store, std::cref(*routing)))
       .has_value();
 }
 
@@ -151,17 +151,17 @@ bool GrainRouter::reaches_renewing_member() const {
   const auto renews = [&](const std::string& datacenter, const MemberStatus& member) {
     return serves_store(*routing, datacenter, member) && member.store_owner == datacenter;
   };
-  return parts_.directory->choose(0, renews).has_value();
+  return deps_.directory->choose(0, renews).has_value();
 }
 
 bool GrainRouter::reaches_successor() const {
   const auto routing = routing_.get();
-  return parts_.directory->choose(0, std::bind_front(&succeeds, std::cref(*routing))).has_value();
+  return deps_.directory->choose(0, std::bind_front(&succeeds, std::cref(*routing))).has_value();
 }
 
 Duration GrainRouter::refresh(const Snapshot& known) {
   const auto routing = routing_.get();
-  const auto datacenters = parts_.datacenters.lock();
+  const auto datacenters = deps_.datacenters.lock();
   const TimePoint now = SystemClock::instance().now();
   MutexLock lock(mutex_);
   std::erase_if(named_at_, [&](const auto& one) { return one.second < now - kGatewayRetention; });
@@ -180,7 +180,7 @@ Duration GrainRouter::refresh(const Snapshot& known) {
              named.contains(record.id));
   });
   const Duration interval = is_urgent ? kUrgentGatewayInterval : kGatewayInterval;
-  parts_.directory->refresh(wanted, interval / 2);
+  deps_.directory->refresh(wanted, interval / 2);
   return interval;
 }
 

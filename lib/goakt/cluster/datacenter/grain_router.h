@@ -18,7 +18,7 @@
 #include <string>
 
 namespace goakt::cluster {
-class MemberStates;
+class CurrentView;
 }
 
 namespace goakt::datacenter {
@@ -59,15 +59,15 @@ struct GrainRouting {
 // No function blocks. Thread-safe.
 class GOAKT_INTERNAL_API GrainRouter {
  public:
-  struct Parts {
+  struct Dependencies {
     ActorSystem& system;
     std::weak_ptr<const Datacenters> datacenters;
     std::weak_ptr<remote::Client> client;
-    std::shared_ptr<const cluster::MemberStates> states;
+    std::shared_ptr<const cluster::CurrentView> view;
     std::shared_ptr<MemberDirectory> directory;
   };
 
-  GrainRouter(Parts parts, GrainRouting routing);
+  GrainRouter(Dependencies deps, GrainRouting routing);
 
   // Returns the id without its datacenter, if that is this one.
   GrainId resolve(const GrainId& id) const;
@@ -110,7 +110,7 @@ class GOAKT_INTERNAL_API GrainRouter {
                                                    const GrainRouting& routing) const;
   void note_demand(const GrainId& id, bool has_gateway);
 
-  const Parts parts_;
+  const Dependencies deps_;
   const GrainAccess grains_;
   std::function<void()> on_demand_ = [] {};
   Guarded<std::shared_ptr<const GrainRouting>> routing_{nullptr};

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/limits.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -15,11 +15,10 @@ constexpr std::chrono::seconds kAnnounceEventsTimeout{5};
 }  // namespace
 
 void EventRelay::send(const std::vector<std::string>& ids) {
-  const auto members = members_.lock();
-  if (!members) return;
-  for (const NodeMeta& peer : members->peers()) {
-    if (!peer.goaktd) continue;
-    const NodeAddress member = peer.remoting_address();
+  const ClusterView view = view_->get();
+  for (const Member& peer : view.peers()) {
+    if (!peer.abilities.takes_notices) continue;
+    const NodeAddress& member = peer.address();
     MutexLock lock(mutex_);
     const auto [entry, was_idle] = pending_.try_emplace(member);
     Pending& pending = entry->second;

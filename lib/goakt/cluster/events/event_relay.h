@@ -19,7 +19,7 @@ class Client;
 
 namespace goakt::cluster {
 
-class MemberList;
+class CurrentView;
 
 // Tells the other goaktd members which grains have committed events on this node
 // (docs/design/048-live-clients.md). Each member has at most one request in flight, and the grains
@@ -34,9 +34,9 @@ class GOAKT_INTERNAL_API EventRelay : public std::enable_shared_from_this<EventR
   // A member that has no readers, or has not responded, is told nothing for this time.
   static constexpr std::chrono::seconds kSkipTime{1};
 
-  // The actor system owns the relay, and both of these refer to the system.
-  EventRelay(std::weak_ptr<const MemberList> members, std::weak_ptr<remote::Client> client)
-      : members_(std::move(members)), client_(std::move(client)) {}
+  // The actor system owns the relay, and the client refers to the system.
+  EventRelay(std::shared_ptr<const CurrentView> view, std::weak_ptr<remote::Client> client)
+      : view_(std::move(view)), client_(std::move(client)) {}
 
   // Never blocks.
   void send(const std::vector<std::string>& ids);
@@ -51,7 +51,7 @@ class GOAKT_INTERNAL_API EventRelay : public std::enable_shared_from_this<EventR
   void send_waiting(const NodeAddress& member);
   void pause(const NodeAddress& member, bool has_readers);
 
-  const std::weak_ptr<const MemberList> members_;
+  const std::shared_ptr<const CurrentView> view_;
   const std::weak_ptr<remote::Client> client_;
   Mutex mutex_;
   std::map<NodeAddress, Pending> pending_ GOAKT_GUARDED_BY(mutex_);

@@ -92,6 +92,7 @@ void Membership::alive(const Alive& message, Origin origin, BroadcastQueue::Fini
   const bool meta_changed = member->meta != message.meta;
   cancel_suspicion(*member);
   if (has_versions) member->versions = *versions;
+  table_.note_change();
   member->incarnation = message.incarnation;
   member->meta = message.meta;
   member->endpoint = claimed.endpoint;
@@ -120,6 +121,7 @@ void Membership::suspect(const Suspect& message) {
   if (is_self(message.node)) return refute(*member, message.incarnation);
 
   queue_.add(message.node, encode(message));
+  table_.note_change();
   member->incarnation = message.incarnation;
   member->state = State::suspect;
   member->changed = context_.now;
@@ -169,6 +171,7 @@ void Membership::dead(const Dead& message) {
   } else {
     queue_.add(message.node, encode(message));
   }
+  table_.note_change();
   member->incarnation = message.incarnation;
   member->state = message.node == message.from ? State::left : State::dead;
   member->changed = context_.now;
@@ -179,6 +182,7 @@ void Membership::dead(const Dead& message) {
 // Responds to a false message about the local member with a higher incarnation, which overrides it.
 void Membership::refute(Member& self, std::uint32_t incarnation) {
   own_incarnation_ = std::max(own_incarnation_, incarnation) + 1;
+  table_.note_change();
   self.incarnation = own_incarnation_;
   context_.health.apply(1);
   queue_.add(self.name, encode(own_alive_message()));

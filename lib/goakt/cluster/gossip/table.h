@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string_view>
 #include <unordered_map>
@@ -23,6 +24,12 @@ class GOAKT_INTERNAL_API MemberTable {
   // Number of entries in the name index. It always equals size(); the simulation checks this.
   std::size_t indexed() const noexcept { return by_name_.size(); }
 
+  // Counts the changes of states and incarnations, and the removals. Whoever changes a member calls
+  // note_change().
+  std::uint64_t revision() const noexcept { return revision_; }
+
+  void note_change() noexcept { ++revision_; }
+
   Member& at(std::size_t index) { return *order_[index]; }
 
   const Member& at(std::size_t index) const { return *order_[index]; }
@@ -39,6 +46,7 @@ class GOAKT_INTERNAL_API MemberTable {
     std::erase_if(order_, [&](const auto& member) {
       if (!gone(*member)) return false;
       forget(*member);
+      note_change();
       return true;
     });
     shuffle(order_, random);
@@ -82,6 +90,7 @@ class GOAKT_INTERNAL_API MemberTable {
   std::vector<std::unique_ptr<Member>> order_;
   // The keys point to the names in the members.
   std::unordered_map<std::string_view, Member*> by_name_;
+  std::uint64_t revision_ = 0;
 };
 
 }  // namespace goakt::gossip

@@ -1,6 +1,7 @@
 #include "goakt/cluster/members/failed_members.h"
 
 #include "goakt/base/limits.h"
+#include "goakt/cluster/members/member.h"
 
 #include <algorithm>
 #include <iterator>
@@ -11,33 +12,33 @@ namespace goakt::cluster {
 
 namespace {
 
-bool is_in_cluster(Observation::State state) {
-  return state == Observation::State::alive || state == Observation::State::suspect;
-}
-
 bool is_listed(const FailureRecord& entry) {
   return entry.state == FailureRecord::State::failed;
 }
 
-template <class ObservationOrRecord>
-std::pair<std::string, std::int64_t> id_and_birthdate(const ObservationOrRecord& member) {
-  return {member.node.peers_address(), member.birthdate};
+std::pair<std::string, std::int64_t> id_and_birthdate(const FailureRecord& entry) {
+  return {entry.node.peers_address(), entry.birthdate};
+}
+
+std::pair<std::string, std::int64_t> id_and_birthdate(const Member& member) {
+  return {member.node.peers_address(), member.birthdate.time_since_epoch().count()};
 }
 
 // Returns true if `member` is a later process at the address, or with the name, of `entry`.
-bool is_successor(const Observation& member, const FailureRecord& entry) {
+bool is_successor(const Member& member, const FailureRecord& entry) {
   if (member.node.peers_address() == entry.node.peers_address())
-    return member.birthdate != entry.birthdate;
+    return id_and_birthdate(member) != id_and_birthdate(entry);
   return !entry.node.name.empty() && member.node.name == entry.node.name;
 }
 
 // An orchestrator can start a replacement before gossip suspects anything, so a single later
 // process with the same name does not count. On the same host it does: host names are the default.
-bool shares_name(const Observation& member, std::span<const Observation> members) {
-  const auto is_namesake = [&](const Observation& other) {
-    return &other != &member && is_in_cluster(other.state) && other.node.name == member.node.name;
+bool shares_name(const Member& member, const std::vector<Member>& members) {
+  const auto is_namesake = [&](const Member& other) {
+    return &other != &member && is_live(other.gossip.liveness) &&
+           other.node.name == member.node.name;
   };
-  const auto may_replace_it = [&](const Observation& other) {
+  const auto may_replace_it = [&](const Member& other) {
     return is_namesake(other) && other.birthdate > member.birthdate &&
            other.node.host != member.node.host;
   };
@@ -60,40 +61,40 @@ void merge_record(FailureRecord& ours, const FailureRecord& theirs) {
 
 }  // namespace
 
-void FailedMembers::observe(std::span<const Observation> members, WallTime now) {
+void FailedMembers::observe(const std::vector<Member>& members, WallTime now) {
   std::map<Process, Seen> seen;
-  for (const Observation& member : members) {
+  for (const Member& member : members) {
     const Process process = id_and_birthdate(member);
     const auto known = seen_.find(process);
-    const Seen before = known != seen_.end()
-                            ? known->second
-                            : Seen{member.state, count(members), shares_name(member, members)};
+    const Seen before = known != seen_.end() ? known->second
+                                             : Seen{member.gossip.liveness, count(members),
+                                                    shares_name(member, members)};
     // Another member may learn of a failure first, so only a change is evidence of a return. This
     // process needs none.
     if (known == seen_.end() || member.is_self ||
-        is_in_cluster(before.state) != is_in_cluster(member.state))
+        is_live(before.liveness) != is_live(member.gossip.liveness))
       note_change(member, before);
-    seen[process] = {member.state, before.cluster_size, before.shares_name};
+    seen[process] = {member.gossip.liveness, before.cluster_size, before.shares_name};
   }
   trim(now);
   dismiss_replaced(members);
   const std::uint32_t size = count(members);
-  for (const Observation& member : members)
-    if (member.state == Observation::State::alive)
-      seen[id_and_birthdate(member)] = {member.state, size, shares_name(member, members)};
+  for (const Member& member : members)
+    if (member.gossip.liveness == Liveness::alive)
+      seen[id_and_birthdate(member)] = {member.gossip.liveness, size, shares_name(member, members)};
   seen_ = std::move(seen);
 }
 
-void FailedMembers::note_change(const Observation& member, const Seen& before) {
+void FailedMembers::note_change(const Member& member, const Seen& before) {
   FailureRecord* const entry = find(id_and_birthdate(member));
-  if (is_in_cluster(member.state)) {
+  if (is_live(member.gossip.liveness)) {
     if (entry != nullptr) entry->state = std::max(entry->state, FailureRecord::State::returned);
     return;
   }
   FailureRecord record{.node = member.node,
-                       .birthdate = member.birthdate,
-                       .since = member.since.time_since_epoch().count(),
-                       .state = member.state == Observation::State::left
+                       .birthdate = member.birthdate.time_since_epoch().count(),
+                       .since = member.gossip.since.time_since_epoch().count(),
+                       .state = member.gossip.liveness == Liveness::left
                                     ? FailureRecord::State::left
                                     : FailureRecord::State::failed,
                        .cluster_size = before.cluster_size};
@@ -103,10 +104,10 @@ void FailedMembers::note_change(const Observation& member, const Seen& before) {
   merge_record(*entry, record);
 }
 
-void FailedMembers::dismiss_replaced(std::span<const Observation> members) {
+void FailedMembers::dismiss_replaced(const std::vector<Member>& members) {
   for (auto entry = entries_.begin(); entry != entries_.end(); ++entry) {
-    const auto succeeds = [&](const Observation& member) {
-      return is_in_cluster(member.state) && is_successor(member, *entry);
+    const auto succeeds = [&](const Member& member) {
+      return is_live(member.gossip.liveness) && is_successor(member, *entry);
     };
     // The successor may have come and gone while this copy was out of date.
     const auto has_succeeded = [&](const FailureRecord& later) {
@@ -123,14 +124,14 @@ void FailedMembers::dismiss_replaced(std::span<const Observation> members) {
       entry.state = FailureRecord::State::dismissed;
 }
 
-std::uint32_t FailedMembers::count(std::span<const Observation> members) {
+std::uint32_t FailedMembers::count(const std::vector<Member>& members) {
   std::set<std::string> ids;
   for (const FailureRecord& entry : entries_)
     if (is_listed(entry)) ids.insert(entry.node.peers_address());
-  for (const Observation& member : members) {
+  for (const Member& member : members) {
     // The entries can be ahead of gossip, and behind it.
     const FailureRecord* const entry = find(id_and_birthdate(member));
-    if (member.state != Observation::State::left &&
+    if (member.gossip.liveness != Liveness::left &&
         (entry == nullptr || entry->state == FailureRecord::State::returned))
       ids.insert(member.node.peers_address());
   }
@@ -147,10 +148,10 @@ void FailedMembers::merge(std::span<const FailureRecord> theirs, WallTime now) {
   trim(now);
 }
 
-bool FailedMembers::forget(std::string_view id) {
+bool FailedMembers::forget(const MemberId& id) {
   bool is_found = false;
   for (FailureRecord& entry : entries_) {
-    if (!is_listed(entry) || entry.node.peers_address() != id) continue;
+    if (!is_listed(entry) || entry.node.peers_address() != id.text()) continue;
     entry.state = FailureRecord::State::dismissed;
     is_found = true;
   }

@@ -2,6 +2,8 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/cluster/members/liveness.h"
+#include "goakt/cluster/members/member_id.h"
 #include "goakt/cluster/members/node_meta.h"
 
 #include <chrono>
@@ -10,25 +12,12 @@
 #include <map>
 #include <span>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace goakt::cluster {
 
-// What gossip says about one process at one moment.
-struct Observation {
-  enum class State : std::uint8_t { alive, suspect, failed, left };
-
-  NodeMeta node;
-  // When the process started, in nanoseconds since 1970.
-  std::int64_t birthdate = 0;
-  State state = State::alive;
-  // When it entered that state.
-  WallTime since = {};
-  // It is the process that observes.
-  bool is_self = false;
-};
+struct Member;
 
 // What has become of a process that gossip has lost. Plain value.
 struct FailureRecord {
@@ -68,12 +57,13 @@ class GOAKT_INTERNAL_API FailedMembers {
   // Beyond this many, the oldest entries are dropped, beginning with those that have ended.
   static constexpr std::size_t kMaxEntries = 64;
 
-  // Takes all members that gossip knows. Call it after each change, with views in their order.
-  void observe(std::span<const Observation> members, WallTime now);
+  // Takes the members of a view that have metadata. Call it after each change, with views in their
+  // order.
+  void observe(const std::vector<Member>& members, WallTime now);
   // Adds what another member knows.
   void merge(std::span<const FailureRecord> theirs, WallTime now);
   // Returns false if no member with that id has failed.
-  bool forget(std::string_view id);
+  bool forget(const MemberId& id);
 
   // Returns the members that have failed, the earliest failure first.
   std::vector<FailureRecord> failed() const;
@@ -85,9 +75,9 @@ class GOAKT_INTERNAL_API FailedMembers {
   // The id and the birthdate.
   using Process = std::pair<std::string, std::int64_t>;
 
-  // What the last observations have shown of a process.
+  // What the last views have shown of a process.
   struct Seen {
-    Observation::State state = Observation::State::alive;
+    Liveness liveness = Liveness::alive;
     // These are from the last one in which it was not suspect: a member that has joined afterwards
     // may be its replacement.
     std::uint32_t cluster_size = 0;
@@ -95,10 +85,10 @@ class GOAKT_INTERNAL_API FailedMembers {
   };
 
   FailureRecord* find(const Process& process);
-  void note_change(const Observation& member, const Seen& before);
-  void dismiss_replaced(std::span<const Observation> members);
+  void note_change(const Member& member, const Seen& before);
+  void dismiss_replaced(const std::vector<Member>& members);
   // Returns the number of members that are present or have failed.
-  std::uint32_t count(std::span<const Observation> members);
+  std::uint32_t count(const std::vector<Member>& members);
   void trim(WallTime now);
 
   std::vector<FailureRecord> entries_;  // the oldest first

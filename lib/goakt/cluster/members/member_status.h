@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/cluster/members/failed_members.h"
+#include "goakt/cluster/members/member_id.h"
 #include "goakt/cluster/store/node_address.h"
 
 #include <compare>
@@ -27,7 +28,7 @@ struct GOAKT_INTERNAL_API MemberStatus {
   // Beyond this many, a kind claims to take all messages, so that the status stays small.
   static constexpr std::size_t kMaxHandlers = 4'000;
 
-  std::string id = {};
+  MemberId id = {};
   NodeAddress remoting = {};
   // When the process started, in nanoseconds since 1970.
   std::int64_t birthdate = 0;

@@ -69,6 +69,12 @@ std::optional<NodeMeta> NodeMeta::parse(std::string_view text) {
   return meta;
 }
 
+NodeMeta NodeMeta::with_store(std::string store) const {
+  NodeMeta copy = *this;
+  if (copy.goaktd) copy.goaktd->store = std::move(store);
+  return copy;
+}
+
 std::string NodeMeta::peers_address() const {
   return join_host_port(host, peers_port);
 }

@@ -55,6 +55,15 @@ struct GOAKT_INTERNAL_API NodeMeta {
   std::string peers_address() const;
   NodeAddress remoting_address() const;
 
+  // See Mark::store.
+  std::string_view store() const { return goaktd ? std::string_view(goaktd->store) : ""; }
+
+  // Returns a copy that announces this store. The metadata of a GoAkt (Go) node stays as it is.
+  NodeMeta with_store(std::string store) const;
+
+  // Returns 0 if the admin API listens on its default port, on none, or if the node has none.
+  std::uint16_t admin_port() const { return goaktd ? goaktd->admin_port : 0; }
+
   bool operator==(const NodeMeta&) const = default;
 };
 

@@ -33,7 +33,7 @@ class GOAKT_INTERNAL_API ActorLocator {
   struct Members {
     // Returns those that are present, including this node and GoAkt (Go) nodes.
     std::function<std::vector<NodeAddress>()> present = [] { return std::vector<NodeAddress>(); };
-    // SplitBrainResolver::is_settled, if the store can lose records: no other node can continue
+    // ClusterView::is_settled: no other node can continue
     // with an actor.
     std::function<bool()> are_complete = [] { return true; };
   };

@@ -48,13 +48,13 @@ struct RegistryOptions {
   std::size_t max_lookups = 1'000'000;
   // Returns the other goaktd that are present. Must not block.
   std::function<std::vector<NodeAddress>()> members = [] { return std::vector<NodeAddress>(); };
-  // Returns true if only members run actors (SplitBrainResolver::is_settled). Must not take a
+  // Returns true if only members run actors (ClusterView::is_settled). Must not take a
   // lock.
   std::function<bool()> are_members_complete = [] { return false; };
   // The session of a node that is not among the members is about to end
-  // (RelocatorOptions::trusts_gossip).
+  // (Authority::trusts_gossip).
   bool trusts_gossip = false;
-  // SplitBrainResolver::admit, if the store can lose records or return outdated ones. A name is
+  // Asks the other members, if the store can lose records or return outdated ones. A name is
   // then claimed only when it is admitted, and lost only if another member uses it.
   std::function<void(const std::string& name, Version, bool asks_all, Callback<void>)> admit = {};
   // Returns true if `admit` need not be asked, unless for all members. Must not take a lock.

@@ -2,7 +2,6 @@
 
 #include "goakt/base/grain_id.h"
 #include "goakt/base/hash.h"
-#include "goakt/cluster/members/node_meta.h"
 
 #include <algorithm>
 #include <array>
@@ -22,7 +21,7 @@ namespace {
 const MemberStatus* newest_with_handler(const PlacedActor& grain, const std::vector<Host>& hosts) {
   const MemberStatus* newest = nullptr;
   for (const Host& host : hosts)
-    if (host.is_in_service() && !host.status.app_version.empty() &&
+    if (is_in_service(host) && !host.status.app_version.empty() &&
         host.status.handles(grain.kind, grain.message_type) &&
         (newest == nullptr || newest->is_outdated_by(host.status)))
       newest = &host.status;
@@ -46,10 +45,10 @@ std::uint64_t rendezvous_score(std::string_view name, std::string_view host) {
   return score ^ (score >> 31);
 }
 
-std::string objection_to_kind(const std::string& kind, const Host& host,
+std::string objection_to_kind(const std::string& kind, const Member& host,
                               const PlacementRules& rules) {
   if (host.status.weight == 0) return "the node has the weight 0";
-  return host.objection_of(rules.policy_of(kind));
+  return objection_to(host, rules.policy_of(kind));
 }
 
 // Makes one choice. Each rule narrows the hosts that are left, and moves the others behind them.
@@ -119,19 +118,21 @@ class NodeChooser {
   }
 
   bool require_target() {
-    const bool needs_goaktd = options_.is_live_move && (actor_.is_singleton || actor_.is_grain);
+    const bool needs_hand_over = options_.is_live_move && (actor_.is_singleton || actor_.is_grain);
     const auto state = [](const Host& host) {
       return "the node is " + std::string(to_string(host.status.state));
     };
     const bool obeys_cordons =
         options_.is_live_move && options_.use_excluded != UseExcluded::if_no_other;
     const auto is_open = [&](const Host& host) {
-      return options_.ignores_states || (obeys_cordons ? host.is_active() : host.is_in_service());
+      return options_.ignores_states || (obeys_cordons ? is_active(host) : is_in_service(host));
     };
     const auto is_other = [&](const Host& host) {
-      return actor_.node.empty() || host.id() != actor_.node;
+      return actor_.node.empty() || host.id != actor_.node;
     };
-    const auto can_take_over = [&](const Host& host) { return host.is_goaktd || !needs_goaktd; };
+    const auto can_take_over = [&](const Host& host) {
+      return host.abilities.moves_actors || !needs_hand_over;
+    };
     return require("the node is the source", is_other) && require(state, is_open) &&
            require("the node does not respond, or cannot register actors",
                    std::mem_fn(&Host::responds)) &&
@@ -142,7 +143,8 @@ class NodeChooser {
     const std::string& kind = actor_.kind;
     if (!require_target()) return refuse(NodeChoice::kNoTarget);
     const char* const only_go = "only GoAkt (Go) nodes support its options";
-    if (actor_.needs_go && !require(only_go, [](const Host& host) { return !host.is_goaktd; }))
+    if (actor_.needs_go &&
+        !require(only_go, [](const Host& host) { return host.abilities.runs_go_records; }))
       return refuse(only_go);
     if (!require("the node lacks the kind",
                  [&](const Host& host) { return host.can_run(kind, {}); }))
@@ -168,7 +170,7 @@ class NodeChooser {
 
   bool apply_preferences() {
     const auto is_pinned_source = [&](const Host& host) {
-      return host.id() == actor_.node && host.is_named(pin_);
+      return host.id == actor_.node && is_named(host, pin_);
     };
     if (!options_.moves_pinned && std::ranges::any_of(hosts_, is_pinned_source))
       return refuse("it is pinned to its node", Problem::wrong_state);
@@ -182,7 +184,7 @@ class NodeChooser {
     choice_.eligible.resize(choice_.preferred);
 
     prefer("a start on the node has failed",
-           [&](const Host& host) { return !actor_.failed_targets.contains(host.id()); });
+           [&](const Host& host) { return !actor_.failed_targets.contains(host.id); });
     prefer_able();
     if (use == UseExcluded::if_others_fail) prefer_allowed();
     return true;
@@ -200,7 +202,7 @@ class NodeChooser {
   // where it loses its state.
   bool cordons_cost_state() {
     const auto keeps_state = [&](std::size_t i) {
-      return hosts_[i].is_goaktd && !hosts_[i].is_cordoned();
+      return hosts_[i].abilities.moves_actors && !is_cordoned(hosts_[i]);
     };
     return options_.is_live_move && options_.use_excluded == UseExcluded::if_no_other &&
            std::ranges::none_of(left(), keeps_state);
@@ -210,14 +212,14 @@ class NodeChooser {
   bool prefer_allowed() {
     const bool ignores_cordons = options_.ignores_states || cordons_cost_state();
     const bool is_open = narrow(Rank::avoided, "the node is cordoned", [&](const Host& host) {
-      return ignores_cordons || !host.is_cordoned();
+      return ignores_cordons || !is_cordoned(host);
     });
     const auto objection = [&](const Host& host) {
       return objection_to_kind(actor_.kind, host, rules_);
     };
     const auto is_allowed = [&](const Host& host) {
-      return actor_.is_singleton || host.is_named(pin_) || host.is_named(actor_.destination) ||
-             objection(host).empty();
+      return actor_.is_singleton || is_named(host, pin_) ||
+             is_named(host, actor_.destination.text()) || objection(host).empty();
     };
     return narrow(Rank::avoided, objection, is_allowed) && is_open;
   }
@@ -251,13 +253,15 @@ class NodeChooser {
       return pick_first("the oldest member that can run the singleton", "another node is older");
     const auto pinned_to = [&](const Host&) { return "it is pinned to " + std::string(pin_); };
     if (!pin_.empty() && actor_.destination.empty() &&
-        narrow(Rank::avoided, pinned_to, [&](const Host& host) { return host.is_named(pin_); }))
+        narrow(Rank::avoided, pinned_to, [&](const Host& host) { return is_named(host, pin_); }))
       return pick(left()[0], "it is pinned there");
     if (choice_.eligible.size() == 1) return pick(left()[0], "the only possible target");
-    if (options_.is_live_move) prefer("the node runs GoAkt (Go)", std::mem_fn(&Host::is_goaktd));
+    if (options_.is_live_move)
+      prefer("the node runs GoAkt (Go)",
+             [](const Host& host) { return host.abilities.moves_actors; });
     prefer("the node is overloaded", [](const Host& host) { return !host.status.is_overloaded; });
     prefer("it is moving to another node",
-           [&](const Host& host) { return host.is_named(actor_.destination); });
+           [&](const Host& host) { return is_named(host, actor_.destination.text()); });
     const bool has_outdated = (!actor_.is_grain || actor_.is_eager) && prefer_newest();
 
     const PlacementPolicy* const policy = rules_.policy_of(actor_.kind);
@@ -267,10 +271,12 @@ class NodeChooser {
       const auto grain = GrainId::from_text(actor_.name);
       const std::string name = grain ? grain->path() : actor_.name;
       std::ranges::sort(left(), std::greater(),
-                        [&](std::size_t i) { return rendezvous_score(name, hosts_[i].id()); });
+                        [&](std::size_t i) { return rendezvous_score(name, hosts_[i].id.text()); });
       return pick_first("the hash of its name", "the hash of its name chooses another node");
     }
-    const auto next_load = [&](std::size_t i) { return hosts_[i].load_with(hosts_[i].actors + 1); };
+    const auto next_load = [&](std::size_t i) {
+      return load_with(hosts_[i], hosts_[i].actors + 1);
+    };
     pick(std::ranges::min(left(), {}, next_load),
          has_outdated ? "the lowest load of the newest version" : "the lowest load");
   }
@@ -302,25 +308,25 @@ std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules) {
   return rules.pin_of(grain ? grain->text() : actor.name);
 }
 
-std::string broken_preference(const PlacedActor& actor, const Host& host,
+std::string broken_preference(const PlacedActor& actor, const Member& member,
                               const PlacementRules& rules) {
   const std::string_view pin = pin_of(actor, rules);
-  if (actor.is_singleton || host.is_named(pin)) return {};
+  if (actor.is_singleton || is_named(member, pin)) return {};
   if (!pin.empty()) return "it is pinned to " + std::string(pin);
-  return objection_to_kind(actor.kind, host, rules);
+  return objection_to_kind(actor.kind, member, rules);
 }
 
-std::optional<Host> choose_substitute(PlacedActor actor, const Host& chosen,
+std::optional<Host> choose_substitute(PlacedActor actor, const Member& chosen,
                                       const std::vector<Host>& hosts, const PlacementRules& rules) {
-  actor.node = chosen.id();
+  actor.node = chosen.id;
   const auto lacks_a_role = [&](const Host& host) {
-    return std::ranges::any_of(chosen.roles,
-                               [&](const auto& role) { return !has_role(host.roles, role); });
+    return std::ranges::any_of(chosen.node.roles,
+                               [&](const auto& role) { return !has_role(host.node.roles, role); });
   };
   // Like hosts on which the actor has failed, these are chosen only if no other can run it.
   if (actor.role.empty() && !actor.is_singleton)
     for (const Host& host : hosts)
-      if (lacks_a_role(host)) actor.failed_targets.insert(host.id());
+      if (lacks_a_role(host)) actor.failed_targets.insert(host.id);
   const NodeChoice choice = choose_node(actor, hosts, rules, {.moves_pinned = true});
   if (choice.eligible.empty()) return std::nullopt;
   return hosts[choice.best];

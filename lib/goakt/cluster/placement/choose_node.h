@@ -17,18 +17,18 @@ namespace goakt::cluster {
 struct PlacedActor {
   std::string name = {};  // of a grain: its GrainId::text() or path()
   std::string kind = {};
-  std::string node = {};  // the id of a member; empty if the actor does not run
+  MemberId node = {};  // empty if the actor does not run
   std::string role = {};
   bool is_relocatable = true;
   bool is_singleton = false;
-  // The ids of the members on which it could not be started.
-  std::set<std::string> failed_targets = {};
+  // The members on which it could not be started.
+  std::set<MemberId> failed_targets = {};
   // It has options with which only GoAkt (Go) nodes can run it.
   bool needs_go = false;
   bool is_grain = false;
   bool is_durable = false;
-  // The id of the member to which a grain is being handed over.
-  std::string destination = {};
+  // The member to which a grain is being handed over.
+  MemberId destination = {};
   // The type of the message for which a grain is activated; may be empty.
   std::string message_type = {};
   // A version of the application that cannot read that message or the grain's state; may be empty.
@@ -48,7 +48,7 @@ enum class UseExcluded {
 
 struct ChoiceOptions {
   UseExcluded use_excluded = UseExcluded::never;
-  bool is_live_move = false;    // only a goaktd can take over state and messages
+  bool is_live_move = false;    // state and messages need Abilities::moves_actors
   bool moves_pinned = false;    // the actor may leave the node of its pin
   bool by_hash = false;         // as if the policy had the strategy `hash`
   bool ignores_states = false;  // as if all hosts were active
@@ -98,17 +98,17 @@ struct NodeChoice {
 //    pinned or sent to it. See UseExcluded. A grain for which the allowed hosts are too old or have
 //    no database may use the others.
 // 3. Hosts on which the actor has not failed are preferred.
-// 4. Then, in this order: the host of the pin, goaktd in a live move, hosts that are not
-//    overloaded, the destination of a grain, and hosts whose version is not outdated, because a
-//    rolling update would move the actor again. Grains that are not eager ignore the versions of
-//    the hosts. Otherwise a single canary would get all of them, and with them the whole load of
-//    the cluster.
+// 4. Then, in this order: the host of the pin, hosts that keep the state in a live move, hosts that
+//    are not overloaded, the destination of a grain, and hosts whose version is not outdated,
+//    because a rolling update would move the actor again. Grains that are not eager ignore the
+//    versions of the hosts. Otherwise a single canary would get all of them, and with them the
+//    whole load of the cluster.
 // 5. The lowest load for the weight wins, and among equals the oldest host. With the strategy
 //    `hash`, the highest hash of the actor's name and the host's id wins (rendezvous hashing), so a
 //    host that comes or goes changes the choice only for the names that it wins.
 //
 // Of rules 2 and 4, a singleton obeys only cordons. It gets the oldest host; in a live move, the
-// oldest goaktd.
+// oldest that can take it over.
 GOAKT_INTERNAL_API NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
                                           const PlacementRules& rules,
                                           const ChoiceOptions& options = {});
@@ -116,15 +116,15 @@ GOAKT_INTERNAL_API NodeChoice choose_node(const PlacedActor& actor, const std::v
 // Returns the node to which the actor is pinned, or an empty text.
 GOAKT_INTERNAL_API std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules);
 
-// Returns the pin, the weight or the policy against which the actor would run on the host, as a
+// Returns the pin, the weight or the policy against which the actor would run on the member, as a
 // clause for people, or an empty text.
-GOAKT_INTERNAL_API std::string broken_preference(const PlacedActor& actor, const Host& host,
+GOAKT_INTERNAL_API std::string broken_preference(const PlacedActor& actor, const Member& member,
                                                  const PlacementRules& rules);
 
 // Chooses the node for an actor that a GoAkt (Go) node has placed on `chosen`, which cannot run it.
 // GoAkt's SpawnOn does not send the role that it requires, so hosts that have all roles of `chosen`
 // are preferred. Pure.
-GOAKT_INTERNAL_API std::optional<Host> choose_substitute(PlacedActor actor, const Host& chosen,
+GOAKT_INTERNAL_API std::optional<Host> choose_substitute(PlacedActor actor, const Member& chosen,
                                                          const std::vector<Host>& hosts,
                                                          const PlacementRules& rules);
 

@@ -10,20 +10,21 @@
 namespace goakt::cluster {
 
 std::vector<StoreEntry> find_ended_sessions(const std::vector<StoreEntry>& sessions,
-                                            const std::vector<KnownNode>& nodes) {
+                                            const ClusterView& view) {
+  const std::vector<Member>& nodes = view.members();
   std::vector<StoreEntry> ended;
   for (const StoreEntry& entry : sessions) {
     const auto session =
         NodeSession::parse(std::string_view(entry.key).substr(kSessionPrefix.size()));
     if (!session) continue;
-    const auto is_there = [&](const KnownNode& node) { return node.address == session->node; };
+    const auto is_there = [&](const Member& node) { return node.address() == session->node; };
     const auto newest =
-        std::max_element(nodes.begin(), nodes.end(), [&](const KnownNode& a, const KnownNode& b) {
+        std::max_element(nodes.begin(), nodes.end(), [&](const Member& a, const Member& b) {
           return is_there(a) != is_there(b) ? is_there(b) : a.birthdate < b.birthdate;
         });
     if (newest == nodes.end() || !is_there(*newest)) continue;
     const WallTime birthdate{std::chrono::nanoseconds(session->birthdate)};
-    if (birthdate < newest->birthdate || (birthdate == newest->birthdate && newest->is_gone))
+    if (birthdate < newest->birthdate || (birthdate == newest->birthdate && !newest->is_present()))
       ended.push_back(entry);
   }
   return ended;

@@ -25,13 +25,13 @@ struct GrainShare {
   std::uint64_t high = 0;
 };
 
-std::vector<GrainShare> find_shares(const std::string& kind, const std::vector<GrainHost>& hosts,
+std::vector<GrainShare> find_shares(const std::string& kind, const std::vector<Host>& hosts,
                                     const PlacementRules& rules) {
   std::vector<GrainShare> shares;
   std::vector<Host> candidates;
-  for (const auto& [host, loads] : hosts) {
-    const auto load = std::ranges::find(loads, kind, &wire::GrainLoad::kind);
-    if (load == loads.end() || !host.is_active() || !host.status.has_grain_kind(kind) ||
+  for (const Host& host : hosts) {
+    const auto load = std::ranges::find(host.grain_loads, kind, &wire::GrainLoad::kind);
+    if (load == host.grain_loads.end() || !is_active(host) || !host.status.has_grain_kind(kind) ||
         host.status.is_impaired(load->is_durable))
       continue;
     shares.push_back({&host, &*load, load->active});
@@ -60,7 +60,7 @@ bool is_even(const std::vector<GrainShare>& shares, std::uint32_t tolerance) {
   for (const GrainShare& share : shares) {
     if (!share.is_allowed && share.count != 0) return false;
     if (!share.is_allowed) continue;
-    loads.push_back(share.host->load_with(share.count));
+    loads.push_back(load_with(*share.host, share.count));
     grains += static_cast<double>(share.count);
     weights += share.host->status.weight;
   }
@@ -108,11 +108,11 @@ std::uint64_t GrainPlan::total() const {
   return count;
 }
 
-GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules& rules,
+GrainPlan plan_grains(const std::vector<Host>& hosts, const PlacementRules& rules,
                       const RebalanceOptions& options, std::uint64_t min_moves) {
   std::set<std::string> kinds;
-  for (const GrainHost& host : hosts)
-    for (const wire::GrainLoad& load : host.loads)
+  for (const Host& host : hosts)
+    for (const wire::GrainLoad& load : host.grain_loads)
       if (options.kind.empty() || equal_ignoring_case(load.kind, options.kind))
         kinds.insert(load.kind);
   GrainPlan plan;
@@ -124,7 +124,7 @@ GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules&
     for (const auto& [ends, count] : level_shares(shares)) {
       const GrainShare& from = shares[ends.first];
       const GrainShare& to = shares[ends.second];
-      GrainTransfer transfer{from.host->status, {kind, to.host->id(), count, from.low}};
+      GrainTransfer transfer{from.host->status, {kind, to.host->id.text(), count, from.low}};
       if (const char* const obstacle = why_grains_stay(*from.load, !options.kind.empty())) {
         transfer.reason = obstacle;
         plan.staying.push_back(std::move(transfer));
@@ -143,23 +143,22 @@ GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules&
   return plan;
 }
 
-bool shares_grains(const KnownMember& member) {
-  return member.is_working() && member.host.is_goaktd && member.host.is_active() &&
-         member.host.status.has_reported();
+bool shares_grains(const Member& member) {
+  return member.is_working() && member.abilities.reports_status && is_active(member) &&
+         member.status.has_reported();
 }
 
-coro::Task<Result<std::vector<GrainHost>>> query_grain_loads(wire::RpcClient& peers,
-                                                             std::vector<KnownMember> members) {
-  std::erase_if(members, [](const KnownMember& member) { return !shares_grains(member); });
+coro::Task<Result<std::vector<Host>>> query_grain_loads(wire::RpcClient& peers, ClusterView view) {
+  std::vector<Host> members = hosts_of(view, shares_grains);
   std::vector<coro::Pending<Result<std::vector<wire::GrainLoad>>>> responses;
-  for (const KnownMember& member : members)
+  for (const Member& member : members)
     responses.push_back(peers.call(member.address(), wire::GetGrainLoads(), kLoadQueryTimeout)
                             .on(coro::Strand::current()));
-  std::vector<GrainHost> hosts;
+  std::vector<Host> hosts;
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& response = responses[i];
     auto loads = co_await response;
-    if (loads) hosts.push_back({std::move(members[i].host), *std::move(loads)});
+    if (loads) hosts.emplace_back(std::move(members[i])).grain_loads = *std::move(loads);
   }
   co_return std::move(hosts);
 }

@@ -3,7 +3,6 @@
 #include "goakt/base/async/strand.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/host.h"
-#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -17,12 +16,6 @@
 // has numbers and no names: the member that has the grains chooses which of them leave.
 
 namespace goakt::cluster {
-
-// A member with its active grains. Plain value.
-struct GrainHost {
-  Host host;
-  std::vector<wire::GrainLoad> loads = {};
-};
 
 // Grains of one kind that go from one member to another. Plain value.
 struct GrainTransfer {
@@ -50,18 +43,18 @@ GOAKT_INTERNAL_API const char* why_grains_stay(const wire::GrainLoad& load, bool
 // `min_moves` grains would move and none runs against a preference. Members that are out of service
 // or impaired take no part, and no grain moves to an older version. Of `options`, it reads the
 // kind, the tolerance and max_moves. Pure.
-GOAKT_INTERNAL_API GrainPlan plan_grains(const std::vector<GrainHost>& hosts,
+GOAKT_INTERNAL_API GrainPlan plan_grains(const std::vector<Host>& hosts,
                                          const PlacementRules& rules,
                                          const RebalanceOptions& options,
                                          std::uint64_t min_moves = 1);
 
-// Returns true for a goaktd that is working and active, and has reported its status.
-GOAKT_INTERNAL_API bool shares_grains(const KnownMember& member);
+// Returns true for a member that is working and active, and has reported its status.
+GOAKT_INTERNAL_API bool shares_grains(const Member& member);
 
-// Asks the members that share grains for their loads, and returns those that respond in time. Does
-// not fail.
-GOAKT_INTERNAL_API coro::Task<Result<std::vector<GrainHost>>> query_grain_loads(
-    wire::RpcClient& peers, std::vector<KnownMember> members);
+// Asks the members that share grains for their Host::grain_loads, and returns those that respond in
+// time. Does not fail.
+GOAKT_INTERNAL_API coro::Task<Result<std::vector<Host>>> query_grain_loads(wire::RpcClient& peers,
+                                                                           ClusterView view);
 
 // How transfer_grains() divides its work.
 struct GrainBatches {

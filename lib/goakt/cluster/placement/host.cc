@@ -1,7 +1,6 @@
 #include "goakt/cluster/placement/host.h"
 
 #include "goakt/base/formats/type_names.h"
-#include "goakt/cluster/members/node_meta.h"
 
 #include <algorithm>
 
@@ -9,19 +8,20 @@ namespace goakt::cluster {
 
 bool Host::can_run(const std::string& kind, const std::string& role) const {
   const auto is_kind = [&](const std::string& known) { return names::is_same_type(known, kind); };
-  return has_role(roles, role) &&
+  return has_role(node.roles, role) &&
          (std::ranges::any_of(kinds, is_kind) || std::ranges::any_of(status.grain_kinds, is_kind));
 }
 
-std::string Host::objection_of(const PlacementPolicy* policy) const {
+std::string objection_to(const Member& member, const PlacementPolicy* policy) {
   if (policy == nullptr) return {};
-  if (!has_role(roles, policy->role)) return "the policy requires the role " + policy->role;
-  const auto is_this = [this](const std::string& node) { return is_named(node); };
+  if (!has_role(member.node.roles, policy->role))
+    return "the policy requires the role " + policy->role;
+  const auto is_this = [&](const std::string& node) { return is_named(member, node); };
   return std::ranges::any_of(policy->exclude, is_this) ? "the policy excludes the node" : "";
 }
 
-double Host::load_with(std::uint64_t count) const {
-  return static_cast<double>(count) / std::max(status.weight, 1);
+double load_with(const Member& member, std::uint64_t count) {
+  return static_cast<double>(count) / std::max(member.status.weight, 1);
 }
 
 }  // namespace goakt::cluster

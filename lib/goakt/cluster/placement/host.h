@@ -1,8 +1,9 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/cluster/members/member_status.h"
+#include "goakt/cluster/members/cluster_view.h"
 #include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <cstdint>
 #include <string>
@@ -11,45 +12,60 @@
 
 namespace goakt::cluster {
 
-// A member as a place for actors. Plain value.
-struct GOAKT_INTERNAL_API Host {
-  MemberStatus status;
-  std::vector<std::string> roles = {};
+// A member together with what a query has found out about it. Plain value.
+struct GOAKT_INTERNAL_API Host : Member {
   std::vector<std::string> kinds = {};
   // The number of actors that it runs.
   std::uint64_t actors = 0;
-  // False for a GoAkt (Go) node, to which no state can travel.
-  bool is_goaktd = true;
-  // See name().
-  std::string known_name = {};
-  // Its node.name. Unlike name(), it also holds while its previous process is still a member.
-  std::string configured_name = {};
   // False if it has not answered a query, or cannot register names.
   bool responds = true;
-
-  const std::string& id() const { return status.id; }
-
-  // Returns what people see of the member (NodeNames).
-  const std::string& name() const { return known_name.empty() ? id() : known_name; }
-
-  // Returns true if a rule that names `node` means this member.
-  bool is_named(std::string_view node) const {
-    return !node.empty() && (node == id() || node == known_name || node == configured_name);
-  }
-
-  bool is_active() const { return status.state == NodeState::active; }
-
-  bool is_cordoned() const { return status.state == NodeState::cordoned; }
-
-  // Returns false if it is draining, drained or leaving.
-  bool is_in_service() const { return is_active() || is_cordoned(); }
+  // Set only by query_grain_loads().
+  std::vector<wire::GrainLoad> grain_loads = {};
 
   // An empty role is no condition.
   bool can_run(const std::string& kind, const std::string& role) const;
-  // Returns why the policy, which may be null, keeps actors from it, or an empty text.
-  std::string objection_of(const PlacementPolicy* policy) const;
-  // Returns the load that it has with that many actors. A weight of 0 counts as 1.
-  double load_with(std::uint64_t count) const;
 };
+
+// Returns the members that are present and match, the oldest first. They have not been asked, so
+// they have only their kinds of grains.
+std::vector<Host> hosts_of(const ClusterView& view, const auto& matches) {
+  std::vector<Host> hosts;
+  hosts.reserve(view.size());
+  for (const Member& member : view.present())
+    if (matches(member)) hosts.push_back({member});
+  return hosts;
+}
+
+inline std::vector<Host> hosts_of(const ClusterView& view) {
+  return hosts_of(view, [](const Member&) { return true; });
+}
+
+// -- What placement asks about any member
+
+inline bool is_active(const Member& member) {
+  return member.status.state == NodeState::active;
+}
+
+inline bool is_cordoned(const Member& member) {
+  return member.status.state == NodeState::cordoned;
+}
+
+// Returns false if it is draining, drained or leaving.
+inline bool is_in_service(const Member& member) {
+  return is_active(member) || is_cordoned(member);
+}
+
+// Returns true if a rule that names `node` means this member. Unlike Member::name, its node.name
+// also holds while its previous process is still a member.
+inline bool is_named(const Member& member, std::string_view node) {
+  return !node.empty() &&
+         (node == member.id.text() || node == member.name || node == member.node.name);
+}
+
+// Returns why the policy, which may be null, keeps actors from the member, or an empty text.
+GOAKT_INTERNAL_API std::string objection_to(const Member& member, const PlacementPolicy* policy);
+
+// Returns the load that the member has with that many actors. A weight of 0 counts as 1.
+GOAKT_INTERNAL_API double load_with(const Member& member, std::uint64_t count);
 
 }  // namespace goakt::cluster

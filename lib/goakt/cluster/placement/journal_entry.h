@@ -12,7 +12,7 @@ namespace goakt::cluster {
 
 // The operation to which a MoveJournal belongs.
 struct JournalHeader {
-  std::string owner = {};  // the id of the member that runs it
+  MemberId owner = {};  // the member that runs it
   std::string type = {};
   std::string target = {};
   std::string by = {};

@@ -17,10 +17,10 @@ class GroupBalancer {
                 const PlacementRules& rules)
       : rules_(rules) {
     for (const Host& host : hosts)
-      if (host.can_run(example.kind, example.role)) shares_[host.id()] = {&host};
+      if (host.can_run(example.kind, example.role)) shares_[host.id] = {&host};
     const auto choice = choose_node({.kind = example.kind, .role = example.role}, hosts, rules);
     for (const std::size_t index : choice.eligible) {
-      Share& share = shares_.at(hosts[index].id());
+      Share& share = shares_.at(hosts[index].id);
       share.is_allowed = true;
       if (targets_.size() < choice.preferred) targets_.push_back(&share);
     }
@@ -38,9 +38,9 @@ class GroupBalancer {
     if (actor.is_singleton || !actor.is_relocatable) return;
     const std::string_view pin = pin_of(actor, rules_);
     if (pin.empty()) return share.movable.push_back(&actor);
-    if (share.host->is_named(pin)) return;
+    if (is_named(*share.host, pin)) return;
     for (auto& [id, there] : shares_)
-      if (there.host->is_named(pin)) return move(actor, share, there, "it is pinned there");
+      if (is_named(*there.host, pin)) return move(actor, share, there, "it is pinned there");
   }
 
   std::vector<PlannedMove> finish(std::uint32_t tolerance) {
@@ -61,15 +61,15 @@ class GroupBalancer {
     std::uint64_t count = 0;  // after the moves that are planned so far
     std::vector<const PlacedActor*> movable = {};
 
-    double load() const { return host->load_with(count); }
+    double load() const { return load_with(*host, count); }
 
-    double next_load() const { return host->load_with(count + 1); }
+    double next_load() const { return load_with(*host, count + 1); }
   };
 
   void move(const PlacedActor& actor, Share& from, Share& to, std::string reason) {
     --from.count;
     ++to.count;
-    moves_.push_back({actor.name, actor.node, to.host->id(), std::move(reason)});
+    moves_.push_back({actor.name, actor.node, to.host->id, std::move(reason)});
   }
 
   Share& best_target() const { return *std::ranges::min(targets_, {}, &Share::next_load); }
@@ -115,7 +115,7 @@ class GroupBalancer {
   }
 
   const PlacementRules& rules_;
-  std::map<std::string_view, Share> shares_;  // by id
+  std::map<MemberId, Share> shares_;
   std::vector<Share*> targets_;
   std::vector<PlannedMove> moves_;
 };
@@ -126,8 +126,7 @@ MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Hos
                          const PlacementRules& rules, const EvacuationOptions& options) {
   // The others stay in the list, because a pin may name one of them.
   for (Host& host : hosts)
-    if (!options.to.empty() && std::ranges::count(options.to, host.id()) == 0)
-      host.responds = false;
+    if (!options.to.empty() && std::ranges::count(options.to, host.id) == 0) host.responds = false;
   ChoiceOptions how{.is_live_move = true, .moves_pinned = options.moves_pinned};
   if (options.may_break_rules)
     how.use_excluded = options.to.empty() ? UseExcluded::if_no_other : UseExcluded::like_any_other;
@@ -147,9 +146,9 @@ MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Hos
       ++target.actors;
       plan.moves.push_back({.name = actor.name,
                             .from = actor.node,
-                            .to = target.id(),
+                            .to = target.id,
                             .reason = choice.reason,
-                            .overrides_cordon = target.is_cordoned()});
+                            .overrides_cordon = is_cordoned(target)});
     }
   }
   return plan;
@@ -157,7 +156,8 @@ MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Hos
 
 MovePlan plan_rebalance(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
                         const PlacementRules& rules, const RebalanceOptions& options) {
-  std::erase_if(hosts, [](const Host& host) { return !host.is_active() || !host.is_goaktd; });
+  std::erase_if(hosts,
+                [](const Host& host) { return !is_active(host) || !host.abilities.moves_actors; });
   std::map<std::pair<std::string, std::string>, GroupBalancer> groups;
   for (const PlacedActor& actor : actors) {
     if (!options.kind.empty() && !names::is_same_type(actor.kind, options.kind)) continue;

@@ -16,9 +16,9 @@ namespace goakt::cluster {
 
 struct PlannedMove {
   std::string name;
-  std::string from;
+  MemberId from;
   // Empty if the actor does not move.
-  std::string to;
+  MemberId to;
   // Why it moves, or why not; for people.
   std::string reason;
   // The same for programs, if it does not move.
@@ -36,10 +36,10 @@ struct MovePlan {
 };
 
 struct EvacuationOptions {
-  // The ids of the only possible targets.
-  std::vector<std::string> to = {};
+  // The only possible targets.
+  std::vector<MemberId> to = {};
   bool moves_pinned = false;
-  // For a node that leaves. Singletons move to the oldest goaktd that can run them.
+  // For a node that leaves. Singletons move to the oldest member that can take them over.
   bool moves_singletons = false;
   // For a forced drain, or a move to a named node. Policies and weights then exclude none of `to`;
   // without `to`, they and cordons are broken only if they exclude all targets.
@@ -52,8 +52,8 @@ GOAKT_INTERNAL_API MovePlan plan_evacuation(const std::vector<PlacedActor>& acto
                                             const EvacuationOptions& options);
 
 // Plans the fewest moves after which the actors obey the rules, and those of each kind and role are
-// spread according to the weights. Only active goaktd take part, and no actor moves to an outdated
-// version unless it is pinned there. The plan has `moves` only.
+// spread according to the weights. Only active members that can move actors take part, and no actor
+// moves to an outdated version unless it is pinned there. The plan has `moves` only.
 GOAKT_INTERNAL_API MovePlan plan_rebalance(const std::vector<PlacedActor>& actors,
                                            std::vector<Host> hosts, const PlacementRules& rules,
                                            const RebalanceOptions& options);

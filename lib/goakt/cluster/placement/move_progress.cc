@@ -93,7 +93,8 @@ void MoveProgress::set_plan(const MovePlan& plan, TimePoint now) {
   std::map<std::tuple<std::string_view, std::string_view, bool>, MoveBatch*> filling;
   for (const PlannedMove& move : plan.moves) {
     if (admit(move, now) == nullptr) continue;
-    MoveBatch*& batch = filling[{move.from, move.to, GrainId::from_text(move.name).has_value()}];
+    MoveBatch*& batch =
+        filling[{move.from.text(), move.to.text(), GrainId::from_text(move.name).has_value()}];
     if (batch == nullptr || batch->names.size() >= batch_size_)
       batch = &batches_.emplace_back(MoveBatch{move.from, move.to, {}, move.overrides_cordon});
     batch->names.push_back(move.name);

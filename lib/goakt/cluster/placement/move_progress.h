@@ -4,12 +4,13 @@
 #include "goakt/base/export.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/members/node_names.h"
+#include "goakt/cluster/members/member_id.h"
 #include "goakt/cluster/placement/move_plan.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -20,11 +21,11 @@
 
 namespace goakt::cluster {
 
-// Actors that move at the same time, between the members with these ids. Either all names
+// Actors that move at the same time, between two members. Either all names
 // are those of grains (GrainId::text()), or none is.
 struct MoveBatch {
-  std::string from;
-  std::string to;
+  MemberId from;
+  MemberId to;
   std::vector<std::string> names;
   bool overrides_cordon = false;  // as in PlannedMove
 };
@@ -81,7 +82,9 @@ class GOAKT_INTERNAL_API MoveProgress {
     TimePoint until = {};
   };
 
-  explicit MoveProgress(std::size_t batch_size, NameOf name_of = unnamed)
+  using NameOfMember = std::function<std::string(const MemberId&)>;
+
+  explicit MoveProgress(std::size_t batch_size, NameOfMember name_of = &MemberId::text)
       : batch_size_(batch_size), name_of_(std::move(name_of)) {}
 
   Step next(TimePoint now);
@@ -108,7 +111,7 @@ class GOAKT_INTERNAL_API MoveProgress {
     PlannedMove planned;
     int attempts = 0;
     TimePoint retry_at{};
-    std::set<std::string> failed_targets;
+    std::set<MemberId> failed_targets;
 
     bool is_final() const;
     void fail(std::string reason, Problem problem, TimePoint now);
@@ -119,7 +122,7 @@ class GOAKT_INTERNAL_API MoveProgress {
   void await_retry(const Entry& entry);
 
   const std::size_t batch_size_;
-  const NameOf name_of_;
+  const NameOfMember name_of_;
   std::map<std::string, Entry> entries_;
   std::deque<MoveBatch> batches_;
   // When the next plan is needed, once `batches_` is empty. Not set if none is.

@@ -5,6 +5,7 @@
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/go_requests.h"
 #include "goakt/cluster/placement/foreign_member.h"
+#include "goakt/cluster/placement/host.h"
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
@@ -36,9 +37,9 @@ struct Mover::Batch {
     coro::Waiters<void> started = {};
   };
 
-  Batch(coro::Strand& strand, Host to, const MoveOptions& options, std::size_t size)
-      : target(std::move(to)),
-        foreign(ForeignMember::from_id(target.id())),
+  Batch(coro::Strand& strand, Member to, const MoveOptions& options, std::size_t size)
+      : target{std::move(to)},
+        foreign(ForeignMember::from_id(target.id)),
         grace(options.grace),
         start_timeout(options.start_timeout),
         overrides_cordon(options.overrides_cordon),
@@ -60,7 +61,7 @@ struct Mover::Batch {
     return taken;
   }
 
-  const NodeAddress& node() const { return target.status.remoting; }
+  const NodeAddress& node() const { return target.address(); }
 
   NodeAddress source;
   Host target;
@@ -100,7 +101,7 @@ void Mover::close() {
   strand_->close();
 }
 
-void Mover::move(std::vector<std::string> names, Host target, MoveOptions options,
+void Mover::move(std::vector<std::string> names, Member target, MoveOptions options,
                  Callback<std::vector<Status>> done) {
   strand_->serve<std::vector<Status>>(std::move(done), [&] {
     return move_batch(std::move(names), std::move(target), std::move(options));
@@ -110,7 +111,7 @@ void Mover::move(std::vector<std::string> names, Host target, MoveOptions option
 // -- A batch
 
 coro::Task<Result<std::vector<Status>>> Mover::move_batch(std::vector<std::string> names,
-                                                          Host target, MoveOptions options) {
+                                                          Member target, MoveOptions options) {
   const auto batch = std::make_shared<Batch>(*strand_, std::move(target), options, names.size());
   // The target may come from a peer, which must not be able to send a snapshot to any address.
   const auto& others = node_.names->others;
@@ -183,7 +184,7 @@ coro::Task<> Mover::send_waiting(BatchPtr batch) {
 
 coro::Task<> Mover::announce(std::vector<std::string> names) {
   std::vector<coro::Pending<Status>> responses;
-  for (const NodeAddress& node : node_.goaktd_peers())
+  for (const NodeAddress& node : node_.peers_to_notify())
     responses.push_back(
         peers_.call(node, wire::ForgetNames{names}, kMoveQuestionTimeout).on(*strand_));
   for (auto& response : responses) static_cast<void>(co_await response);
@@ -199,7 +200,7 @@ coro::Task<Status> Mover::move_actor(BatchPtr batch, std::string name) {
   if (!snapshot) co_return unexpected(std::move(snapshot).error());
   if (batch->foreign) co_return co_await emigrate(batch, name, *actor, *std::move(snapshot));
   const bool has_snapshot = snapshot->has_value();
-  if (!batch->target.is_goaktd && actor->carries_messages()) {
+  if (!batch->target.abilities.moves_actors && actor->carries_messages()) {
     actor->resume();
     co_return fail(ErrorCode::request_timeout,
                    "the producer has unconfirmed messages, which a GoAkt (Go) node cannot take");
@@ -226,9 +227,9 @@ coro::Task<Status> Mover::move_actor(BatchPtr batch, std::string name) {
   }
 
   const bool is_on_target = NodeAddress::of(address) == batch->node();
-  std::string text =
-      "to " + (is_on_target ? batch->target.name() : std::string(address.host_port()));
-  if (has_snapshot && !(is_on_target && batch->target.is_goaktd)) text += ", without its snapshot";
+  std::string text = "to " + (is_on_target ? batch->target.name : std::string(address.host_port()));
+  if (has_snapshot && !(is_on_target && batch->target.abilities.moves_actors))
+    text += ", without its snapshot";
   node_.on_moved(name, std::move(text));
   registry().run(&Claims::end_move, name);
   auto forwarded =
@@ -250,7 +251,7 @@ Result<std::unique_ptr<MovableActor>> Mover::find_movable(const Batch& batch,
     return unexpected(obstacle->second.clone());
   if (!batch.target.can_run(actor->kind(), {}))
     return fail(ErrorCode::type_not_registered,
-                batch.target.name() + " does not have the kind " + actor->kind());
+                batch.target.name + " does not have the kind " + actor->kind());
   return actor;
 }
 
@@ -267,7 +268,7 @@ coro::Task<Result<MovableActor::Snapshot>> Mover::stop(Batch& batch, MovableActo
 coro::Task<Status> Mover::transfer(BatchPtr batch, const MovingName& moving,
                                    MovableActor::Snapshot snapshot) {
   const std::string name(moving.record.address.name());
-  if (!batch->target.is_goaktd) {
+  if (!batch->target.abilities.moves_actors) {
     auto start =
         start_on_go_node(store_, name, moving.encoded,
                          spawn_on_go_node(peers_, batch->node(), moving.encoded,
@@ -346,7 +347,7 @@ coro::Task<Status> Mover::emigrate(BatchPtr batch, std::string name, MovableActo
     co_return std::move(started);
   }
 
-  node_.on_moved(name, "to " + batch->target.name());
+  node_.on_moved(name, "to " + batch->target.name);
   auto forwarded = strand_->call<void>(std::bind_front(&MovableActor::forward, &actor, address));
   Status has_left = co_await forwarded;
   // The messages wait until the record is gone. After an error, the registry tries again.

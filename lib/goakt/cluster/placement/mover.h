@@ -4,8 +4,8 @@
 #include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/cluster/members/member.h"
 #include "goakt/cluster/names/actor_locator.h"
-#include "goakt/cluster/placement/host.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -63,8 +63,8 @@ class Mover {
     std::shared_ptr<const ActorLocator::Environment> names;
     // Returns null if this node has no such actor.
     std::function<std::unique_ptr<MovableActor>(const std::string& name)> find;
-    // Returns the other goaktd that are present.
-    std::function<std::vector<NodeAddress>()> goaktd_peers;
+    // Returns the peers that take notices.
+    std::function<std::vector<NodeAddress>()> peers_to_notify;
     // `text` says where the actor has moved to.
     std::function<void(const std::string& name, std::string text)> on_moved =
         [](const std::string&, const std::string&) {};
@@ -77,7 +77,7 @@ class Mover {
   Mover(const Mover&) = delete;
   Mover& operator=(const Mover&) = delete;
 
-  // Moves actors to `target`, which may run GoAkt (Go) and whose kinds need not be known. Gets a
+  // Moves actors to `target`, which may run GoAkt (Go). Gets a
   // result for each name, in order, within a bounded time. The actors share their requests, so
   // small batches (about 32) keep their pauses short.
   //
@@ -88,7 +88,7 @@ class Mover {
   // invalid_argument (it is not relocatable), type_not_registered, relocation_in_progress (it is
   // moving already), request_timeout, request_canceled, suspended, and those of the store and the
   // target.
-  void move(std::vector<std::string> names, Host target, MoveOptions options,
+  void move(std::vector<std::string> names, Member target, MoveOptions options,
             Callback<std::vector<Status>> done);
 
   // Abandons the moves. For a node whose actors have stopped.
@@ -98,7 +98,7 @@ class Mover {
   struct Batch;
   using BatchPtr = std::shared_ptr<Batch>;
 
-  coro::Task<Result<std::vector<Status>>> move_batch(std::vector<std::string> names, Host target,
+  coro::Task<Result<std::vector<Status>>> move_batch(std::vector<std::string> names, Member target,
                                                      MoveOptions options);
   // Returns when the outcomes are known, or when it is no longer worth waiting for them.
   coro::Task<> await_outcomes(Batch& batch, const std::function<bool()>& is_cancelled);
@@ -112,7 +112,7 @@ class Mover {
   // Lets the target start the actor.
   coro::Task<Status> transfer(BatchPtr batch, const MovingName& moving,
                               MovableActor::Snapshot snapshot);
-  // Sends the actors that wait for a goaktd, one request at a time, until there are no more.
+  // Sends the actors that wait for the target, one request at a time, until there are no more.
   coro::Task<> send_waiting(BatchPtr batch);
   // After a refusal or a timeout, the request may still arrive at the target, so only the store can
   // tell where the actor continues. Takes the name back, which also invalidates the request, or

@@ -30,9 +30,9 @@ std::vector<std::string> marker_keys(const Partitioning& partitioning) {
 
 // Owners cannot judge this, because the session may have been lost with the partition. It decides
 // afterwards whether a restored singleton starts.
-bool is_process_present(const NodeSession& owner, const std::vector<KnownMember>& members) {
-  return std::ranges::any_of(members, [&](const KnownMember& member) {
-    return member.is_present() && member.address() == owner.node &&
+bool is_process_present(const NodeSession& owner, const ClusterView& view) {
+  return std::ranges::any_of(view.present(), [&](const Member& member) {
+    return member.address() == owner.node &&
            member.birthdate == WallTime(std::chrono::nanoseconds(owner.birthdate));
   });
 }
@@ -48,20 +48,20 @@ PartitionRecovery::PartitionRecovery(Store& store, Partitioning partitioning,
       on_lost_(std::move(on_lost)),
       keys_(marker_keys(partitioning_)) {}
 
-coro::Task<Status> PartitionRecovery::recover(const std::vector<KnownMember>& members) {
+coro::Task<Status> PartitionRecovery::recover(const ClusterView& view) {
   if (keys_.empty()) co_return Status();
   GOAKT_CO_TRY(const auto markers, co_await store_.list(kMarkerPrefix));
   if (std::ranges::count(markers, kCompleteMarker, &StoreEntry::value) == 0) {
     // A map that has lost all partitions looks like a new one.
     std::set<std::size_t> all;
     for (std::size_t partition = 0; partition < keys_.size(); ++partition) all.insert(partition);
-    GOAKT_CO_CHECK(co_await restore_singletons(all, members));
+    GOAKT_CO_CHECK(co_await restore_singletons(all, view));
     co_return co_await mark_new_map();
   }
   GOAKT_CO_CHECK(co_await find_losses(markers));
   // Before the markers, so that the next leader continues. And again in later calls, because a node
   // may fail before it has registered its singletons again.
-  GOAKT_CO_CHECK(co_await restore_singletons(lost_, members));
+  GOAKT_CO_CHECK(co_await restore_singletons(lost_, view));
   while (!unmarked_.empty()) {
     GOAKT_CO_CHECK(co_await store_.put(keys_[*unmarked_.begin()], kCompleteMarker, 0));
     unmarked_.erase(unmarked_.begin());
@@ -94,14 +94,14 @@ coro::Task<Status> PartitionRecovery::find_losses(const std::vector<StoreEntry>&
 }
 
 coro::Task<Status> PartitionRecovery::restore_singletons(const std::set<std::size_t>& partitions,
-                                                         const std::vector<KnownMember>& members) {
+                                                         const ClusterView& view) {
   // A GoAkt (Go) node may have taken over a singleton, which it does not report.
-  const auto is_go = [](const KnownMember& one) { return one.is_present() && !one.host.is_goaktd; };
-  if (std::ranges::any_of(members, is_go)) co_return Status();
+  const auto is_silent = [](const Member& one) { return !one.abilities.takes_notices; };
+  if (std::ranges::any_of(view.present(), is_silent)) co_return Status();
   const auto known = singletons_.of_others();
   for (const auto& [record, owner] : known) {
     if (!partitions.contains(partitioning_.partition_of(record.key)) ||
-        is_process_present(owner, members))
+        is_process_present(owner, view))
       continue;
     GOAKT_CO_CHECK(co_await store_.put(record.key, record.value, 0));
   }

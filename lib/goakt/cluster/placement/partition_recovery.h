@@ -2,8 +2,8 @@
 
 #include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
+#include "goakt/cluster/members/cluster_view.h"
 #include "goakt/cluster/placement/known_singletons.h"
-#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstddef>
@@ -27,7 +27,7 @@ class PartitionRecovery {
                     std::function<void(std::size_t)> on_lost);
 
   // Call it before the records are read. After an error of the store, the next call continues.
-  coro::Task<Status> recover(const std::vector<KnownMember>& members);
+  coro::Task<Status> recover(const ClusterView& view);
 
   // Returns the number of partitions that were lost and have not been forgotten.
   std::size_t recently_lost() const { return lost_.size(); }
@@ -39,7 +39,7 @@ class PartitionRecovery {
   coro::Task<Status> find_losses(const std::vector<StoreEntry>& markers);
   // Restores the singletons of these partitions whose nodes have left. Others restore their own.
   coro::Task<Status> restore_singletons(const std::set<std::size_t>& partitions,
-                                        const std::vector<KnownMember>& members);
+                                        const ClusterView& view);
   coro::Task<Status> mark_new_map();
 
   Store& store_;

@@ -61,6 +61,14 @@ static void from_json_text(const std::string& text, NodeAddress& node) {
   node = NodeAddress(text);
 }
 
+static std::string to_json_text(const MemberId& id) {
+  return id.text();
+}
+
+static void from_json_text(const std::string& text, MemberId& id) {
+  id = MemberId(text);
+}
+
 static void json_fields(json_struct::Is<FailureRecord> auto& record, auto field) {
   field("node", record.node);
   field("birthdate", record.birthdate);
@@ -222,9 +230,9 @@ Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit) 
     if (kind == Kind::failed || kind == Kind::unattempted || kind == Kind::stayed) ++remaining;
     if (actors.items().size() == limit) continue;
     Json actor;
-    actor.set("from", move.from).set("name", move.name);
+    actor.set("from", move.from.text()).set("name", move.name);
     actor.set("outcome", to_string(kind)).set("reason", move.reason);
-    if (kind == Kind::moved || kind == Kind::restarted) actor.set("to", move.to);
+    if (kind == Kind::moved || kind == Kind::restarted) actor.set("to", move.to.text());
     actors.push_back(std::move(actor));
   }
   const std::size_t truncated = outcomes.size() - actors.items().size();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/cluster/members/member_id.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -87,8 +88,8 @@ struct RebalanceOptions {
 // The rebalance that is running. It excludes a second one, and has what another member needs to
 // continue if its owner fails.
 struct RebalanceClaim {
-  // The id of the member that runs it; empty if none is running.
-  std::string owner = {};
+  // The member that runs it; empty if none is running.
+  MemberId owner = {};
   // Of the owner's process, in nanoseconds since 1970.
   std::int64_t birthdate = 0;
   // The caller who started it.
@@ -127,7 +128,7 @@ struct RuleWriter {
 // the cluster's store. Plain value.
 //
 // Rules refer to a node by its name, so that they outlast its address, or by its id if it has no
-// name of its own. Compare them with Host::is_named().
+// name of its own. Compare them with is_named().
 //
 // Copies can be merged: the rules are an observed-remove map, whose version vector is `writers`. A
 // copy that lacks a rule although it knows the change that has set it has removed that rule, so

@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/base/mutex.h"
+#include "goakt/cluster/members/member_id.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <string>
 #include <utility>
 
 namespace goakt::cluster {
@@ -55,16 +55,16 @@ class RecentStarts {
 
    private:
     RecentStarts& starts_;
-    std::map<std::string, std::uint64_t> ended_before_;
-    std::string member_;
+    std::map<MemberId, std::uint64_t> ended_before_;
+    MemberId member_;
   };
 
  private:
   Mutex mutex_;
   std::size_t spawns_ GOAKT_GUARDED_BY(mutex_) = 0;
-  // By the id of the member, since the last moment without a spawn.
-  std::map<std::string, std::uint64_t> begun_ GOAKT_GUARDED_BY(mutex_);
-  std::map<std::string, std::uint64_t> ended_ GOAKT_GUARDED_BY(mutex_);
+  // Since the last moment without a spawn.
+  std::map<MemberId, std::uint64_t> begun_ GOAKT_GUARDED_BY(mutex_);
+  std::map<MemberId, std::uint64_t> ended_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace goakt::cluster

@@ -95,9 +95,9 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
       continue;
     }
     ++targets[choice.best].actors;
-    const NodeAddress& node = targets[choice.best].status.remoting;
-    actor.target_id = targets[choice.best].id();
-    actor.target_name = targets[choice.best].name();
+    const NodeAddress& node = targets[choice.best].address();
+    actor.target_id = targets[choice.best].id;
+    actor.target_name = targets[choice.best].name;
     // All eligible members have failed, so each of them gets another attempt.
     if (placed.failed_targets.contains(actor.target_id)) placed.failed_targets.clear();
     auto& [batch, bytes] = filling[{choice.best, actor.departed}];
@@ -182,7 +182,7 @@ std::vector<Relocation::Failure> Relocation::first_missing(std::size_t limit, Ti
         request != requests_.end() && now - request->second.sent_at >= kSlowStartTime;
     std::string reason = actor.reason;
     if (is_slow || (reason.empty() && actor.batch != 0))
-      reason = actor.target_id + " has not confirmed the start yet";
+      reason = actor.target_id.text() + " has not confirmed the start yet";
     if (reason.empty()) reason = "no member that accepts actors has responded";
     actors.push_back({name, std::move(reason)});
   }

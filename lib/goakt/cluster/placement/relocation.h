@@ -132,7 +132,7 @@ class GOAKT_INTERNAL_API Relocation {
     // The last batch that had the actor, or 0 after it has failed there.
     std::uint64_t batch = 0;
     // The target of that batch.
-    std::string target_id = {};
+    MemberId target_id = {};
     std::string target_name = {};
     std::optional<TimePoint> failing_since = {};
     std::string reason = {};  // of the last failure

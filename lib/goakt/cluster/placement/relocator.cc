@@ -32,9 +32,8 @@ Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::RpcCli
       wakeup_(*strand_),
       looked_at_(clock.now()) {
   strand_->after(kBusyRelocatorInterval, [this] { strand_->start(run()); });
-  options_.singletons->set_listener([this] {
-    strand_->after(Duration::zero(), [this] { reporter_.update(options_.view().members); });
-  });
+  options_.singletons->set_listener(
+      [this] { strand_->after(Duration::zero(), [this] { reporter_.update(options_.view()); }); });
   // A drain waits for the first attempts, so these do not wait for a step that reads the store.
   options_.missing_grains->set_listener([this] {
     strand_->after(Duration::zero(), [this] {
@@ -50,7 +49,7 @@ Relocator::~Relocator() {
 
 void Relocator::wake() {
   strand_->after(Duration::zero(), [this] {
-    reporter_.update(options_.view().members);
+    reporter_.update(options_.view());
     have_members_changed_ = true;
     wakeup_.set();
   });
@@ -97,7 +96,7 @@ coro::Task<> Relocator::run() {
 
 coro::Task<Duration> Relocator::step() {
   view_ = options_.view();
-  reporter_.update(view_.members);
+  reporter_.update(view_);
   // A session may have begun and ended since the last look.
   if (std::exchange(have_members_changed_, false)) note_change();
   take_responses();
@@ -109,7 +108,7 @@ coro::Task<Duration> Relocator::step() {
     note_change();
     ended_at_ = looked_at_ = strand_->now();
   }
-  if (!view_.is_settled) {
+  if (!view_.is_settled()) {
     note_change();
     co_return kUnsettledRelocatorInterval;
   }
@@ -133,40 +132,39 @@ coro::Task<Duration> Relocator::step() {
 // -- The members
 
 std::optional<Duration> Relocator::find_delay() const {
-  const std::optional<Duration> delay = standby_delay(view_.members);
-  if (!view_.has_quorum || (options_.trusts_gossip && delay != Duration::zero()))
+  const std::optional<Duration> delay = standby_delay(view_);
+  if (!view_.has_quorum() || (options_.trusts_gossip && delay != Duration::zero()))
     return std::nullopt;
   return delay;
 }
 
 std::vector<NodeAddress> Relocator::present_nodes() const {
   std::vector<NodeAddress> present;
-  for (const KnownMember& member : view_.members)
-    if (member.is_present()) present.push_back(member.address());
+  for (const Member& member : view_.present()) present.push_back(member.address());
   return present;
 }
 
 bool Relocator::is_self(const NodeAddress& node) const {
-  return std::ranges::any_of(view_.members, [&](const KnownMember& member) {
+  return std::ranges::any_of(view_.members(), [&](const Member& member) {
     return member.is_self && member.address() == node;
   });
 }
 
-bool Relocator::is_goaktd(const NodeAddress& node) const {
-  return std::ranges::any_of(view_.members, [&](const KnownMember& member) {
-    return member.host.is_goaktd && member.address() == node;
+bool Relocator::claims_names(const NodeAddress& node) const {
+  return std::ranges::any_of(view_.members(), [&](const Member& member) {
+    return member.abilities.claims_names && member.address() == node;
   });
 }
 
 std::vector<NodeAddress> Relocator::present_go_nodes() const {
   std::vector<NodeAddress> nodes = present_nodes();
-  std::erase_if(nodes, std::bind_front(&Relocator::is_goaktd, this));
+  std::erase_if(nodes, std::bind_front(&Relocator::claims_names, this));
   return nodes;
 }
 
-std::string Relocator::id_of(const NodeAddress& node) const {
-  const auto member = std::ranges::find(view_.members, node, &KnownMember::address);
-  return member == view_.members.end() ? node.text() : member->host.id();
+MemberId Relocator::id_of(const NodeAddress& node) const {
+  const auto member = std::ranges::find(view_.members(), node, &Member::address);
+  return member == view_.members().end() ? MemberId(node.text()) : member->id;
 }
 
 // -- Finding the missing actors
@@ -216,10 +214,7 @@ coro::Task<Status> Relocator::look() {
 }
 
 coro::Task<> Relocator::end_sessions(std::vector<StoreEntry>& sessions) {
-  std::vector<KnownNode> nodes;
-  for (const KnownMember& member : view_.members)
-    nodes.push_back({member.address(), member.birthdate, !member.is_present()});
-  for (const StoreEntry& session : find_ended_sessions(sessions, nodes)) {
+  for (const StoreEntry& session : find_ended_sessions(sessions, view_)) {
     if (const auto removed = co_await store_.remove(session.key, session.version); !removed)
       continue;
     std::erase(sessions, session);
@@ -249,7 +244,7 @@ coro::Task<Status> Relocator::read_records() {
   // rare case, so that the usual relocation does not wait for it.
   if (read_at_ && open_requests_ == 0) GOAKT_CO_CHECK(co_await restore_record_copies(store_));
   if (!relocation_.is_busy()) recovery_.forget_old_losses();
-  GOAKT_CO_CHECK(co_await recovery_.recover(view_.members));
+  GOAKT_CO_CHECK(co_await recovery_.recover(view_));
   GOAKT_CO_TRY(auto records, co_await list_actors());
   GOAKT_CO_CHECK(co_await adopt_go_actors(records));
   GOAKT_CO_CHECK(co_await register_go_actors(records));
@@ -297,7 +292,7 @@ void Relocator::report_missing(const std::map<NodeAddress, std::size_t>& departe
 }
 
 coro::Task<Status> Relocator::adopt_go_actors(std::vector<StoreEntry>& records) {
-  const bool has_go_leader = !is_goaktd(present_.front());
+  const bool has_go_leader = !claims_names(present_.front());
   if (has_go_leader) options_.departed_go_nodes->forget_departed(present_);
   const bool has_go_nodes = !present_go_nodes().empty();
   std::vector<StoreEntry> grains, with_grains;
@@ -356,7 +351,7 @@ coro::Task<> Relocator::start_missing() {
   std::vector<Host> targets;
   if (relocation_.is_due()) {
     auto hosts =
-        co_await query_failover_targets(peers_, view_.members, kRelocationLoadQueryTimeout);
+        co_await query_failover_targets(peers_, hosts_of(view_), kRelocationLoadQueryTimeout);
     targets = *std::move(hosts);
   }
   // Without targets, the actors remain due.
@@ -368,18 +363,17 @@ coro::Task<> Relocator::start_missing() {
 
 coro::Task<> Relocator::send(Relocation::Batch batch) {
   ++open_requests_;
-  auto request = is_goaktd(batch.target) ? send_to_goaktd(batch) : send_to_go_node(batch);
+  auto request = claims_names(batch.target) ? send_batch(batch) : send_one_by_one(batch);
   auto failures = co_await request;
   --open_requests_;
   responses_.push_back({std::move(batch), std::move(failures)});
   wakeup_.set();
 }
 
-coro::Task<std::vector<wire::NotRelocated>> Relocator::send_to_goaktd(
-    const Relocation::Batch& batch) {
+coro::Task<std::vector<wire::NotRelocated>> Relocator::send_batch(const Relocation::Batch& batch) {
   wire::Relocate request{batch.departed.text(), batch.records};
-  request.overrides_cordon = std::ranges::any_of(view_.members, [&](const KnownMember& member) {
-    return member.address() == batch.target && member.host.is_cordoned();
+  request.overrides_cordon = std::ranges::any_of(view_.members(), [&](const Member& member) {
+    return member.address() == batch.target && is_cordoned(member);
   });
   auto response = peers_.call(batch.target, request, kRelocationStartTimeout).on(*strand_);
   auto answer = co_await response;
@@ -389,7 +383,7 @@ coro::Task<std::vector<wire::NotRelocated>> Relocator::send_to_goaktd(
   co_return std::move(failures);
 }
 
-coro::Task<std::vector<wire::NotRelocated>> Relocator::send_to_go_node(
+coro::Task<std::vector<wire::NotRelocated>> Relocator::send_one_by_one(
     const Relocation::Batch& batch) {
   std::vector<coro::Pending<Status>> starts;
   for (std::size_t i = 0; i < batch.names.size(); ++i)
@@ -454,7 +448,7 @@ coro::Task<Result<bool>> Relocator::is_still_missing(const MissingGrains::Attemp
 
 void Relocator::take_responses() {
   for (const auto& [batch, failures] : std::exchange(responses_, {})) {
-    const std::string target = id_of(batch.target);
+    const MemberId target = id_of(batch.target);
     for (const std::string& name : relocation_.finish(batch, failures, strand_->now()))
       options_.on_relocated(name, target);
   }
@@ -470,7 +464,7 @@ void Relocator::report() {
   }
   for (Relocation::Summary& summary : relocation_.take_summaries()) {
     if (!is_coordinator() && summary.relocated == 0) continue;
-    const std::string departed = id_of(summary.departed);
+    const MemberId departed = id_of(summary.departed);
     summary.lost_partitions = recovery_.recently_lost();
     const bool is_complete = summary.failures.empty() && summary.lost_partitions == 0;
     options_.log.log(is_complete ? LogLevel::info : LogLevel::warn, "relocation finished",

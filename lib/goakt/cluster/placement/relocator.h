@@ -38,21 +38,12 @@ struct RelocatorStatus {
   std::string error = {};
 };
 
-// The cluster as this node sees it at one moment. Plain value.
-struct ClusterView {
-  // The oldest first.
-  std::vector<KnownMember> members;
-  bool has_quorum = true;
-  // False while the split-brain resolver cannot rule out that absent members still run actors.
-  bool is_settled = true;
-};
-
 // The functions are called by the tasks of the relocator's executor.
 struct RelocatorOptions {
   std::function<ClusterView()> view;
   std::function<std::shared_ptr<const PlacementRules>()> rules;
-  // Ends the session of a node that gossip has declared dead, which requires the split-brain
-  // resolver. Otherwise only its lease decides: even a refused connection may be a firewall.
+  // See Authority::trusts_gossip. If it is set, the session of a member that is gone is ended.
+  // Otherwise only its lease decides: even a refused connection may be a firewall.
   bool trusts_gossip = false;
   // Has what GoAkt nodes have sent before they left.
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
@@ -68,15 +59,14 @@ struct RelocatorOptions {
   Logger log = {};
   NameOf name_of = unnamed;
 
-  // These get the ids of nodes.
-  std::function<void(const std::string& departed, std::size_t actors)> on_begun =
-      [](const std::string&, std::size_t) {};
-  std::function<void(const std::string& name, const std::string& target)> on_relocated =
-      [](const std::string&, const std::string&) {};
+  std::function<void(const MemberId& departed, std::size_t actors)> on_begun = [](const MemberId&,
+                                                                                  std::size_t) {};
+  std::function<void(const std::string& name, const MemberId& target)> on_relocated =
+      [](const std::string&, const MemberId&) {};
   // So many actors have not started for kStartFailureReportDelay. They are tried again.
   std::function<void(std::size_t actors)> on_failed = [](std::size_t) {};
-  std::function<void(const std::string& departed, const Relocation::Summary&)> on_finished =
-      [](const std::string&, const Relocation::Summary&) {};
+  std::function<void(const MemberId& departed, const Relocation::Summary&)> on_finished =
+      [](const MemberId&, const Relocation::Summary&) {};
   // So many partitions have lost all their copies.
   std::function<void(std::size_t partitions)> on_partitions_lost = [](std::size_t) {};
 };
@@ -134,11 +124,13 @@ class Relocator {
 
   std::vector<NodeAddress> present_nodes() const;
   bool is_self(const NodeAddress& node) const;
-  bool is_goaktd(const NodeAddress& node) const;
+  bool claims_names(const NodeAddress& node) const;
   std::vector<NodeAddress> present_go_nodes() const;
-  std::string id_of(const NodeAddress& node) const;
+  MemberId id_of(const NodeAddress& node) const;
 
-  std::string name_of(const NodeAddress& node) const { return options_.name_of(id_of(node)); }
+  std::string name_of(const NodeAddress& node) const {
+    return options_.name_of(id_of(node).text());
+  }
 
   // Lets the records be read at once, and at short intervals again.
   void note_change();
@@ -169,9 +161,10 @@ class Relocator {
   // Sends the requests that are due. Does not wait for their responses.
   coro::Task<> start_missing();
   coro::Task<> send(Relocation::Batch batch);
-  // These return the actors that the target has not started.
-  coro::Task<std::vector<wire::NotRelocated>> send_to_goaktd(const Relocation::Batch& batch);
-  coro::Task<std::vector<wire::NotRelocated>> send_to_go_node(const Relocation::Batch& batch);
+  // These return the actors that the target has not started. The second is for a target that
+  // does not claim names, and writes the records for it.
+  coro::Task<std::vector<wire::NotRelocated>> send_batch(const Relocation::Batch& batch);
+  coro::Task<std::vector<wire::NotRelocated>> send_one_by_one(const Relocation::Batch& batch);
   // Begins the attempts that are due. Does not wait for them.
   void start_missing_grains();
   coro::Task<> start_grain(MissingGrains::Attempt attempt);

@@ -37,18 +37,18 @@ OrProblem<void> check_policy(const std::string& kind, const PlacementPolicy& pol
   OrProblem<std::vector<Host>> able = hosts;
   if (kind != PlacementRules::kDefault) able = find_able_hosts(kind, {}, hosts);
   if (!able) return problem(able.error());
-  const auto satisfies = [&](const Host& host) { return host.objection_of(&policy).empty(); };
+  const auto satisfies = [&](const Host& host) { return objection_to(host, &policy).empty(); };
   if (std::ranges::any_of(*able, satisfies)) return {};
   std::string detail = "no member satisfies the policy for " + kind;
   if (!able->empty())
-    detail += " (" + able->front().name() + ": " + able->front().objection_of(&policy) + ")";
+    detail += " (" + able->front().name + ": " + objection_to(able->front(), &policy) + ")";
   return problem(Problem::no_eligible_node, std::move(detail), kForceRuleHint);
 }
 
 OrProblem<void> check_pin(const std::string& target, const std::string& node,
                           const std::vector<Host>& hosts, const std::string& kind,
                           const std::string& role) {
-  const auto is_wanted = [&](const Host& host) { return host.is_named(node); };
+  const auto is_wanted = [&](const Host& host) { return is_named(host, node); };
   if (std::ranges::none_of(hosts, is_wanted))
     return problem(Problem::node_not_found, node + " is not a present member", kForceRuleHint);
   const auto grain = GrainId::from_text(target);
@@ -60,9 +60,9 @@ OrProblem<void> check_pin(const std::string& target, const std::string& node,
                  kForceRuleHint);
 }
 
-OrProblem<void> check_drain_of_grains(const std::string& id, std::vector<Host> hosts,
+OrProblem<void> check_drain_of_grains(const MemberId& id, std::vector<Host> hosts,
                                       const PlacementRules& rules) {
-  const auto source = std::ranges::find(hosts, id, &Host::id);
+  const auto source = std::ranges::find(hosts, id, &Member::id);
   if (source == hosts.end()) return {};
   // GoAkt (Go) nodes do not report their kinds of grains, so they may have any.
   for (Host& host : hosts)
@@ -79,7 +79,7 @@ OrProblem<void> check_drain_of_grains(const std::string& id, std::vector<Host> h
     if (verdict.rank == Verdict::Rank::avoided && broken_preference(grain, *source, rules).empty())
       return problem(Problem::no_eligible_node,
                      "the grains of the kind " + kind + " would run against a preference (" +
-                         hosts[choice.best].name() + ": " + verdict.reason + ")",
+                         hosts[choice.best].name + ": " + verdict.reason + ")",
                      "change the rule, or use goaktctl drain --force");
   }
   return {};

@@ -31,7 +31,7 @@ namespace goakt::cluster {
 // Checks that each kind of grain of the member `id` keeps a node without it, and a preferred one if
 // that member is preferred. A grain needs no spawn, so this includes kinds without active grains.
 // Refusals: kind_not_registered, no_eligible_node.
-[[nodiscard]] GOAKT_INTERNAL_API OrProblem<void> check_drain_of_grains(const std::string& id,
+[[nodiscard]] GOAKT_INTERNAL_API OrProblem<void> check_drain_of_grains(const MemberId& id,
                                                                        std::vector<Host> hosts,
                                                                        const PlacementRules& rules);
 

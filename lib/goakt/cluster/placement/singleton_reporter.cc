@@ -6,10 +6,10 @@
 
 namespace goakt::cluster {
 
-void SingletonReporter::update(const std::vector<KnownMember>& members) {
+void SingletonReporter::update(const ClusterView& view) {
   for (auto& [process, receiver] : receivers_) receiver.is_present = false;
-  for (const KnownMember& member : members) {
-    if (!member.is_present() || member.is_self || !member.host.is_goaktd) continue;
+  for (const Member& member : view.peers()) {
+    if (!member.abilities.takes_notices) continue;
     Receiver& receiver = receivers_[{member.address(), member.birthdate}];
     receiver.is_present = true;
     if (receiver.sequence < singletons_.sequence() &&

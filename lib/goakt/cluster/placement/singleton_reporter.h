@@ -3,8 +3,8 @@
 #include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
+#include "goakt/cluster/members/cluster_view.h"
 #include "goakt/cluster/placement/known_singletons.h"
-#include "goakt/cluster/placement/load_query.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <cstdint>
@@ -14,8 +14,8 @@
 
 namespace goakt::cluster {
 
-// Sends the singletons of this node to each other goaktd, until that one has the current report. A
-// cluster at rest sends nothing. Is used inside a strand.
+// Sends the singletons of this node to each peer that takes notices, until that one has the current
+// report. A cluster at rest sends nothing. Is used inside a strand.
 class SingletonReporter {
  public:
   SingletonReporter(coro::Strand& strand, wire::RpcClient& peers, const KnownSingletons& singletons,
@@ -23,7 +23,7 @@ class SingletonReporter {
       : strand_(strand), peers_(peers), singletons_(singletons), log_(std::move(log)) {}
 
   // Call it when the members or the singletons of this node have changed.
-  void update(const std::vector<KnownMember>& members);
+  void update(const ClusterView& view);
 
  private:
   using Process = std::pair<NodeAddress, WallTime>;

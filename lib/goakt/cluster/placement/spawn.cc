@@ -6,7 +6,6 @@
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/hash.h"
-#include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/placement/singleton.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
@@ -25,11 +24,11 @@ namespace {
 
 constexpr std::string_view kCounterPrefix = "goaktd.round-robin::";
 
-bool is_wanted_for(const NewActor& actor, const KnownMember& member) {
-  if (!has_role(member.host.roles, actor.role)) return false;
+bool is_wanted_for(const NewActor& actor, const Member& member) {
+  if (!has_role(member.node.roles, actor.role)) return false;
   if (actor.is_singleton) return true;
   if (actor.target.empty()) return actor.placement != Strategy::local || member.is_self;
-  return actor.target == member.address().text() || actor.target == member.host.id();
+  return actor.target == member.address().text() || actor.target == member.id.text();
 }
 
 Error no_candidate(const NewActor& actor) {
@@ -78,13 +77,13 @@ class Spawn {
  private:
   // The members that may run the actor, in the order in which they should be tried.
   struct Choice {
-    std::vector<KnownMember> members;
+    std::vector<Host> members;
     // The number of members at the front whose order is left to the round-robin counter.
     std::size_t rotating = 0;
   };
 
   coro::Task<Status> start_on_first() {
-    GOAKT_CO_TRY(const Choice choice, co_await choose());
+    GOAKT_CO_TRY(Choice choice, co_await choose());
     std::vector<bool> was_tried(choice.members.size());
     for (std::size_t attempt = 0;; ++attempt) {
       std::size_t index = attempt;
@@ -96,7 +95,8 @@ class Spawn {
         while (was_tried[index]) index = environment_.random() % choice.rotating;
       }
       was_tried[index] = true;
-      auto start = strand_.call<void>(std::bind_front(environment_.start, choice.members[index]));
+      auto start =
+          strand_.call<void>(std::bind_front(environment_.start, std::move(choice.members[index])));
       Status started = co_await start;
       if (started || !may_try_next(started.error(), actor_) || attempt + 1 == was_tried.size())
         co_return std::move(started);
@@ -125,15 +125,15 @@ class Spawn {
   }
 
   // Returns an index of `members`.
-  coro::Task<std::size_t> apply(Strategy strategy, std::span<KnownMember> members) {
+  coro::Task<std::size_t> apply(Strategy strategy, std::span<Host> members) {
     if (strategy == Strategy::random) co_return environment_.random() % members.size();
     for (std::size_t i = 0; i < members.size(); ++i)
       if (strategy == Strategy::local && members[i].is_self) co_return i;
     by_load_.emplace(environment_.recent_starts);
-    std::vector<std::string> ids;
+    std::vector<MemberId> ids;
     std::vector<coro::Pending<Result<std::uint64_t>>> responses;
-    for (const KnownMember& member : members) {
-      ids.push_back(member.host.id());
+    for (const Member& member : members) {
+      ids.push_back(member.id);
       responses.push_back(
           environment_.peers.call(member.address(), wire::GetLoad(), kLoadTimeout).on(strand_));
     }
@@ -144,9 +144,8 @@ class Spawn {
     }
     const auto rank = [&](std::size_t i, std::uint64_t unreported) {
       const std::uint64_t actors = loads[i].value_or(0) + unreported;
-      return std::pair(!loads[i], strategy == Strategy::weighted
-                                      ? members[i].host.load_with(actors + 1)
-                                      : static_cast<double>(actors));
+      return std::pair(!loads[i], strategy == Strategy::weighted ? load_with(members[i], actors + 1)
+                                                                 : static_cast<double>(actors));
     };
     co_return by_load_->choose(ids, rank);
   }
@@ -192,37 +191,34 @@ coro::Task<Status> spawn_actor(SpawnEnvironment environment, NewActor actor) {
   co_return co_await spawn.run();
 }
 
-Result<Candidates> find_candidates(std::vector<KnownMember> members, const NewActor& actor,
+Result<Candidates> find_candidates(std::vector<Host> members, const NewActor& actor,
                                    const PlacementRules& rules) {
-  std::erase_if(members, [&](const KnownMember& member) {
-    return !member.is_present() || member.health == MemberHealth::other_store ||
-           !is_wanted_for(actor, member);
+  std::erase_if(members, [&](const Member& member) {
+    return member.standing == Standing::other_store || !is_wanted_for(actor, member);
   });
   if (members.empty()) return unexpected(no_candidate(actor));
   // These would refuse, because they cannot register names now.
-  if (std::ranges::any_of(members, &KnownMember::is_working))
-    std::erase_if(members, [](const KnownMember& member) { return !member.is_working(); });
+  if (std::ranges::any_of(members, &Member::is_working))
+    std::erase_if(members, [](const Member& member) { return !member.is_working(); });
   const bool is_bound = !actor.target.empty() || actor.placement == Strategy::local;
-  const auto is_open = [&](const KnownMember& member) {
-    return actor.is_grain ? member.host.is_in_service() : member.host.is_active();
+  const auto is_open = [&](const Member& member) {
+    return actor.is_grain ? is_in_service(member) : is_active(member);
   };
   if (!actor.is_singleton && std::ranges::none_of(members, is_open)) {
-    const Host& first = members.front().host;
-    const std::string example = first.name() + " is " + std::string(to_string(first.status.state));
+    const Member& first = members.front();
+    const std::string example = first.name + " is " + std::string(to_string(first.status.state));
     return unexpected(Error(ErrorCode::no_eligible_node, "no active node can be chosen: " + example)
                           .with_hint("goaktctl members"));
   }
 
-  std::vector<Host> hosts;
   // Members are not asked for their kinds: one without the kind refuses, and the next is tried.
-  for (const KnownMember& member : members)
-    hosts.emplace_back(member.host).kinds.assign(1, actor.kind);
+  for (Host& member : members) member.kinds.assign(1, actor.kind);
   // All members, also those of GoAkt, must choose the same node for a singleton.
   ChoiceOptions options{.by_hash = actor.placement == Strategy::hash,
                         .ignores_states = actor.is_singleton};
   if (is_bound) options.use_excluded = UseExcluded::like_any_other;
   if (actor.is_grain) options.use_excluded = UseExcluded::if_others_fail;
-  const NodeChoice choice = choose_node(actor, hosts, rules, options);
+  const NodeChoice choice = choose_node(actor, members, rules, options);
   if (choice.eligible.empty())
     return unexpected(
         Error(ErrorCode::no_eligible_node, choice.reason)

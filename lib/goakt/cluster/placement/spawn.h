@@ -5,7 +5,6 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/placement/choose_node.h"
-#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/placement/recent_starts.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/remote/wire/member_requests.h"
@@ -36,13 +35,13 @@ struct SpawnEnvironment {
   wire::RpcClient& peers;
   Rng& random;
   RecentStarts& recent_starts;
-  // The oldest first.
-  std::function<std::vector<KnownMember>()> members;
+  // Returns a result of hosts_of().
+  std::function<std::vector<Host>()> members;
   std::function<std::shared_ptr<const PlacementRules>()> rules;
   // Increments a counter of this node, which replaces that of a store that fails.
   std::function<std::uint64_t(const std::string& counter)> count_here;
   // Starts the actor on the member. Error: actor_already_exists if the name is taken.
-  std::function<void(const KnownMember&, Callback<void>)> start;
+  std::function<void(const Member&, Callback<void>)> start;
   // Makes a running singleton the result of the spawn. Error: actor_not_found.
   std::function<Status(const Address&)> use_existing;
   // Fails if the node stops meanwhile.
@@ -56,13 +55,12 @@ coro::Task<Status> spawn_actor(SpawnEnvironment environment, NewActor actor);
 
 // The members that may run a new actor, in the order of NodeChoice::eligible.
 struct Candidates {
-  std::vector<KnownMember> members;
+  std::vector<Host> members;
   std::size_t preferred = 1;
 };
 
 // The first step of a spawn, and all of its dry run. Errors: peer_not_found, no_eligible_node.
-[[nodiscard]] Result<Candidates> find_candidates(std::vector<KnownMember> members,
-                                                 const NewActor& actor,
+[[nodiscard]] Result<Candidates> find_candidates(std::vector<Host> members, const NewActor& actor,
                                                  const PlacementRules& rules);
 
 }  // namespace goakt::cluster

@@ -11,8 +11,8 @@
 
 namespace goakt::cluster {
 
-// HOST:PORT of a node's remoting, as in the addresses of its actors. The id of a member is a
-// HOST:PORT too, but with another port, and is a std::string. Plain value; the text is not checked.
+// HOST:PORT of a node's remoting, as in the addresses of its actors. A MemberId is a HOST:PORT
+// too, but with another port. Plain value; the text is not checked.
 class NodeAddress {
  public:
   NodeAddress() = default;

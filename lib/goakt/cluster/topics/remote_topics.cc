@@ -42,16 +42,16 @@ RemoteTopics::RemoteTopics(std::shared_ptr<const wire::Serializers> serializers)
     : serializers_(serializers ? std::move(serializers)
                                : std::make_shared<const wire::Serializers>()) {}
 
-Status RemoteTopics::set_peers(remote::Client& client, const std::vector<NodeMeta>& peers) {
+Status RemoteTopics::set_peers(remote::Client& client, const ClusterView& view) {
   Status status;
   auto reached = std::make_shared<Peers>();
-  for (const NodeMeta& peer : peers) {
-    const auto address = topic_actor_address(peer);
+  for (const Member& peer : view.peers()) {
+    const auto address = topic_actor_address(peer.node);
     auto pid = address ? client.pid_of(*address) : unexpected(address.error().clone());
     if (pid)
-      reached->push_back({*pid, peer.goaktd.has_value(), RemoteHandles::pin(*pid)});
+      reached->push_back({*pid, peer.abilities.drops_duplicates, RemoteHandles::pin(*pid)});
     else
-      status = unexpected(std::move(pid).error().while_doing(peer.peers_address()));
+      status = unexpected(std::move(pid).error().while_doing(peer.id.text()));
   }
   MutexLock lock(mutex_);
   peers_ = std::move(reached);

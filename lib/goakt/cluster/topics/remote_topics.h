@@ -4,7 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/members/cluster_view.h"
 #include "goakt/remote/wire/serializers.h"
 
 #include <chrono>
@@ -36,7 +36,7 @@ class GOAKT_INTERNAL_API RemoteTopics final : public TopicRelay {
 
   // Sets the other members. Returns the error of the last one that cannot be reached under its
   // address.
-  Status set_peers(remote::Client& client, const std::vector<NodeMeta>& peers);
+  Status set_peers(remote::Client& client, const ClusterView& view);
 
   void publish(const Publication& publication, const Pid& topic_actor) override;
   void receive(ReceiveContext& ctx) override;
@@ -46,7 +46,7 @@ class GOAKT_INTERNAL_API RemoteTopics final : public TopicRelay {
  private:
   struct Peer {
     Pid topic_actor;
-    bool drops_duplicates = false;  // GoAkt (Go) does not
+    bool drops_duplicates = false;
     std::shared_ptr<const RemoteActor> pinned = {};
   };
 

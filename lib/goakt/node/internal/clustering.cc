@@ -4,7 +4,8 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/members/deleted_members.h"
+#include "goakt/cluster/go/adapter.h"
+#include "goakt/cluster/members/io/authority.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/topology.h"
@@ -89,20 +90,21 @@ Result<std::unique_ptr<cluster::Membership>> open_gossip(const config::Settings&
   options.needs_permission = lease != nullptr && lease->governs_start();
   options.server_tls = remoting.tls().server;
   options.client_tls = remoting.tls().client;
-  options.quorum = static_cast<std::size_t>(settings.get(config::kClusterMinimumPeersQuorum));
   options.map = store.map;
-  options.resolver = store.resolver;
+  options.authority = store.authority;
   options.servers = lease;
   options.on_event = std::bind_front(&report_membership, std::ref(system));
-  const auto is_go = [](const cluster::NodeMeta& peer) { return !peer.goaktd; };
-  options.on_peers = [client = remoting.shared_client(), log = options.log, is_go,
-                      warnings = warnings_beside_go(settings, options.server_tls != nullptr),
-                      has_warned = std::make_shared<std::atomic<bool>>(false)](
-                         const std::vector<cluster::NodeMeta>& peers) {
-    report_peers(*client, peers, log);
-    if (std::ranges::none_of(peers, is_go) || has_warned->exchange(true)) return;
-    for (const std::string& remedy : warnings) log.warn("a member runs GoAkt (Go); " + remedy);
+  const auto is_go = [](const cluster::Member& peer) {
+    return cluster::implementation_of(peer) == "go";
   };
+  options.on_peers =
+      [client = remoting.shared_client(), log = options.log, is_go,
+       warnings = warnings_beside_go(settings, options.server_tls != nullptr),
+       has_warned = std::make_shared<std::atomic<bool>>(false)](const cluster::ClusterView& view) {
+        report_peers(*client, view, log);
+        if (std::ranges::none_of(view.peers(), is_go) || has_warned->exchange(true)) return;
+        for (const std::string& remedy : warnings) log.warn("a member runs GoAkt (Go); " + remedy);
+      };
   auto opened = cluster::Membership::open(std::move(options));
   if (!opened && opened.error().is(ErrorCode::address_in_use)) {
     return unexpected(
@@ -115,7 +117,8 @@ Result<std::unique_ptr<cluster::Membership>> open_gossip(const config::Settings&
 
 Result<std::unique_ptr<discovery::PeerFinder>> find_peers(
     const config::Settings& settings, const Adapters& adapters, const std::string& host,
-    const LeaseKeeper* lease, const Logger& log, cluster::Membership& membership) {
+    const LeaseKeeper* lease, const Logger& log, cluster::Membership& membership,
+    cluster::Authority& authority) {
   discovery::PeerFinderOptions options;
   options.self = describe_self(settings, host);
   GOAKT_TRY(options.providers, make_providers(settings, adapters, options.self, lease));
@@ -124,12 +127,10 @@ Result<std::unique_ptr<discovery::PeerFinder>> find_peers(
   if (lease != nullptr && lease->governs_start()) options.startup_window = kLongestTimespan;
   options.log = log.named("discovery");
   options.on_found = [&membership](const auto& addresses) { membership.set_seeds(addresses); };
-  options.on_deleted = [&membership, logger = options.log](const discovery::Deletions& deleted) {
-    cluster::SplitBrainResolver* const resolver = membership.resolver();
-    if (resolver == nullptr) return;
-    for (const auto& id : cluster::down_deleted(*resolver, deleted.addresses, deleted.remaining))
+  options.on_deleted = [&authority, logger = options.log](const discovery::Deletions& deleted) {
+    for (const cluster::MemberId& id : authority.on_deleted(deleted.addresses, deleted.remaining))
       logger.warn("an unreachable member has been deleted, and counts as dead",
-                  {{"node", membership.name_of(id)}});
+                  {{"node", authority.view()->name_of(id)}});
   };
   return std::make_unique<discovery::PeerFinder>(std::move(options));
 }

@@ -33,6 +33,7 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
 // invalid_argument.
 [[nodiscard]] Result<std::unique_ptr<discovery::PeerFinder>> find_peers(
     const config::Settings& settings, const Adapters& adapters, const std::string& host,
-    const LeaseKeeper* lease, const Logger& log, cluster::Membership& membership);
+    const LeaseKeeper* lease, const Logger& log, cluster::Membership& membership,
+    cluster::Authority& authority);
 
 }  // namespace goakt::node

@@ -5,7 +5,7 @@
 #include "goakt/cluster/datacenter/datacenter_placer.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/member_directory.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/keys.h"
@@ -40,19 +40,19 @@ datacenter::DatacentersOptions datacenter_options(const config::Settings& settin
 }
 
 datacenter::Members datacenter_members(const operations::LocalNode& node) {
-  const cluster::Membership& membership = node.cluster()->members;
+  const cluster::ClusterView view = node.view();
   datacenter::Members members{{node.remoting_address()}};
   members.labels = node.datacenter_role()->labels();
   // The losing side of a split must leave the record to the other one.
-  const bool can_serve = membership.has_quorum() && !node.is_paused();
+  const bool can_serve = view.has_quorum() && !node.is_paused();
   bool has_working_elder = false;
-  for (const cluster::MemberInfo& member : membership.members()) {
-    if (member.self)
+  for (const cluster::Member& member : view.present()) {
+    if (member.is_self)
       members.is_leader = can_serve && !has_working_elder;
-    else if (member.is_present() && member.node && member.node->remoting_port != 0)
-      members.endpoints.push_back(member.node->remoting_address().text());
+    else if (member.node.remoting_port != 0)
+      members.endpoints.push_back(member.address().text());
     // Also a GoAkt (Go) node writes the record.
-    if (member.node && member.health == cluster::MemberHealth::working) has_working_elder = true;
+    if (member.is_working()) has_working_elder = true;
   }
   return members;
 }
@@ -91,7 +91,9 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
 void start_datacenters(const operations::LocalNode& node,
                        const std::shared_ptr<datacenter::Datacenters>& datacenters,
                        telemetry::EventLog& events) {
-  node.cluster()->members.on_change([datacenters] { datacenters->members_changed(); });
+  node.cluster()->authority.view()->on_change([weak = std::weak_ptr(datacenters)] {
+    if (const auto known = weak.lock()) known->members_changed();
+  });
   const auto add_event = [&node, &events](const std::string& id, std::string_view state) {
     node.datacenter_role()->wake();
     events.add("dc.changed", id, std::string(state));

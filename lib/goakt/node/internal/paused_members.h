@@ -1,11 +1,10 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/cluster_view.h"
 #include "goakt/cluster/timing.h"
 
 #include <map>
-#include <string>
 #include <utility>
 #include <vector>
 
@@ -18,12 +17,11 @@ namespace goakt::node {
 class PausedMembers {
  public:
   // Returns each of them once for each pause.
-  std::vector<cluster::MemberInfo> update(const std::vector<cluster::MemberInfo>& members,
-                                          TimePoint now) {
-    std::vector<cluster::MemberInfo> overdue;
+  std::vector<cluster::Member> update(const cluster::ClusterView& view, TimePoint now) {
+    std::vector<cluster::Member> overdue;
     auto earlier = std::exchange(deadlines_, {});
-    for (const cluster::MemberInfo& member : members) {
-      if (!member.is_other_goaktd() || member.health != cluster::MemberHealth::no_session) continue;
+    for (const cluster::Member& member : view.peers()) {
+      if (member.standing != cluster::Standing::no_session) continue;
       TimePoint deadline =
           earlier.try_emplace(member.id, now + cluster::kLostSessionGrace).first->second;
       if (deadline <= now) {
@@ -36,7 +34,7 @@ class PausedMembers {
   }
 
  private:
-  std::map<std::string, TimePoint> deadlines_;  // by id
+  std::map<cluster::MemberId, TimePoint> deadlines_;
 };
 
 }  // namespace goakt::node

@@ -4,6 +4,9 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/dmap/io/map_service.h"
+#include "goakt/cluster/members/io/etcd_authority.h"
+#include "goakt/cluster/members/io/map_authority.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/config/etcd.h"
@@ -11,7 +14,6 @@
 #include "goakt/config/remoting.h"
 #include "goakt/config/topology.h"
 #include "goakt/node/internal/peer_tls.h"
-#include "goakt/node/internal/split_brain.h"
 
 #include <algorithm>
 #include <chrono>
@@ -49,6 +51,21 @@ std::unique_ptr<cluster::Store> open_etcd(const config::Settings& settings,
   // Discovery has the prefix SYSTEM/, as in GoAkt. No name of a system contains a dot.
   return std::make_unique<cluster::EtcdStore>(
       std::move(options), "goakt.registry/" + lower_case(settings.get(config::kSystemName)) + "/");
+}
+
+cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,
+                                               cluster::NameOf name_of) {
+  using Strategy = cluster::SplitBrainStrategy;
+  cluster::SplitBrainOptions options;
+  options.strategy.kind = Strategy::parse(strategy_name(config::topology_of(settings)))
+                              .value_or(Strategy::Kind::keep_majority);
+  if (options.strategy.kind == Strategy::Kind::static_quorum)
+    options.strategy.quorum =
+        static_cast<std::size_t>(settings.get(config::kClusterSplitBrainQuorum));
+  options.timeout = settings.get(config::kClusterSplitBrainTimeout);
+  options.stable_after = settings.get(config::kClusterSplitBrainStableAfter);
+  options.name_of = std::move(name_of);
+  return options;
 }
 
 dmap::Config map_config(const config::Settings& settings) {
@@ -106,7 +123,7 @@ void SharedStore::check_replica_count(const config::Settings& settings, const Lo
   if (copies <= wanted && copies >= std::min(wanted, owners.size())) return;
   log.warn("cluster.replica-count differs from that of the leader; set the same on all members",
            {{"configured", wanted},
-            {"leader", resolver->options().name_of(status.coordinator)},
+            {"leader", authority->view()->name_of(cluster::MemberId(status.coordinator))},
             {"copies", copies}});
 }
 
@@ -132,8 +149,10 @@ Status SharedStore::check(const config::Settings& settings) {
 }
 
 Result<SharedStore> SharedStore::open(const config::Settings& settings, const Remoting& remoting,
-                                      cluster::NameOf name_of) {
+                                      const std::shared_ptr<cluster::CurrentView>& view,
+                                      std::function<void(std::string)> announce) {
   SharedStore shared;
+  const auto quorum = static_cast<std::size_t>(settings.get(config::kClusterMinimumPeersQuorum));
   const config::Topology topology = config::topology_of(settings);
   std::shared_ptr<cluster::Store> etcd;
   if (topology.uses_etcd()) {
@@ -149,12 +168,18 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
     shared.store = std::make_shared<operations::MeteredStore>(etcd);
     shared.session_ttl = settings.get(config::kClusterEtcdTtl);
   }
-  if (topology.registry != config::Registry::map) return shared;
+  if (topology.registry != config::Registry::map) {
+    if (!topology.has_registry()) announce = nullptr;
+    shared.authority = std::make_shared<cluster::EtcdAuthority>(view, quorum, std::move(announce));
+    return shared;
+  }
   GOAKT_TRY(shared.map, open_map(settings, remoting));
-  shared.resolver = std::make_shared<cluster::SplitBrainResolver>(
-      SystemClock::instance(), split_brain_options(settings, std::move(name_of)), std::move(etcd));
+  const auto name_of = [view](std::string_view address) { return view->names().of(address); };
+  const auto resolver = std::make_shared<cluster::SplitBrainResolver>(
+      SystemClock::instance(), split_brain_options(settings, name_of), std::move(etcd));
+  shared.authority = std::make_shared<cluster::MapAuthority>(view, quorum, resolver);
   cluster::MapStoreOptions options;
-  options.check = [resolver = shared.resolver] { return resolver->check(); };
+  options.check = [resolver] { return resolver->check(); };
   options.partitions = static_cast<std::size_t>(settings.get(config::kClusterPartitionCount));
   options.read_timeout = settings.get(config::kClusterReadTimeout);
   options.write_timeout = settings.get(config::kClusterWriteTimeout);
@@ -162,7 +187,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   shared.store = std::make_shared<operations::MeteredStore>(
       std::make_shared<cluster::MapStore>(shared.map, options));
   shared.session_ttl =
-      std::max<Duration>(kMapSession, kTimeoutsPerMapSession * shared.resolver->options().timeout);
+      std::max<Duration>(kMapSession, kTimeoutsPerMapSession * resolver->options().timeout);
   return shared;
 }
 

@@ -3,17 +3,18 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/members/node_names.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
 
 #include <functional>
 #include <memory>
+#include <string>
 
 namespace goakt::cluster {
-class SplitBrainResolver;
-}
+class Authority;
+class CurrentView;
+}  // namespace goakt::cluster
 
 namespace goakt::dmap {
 class MapService;
@@ -21,15 +22,15 @@ class MapService;
 
 namespace goakt::node {
 
-// The store that the members of a cluster share, as cluster.store says.
+// The store that the members of a cluster share, as the topology says, and the authority that goes
+// with it.
 struct SharedStore {
   // Null if the members share none: each has its own names.
   std::shared_ptr<operations::MeteredStore> store = nullptr;
   // This node's part of the distributed map. Null for other stores.
   std::shared_ptr<dmap::MapService> map = nullptr;
-  // Set together with `map`. With etcd, the sessions decide which nodes continue after a split.
-  std::shared_ptr<cluster::SplitBrainResolver> resolver = nullptr;
-  // Set if `store` or `resolver` uses etcd, and owned by them.
+  std::shared_ptr<cluster::Authority> authority = nullptr;
+  // Set if `store` or `authority` uses etcd, and owned by them.
   std::weak_ptr<cluster::Store> etcd = {};
   // For how long the names of a node that has failed remain taken.
   Duration session_ttl{};
@@ -37,9 +38,11 @@ struct SharedStore {
   std::function<void(const config::Settings&)> reload = [](const config::Settings&) {};
 
   // Listens on the port of the distributed map, if there is one. Does not connect to other nodes
-  // yet. Errors: address_in_use and others of the network.
+  // yet. For `announce`, see EtcdAuthority. Errors: address_in_use and others of the network.
   [[nodiscard]] static Result<SharedStore> open(const config::Settings& settings,
-                                                const Remoting& remoting, cluster::NameOf name_of);
+                                                const Remoting& remoting,
+                                                const std::shared_ptr<cluster::CurrentView>& view,
+                                                std::function<void(std::string)> announce);
 
   // Stops the map, which ends the open calls. Call it before `store` is destroyed.
   void close() const;

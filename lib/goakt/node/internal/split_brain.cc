@@ -4,8 +4,6 @@
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/cluster/names/io/actor_directory.h"
-#include "goakt/config/node_keys.h"
-#include "goakt/config/topology.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -37,28 +35,12 @@ void ActorPause::set_deadline(Reason reason, TimePoint deadline) {
   LocalActors(system_).pause_actors_at(std::ranges::min(deadlines_));
 }
 
-cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,
-                                               cluster::NameOf name_of) {
-  using Strategy = cluster::SplitBrainStrategy;
-  cluster::SplitBrainOptions options;
-  options.strategy.kind = Strategy::parse(strategy_name(config::topology_of(settings)))
-                              .value_or(Strategy::Kind::keep_majority);
-  if (options.strategy.kind == Strategy::Kind::static_quorum)
-    options.strategy.quorum =
-        static_cast<std::size_t>(settings.get(config::kClusterSplitBrainQuorum));
-  options.timeout = settings.get(config::kClusterSplitBrainTimeout);
-  options.stable_after = settings.get(config::kClusterSplitBrainStableAfter);
-  options.name_of = std::move(name_of);
-  return options;
-}
-
-std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(ActorSystem& system,
-                                                                    telemetry::AddEvent add_event,
-                                                                    Logger log,
-                                                                    cluster::NameOf name_of) {
+std::function<void(const cluster::SplitBrainStatus&)> obey_verdicts(
+    ActorSystem& system, telemetry::AddEvent add_event, Logger log,
+    std::shared_ptr<const cluster::CurrentView> view) {
   return [&system, add_event = std::move(add_event), is_paused = std::make_shared<bool>(false),
-          log = std::move(log),
-          name_of = std::move(name_of)](const cluster::SplitBrainStatus& status) {
+          log = std::move(log), view = std::move(view)](const cluster::SplitBrainStatus& status) {
+    const cluster::NameOf name_of = std::bind_front(&cluster::NodeNames::of, &view->names());
     const bool was_paused = std::exchange(*is_paused, !status.runs_actors());
     const auto report = [&](LogLevel level, const char* type, const char* text) {
       log.log(level, text, {{"detail", status.describe(name_of)}});

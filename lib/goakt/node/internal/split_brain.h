@@ -4,13 +4,14 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
-#include "goakt/config/settings.h"
+#include "goakt/cluster/members/current_view.h"
+#include "goakt/cluster/members/split_brain_status.h"
 #include "goakt/node/telemetry/event_log.h"
 
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <memory>
 
 namespace goakt::node {
 
@@ -30,15 +31,10 @@ class ActorPause {
       TimePoint::max(), TimePoint::max(), TimePoint::max()};
 };
 
-// Reads cluster.split-brain.*.
-cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,
-                                               cluster::NameOf name_of);
-
-// Returns the function that reports the decisions of the resolver, and stops the actors of a side
-// that has lost. `system` must exist until the resolver has been left.
-std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(ActorSystem& system,
-                                                                    telemetry::AddEvent add_event,
-                                                                    Logger log,
-                                                                    cluster::NameOf name_of);
+// Returns the function that reports the verdicts of the authority, and stops the actors of a side
+// that has lost. `system` must exist until the node has left its cluster.
+std::function<void(const cluster::SplitBrainStatus&)> obey_verdicts(
+    ActorSystem& system, telemetry::AddEvent add_event, Logger log,
+    std::shared_ptr<const cluster::CurrentView> view);
 
 }  // namespace goakt::node

@@ -25,6 +25,7 @@ namespace goakt::operations {
 namespace {
 
 using cluster::Host;
+using cluster::Member;
 
 // A step fails if it makes no progress for this time, which is longer than a lease lasts by
 // default.
@@ -39,19 +40,19 @@ cluster::PlacementService& placement_of(const LocalNode& node) {
 
 // Errors: those of remoting.
 coro::Task<Result<std::uint64_t>> count_active_grains(const LocalNode& node) {
-  const std::vector<Host> members = placement_of(node).members();
+  const std::vector<Host> members = cluster::hosts_of(node.view());
   std::vector<coro::Pending<Result<std::vector<wire::GrainLoad>>>> answers;
   for (const Host& member : members)
     answers.push_back(
         node.client()
-            ->call(member.status.remoting, wire::GetGrainLoads(), cluster::kLoadQueryTimeout)
+            ->call(member.address(), wire::GetGrainLoads(), cluster::kLoadQueryTimeout)
             .on(coro::Strand::current()));
   std::uint64_t active = 0;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     auto& answer = answers[i];
     auto loads = co_await answer;
     if (!loads)
-      co_return unexpected(std::move(loads).error().while_doing("asking " + members[i].name()));
+      co_return unexpected(std::move(loads).error().while_doing("asking " + members[i].name));
     for (const wire::GrainLoad& load : *loads) active += load.active;
   }
   co_return active;
@@ -66,11 +67,9 @@ coro::Task<Result<Host>> query_foreign_host(remote::Client& client, cluster::Mem
   auto of_load = client.call(member.remoting, wire::GetLoad(), cluster::kProbeTimeout).on(strand);
   GOAKT_CO_TRY(std::vector<std::string> kinds, co_await of_kinds);
   const Result<std::uint64_t> load = co_await of_load;
-  Host host{.status = std::move(status),
-            .kinds = std::move(kinds),
-            .actors = load.value_or(0),
-            .known_name = member.name()};
-  host.roles = host.status.roles;
+  Host host{member.as_member(), std::move(kinds), load.value_or(0)};
+  host.node.roles = status.roles;
+  host.status = std::move(status);
   co_return std::move(host);
 }
 
@@ -98,7 +97,7 @@ coro::Task<std::set<std::string>> query_taken_names(const LocalNode& node,
   for (const Host& member : members)
     for (const std::string_view parent : {names::kUserGuardian, names::kSingletonManager})
       answers.push_back(node.client()
-                            ->call(member.status.remoting, wire::GetChildren{std::string(parent)},
+                            ->call(member.address(), wire::GetChildren{std::string(parent)},
                                    cluster::kProbeTimeout)
                             .on(coro::Strand::current()));
   std::set<std::string> taken;
@@ -169,22 +168,22 @@ OrProblem<controlplane::Record> find_successor(const datacenter::Datacenters& da
 }
 
 // Checks that the members of the successor, `theirs`, can run the application of `own`.
-OrProblem<void> check_application(const Host& own, const std::vector<Host>& theirs,
+OrProblem<void> check_application(const Member& own, const std::vector<Host>& theirs,
                                   const std::string& successor) {
-  if (!own.is_goaktd)
+  if (!own.abilities.moves_actors)
     return problem(Problem::peer_unsupported,
-                   own.name() + " runs GoAkt (Go), which cannot be evacuated");
+                   own.name + " runs GoAkt (Go), which cannot be evacuated");
   if (!own.status.has_reported())
-    return problem(Problem::starting, own.name() + " has not reported its kinds yet");
+    return problem(Problem::starting, own.name + " has not reported its kinds yet");
   for (const Host& other : theirs)
     if (other.status.is_outdated_by(own.status))
-      return problem(Problem::wrong_state, other.name() + " runs version " +
+      return problem(Problem::wrong_state, other.name + " runs version " +
                                                other.status.app_version +
                                                " of the application, which is older than " +
-                                               own.status.app_version + " on " + own.name());
+                                               own.status.app_version + " on " + own.name);
   for (const std::string& kind : own.status.grain_kinds) {
     const auto has_kind = [&](const Host& other) {
-      return other.is_in_service() && other.status.has_grain_kind(kind);
+      return cluster::is_in_service(other) && other.status.has_grain_kind(kind);
     };
     if (std::ranges::none_of(theirs, has_kind))
       return problem(Problem::kind_not_registered,
@@ -194,11 +193,11 @@ OrProblem<void> check_application(const Host& own, const std::vector<Host>& thei
 }
 
 // Decides what becomes of the store, and checks that the successor can serve it.
-OrProblem<void> plan_store(const LocalNode& node, const std::vector<Host>& ours,
+OrProblem<void> plan_store(const LocalNode& node, const cluster::ClusterView& ours,
                            const std::vector<Host>& theirs, EvacuationPlan& plan) {
   const std::string& successor = plan.successor.datacenter.name;
   if (node.store_lease() == nullptr) {
-    for (const Host& own : ours)
+    for (const Member& own : ours.present())
       if (!own.status.durable_kinds.empty())
         return problem(ProblemDetails(Problem::wrong_state,
                                       "the grains of the kind " + own.status.durable_kinds.front() +
@@ -265,10 +264,11 @@ Status await_deactivation(Operation& operation, const LocalNode& node, std::uint
     const auto counted = coro::block_on([&] { return count_active_grains(node); });
     if (!counted) return fail(ErrorCode::request_timeout, counted.error().message());
     active = *counted;
-    for (const Host& member : placement_of(node).members())
+    const cluster::ClusterView view = node.view();
+    for (const Member& member : view.present())
       if (!member.status.is_evacuated)
         return fail(ErrorCode::request_timeout,
-                    member.name() + " has not read the evacuation from the control plane");
+                    member.name + " has not read the evacuation from the control plane");
     if (active == 0) return {};
     return fail(ErrorCode::request_timeout, std::to_string(active) + " grains are still active");
   };
@@ -324,12 +324,12 @@ OrProblem<EvacuationPlan> plan_datacenter_evacuation(const LocalNode& node,
   if (const std::size_t all = record->endpoints.size(); theirs->size() < all)
     plan.warnings.push_back("only " + std::to_string(theirs->size()) + " of the " +
                             std::to_string(all) + " members of " + successor + " respond");
-  if (std::ranges::none_of(*theirs, &Host::is_active) &&
-      std::ranges::any_of(*theirs, &Host::is_cordoned))
+  if (std::ranges::none_of(*theirs, cluster::is_active) &&
+      std::ranges::any_of(*theirs, cluster::is_cordoned))
     plan.warnings.push_back("all members of " + successor + " that are in service are cordoned");
 
-  const std::vector<Host> ours = placement_of(node).members();
-  for (const Host& own : ours)
+  const cluster::ClusterView ours = node.view();
+  for (const Member& own : ours.present())
     if (const auto fits = check_application(own, *theirs, successor); !fits)
       return problem(fits.error());
   if (const auto planned = plan_store(node, ours, *theirs, plan); !planned)

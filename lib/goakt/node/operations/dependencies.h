@@ -16,7 +16,7 @@ class Kinds;
 
 namespace goakt::cluster {
 class ActorMover;
-class MemberList;
+class CurrentView;
 class PlacementService;
 class SharedRules;
 }  // namespace goakt::cluster
@@ -39,8 +39,7 @@ struct Dependencies {
   ActorSystem& system;
   const Kinds& kinds;
   std::function<config::Settings()> settings;  // returns the current ones
-  const cluster::MemberList& membership;
-  std::string id;  // of this member
+  const cluster::CurrentView& view;
   WallTime birthdate;
   cluster::PlacementService& placement;  // must be open
   cluster::SharedRules& rules;

@@ -6,7 +6,7 @@
 #include "goakt/base/async/cancellation.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/json.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/placement_service.h"
@@ -129,7 +129,7 @@ Status call_on_leave(const Dependencies& deps) {
 // -- The state of the node
 
 std::string Drainer::name() const {
-  return deps_.membership.name_of(deps_.id);
+  return deps_.view.name_of(deps_.view.self_id());
 }
 
 // A node starts cordoned only because of a rule.
@@ -223,14 +223,14 @@ OrProblem<void> Drainer::uncordon(const Cause& cause) {
 // -- Plans
 
 bool Drainer::is_another_in_service() const {
-  return std::ranges::any_of(deps_.placement.members(), [this](const cluster::Host& host) {
-    return host.id() != deps_.id && host.is_in_service();
-  });
+  const cluster::ClusterView view = deps_.view.get();
+  return std::ranges::any_of(view.peers(), cluster::is_in_service);
 }
 
 OrProblem<void> Drainer::check_survivors() const {
-  const auto active = static_cast<std::size_t>(std::ranges::count(
-      deps_.placement.others(), NodeState::active, &cluster::MemberStatus::state));
+  const cluster::ClusterView view = deps_.view.get();
+  const auto active =
+      static_cast<std::size_t>(std::ranges::count_if(view.peers(), cluster::is_active));
   const auto quorum =
       static_cast<std::size_t>(deps_.settings().get(config::kClusterMinimumPeersQuorum));
   if (active >= quorum) return {};
@@ -251,7 +251,7 @@ std::vector<cluster::PlacedActor> Drainer::local_actors() const {
     actors.push_back(
         {.name = actor.name(),
          .kind = kind,
-         .node = deps_.id,
+         .node = deps_.view.self_id(),
          .role = LocalActors::role_of(actor),
          .is_relocatable = relocates && actor.is_relocatable() && deps_.kinds.find(kind) != nullptr,
          .is_singleton = actor.is_singleton()});
@@ -286,19 +286,18 @@ std::vector<cluster::PlacedActor> Drainer::moving_by_name(const DrainRequest& re
     page = grains.scan(page.next, 1'000);
     for (const Pid& grain : page.grains)
       if (const auto id = GrainId::from_text(grain.path()); id && seen.insert(*id).second)
-        moving.emplace_back(cluster::placed_grain(*id, grains)).node = deps_.id;
+        moving.emplace_back(cluster::placed_grain(*id, grains)).node = deps_.view.self_id();
   } while (page.next != 0);
   return moving;
 }
 
 OrProblem<void> Drainer::check_grains(const cluster::PlacementRules& rules) const {
-  const std::vector<cluster::Host> hosts = deps_.placement.members();
-  const auto self = std::ranges::find(hosts, deps_.id, &cluster::Host::id);
+  const cluster::ClusterView view = deps_.view.get();
   for (const auto& [target, node] : rules.pins)
-    if (GrainId::from_text(target) && self != hosts.end() && self->is_named(node))
+    if (GrainId::from_text(target) && cluster::is_named(view.self(), node))
       return problem(Problem::wrong_state, target + " cannot move: it is pinned to its node",
                      "unpin it, or use goaktctl drain --force");
-  return cluster::check_drain_of_grains(deps_.id, hosts, rules);
+  return cluster::check_drain_of_grains(view.self().id, cluster::hosts_of(view), rules);
 }
 
 OrProblem<cluster::MovePlan> Drainer::plan(const DrainRequest& request) {
@@ -432,10 +431,10 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
 
 coro::Task<> Drainer::drain_for_shutdown(const Cause& cause) {
   const config::Settings settings = deps_.settings();
-  if (!settings.get(config::kShutdownDrain) || !deps_.system.is_running() ||
-      deps_.membership.peers().empty())
+  const cluster::ClusterView view = deps_.view.get();
+  if (!settings.get(config::kShutdownDrain) || !deps_.system.is_running() || view.peers().empty())
     co_return;
-  if (LocalActors(deps_.system).are_actors_paused() || !deps_.membership.has_quorum() ||
+  if (LocalActors(deps_.system).are_actors_paused() || !view.has_quorum() ||
       !is_another_in_service()) {
     if (deps_.system.num_actors() != 0)
       deps_.log.warn("the node stops without a drain, because no member can take its actors now",
@@ -496,7 +495,8 @@ coro::Task<> Drainer::finish_forwarding() {
   if (tells != 0) {
     deps_.log.warn("the node stops before all tells were delivered; they may be lost",
                    {{"tells", tells}});
-    if (!deps_.membership.peers().empty()) is_drain_incomplete_ = true;
+    const cluster::ClusterView view = deps_.view.get();
+    if (!view.peers().empty()) is_drain_incomplete_ = true;
   } else if (!quiet) {
     quiet = co_await deps_.mover.close(2 * cluster::kForwardingQuietPeriod);
     if (!quiet)

@@ -28,8 +28,8 @@ struct Cause {
 struct DrainRequest {
   Cause cause = {};
   MoveLimits limits = {.deadline = std::chrono::minutes(5)};
-  // The ids of the possible targets. Empty: all members.
-  std::vector<std::string> to = {};
+  // The possible targets. Empty: all members.
+  std::vector<cluster::MemberId> to = {};
   // False for a node that leaves without a drain.
   bool moves_actors = true;
   // The node stops afterwards, and its singletons move too.

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/cluster/discovery/peer_finder.h"
+#include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/datacenter_role.h"
@@ -84,18 +84,18 @@ std::vector<Check> Health::readiness() const {
                       "all workers are stalled in handlers that do not return"});
   const Cluster* const joined = node_.cluster();
   if (joined != nullptr) {
-    const cluster::Membership& members = joined->members;
+    const cluster::ClusterView view = node_.view();
     checks.push_back(
-        {"quorum", members.has_quorum(), Problem::no_quorum,
-         std::to_string(members.size()) + " of " + std::to_string(members.quorum()) + " members"});
+        {"quorum", view.has_quorum(), Problem::no_quorum,
+         std::to_string(view.size()) + " of " + std::to_string(view.quorum()) + " members"});
     if (!checks.back().ok) checks.back().detail += provider_errors(*this);
-    if (const std::string links = members.isolation(); !links.empty())
+    if (const std::string links = joined->gossip.isolation(); !links.empty())
       checks.push_back(
           {"links", false, Problem::no_quorum,
            "this node has isolated itself, because links to other members are broken: " + links});
   }
-  auto* const resolver = joined != nullptr ? joined->members.resolver() : nullptr;
-  if (const Status active = resolver != nullptr && running ? resolver->check() : Status(); !active)
+  if (const Status active = joined != nullptr && running ? joined->authority.check() : Status();
+      !active)
     checks.push_back({"split-brain", false, Problem::no_quorum, active.error().message()});
   else if (node_.is_paused())
     checks.push_back({"names", false, Problem::no_quorum,

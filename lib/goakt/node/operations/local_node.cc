@@ -2,21 +2,13 @@
 
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/host_port.h"
-#include "goakt/cluster/members/io/membership.h"
-
-#include <algorithm>
-#include <utility>
+#include "goakt/cluster/members/io/authority.h"
 
 namespace goakt::operations {
 
-LocalNode::LocalNode(ActorSystem& system, const Kinds& kinds, std::string id,
-                     const cluster::NodeNames& names, WallTime birthdate, remote::Client* client)
-    : system_(system),
-      kinds_(kinds),
-      id_(std::move(id)),
-      names_(names),
-      birthdate_(birthdate),
-      client_(client) {}
+LocalNode::LocalNode(ActorSystem& system, const Kinds& kinds, const cluster::CurrentView& view,
+                     WallTime birthdate, remote::Client* client)
+    : system_(system), kinds_(kinds), view_(view), birthdate_(birthdate), client_(client) {}
 
 void LocalNode::set_cluster(const Cluster& joined) {
   cluster_.emplace(joined);
@@ -41,10 +33,6 @@ datacenter::Datacenters* LocalNode::datacenters() const {
   return has_joined_ ? cluster_->datacenters : nullptr;
 }
 
-std::string LocalNode::name_of(std::string_view address) const {
-  return names_.of(address);
-}
-
 const node::LeaseKeeper* LocalNode::store_lease() const {
   return cluster() != nullptr ? cluster_->lease : nullptr;
 }
@@ -58,12 +46,11 @@ bool LocalNode::is_paused() const {
 }
 
 bool LocalNode::is_paused(std::string_view remoting_address) const {
-  // Only the users of etcd announce whether they have a session.
-  if (registry() == nullptr || registry()->map != nullptr) return false;
-  return std::ranges::any_of(cluster_->members.members(), [&](const cluster::MemberInfo& member) {
-    return member.node && member.node->remoting_address().text() == remoting_address &&
-           member.node->goaktd && member.node->goaktd->store.empty();
-  });
+  // Members announce their sessions only if the authority goes by those.
+  if (registry() == nullptr || cluster_->authority.trusts_gossip()) return false;
+  const cluster::ClusterView members = view();
+  const cluster::Member* const member = members.find(cluster::NodeAddress(remoting_address));
+  return member != nullptr && member->node.store().empty();
 }
 
 }  // namespace goakt::operations

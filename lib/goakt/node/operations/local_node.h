@@ -3,6 +3,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/node/telemetry/log_level.h"
 #include "goakt/plugin/kinds.h"
 
@@ -14,8 +15,8 @@
 
 namespace goakt::cluster {
 class ActorDirectory;
+class Authority;
 class Membership;
-class NodeNames;
 class RelocationService;
 class Roster;
 }  // namespace goakt::cluster
@@ -49,7 +50,7 @@ namespace goakt::operations {
 
 class MeteredStore;
 
-// The parts of a member whose cluster has an actor registry.
+// The components of a member whose cluster has an actor registry.
 struct Registry {
   MeteredStore& store;
   cluster::ActorDirectory& directory;
@@ -60,9 +61,10 @@ struct Registry {
   const std::atomic<std::uint64_t>& stopped_duplicates;
 };
 
-// The parts that a node has only as a member of a cluster.
+// The components that a node has only as a member of a cluster.
 struct Cluster {
-  cluster::Membership& members;
+  cluster::Authority& authority;
+  cluster::Membership& gossip;  // for its counters and broken links; the view has the members
   cluster::Roster& roster;
   discovery::PeerFinder& peer_finder;
   datacenter::Datacenters* datacenters;      // null unless datacenter.enabled is set
@@ -76,10 +78,10 @@ struct Cluster {
 class GOAKT_INTERNAL_API LocalNode {
  public:
   // `client` is null if remoting is disabled.
-  LocalNode(ActorSystem& system, const Kinds& kinds, std::string id,
-            const cluster::NodeNames& names, WallTime birthdate, remote::Client* client);
+  LocalNode(ActorSystem& system, const Kinds& kinds, const cluster::CurrentView& view,
+            WallTime birthdate, remote::Client* client);
 
-  // Makes all parts of the cluster visible at once. Call it once, when the node has joined.
+  // Makes all components of the cluster visible at once. Call it once, when the node has joined.
   void set_cluster(const Cluster& joined);
 
   ActorSystem& system() const { return system_; }
@@ -88,13 +90,20 @@ class GOAKT_INTERNAL_API LocalNode {
 
   // The member's address in a cluster, "127.0.0.1:3320". Without a cluster the remoting address,
   // "127.0.0.1:0" if remoting is disabled.
-  const std::string& id() const { return id_; }
+  const cluster::MemberId& id() const { return view_.self_id(); }
+
+  // Without a cluster, and until it has joined one, this node is the only member.
+  cluster::ClusterView view() const { return view_.get(); }
+
+  const cluster::CurrentView& current_view() const { return view_; }
 
   // What people see of this node, and of the one with that id or remoting address. See
   // cluster::NodeNames.
-  std::string name() const { return name_of(id_); }
+  std::string name() const { return view_.name_of(id()); }
 
-  std::string name_of(std::string_view address) const;
+  std::string name_of(const cluster::MemberId& id) const { return view_.name_of(id); }
+
+  std::string name_of(std::string_view address) const { return view_.names().of(address); }
 
   WallTime birthdate() const { return birthdate_; }
 
@@ -110,7 +119,7 @@ class GOAKT_INTERNAL_API LocalNode {
   // Null until the node has joined a cluster.
   const Cluster* cluster() const { return has_joined_ ? &*cluster_ : nullptr; }
 
-  // These return a part of cluster(), or null if either is missing.
+  // These return a component of cluster(), or null if either is missing.
   const Registry* registry() const;
   datacenter::Datacenters* datacenters() const;
   const node::LeaseKeeper* store_lease() const;
@@ -125,8 +134,7 @@ class GOAKT_INTERNAL_API LocalNode {
  private:
   ActorSystem& system_;
   const Kinds& kinds_;
-  const std::string id_;
-  const cluster::NodeNames& names_;
+  const cluster::CurrentView& view_;
   const WallTime birthdate_;
   remote::Client* const client_;
   std::optional<Cluster> cluster_;

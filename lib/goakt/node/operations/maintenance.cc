@@ -1,7 +1,7 @@
 #include "goakt/node/operations/maintenance.h"
 
 #include "goakt/base/async/block_on.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/current_view.h"
 
 #include <algorithm>
 #include <chrono>
@@ -56,7 +56,7 @@ coro::Task<OrProblem<void>> Maintenance::store_weight(int weight) {
   const cluster::SharedRules::Change change = [this, weight](cluster::PlacementRules& changed) {
     rules().own().erase(changed.weights);
     if (weight != cluster::MemberStatus().weight)
-      changed.set_weight(deps_.membership.name_of(deps_.id), weight);
+      changed.set_weight(deps_.view.name_of(deps_.view.self_id()), weight);
     return true;
   };
   const Result<bool> stored = co_await rules().apply(change);
@@ -89,8 +89,8 @@ OrProblem<OperationPtr> Maintenance::recover_moves(const std::string& id) {
   if (!*journal) return nullptr;
   const cluster::JournalHeader header = (*journal)->header;
   // A present member answers for itself, and for earlier processes with its id.
-  if (std::ranges::count(placement().others(), header.owner, &cluster::MemberStatus::id) != 0)
-    return nullptr;
+  const cluster::ClusterView view = deps_.view.get();
+  if (std::ranges::count(view.peers(), header.owner, &cluster::Member::id) != 0) return nullptr;
   const OperationRequest request{header.type, header.target, header.by, header.request_id, {}, id};
   const auto work = [this, contents = std::move(**journal)](Operation& operation) {
     return report_interrupted(operation, placement(), contents);

@@ -15,6 +15,7 @@ namespace goakt::operations {
 
 namespace {
 
+using cluster::MemberId;
 using cluster::MoveJournal;
 using cluster::MoveOutcome;
 using cluster::MoveProgress;
@@ -72,9 +73,10 @@ coro::Task<Status> take_steps(Operation& operation, cluster::PlacementService& p
   co_return Status();
 }
 
-std::set<std::string> present_member_ids(const cluster::PlacementService& placement) {
-  std::set<std::string> ids{placement.states()->own().id};
-  for (const cluster::MemberStatus& member : placement.others()) ids.insert(member.id);
+std::set<MemberId> present_member_ids(const cluster::PlacementService& placement) {
+  std::set<MemberId> ids{placement.states()->own().id};
+  const cluster::ClusterView view = placement.view();
+  for (const cluster::Member& peer : view.peers()) ids.insert(peer.id);
   return ids;
 }
 
@@ -83,20 +85,23 @@ coro::Task<> await_failure_detection(Operation& operation,
                                      const cluster::PlacementService& placement,
                                      const std::vector<MoveOutcome>& outcomes) {
   const coro::Strand& strand = coro::Strand::current();
-  std::set<std::string> suspects;
+  std::set<MemberId> suspects;
   for (const auto& [kind, move] : outcomes)
     if (kind == MoveOutcome::Kind::failed && move.problem == Problem::node_unreachable)
       suspects.insert(move.from);
-  const auto is_suspect = [&](const auto& member) { return suspects.contains(member.id); };
+  const auto has_suspect = [&] {
+    const cluster::ClusterView view = placement.view();
+    return std::ranges::any_of(
+        view.peers(), [&](const cluster::Member& peer) { return suspects.contains(peer.id); });
+  };
   const TimePoint deadline = strand.now() + kFailureDetectionTimeout;
-  while (std::ranges::any_of(placement.others(), is_suspect) && !operation.is_cancelled() &&
-         strand.now() < deadline)
+  while (has_suspect() && !operation.is_cancelled() && strand.now() < deadline)
     co_await coro::sleep_unless_stopped(operation.stop_token(), kLocateInterval);
 }
 
 // Sets the outcome of an actor without a confirmed move, which now runs on `host` or, if that is
 // empty, nowhere.
-void set_located(MoveOutcome& outcome, const std::string& host, bool has_source_failed,
+void set_located(MoveOutcome& outcome, const MemberId& host, bool has_source_failed,
                  const cluster::PlacementService& placement) {
   using Kind = MoveOutcome::Kind;
   const auto set = [&](Kind kind, const std::string& reason) {
@@ -119,7 +124,7 @@ void set_located(MoveOutcome& outcome, const std::string& host, bool has_source_
 coro::Task<Status> await_relocation(Operation& operation,
                                     const cluster::PlacementService& placement,
                                     std::vector<MoveOutcome*> open,
-                                    const std::set<std::string>& survivors) {
+                                    const std::set<MemberId>& survivors) {
   const coro::Strand& strand = coro::Strand::current();
   // Grains are not relocated, so their moves remain unconfirmed.
   std::erase_if(open, [](const MoveOutcome* outcome) {
@@ -134,7 +139,7 @@ coro::Task<Status> await_relocation(Operation& operation,
       std::erase_if(open, [&](MoveOutcome* outcome) {
         const auto place = places->find(outcome->move.name);
         const bool has_record = place != places->end();
-        const std::string host = has_record ? place->second : "";
+        const MemberId host = has_record ? place->second : MemberId();
         if (host.empty() && waited < (has_record ? kRelocationTimeout : kMissingRecordTimeout))
           return false;
         set_located(*outcome, host, !survivors.contains(outcome->move.from), placement);
@@ -153,8 +158,9 @@ void report_outcomes(Operation& operation, const cluster::PlacementService& plac
                      std::vector<MoveOutcome> outcomes) {
   std::ranges::stable_sort(outcomes, {}, &MoveOutcome::kind);
   for (auto& [kind, move] : outcomes) {
-    move.from = placement.name_of(move.from);
-    move.to = placement.name_of(move.to);
+    // The result is for people, so it has names in place of the ids.
+    move.from = MemberId(placement.name_of(move.from));
+    move.to = MemberId(placement.name_of(move.to));
     if (kind == MoveOutcome::Kind::failed || kind == MoveOutcome::Kind::restarted ||
         kind == MoveOutcome::Kind::lost)
       operation.item_failed({move.name, "actor", move.problem, move.reason});
@@ -174,8 +180,8 @@ coro::Task<Result<cluster::MovePlan>> plan_moves(const cluster::PlacementService
                                                  Evacuation evacuation) {
   if (evacuation.actors.empty()) co_return cluster::MovePlan();
   std::vector<cluster::Host> hosts = co_await placement.query_targets();
-  for (cluster::Host& other : placement.members())
-    if (std::ranges::count(hosts, other.id(), &cluster::Host::id) == 0)
+  for (cluster::Host& other : cluster::hosts_of(placement.view()))
+    if (std::ranges::count(hosts, other.id, &cluster::Host::id) == 0)
       hosts.emplace_back(std::move(other)).responds = false;
   co_return cluster::plan_evacuation(evacuation.actors, hosts, *rules.cached(), evacuation.options);
 }
@@ -184,7 +190,7 @@ coro::Task<Status> report_interrupted(Operation& operation,
                                       const cluster::PlacementService& placement,
                                       MoveJournal::Contents journal) {
   operation.set_total(journal.outcomes.size());
-  std::set<std::string> survivors = present_member_ids(placement);
+  std::set<MemberId> survivors = present_member_ids(placement);
   survivors.erase(journal.header.owner);  // a new process may have its id
   std::vector<MoveOutcome*> open;
   for (MoveOutcome& outcome : journal.outcomes)
@@ -221,7 +227,7 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
     move.reason = "it no longer runs on that node; before, " + move.reason;
   }
   if (ended) co_await await_failure_detection(operation, placement, outcomes);
-  const std::set<std::string> survivors = present_member_ids(placement);
+  const std::set<MemberId> survivors = present_member_ids(placement);
   std::vector<MoveOutcome*> orphans;
   for (MoveOutcome& outcome : outcomes)
     if (outcome.kind != MoveOutcome::Kind::moved && outcome.kind != MoveOutcome::Kind::gone &&

@@ -3,8 +3,7 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/dmap/io/map_service.h"
-#include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/placement/io/known_members.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/load_query.h"
@@ -48,10 +47,10 @@ Status check_map_settled(const dmap::MapService* map) {
 }
 
 Json transfer_json(const cluster::GrainTransfer& transfer, std::uint64_t moved,
-                   const cluster::MemberList& members) {
+                   const cluster::CurrentView& view) {
   Json json;
-  json.set("kind", transfer.request.kind).set("from", members.name_of(transfer.from.id));
-  json.set("to", members.name_of(transfer.request.target)).set("planned", transfer.request.count);
+  json.set("kind", transfer.request.kind).set("from", view.name_of(transfer.from.id));
+  json.set("to", view.names().of(transfer.request.target)).set("planned", transfer.request.count);
   json.set("moved", moved).set("reason", transfer.reason);
   return json;
 }
@@ -102,32 +101,33 @@ coro::Task<Result<cluster::GrainPlan>> Rebalancer::plan_grains(RebalanceOptions 
                                                                std::stop_token stop) const {
   options.max_moves -= std::min(actors, options.max_moves);
   for (;;) {
-    const auto expected = std::ranges::count_if(
-        cluster::known_members(deps_.membership, deps_.placement.states().get()),
-        cluster::shares_grains);
-    const std::vector<cluster::GrainHost> hosts = co_await deps_.placement.query_grain_loads();
+    const cluster::ClusterView view = deps_.view.get();
+    const auto expected = std::ranges::count_if(view.members(), cluster::shares_grains);
+    const std::vector<cluster::Host> hosts = co_await deps_.placement.query_grain_loads();
     if (std::ssize(hosts) >= expected || --queries == 0 || stop.stop_requested())
       co_return cluster::plan_grains(hosts, *deps_.rules.cached(), options);
   }
 }
 
 bool Rebalancer::is_own(const RebalanceClaim& claim) const {
-  return claim.owner == deps_.id && WallTime(Duration(claim.birthdate)) == deps_.birthdate;
+  return claim.owner == deps_.view.self_id() &&
+         WallTime(Duration(claim.birthdate)) == deps_.birthdate;
 }
 
 coro::Task<Result<OwnerState>> Rebalancer::state_of_owner(const RebalanceClaim& claim) {
-  std::vector<cluster::NodeAddress> present;
+  const cluster::ClusterView view = deps_.view.get();
   cluster::NodeSession owner;
-  for (const cluster::KnownMember& member : cluster::known_members(deps_.membership, nullptr)) {
-    if (member.is_present()) present.push_back(member.address());
-    if (member.host.id() != claim.owner) continue;
-    owner = {member.address(), claim.birthdate};
+  if (const cluster::Member* const member = view.find(claim.owner);
+      member != nullptr && member->has_metadata()) {
+    owner = {member->address(), claim.birthdate};
     // It announces a session, so the members need not poll the store during a rebalance.
-    if (member.is_working() && member.birthdate == WallTime(Duration(claim.birthdate))) {
+    if (member->is_working() && member->birthdate == WallTime(Duration(claim.birthdate))) {
       owners_ = cluster::Owners();
       co_return OwnerState::alive;
     }
   }
+  std::vector<cluster::NodeAddress> present;
+  for (const cluster::Member& member : view.present()) present.push_back(member.address());
   const auto store = deps_.placement.store();
   if (!store) co_return fail(ErrorCode::system_shutting_down);
   GOAKT_CO_TRY(const auto sessions, co_await store->list(cluster::kSessionPrefix));
@@ -144,16 +144,15 @@ coro::Task<bool> Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
   }
   const TimePoint now = deps_.clock.now();
   if (std::exchange(abandoned_, claim) != claim) abandoned_at_ = now;
-  const std::optional<Duration> delay = cluster::standby_delay(
-      cluster::known_members(deps_.membership, deps_.placement.states().get()));
+  const std::optional<Duration> delay = cluster::standby_delay(deps_.view.get());
   co_return delay.has_value() && now >= abandoned_at_ + *delay;
 }
 
 std::optional<std::string> Rebalancer::find_draining() const {
-  std::vector<cluster::MemberStatus> members = deps_.placement.others();
-  members.push_back(deps_.placement.states()->own());
-  for (const cluster::MemberStatus& member : members)
-    if (member.state == cluster::NodeState::draining) return deps_.membership.name_of(member.id);
+  const cluster::ClusterView view = deps_.view.get();
+  for (const cluster::Member& peer : view.peers())
+    if (peer.status.state == cluster::NodeState::draining) return peer.name;
+  if (view.self().status.state == cluster::NodeState::draining) return view.self().name;
   return std::nullopt;
 }
 
@@ -175,7 +174,7 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::start_if_idle(RebalanceClaim wan
 
 coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim wanted, bool resumes,
                                                                 std::string request_id) {
-  if (!deps_.membership.has_quorum()) co_return problem(Error(ErrorCode::cluster_quorum));
+  if (!deps_.view.get().has_quorum()) co_return problem(Error(ErrorCode::cluster_quorum));
   if (const auto name = find_draining())
     co_return problem(Problem::drain_in_progress, *name + " is being drained",
                       "try again afterwards");
@@ -186,7 +185,7 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
   RebalanceClaim found;
   auto claim = deps_.rules.apply([&](PlacementRules& rules) {
     found = rules.rebalance;
-    rules.rebalance = {deps_.id, deps_.birthdate.time_since_epoch().count(), wanted.by,
+    rules.rebalance = {deps_.view.self_id(), deps_.birthdate.time_since_epoch().count(), wanted.by,
                        wanted.options};
     if (resumes) return found == wanted;
     return found.owner.empty() || is_own(found) ||
@@ -196,8 +195,8 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
   if (!is_claimed) co_return problem(is_claimed.error());
   if (!*is_claimed)
     co_return problem(Problem::wrong_state,
-                      "a rebalance is running on " + deps_.membership.name_of(found.owner),
-                      "goaktctl op list --running --node " + deps_.membership.name_of(found.owner));
+                      "a rebalance is running on " + deps_.view.name_of(found.owner),
+                      "goaktctl op list --running --node " + deps_.view.name_of(found.owner));
   const auto work = [this, options = wanted.options](Operation& operation) {
     return run(operation, options);
   };
@@ -257,7 +256,7 @@ coro::Task<Status> Rebalancer::spread_grains(Operation& operation,
   for (const cluster::GrainTransfer& transfer : plan.staying) {
     operation.set_total(total += transfer.request.count);
     operation.item_skipped(transfer.request.count);
-    transfers.push_back(transfer_json(transfer, 0, deps_.membership));
+    transfers.push_back(transfer_json(transfer, 0, deps_.view));
   }
   operation.set_total(total);
 
@@ -283,8 +282,8 @@ coro::Task<Status> Rebalancer::spread_grains(Operation& operation,
     if (!sent && sent.error().is(ErrorCode::request_canceled)) {
       ended = std::move(sent);
     } else if (!sent) {
-      transfer.reason = "moving from " + deps_.membership.name_of(transfer.from.id) + ": " +
-                        sent.error().message();
+      transfer.reason =
+          "moving from " + deps_.view.name_of(transfer.from.id) + ": " + sent.error().message();
       operation.item_failed(
           {transfer.request.kind, "grain", problem_of(sent.error().code()), transfer.reason});
       --skipped;
@@ -294,7 +293,7 @@ coro::Task<Status> Rebalancer::spread_grains(Operation& operation,
           "active";
     }
     operation.item_skipped(skipped);
-    transfers.push_back(transfer_json(transfer, all_moved - before, deps_.membership));
+    transfers.push_back(transfer_json(transfer, all_moved - before, deps_.view));
   }
   operation.add_result({{"grains", all_moved}, {"grainMoves", std::move(transfers)}});
   operation.set_phase("");

@@ -6,9 +6,7 @@
 #include "goakt/actor/timers/scheduled_send.h"
 #include "goakt/base/formats/cron.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/members/io/member_states.h"
-#include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/call.h"
@@ -134,13 +132,13 @@ void StoredSchedules::follow_rules() {
 
 // A node that is about to stop could lose the message of a run that it has won.
 bool StoredSchedules::may_send() const {
-  if (!deps_.membership.has_quorum()) return false;
+  const cluster::ClusterView view = deps_.view.get();
+  if (!view.has_quorum()) return false;
   const auto stays = [](const cluster::MemberStatus& member) {
     return member.state < cluster::NodeState::draining;
   };
-  const cluster::MemberStatus own = deps_.placement.states()->own_condition();
-  return stays(own) ||
-         (own.state != cluster::NodeState::leaving && !deps_.placement.states()->any_other(stays));
+  const cluster::MemberStatus& own = view.self().status;
+  return stays(own) || (own.state != cluster::NodeState::leaving && !view.any_peer(stays));
 }
 
 coro::Task<Status> StoredSchedules::run_due() {

@@ -3,9 +3,7 @@
 #include "goakt/actor/message/exposure.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/members/io/member_states.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/maintenance.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/server/common/gateway/ask_problem.h"
 #include "goakt/server/common/gateway/converter.h"
@@ -37,8 +35,8 @@ bool is_unguarded_elsewhere(const GrainId& grain, const operations::LocalNode& n
   const auto is_guarded = [&](const cluster::MemberStatus& member) {
     return member.has_grain_kind(kind) && !is_unguarded(member);
   };
-  const auto& states = node.registry()->maintenance.placement().states();
-  return states->any_other(is_unguarded) && !states->any_other(is_guarded);
+  const cluster::ClusterView view = node.view();
+  return view.any_peer(is_unguarded) && !view.any_peer(is_guarded);
 }
 
 ProblemDetails lacks_kind(const GrainId& grain, const operations::LocalNode& node) {

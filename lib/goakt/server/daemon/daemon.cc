@@ -4,7 +4,6 @@
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/async/thread_refusal.h"
 #include "goakt/base/errors.h"
-#include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
@@ -136,7 +135,7 @@ StopCause serve(const Running& running, admin::Service& admin) {
     if (running.node.health().has_failed()) return StopCause::failure;
     operations::Drainer* const drainer = drainer_of(running.node);
     if (drainer != nullptr && drainer->has_decided_to_leave()) return StopCause::leave;
-    if (quorum_loss && quorum_loss->update(running.node.local().cluster()->members.has_quorum(),
+    if (quorum_loss && quorum_loss->update(running.node.local().view().has_quorum(),
                                            SystemClock::instance().now()))
       return StopCause::quorum_lost;
     switch (running.signals.wait(interval)) {
@@ -418,8 +417,8 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   if ((*node)->health().has_failed()) exit_after_failure(running);
   if (cause == StopCause::quorum_lost)
     log->logger.error("the quorum was lost for longer than shutdown.exit-on-quorum-loss",
-                      {{"present", (*node)->local().cluster()->members.size()},
-                       {"quorum", (*node)->local().cluster()->members.quorum()}});
+                      {{"present", (*node)->local().view().size()},
+                       {"quorum", (*node)->local().view().quorum()}});
   StopRequest request(SystemClock::instance().now());
   log->logger.info("goaktd stopping",
                    {{"signal", signal_of(cause)}, {"actors", (*node)->system().num_actors()}});

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <utility>
 
 namespace goakt::testkit {
@@ -13,64 +14,63 @@ constexpr std::chrono::seconds kFailureDetectionTime{5};
 
 }  // namespace
 
+Members::Members(const World& world, Running& running, Machine self,
+                 std::shared_ptr<cluster::CurrentView> view, std::size_t quorum)
+    : world_(world),
+      running_(running),
+      self_(self),
+      authority_(std::make_shared<cluster::EtcdAuthority>(
+          std::move(view), quorum, std::bind_front(&Members::announce_store, this))) {}
+
 std::vector<cluster::MembershipEvent> Members::update() {
   using Kind = cluster::MembershipEvent::Kind;
   std::vector<cluster::MembershipEvent> events;
   const TimePoint now = world_.clock().now();
-  for (auto& [machine, member] : known_) {
-    cluster::MemberInfo& info = member.info;
-    if (!info.is_present()) continue;
+  for (auto& [machine, entry] : known_) {
+    cluster::Member& member = entry.member;
+    if (member.has_failed()) continue;
     const auto process = running_.find(machine);
     const bool responds = process != running_.end() && world_.are_connected(self_, machine);
-    if (responds && process->second.birthdate == info.birthdate) {
-      member.seen_at = now;
-      info.node = process->second.node;
-    } else if (responds || now - member.seen_at >= kFailureDetectionTime) {
-      info.state = gossip::State::dead;
-      events.push_back({Kind::failed, info.id, info.node->remoting_address(), info.id});
+    if (responds && process->second.birthdate == member.birthdate) {
+      entry.seen_at = now;
+      member.node = process->second.node;
+    } else if (responds || now - entry.seen_at >= kFailureDetectionTime) {
+      member.gossip.liveness = cluster::Liveness::failed;
+      events.push_back({Kind::failed, member.id, member.address(), member.name});
     }
   }
-  for (const auto& [machine, info] : running_) {
+  for (const auto& [machine, member] : running_) {
     const auto known = known_.find(machine);
-    const bool is_present = known != known_.end() && known->second.info.is_present();
+    const bool is_present = known != known_.end() && !known->second.member.has_failed();
     if (is_present || !world_.are_connected(self_, machine)) continue;
-    known_[machine] = {info, now};
+    known_[machine] = {member, now};
     if (machine == self_)
-      known_[machine].info.self = true;
+      known_[machine].member.is_self = true;
     else
-      events.push_back({Kind::joined, info.id, info.node->remoting_address(), info.id});
+      events.push_back({Kind::joined, member.id, member.address(), member.name});
   }
-  const auto all = members();
-  const auto oldest =
-      std::ranges::find(all, cluster::MemberHealth::working, &cluster::MemberInfo::health);
-  if (oldest != all.end() && std::exchange(leader_, oldest->id) != oldest->id)
-    events.push_back({Kind::leader_changed, leader_, {}, leader_});
-  if (!events.empty())
-    for (const auto& listener : listeners_) listener();
+  report();
+  const cluster::ClusterView view = authority_->view()->get();
+  const cluster::Member* const leader = view.leader();
+  if (leader != nullptr && std::exchange(leader_, leader->id) != leader->id)
+    events.push_back({Kind::leader_changed, leader_, {}, leader->name});
+  if (!events.empty()) authority_->view()->notify();
   return events;
-}
-
-std::vector<cluster::NodeMeta> Members::peers() const {
-  std::vector<cluster::NodeMeta> nodes;
-  for (const auto& [machine, member] : known_)
-    if (machine != self_ && member.info.is_present()) nodes.push_back(*member.info.node);
-  return nodes;
 }
 
 void Members::announce_store(std::string store) {
   const auto own = running_.find(self_);
   if (own == running_.end()) return;  // It has crashed.
-  own->second.node->goaktd->store = std::move(store);
-  known_.at(self_).info.node = own->second.node;
+  own->second.node = own->second.node.with_store(std::move(store));
+  known_.at(self_).member.node = own->second.node;
+  report();
 }
 
-std::vector<cluster::MemberInfo> Members::members() const {
-  std::vector<cluster::MemberInfo> all;
-  for (const auto& [machine, member] : known_) all.push_back(member.info);
-  std::ranges::stable_sort(all, {}, &cluster::MemberInfo::birthdate);
-  cluster::set_health(all);
-  for (cluster::MemberInfo& member : all) member.leader = member.id == leader_;
-  return all;
+void Members::report() {
+  std::vector<cluster::Member> all;
+  for (const auto& [machine, entry] : known_) all.push_back(entry.member);
+  std::ranges::stable_sort(all, {}, &cluster::Member::birthdate);
+  authority_->observe(std::move(all));
 }
 
 }  // namespace goakt::testkit

@@ -1,55 +1,49 @@
 #pragma once
 
+#include "goakt/cluster/members/io/etcd_authority.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/testkit/cluster/world.h"
 
 #include <cstddef>
-#include <functional>
 #include <map>
+#include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace goakt::testkit {
 
 // The members as one process sees them. It replaces gossip: a member is present while the process
 // can reach it, and is declared dead some seconds later.
-class Members final : public cluster::MemberList {
+class Members {
  public:
   // The processes that have joined and still run.
-  using Running = std::map<Machine, cluster::MemberInfo>;
+  using Running = std::map<Machine, cluster::Member>;
 
   // `world` and `running` must outlive it.
-  Members(const World& world, Running& running, Machine self, std::size_t quorum)
-      : world_(world), running_(running), self_(self), quorum_(quorum) {}
+  Members(const World& world, Running& running, Machine self,
+          std::shared_ptr<cluster::CurrentView> view, std::size_t quorum);
+
+  // It gets the members.
+  const std::shared_ptr<cluster::Authority>& authority() const { return authority_; }
 
   // Returns what has changed since the last call.
   std::vector<cluster::MembershipEvent> update();
 
-  std::vector<cluster::NodeMeta> peers() const override;
-  std::vector<cluster::MemberInfo> members() const override;
-
-  bool has_quorum() const override { return peers().size() + 1 >= quorum_; }
-
-  void on_change(std::function<void()> listener) override {
-    listeners_.push_back(std::move(listener));
-  }
-
-  void announce_store(std::string store) override;
-
  private:
-  struct Member {
-    cluster::MemberInfo info;
+  struct Entry {
+    cluster::Member member;
     TimePoint seen_at;
   };
+
+  void announce_store(std::string store);
+  void report();
 
   const World& world_;
   Running& running_;
   const Machine self_;
-  const std::size_t quorum_;
-  std::map<Machine, Member> known_;
-  std::string leader_;
-  std::vector<std::function<void()>> listeners_;
+  const std::shared_ptr<cluster::Authority> authority_;
+  std::map<Machine, Entry> known_;
+  cluster::MemberId leader_;
 };
 
 }  // namespace goakt::testkit

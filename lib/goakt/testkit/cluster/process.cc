@@ -4,6 +4,7 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/host_port.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/lease/store_lease.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
@@ -14,7 +15,6 @@
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/cluster_services.h"
-#include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/system_options.h"
@@ -188,11 +188,10 @@ Status Process::join() {
   // It takes time, so that no two processes have the same birthdate.
   site_.world.run_until([] { return false; }, site_.world.latency());
   services_->prepare_join(client_);
-  const cluster::NodeMeta& self = services_->self();
-  site_.running[machine_] = {
-      .id = self.peers_address(), .since = birthdate_, .node = self, .birthdate = birthdate_};
+  site_.running[machine_] = cluster::member_of(services_->self(), birthdate_);
   const auto quorum = static_cast<std::size_t>(settings_.get(config::kClusterMinimumPeersQuorum));
-  members_ = std::make_shared<Members>(site_.world, site_.running, machine_, quorum);
+  members_ =
+      std::make_shared<Members>(site_.world, site_.running, machine_, services_->view(), quorum);
   update_members();
   const Executor executor = std::bind_front(&Process::post, this);
   post_repeatedly(executor, kGossipInterval, [this] { update_members(); });
@@ -203,7 +202,7 @@ Status Process::join() {
     return std::exchange(polled, now) == now ? lease_->status() : poll_lease();
   };
   const auto open = [&] {
-    return services_->open({.members = members_,
+    return services_->open({.authority = members_->authority(),
                             .client = client_,
                             .store = site_.servers.connect_store(to_registry_),
                             .session_ttl = settings_.get(config::kClusterEtcdTtl),
@@ -233,7 +232,7 @@ void Process::start_lease() {
   options.on_status = [this](const cluster::LeaseStatus& status) { pass_->set(status.pass); };
   lease_ = std::make_unique<cluster::StoreLease>(
       site_.world.clock(), std::bind_front(&Process::post, this), std::move(options));
-  lease_->start([this] { return node::sessions_of(*members_, /*has_etcd=*/true); });
+  members_->authority()->start_lease(*lease_, [] { return true; });
 }
 
 cluster::LeaseStatus Process::poll_lease() {
@@ -252,8 +251,7 @@ void Process::start_maintenance() {
       .system = kit_->system(),
       .kinds = kinds_,
       .settings = [this] { return settings_; },
-      .membership = *members_,
-      .id = services_->self().peers_address(),
+      .view = *services_->view(),
       .birthdate = birthdate_,
       .placement = services_->placement(),
       .rules = services_->rules(),
@@ -298,14 +296,13 @@ void Process::resume() {
 void Process::update_members() {
   if (is_frozen_) return;
   const std::vector<cluster::MembershipEvent> events = members_->update();
-  if (!events.empty()) node::report_peers(*client_, members_->peers(), log_);
+  if (!events.empty()) node::report_peers(*client_, services_->view()->get(), log_);
   for (const auto& event : events) node::report_membership(kit_->system(), event);
 }
 
 void Process::move(std::vector<std::string> names, Machine target,
                    std::function<void(Result<std::vector<Status>>)> done) {
-  services_->mover().begin_move(std::move(names), *site_.running.at(target).node, {},
-                                std::move(done));
+  services_->mover().begin_move(std::move(names), site_.running.at(target), {}, std::move(done));
 }
 
 bool Process::is_paused() const {

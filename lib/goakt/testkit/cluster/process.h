@@ -111,8 +111,6 @@ class GOAKT_INTERNAL_API Process {
 
   const plugin::Application& application() const { return *application_; }
 
-  const cluster::MemberList& members() const { return *members_; }
-
   // Requires start_maintenance().
   operations::Maintenance& maintenance() { return *maintenance_; }
 

@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/choose_node.h"
 
 #include "goakt/base/grain_id.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/placement/rule_check.h"
 
 #include <doctest/doctest.h>
@@ -17,17 +18,20 @@ namespace choose_node_test {
 using namespace goakt;
 using namespace goakt::cluster;
 
+// Those of a node whose metadata lacks the mark of goaktd.
+const Abilities kGo = abilities_of({});
+
 // The members a to f, the oldest first, which can all run the actor.
 struct Fleet {
   Fleet() {
     for (const char* id : {"a", "b", "c", "d", "e", "f"})
-      hosts.push_back({.status = {.id = id}, .kinds = {"cart"}});
+      hosts.push_back({{.id = MemberId(id)}, {"cart"}});
   }
 
   // Returns the id of the chosen host, or why there is none.
   std::string choose(const ChoiceOptions& options = {}) const {
     const NodeChoice choice = choose_node(actor, hosts, rules, options);
-    return choice.eligible.empty() ? choice.reason : hosts[choice.best].id();
+    return choice.eligible.empty() ? choice.reason : hosts[choice.best].id.text();
   }
 
   PlacedActor actor{.name = "x", .kind = "cart"};
@@ -38,11 +42,11 @@ struct Fleet {
 TEST_CASE_FIXTURE(Fleet, "each rule for the choice of a node overrides the later ones") {
   const ChoiceOptions options{.use_excluded = UseExcluded::if_others_fail, .is_live_move = true};
   CHECK(choose(options) == "a");
-  for (Host& host : hosts) host.actors = host.id() == "b" ? 0 : 1;
+  for (Host& host : hosts) host.actors = host.id == "b" ? 0 : 1;
   CHECK(choose(options) == "b");
-  for (Host& host : hosts) host.status.app_version = host.id() == "c" ? "1.10" : "1.9";
+  for (Host& host : hosts) host.status.app_version = host.id == "c" ? "1.10" : "1.9";
   CHECK(choose(options) == "c");
-  for (Host& host : hosts) host.is_goaktd = host.id() == "d";
+  for (Host& host : hosts) host.abilities = host.id == "d" ? Abilities() : kGo;
   CHECK(choose(options) == "d");
   rules.policies["cart"].exclude = {"a", "b", "c", "d", "f"};
   CHECK(choose(options) == "e");
@@ -50,7 +54,7 @@ TEST_CASE_FIXTURE(Fleet, "each rule for the choice of a node overrides the later
   CHECK(choose(options) == "f");
   actor.failed_targets = {"b", "c", "d", "e", "f"};
   CHECK(choose(options) == "a");
-  actor.role = hosts[1].roles.emplace_back("gpu");
+  actor.role = hosts[1].node.roles.emplace_back("gpu");
   CHECK(choose(options) == "b");
   hosts[1].kinds.clear();
   CHECK(choose(options) == "no target has the kind cart and the role gpu");
@@ -59,7 +63,7 @@ TEST_CASE_FIXTURE(Fleet, "each rule for the choice of a node overrides the later
 TEST_CASE_FIXTURE(Fleet, "a grain avoids impaired hosts while there are others, at any version") {
   hosts.resize(3);
   actor.is_grain = true;
-  for (Host& host : hosts) host.status.app_version = host.id() == "c" ? "2" : "1";
+  for (Host& host : hosts) host.status.app_version = host.id == "c" ? "2" : "1";
   hosts[0].status.lacks_database = true;
   CHECK(choose() == "a");
   actor.is_durable = true;
@@ -91,7 +95,7 @@ TEST_CASE_FIXTURE(Fleet, "a singleton gets the oldest host regardless of rules a
   actor.is_singleton = true;
   hosts[0].actors = 100;
   hosts[0].status.weight = 0;
-  hosts[0].is_goaktd = false;
+  hosts[0].abilities = kGo;
   rules.pins["x"] = "f";
   CHECK(choose() == "a");
   CHECK(choose({.is_live_move = true}) == "b");
@@ -112,18 +116,18 @@ TEST_CASE_FIXTURE(Fleet, "the eligible hosts begin with the preferred ones, the 
 TEST_CASE_FIXTURE(Fleet, "an actor with options that only GoAkt supports gets a Go node") {
   actor.needs_go = true;
   CHECK(choose() == "only GoAkt (Go) nodes support its options");
-  hosts[3].is_goaktd = false;
+  hosts[3].abilities = kGo;
   CHECK(choose({.is_live_move = true}) == "d");
 }
 
 TEST_CASE_FIXTURE(Fleet, "a substitute has the roles of the chosen node if possible") {
-  hosts[0].roles = hosts[2].roles = {"gpu"};
-  CHECK(choose_substitute(actor, hosts[0], hosts, rules)->id() == "c");
+  hosts[0].node.roles = hosts[2].node.roles = {"gpu"};
+  CHECK(choose_substitute(actor, hosts[0], hosts, rules)->id == "c");
   actor.is_singleton = true;
-  CHECK(choose_substitute(actor, hosts[0], hosts, rules)->id() == "b");
+  CHECK(choose_substitute(actor, hosts[0], hosts, rules)->id == "b");
   actor.is_singleton = false;
   hosts[2].kinds.clear();
-  CHECK(choose_substitute(actor, hosts[0], hosts, rules)->id() == "b");
+  CHECK(choose_substitute(actor, hosts[0], hosts, rules)->id == "b");
   actor.kind = "other";
   CHECK_FALSE(choose_substitute(actor, hosts[0], hosts, rules));
 }
@@ -132,7 +136,7 @@ TEST_CASE_FIXTURE(Fleet, "a grain avoids the versions that are too old for it, a
   actor.is_grain = true;
   for (Host& host : hosts) {
     host.status.sequence = 1;
-    host.status.app_version = host.id() == "c" ? "2" : "1";
+    host.status.app_version = host.id == "c" ? "2" : "1";
     host.status.grain_kinds = {"cart"};
   }
   hosts[2].status.grain_handlers = {digest_of_handler("cart", "shop.New")};
@@ -166,7 +170,8 @@ TEST_CASE_FIXTURE(Fleet, "the hash spreads names evenly, and only those of a los
     return chosen;
   };
   const std::vector<std::string> before = place_all();
-  for (const Host& host : hosts) CHECK(std::abs(std::ranges::count(before, host.id()) - 500) < 100);
+  for (const Host& host : hosts)
+    CHECK(std::abs(std::ranges::count(before, host.id.text()) - 500) < 100);
 
   std::ranges::reverse(hosts);
   hosts[0].actors = 1'000;
@@ -214,19 +219,19 @@ TEST_CASE_FIXTURE(Fleet, "an activation gives up one preference after another, b
   actor = {.name = id.path(), .kind = "cart", .is_grain = true, .is_durable = true};
   hosts.resize(4);
   hosts[0].status.state = NodeState::cordoned;
-  rules.policies["cart"].role = hosts[2].roles.emplace_back("big");
+  rules.policies["cart"].role = hosts[2].node.roles.emplace_back("big");
   rules.pins[id.text()] = "d";
   SUBCASE("the hosts are drained") {
     for (auto host = hosts.rbegin(); host != hosts.rend(); ++host) {
-      CHECK(choose({UseExcluded::if_others_fail}) == host->id());
-      CHECK(broken_preference(actor, *host, rules).empty() == (host->id() == "d"));
+      CHECK(choose({UseExcluded::if_others_fail}) == host->id.text());
+      CHECK(broken_preference(actor, *host, rules).empty() == (host->id == "d"));
       host->status.state = NodeState::drained;
     }
     CHECK(choose({UseExcluded::if_others_fail}) == NodeChoice::kNoTarget);
   }
   SUBCASE("they lose the database") {
     for (auto host = hosts.rbegin(); host != hosts.rend(); ++host) {
-      CHECK(choose({UseExcluded::if_others_fail}) == host->id());
+      CHECK(choose({UseExcluded::if_others_fail}) == host->id.text());
       host->status.lacks_database = true;
     }
   }
@@ -235,7 +240,7 @@ TEST_CASE_FIXTURE(Fleet, "an activation gives up one preference after another, b
 TEST_CASE_FIXTURE(Fleet,
                   "a shutdown prefers a cordoned goaktd to a Go node, but a drain does not") {
   const ChoiceOptions shutdown{.use_excluded = UseExcluded::if_no_other, .is_live_move = true};
-  hosts[0].is_goaktd = false;
+  hosts[0].abilities = kGo;
   hosts[1].status.state = NodeState::cordoned;
   CHECK(choose(shutdown) == "c");
   hosts.resize(2);
@@ -246,7 +251,7 @@ TEST_CASE_FIXTURE(Fleet,
 }
 
 TEST_CASE_FIXTURE(Fleet, "a rule is refused unless a member that has the kind satisfies it") {
-  hosts[0].roles = {"big"};
+  hosts[0].node.roles = {"big"};
   CHECK(check_policy("cart", {.role = "big"}, hosts).has_value());
   CHECK(check_pin("grain/cart/1", "a", hosts).has_value());
   CHECK_FALSE(check_policy("cart", {.role = "bigg"}, hosts).has_value());
@@ -259,7 +264,7 @@ TEST_CASE_FIXTURE(Fleet, "a rule is refused unless a member that has the kind sa
 }
 
 TEST_CASE_FIXTURE(Fleet, "a drain must leave each kind of grain a node, and a preferred one") {
-  const auto may_drain = [&](const char* id) {
+  const auto may_drain = [&](const MemberId& id) {
     return check_drain_of_grains(id, hosts, rules).has_value();
   };
   for (Host& host : hosts) host.status.sequence = 1;
@@ -268,7 +273,7 @@ TEST_CASE_FIXTURE(Fleet, "a drain must leave each kind of grain a node, and a pr
   hosts[1].status.grain_kinds = {"account"};
   rules.policies["account"].role = "big";
   CHECK(may_drain("a"));  // The preference is broken already.
-  hosts[0].roles = {"big"};
+  hosts[0].node.roles = {"big"};
   CHECK_FALSE(may_drain("a"));
   CHECK(may_drain("b"));
 }

@@ -1,6 +1,6 @@
 #include "goakt/cluster/members/failed_members.h"
 
-#include "goakt/cluster/members/member_status.h"
+#include "goakt/cluster/members/member.h"
 
 #include <doctest/doctest.h>
 
@@ -14,7 +14,7 @@ namespace failed_members_test {
 using namespace goakt;
 using namespace goakt::cluster;
 using namespace std::chrono_literals;
-using State = Observation::State;
+using State = Liveness;
 
 // One member: its view of gossip, and its copy of the list. A node is known by its host.
 struct Observer {
@@ -24,26 +24,25 @@ struct Observer {
     observe();
   }
 
-  Observation started(const std::string& host, const std::string& name,
-                      std::int64_t birthdate) const {
-    Observation member;
+  Member started(const std::string& host, const std::string& name, std::int64_t birthdate) const {
+    Member member;
     member.node.host = host;
     member.node.peers_port = 1;
     member.node.goaktd = NodeMeta::Mark{};
     member.node.name = name;
-    member.birthdate = birthdate;
-    member.since = now;
+    member.birthdate = WallTime(Duration(birthdate));
+    member.gossip.since = now;
     return member;
   }
 
-  Observation& find(const std::string& host) {
-    return *std::ranges::find(view, host, [](const Observation& one) { return one.node.host; });
+  Member& find(const std::string& host) {
+    return *std::ranges::find(view, host, [](const Member& one) { return one.node.host; });
   }
 
   void observe() { list.observe(view, now); }
 
   void remove(const std::string& host) {
-    std::erase_if(view, [&](const Observation& one) { return one.node.host == host; });
+    std::erase_if(view, [&](const Member& one) { return one.node.host == host; });
   }
 
   void join(const std::string& host, const std::string& name = {}) {
@@ -55,8 +54,8 @@ struct Observer {
 
   void set(const std::string& host, State state) {
     now += 1s;
-    find(host).state = state;
-    find(host).since = now;
+    find(host).gossip.liveness = state;
+    find(host).gossip.since = now;
     observe();
   }
 
@@ -76,7 +75,7 @@ struct Observer {
   }
 
   WallTime now = WallTime(1000h);
-  std::vector<Observation> view;
+  std::vector<Member> view;
   FailedMembers list;
 };
 

@@ -19,22 +19,22 @@ struct Fleet {
   void set(const Counts& counts) {
     hosts.clear();
     for (const std::uint64_t count : counts) {
-      GrainHost one;
-      one.host.status = {
-          .id = std::to_string(hosts.size()), .sequence = 1, .grain_kinds = {"cart"}};
-      one.loads = {{.kind = "cart", .active = count, .is_durable = true}};
+      Host one;
+      one.id = MemberId(std::to_string(hosts.size()));
+      one.status = {.id = one.id, .sequence = 1, .grain_kinds = {"cart"}};
+      one.grain_loads = {{.kind = "cart", .active = count, .is_durable = true}};
       hosts.push_back(one);
     }
   }
 
-  MemberStatus& status(std::size_t member) { return hosts[member].host.status; }
+  MemberStatus& status(std::size_t member) { return hosts[member].status; }
 
   // Returns the numbers of grains after the moves of a plan.
   Counts after(const RebalanceOptions& options = {}, std::uint64_t min_moves = 1) const {
     Counts counts;
-    for (const GrainHost& host : hosts) counts.push_back(host.loads[0].active);
+    for (const Host& host : hosts) counts.push_back(host.grain_loads[0].active);
     for (const GrainTransfer& move : plan_grains(hosts, rules, options, min_moves).moves) {
-      std::uint64_t& source = counts[std::stoul(move.from.id)];
+      std::uint64_t& source = counts[std::stoul(move.from.id.text())];
       source -= move.request.count;
       counts[std::stoul(move.request.target)] += move.request.count;
       CHECK(source >= move.request.keep);
@@ -42,7 +42,7 @@ struct Fleet {
     return counts;
   }
 
-  std::vector<GrainHost> hosts;
+  std::vector<Host> hosts;
   PlacementRules rules;
 };
 
@@ -69,9 +69,10 @@ TEST_CASE_FIXTURE(Fleet, "a small imbalance of grains is left as it is") {
 TEST_CASE_FIXTURE(Fleet, "many small kinds of grains add up to a plan") {
   set({0, 0, 6});
   CHECK(plan_grains(hosts, rules, {}, 8).total() == 0);
-  for (GrainHost& host : hosts) {
-    host.host.status.grain_kinds.emplace_back("list");
-    host.loads.push_back({.kind = "list", .active = host.loads[0].active, .is_durable = true});
+  for (Host& host : hosts) {
+    host.status.grain_kinds.emplace_back("list");
+    host.grain_loads.push_back(
+        {.kind = "list", .active = host.grain_loads[0].active, .is_durable = true});
   }
   CHECK(plan_grains(hosts, rules, {}, 8).total() == 8);
 }
@@ -115,12 +116,12 @@ TEST_CASE_FIXTURE(Fleet, "a canary gets only its share of the grains, and gives 
 
 TEST_CASE_FIXTURE(Fleet, "grains that would lose their state move only if their kind is named") {
   set({0, 10});
-  hosts[1].loads[0].needs_consent = true;
+  hosts[1].grain_loads[0].needs_consent = true;
   CHECK(after() == Counts{0, 10});
   CHECK(plan_grains(hosts, rules, {}).staying.size() == 1);
   CHECK(after({.kind = "other"}) == Counts{0, 10});
   CHECK(after({.kind = "Cart"}) == Counts{5, 5});
-  hosts[1].loads[0].is_movable = false;
+  hosts[1].grain_loads[0].is_movable = false;
   CHECK(after({.kind = "Cart"}) == Counts{0, 10});
 }
 

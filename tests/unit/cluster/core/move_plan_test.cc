@@ -19,12 +19,11 @@ using namespace goakt::cluster;
 // The members a, b and c, which can all run the kind "cart".
 struct Fleet {
   Fleet() {
-    for (const char* id : {"a", "b", "c"})
-      hosts.push_back({.status = {.id = id}, .kinds = {"cart"}});
+    for (const char* id : {"a", "b", "c"}) hosts.push_back({{.id = MemberId(id)}, {"cart"}});
   }
 
   // The names are n0, n1, ...
-  void add(int count, const std::string& node, const std::string& kind = "cart") {
+  void add(int count, const MemberId& node, const std::string& kind = "cart") {
     for (int i = 0; i < count; ++i)
       actors.push_back({"n" + std::to_string(actors.size()), kind, node});
   }
@@ -32,7 +31,7 @@ struct Fleet {
   // Returns the numbers of moves by target: "b=2 c=1".
   static std::string targets(const MovePlan& plan) {
     std::map<std::string, int> counts;
-    for (const PlannedMove& move : plan.moves) ++counts[move.to];
+    for (const PlannedMove& move : plan.moves) ++counts[move.to.text()];
     std::string text;
     for (const auto& [id, count] : counts)
       text += (text.empty() ? "" : " ") + id + "=" + std::to_string(count);
@@ -49,7 +48,7 @@ struct Fleet {
 
   // Evacuates all actors in batches of two, for at most `steps` steps.
   std::vector<MoveOutcome> run(
-      const std::function<Status(const std::string& name, const std::string& to)>& move,
+      const std::function<Status(const std::string& name, const MemberId& to)>& move,
       int steps = 1'000) {
     using Kind = MoveProgress::Step::Kind;
     MoveProgress progress(2);
@@ -98,7 +97,7 @@ TEST_CASE_FIXTURE(Fleet, "an evacuation avoids a member") {
     rules.policies["default"].exclude = {"b"};
   }
   SUBCASE("that would lose the state") {
-    hosts[1].is_goaktd = false;
+    hosts[1].abilities.moves_actors = false;
   }
   SUBCASE("of an older version") {
     hosts[1].status.app_version = "1.9";
@@ -163,14 +162,14 @@ TEST_CASE_FIXTURE(Fleet, "a rebalance obeys weights, policies, versions and pins
   actors[3].is_relocatable = false;
   CHECK(targets(rebalance()) == "b=4 c=1");
   rules = {};
-  for (Host& host : hosts) host.status.app_version = host.id() == "a" ? "2" : "1";
+  for (Host& host : hosts) host.status.app_version = host.id == "a" ? "2" : "1";
   CHECK(rebalance().moves.empty());
 }
 
 TEST_CASE_FIXTURE(Fleet, "a target that fails in the middle gets no further batch") {
   add(20, "a");
   int refused = 0;
-  const auto outcomes = run([&](const auto&, const std::string& to) -> Status {
+  const auto outcomes = run([&](const auto&, const MemberId& to) -> Status {
     if (to == "b") return {};
     if (refused++ == 0) hosts.pop_back();
     return fail(ErrorCode::unreachable);
@@ -183,9 +182,9 @@ TEST_CASE_FIXTURE(Fleet, "a target that fails in the middle gets no further batc
 TEST_CASE_FIXTURE(Fleet, "a move that fails is tried three times, also with another target") {
   add(2, "a");
   std::string tried;
-  const auto outcomes = run([&](const std::string& name, const std::string& to) -> Status {
+  const auto outcomes = run([&](const std::string& name, const MemberId& to) -> Status {
     if (name == "n1") return fail(ErrorCode::actor_not_found);
-    tried += to;
+    tried += to.text();
     return fail(ErrorCode::mailbox_full, "no room");
   });
   CHECK(tried == "bcb");

@@ -39,8 +39,9 @@ StoreEntry singleton(const std::string& name, const std::string& node, Version v
 
 struct Leader {
   void recover() {
+    view = ClusterView(members);
     strand->serve<void>([](const Status& done) { CHECK(done.has_value()); },
-                        [&] { return recovery.recover(members); });
+                        [&] { return recovery.recover(view); });
   }
 
   std::vector<StoreEntry> list(std::string_view prefix) {
@@ -60,9 +61,10 @@ struct Leader {
     return keys;
   }
 
-  void add_member(const char* node, bool is_goaktd) {
-    members.push_back({.host = {.status = {.remoting = NodeAddress(node)}, .is_goaktd = is_goaktd},
-                       .birthdate = WallTime(std::chrono::nanoseconds(1))});
+  void add_member(const char* node, bool takes_notices) {
+    members.push_back({.birthdate = WallTime(std::chrono::nanoseconds(1)),
+                       .abilities = {.takes_notices = takes_notices},
+                       .status = {.remoting = NodeAddress(node)}});
   }
 
   FakeClock clock;
@@ -70,7 +72,8 @@ struct Leader {
   const std::shared_ptr<coro::Strand> strand =
       std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
   KnownSingletons known;
-  std::vector<KnownMember> members;
+  std::vector<Member> members;
+  ClusterView view;
   std::vector<std::size_t> losses;
   PartitionRecovery recovery{
       store, {3, partition_of}, known, [this](std::size_t lost) { losses.push_back(lost); }};
@@ -116,7 +119,7 @@ TEST_CASE_FIXTURE(Leader, "the singletons of departed nodes are restored in lost
     recover();
     CHECK(actors() == Keys{"actors::lost1"});
     // It fails before it has registered its singleton again.
-    members[0].health = MemberHealth::gone;
+    members[0].standing = Standing::gone;
     recover();
     CHECK(actors() == Keys{"actors::lost1", "actors::moved1"});
   }

@@ -1,5 +1,6 @@
 #include "goakt/cluster/placement/relocation.h"
 
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
@@ -21,6 +22,12 @@ using namespace goakt::cluster;
 using namespace std::chrono_literals;
 
 namespace {
+
+NodeMeta gpu_node() {
+  NodeMeta node;
+  node.roles = {"gpu"};
+  return node;
+}
 
 const NodeSession kGone{.node = "10.0.0.9:1", .birthdate = 7};
 const NodeSession kHere{.node = "10.0.0.1:1", .birthdate = 8};
@@ -70,7 +77,9 @@ struct Cluster {
   std::vector<NodeSession> sessions = {kHere};
   std::vector<NodeAddress> present = {kHere.node, "a", "b", "c"};
   PlacementRules rules;
-  std::vector<Host> targets = {{{"A", "a"}, {}, {"order"}, 0}, {{"B", "b"}, {"gpu"}, {"order"}, 0}};
+  std::vector<Host> targets = {
+      {{.id = "A", .status = {.remoting = "a"}}, {"order"}},
+      {{.id = "B", .status = {.remoting = "b"}, .node = gpu_node()}, {"order"}}};
   std::vector<Relocation::Batch> batches;
 };
 
@@ -264,7 +273,7 @@ TEST_CASE("a failure is reported by name, and tried again later") {
 
   // A node with the kind joins.
   CHECK(cluster.next().empty());
-  cluster.targets.push_back({{"C", "c"}, {}, {"unknown"}});
+  cluster.targets.push_back({{.id = "C", .status = {.remoting = "c"}}, {"unknown"}});
   CHECK(cluster.relocation.has_missing());
   cluster.update();
   CHECK(cluster.next() == Chosen{{"c", {"odd"}}});
@@ -394,7 +403,7 @@ TEST_CASE("a producer with a queue of GoAkt waits for a Go node") {
   CHECK(cluster.next().empty());
   CHECK(cluster.relocation.first_missing(1, cluster.now).at(0).reason ==
         "it uses a queue of GoAkt, and no Go node has the kind Order");
-  cluster.targets[1].is_goaktd = false;
+  cluster.targets[1].abilities = abilities_of({});
   cluster.update();
   CHECK(cluster.next() == Chosen{{"b", {"consumer"}}});
 }

@@ -2,6 +2,7 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
@@ -38,15 +39,18 @@ std::string grain(const std::string& id, bool is_eager, const std::string& host 
   return record.SerializeAsString();
 }
 
+Member member_at(const std::string& node, Abilities abilities = {}) {
+  return {.id = MemberId(node), .abilities = abilities, .status = {.remoting = NodeAddress(node)}};
+}
+
 // The relocator of a:1, whose only goaktd peer is b:1. Requests to start actors wait for the test.
 struct Leader final : wire::RpcClient {
   explicit Leader(decltype(RelocatorOptions::activate_grain) activate_grain = {}) {
-    for (const char* node : {"a:1", "b:1"})
-      view.members.push_back({.host = {{.id = node, .remoting = NodeAddress(node)}}});
-    view.members[0].is_self = true;
-    view.members[0].host.status.state = NodeState::drained;
+    for (const char* node : {"a:1", "b:1"}) members.push_back(member_at(node));
+    members[0].is_self = true;
+    members[0].status.state = NodeState::drained;
     RelocatorOptions options;
-    options.view = [this] { return view; };
+    options.view = [this] { return ClusterView(members, quorum, is_settled); };
     options.rules = [] { return std::make_shared<const PlacementRules>(); };
     options.departed_go_nodes = departed_go_nodes;
     options.missing_grains = missing_grains;
@@ -101,21 +105,18 @@ struct Leader final : wire::RpcClient {
   }
 
   void add_go_nodes(const std::vector<std::string>& nodes) {
-    for (const std::string& node : nodes)
-      view.members.push_back(
-          {.host = {.status = {.id = node, .remoting = NodeAddress(node)}, .is_goaktd = false}});
+    for (const std::string& node : nodes) members.push_back(member_at(node, abilities_of({})));
   }
 
   // It is working, but starts no actor.
   void add_elder(const std::string& node) {
-    view.members.insert(view.members.begin(),
-                        {.host = {{.id = node, .remoting = NodeAddress(node)}}});
-    view.members[0].host.status.state = NodeState::drained;
+    members.insert(members.begin(), member_at(node));
+    members[0].status.state = NodeState::drained;
   }
 
   void lose_last_member() {
     run_for(1s);
-    view.members.back().health = MemberHealth::gone;
+    members.back().standing = Standing::gone;
     relocator->wake();
     run_for(1ms);
   }
@@ -152,7 +153,9 @@ struct Leader final : wire::RpcClient {
 
   FakeClock clock;
   MemoryStore store{clock};
-  ClusterView view;
+  std::vector<Member> members;
+  std::size_t quorum = 1;
+  bool is_settled = true;
   std::multimap<TimePoint, std::function<void()>> tasks;
   std::vector<goakt::Callback<std::vector<wire::NotRelocated>>> requests;
   std::vector<std::string> relocated, reports;
@@ -184,32 +187,32 @@ TEST_CASE("the relocator does not wait for one start before it requests another"
 TEST_CASE("the relocator begins only when the members are settled and have their quorum") {
   Leader leader;
   leader.abandon("x");
-  leader.view.has_quorum = false;
+  leader.quorum = leader.members.size() + 1;
   leader.run_for(1min);
-  leader.view.has_quorum = true;
-  leader.view.is_settled = false;
+  leader.quorum = 1;
+  leader.is_settled = false;
   leader.run_for(1min);
   CHECK(leader.requests.empty());
-  leader.view.is_settled = true;
+  leader.is_settled = true;
   leader.run_for(kUnsettledRelocatorInterval);
   CHECK(leader.requests.size() == 1);
 }
 
 TEST_CASE("the relocator takes over from an older member that cannot do the work") {
   Leader leader;
-  auto& members = leader.view.members;
+  auto& members = leader.members;
   leader.add_elder("old:1");
   leader.abandon("x");
   leader.run_for(kStandbyDelay);
   CHECK(leader.requests.empty());
   SUBCASE("it has lost its session") {
-    members[0].health = MemberHealth::no_session;
+    members[0].standing = Standing::no_session;
   }
   SUBCASE("the resolver has paused it") {
-    members[0].health = MemberHealth::split_off;
+    members[0].standing = Standing::split_off;
   }
   SUBCASE("it is shutting down") {
-    members[0].host.status.state = NodeState::leaving;
+    members[0].status.state = NodeState::leaving;
   }
   leader.run_for(kIdleRelocatorInterval);
   CHECK(leader.requests.size() == 1);
@@ -257,7 +260,7 @@ TEST_CASE("only the coordinator reports an actor that no member can start") {
   member.run_for(5min);
   CHECK(member.reports.empty());
   CHECK(member.relocator->status(1).waiting == 0);
-  member.view.members[0].health = MemberHealth::gone;
+  member.members[0].standing = Standing::gone;
   member.run_for(1min);
   CHECK(member.reports == std::vector<std::string>{"begun", "failed", "finished"});
   CHECK(member.relocator->status(1).waiting == 1);

@@ -88,7 +88,7 @@ TEST_CASE("a forwarded request goes no further") {
   Running there{
       {"remoting.enabled", "true"}, {"remoting.port", "0"}, {"remoting.trust-loopback", "true"}};
   here.spawn("a");
-  const std::string back = here.node().local().id();
+  const std::string back = here.node().local().id().text();
   const auto status = [&](remote::AdminRequest request) {
     request.role = "admin";
     return forward(here, there, std::move(request)).status;
@@ -121,8 +121,8 @@ TEST_CASE("a request about all nodes has one document of each") {
   auto client = alone.by_socket();
   const auto all = call(client, get("/v1/version?nodes=all"));
   CHECK(all.status == 200);
-  CHECK(contains(all.body,
-                 R"({"items":[{"node":")" + alone.node().local().id() + R"(","document":{)"));
+  CHECK(contains(
+      all.body, R"({"items":[{"node":")" + alone.node().local().id().text() + R"(","document":{)"));
   CHECK(call(client, get("/v1/version?nodes=self,self")).body.find("document") ==
         call(client, get("/v1/version?nodes=self,self")).body.rfind("document"));
   CHECK(contains(call(client, get("/v1/actors/ghost?nodes=all")).body, R"("problem":{)"));

@@ -25,7 +25,8 @@ struct Fixture {
   // "/v1/actors?node=127.0.0.1:40123&..."
   http::Response about(const std::string& method, const std::string& target,
                        const std::string& body = {}, const std::string& query = {}) {
-    return call(client, of(method, target + "?node=" + there.node().local().id() + query, body));
+    return call(client,
+                of(method, target + "?node=" + there.node().local().id().text() + query, body));
   }
 
   Running here{{"remoting.enabled", "true"}, {"remoting.port", "0"}};
@@ -42,7 +43,7 @@ TEST_CASE("an actor is spawned, read, asked and stopped on a node without an adm
   const auto spawned = f.about("POST", "/v1/actors", kSpawn);
   CHECK(spawned.status == 201);
   CHECK(contains(spawned.body, R"("actorKind":"test.quiet")"));
-  CHECK(contains(spawned.body, R"("node":")" + f.there.node().local().id() + '"'));
+  CHECK(contains(spawned.body, R"("node":")" + f.there.node().local().id().text() + '"'));
   REQUIRE(operations::find_here(f.there.node().local(), "a"));
   CHECK_FALSE(operations::find_here(f.here.node().local(), "a"));
   const auto document = f.about("GET", "/v1/actors/a");
@@ -145,7 +146,7 @@ TEST_CASE("requests that remoting does not support are rejected for another node
 
 TEST_CASE("another node can be pinged, and an unreachable one is reported") {
   Fixture f;
-  const std::string there = "/v1/nodes/" + f.there.node().local().id() + "/ping";
+  const std::string there = "/v1/nodes/" + f.there.node().local().id().text() + "/ping";
   const auto pinged = call(f.client, of("POST", there, R"({"count":3})"));
   CHECK(pinged.status == 200);
   CHECK(contains(pinged.body, "rttNanos"));
@@ -158,9 +159,11 @@ TEST_CASE("another node can be pinged, and an unreachable one is reported") {
 TEST_CASE("a viewer cannot make a node connect to others") {
   Fixture f;
   auto viewer = f.here.by_port();
-  const auto refused = call(viewer, of("GET", "/v1/actors?node=" + f.there.node().local().id()));
+  const auto refused =
+      call(viewer, of("GET", "/v1/actors?node=" + f.there.node().local().id().text()));
   CHECK(refused.status == 403);
-  CHECK(call(viewer, of("GET", "/v1/actors?node=" + f.here.node().local().id())).status == 200);
+  CHECK(call(viewer, of("GET", "/v1/actors?node=" + f.here.node().local().id().text())).status ==
+        200);
 }
 
 TEST_CASE("a node without remoting rejects requests about other nodes") {
@@ -178,7 +181,7 @@ TEST_CASE("what another node changes is in the audit log, with the address of th
     Running here{{"remoting.enabled", "true"}, {"remoting.port", "0"}};
     Running there{{"remoting.enabled", "true"}, {"remoting.port", "0"}, {"admin.audit-file", file}};
     auto client = here.by_socket();
-    const std::string node = "?node=" + there.node().local().id();
+    const std::string node = "?node=" + there.node().local().id().text();
     CHECK(call(client, of("POST", "/v1/actors" + node, kSpawn)).status == 201);
     CHECK(call(client, of("POST", "/v1/actors/a/restart" + node)).status == 200);
     CHECK(call(client, of("DELETE", "/v1/actors/a" + node)).status == 204);

@@ -47,7 +47,7 @@ Result<std::uint64_t> Replicator::sync(std::string_view key, Quorum quorum, Dura
   sync.deadline = time_after(now, timeout);
   sync.result = {.id = last_id_, .confirmed = 1, .needed = needed, .members = members};
   // All peers are asked, so that one that hangs does not delay a majority.
-  for (const auto& [address, member] : members_) sync.targets[address] = {member.is_goaktd, now};
+  for (const auto& [address, member] : members_) sync.targets[address] = {member.is_extended, now};
   return last_id_;
 }
 
@@ -87,7 +87,7 @@ void Replicator::sync_answered(const SyncAsk& ask, const internalpb::CRDTReadRes
   if (found == syncs_.end()) return;
   Sync& sync = found->second;
   Sync::Target& target = sync.targets.at(ask.peer);
-  if (response != nullptr && confirms(*response, sync, target.is_goaktd))
+  if (response != nullptr && confirms(*response, sync, target.is_extended))
     ++sync.result.confirmed;
   else
     target.send_at = clock_.now() + kSyncRetryDelay + pause_after(sync.content);
@@ -95,12 +95,12 @@ void Replicator::sync_answered(const SyncAsk& ask, const internalpb::CRDTReadRes
 
 // A reply alone proves nothing: the tell before it may have been lost, overtaken or refused.
 bool Replicator::confirms(const internalpb::CRDTReadResponse& response, const Sync& sync,
-                          bool is_goaktd) {
+                          bool is_extended) {
   if (response.key().id() != sync.key) return false;
   if (sync.content.empty()) return true;
   if (response.has_tombstone()) return store_.open(sync.key)->read().tombstone.has_value();
   // GoAkt does not tell a deleted key from an unknown one.
-  if (sync.content.tombstone) return !is_goaktd && !response.has_data();
+  if (sync.content.tombstone) return !is_extended && !response.has_data();
   Result<Value> theirs = read_value(store_, response.key(), response.data());
   const Value& sent = *sync.content.value;
   return theirs && theirs->type() == sent.type() && !theirs->merge(sent);

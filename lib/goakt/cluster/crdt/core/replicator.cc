@@ -33,8 +33,9 @@ void Replicator::set_peers(std::vector<Peer> peers) {
   for (Peer& peer : peers) {
     const auto known = members_.find(peer.address);
     // A Go node that has no keys does not answer.
-    Member member{.is_goaktd = peer.is_goaktd, .fetches = peer.is_goaktd ? kFetchAttempts : 1};
-    if (known != members_.end() && known->second.is_goaktd == peer.is_goaktd)
+    Member member{.is_extended = peer.is_extended,
+                  .fetches = peer.is_extended ? kFetchAttempts : 1};
+    if (known != members_.end() && known->second.is_extended == peer.is_extended)
       member = known->second;
     members.emplace(std::move(peer.address), member);
   }
@@ -225,7 +226,7 @@ Status Replicator::receive_state(const std::string& sender,
   if (member == members_.end()) return status;
   if (sender == fetching_) fetch_deadline_ = clock_.now() + kFetchTimeout;
   // GoAkt's answer is a single message.
-  if (state.is_last() || !member->second.is_goaktd) {
+  if (state.is_last() || !member->second.is_extended) {
     member->second.fetches = 0;
     if (sender == fetching_) fetching_.clear();
   }
@@ -254,8 +255,8 @@ Status Replicator::answer_digest(const std::string& sender, const internalpb::CR
   if (sender.empty()) return status;
   std::unordered_map<std::string_view, const internalpb::CRDTDigestEntry*> listed;
   for (const auto& entry : digest.entries()) listed.emplace(entry.key().id(), &entry);
-  Member stranger;
-  Member& member = members_.contains(sender) ? members_.at(sender) : stranger;
+  Member non_member;
+  Member& member = members_.contains(sender) ? members_.at(sender) : non_member;
   const std::uint64_t answered = member.digests++ % kFullAnswerPeriod == 0 ? 0 : member.answered;
 
   std::shared_ptr<internalpb::CRDTFullState> part;

@@ -38,7 +38,8 @@ inline constexpr std::string_view kTopic = "goakt.crdt.deltas";
 struct Peer {
   // Of the replicator: goakt://SYSTEM@HOST:PORT/GoAktReplicator.
   std::string address;
-  bool is_goaktd = true;
+  // See cluster::Abilities::extends_replication.
+  bool is_extended = true;
 };
 
 struct DatacenterName {
@@ -131,7 +132,7 @@ class Replicator {
 
  private:
   struct Member {
-    bool is_goaktd = true;
+    bool is_extended = true;
     // The attempts that are left to fetch its data, including one in progress.
     int fetches = 0;
     // The number of its digests, and the revision that the answer to the last one included.
@@ -148,7 +149,7 @@ class Replicator {
 
   struct Sync {
     struct Target {
-      bool is_goaktd = true;
+      bool is_extended = true;
       // Empty while an ask is in flight, and after the peer has confirmed.
       std::optional<TimePoint> send_at;
     };
@@ -203,7 +204,7 @@ class Replicator {
   // exchanges.cc
   TimePoint advance_syncs();
   void sync_answered(const SyncAsk& ask, const internalpb::CRDTReadResponse* response);
-  bool confirms(const internalpb::CRDTReadResponse& response, const Sync& sync, bool is_goaktd);
+  bool confirms(const internalpb::CRDTReadResponse& response, const Sync& sync, bool is_extended);
   TimePoint advance_links();
   void send_batch(Link& link);
   void batch_answered(Link& link, bool has_reply);

@@ -10,7 +10,7 @@
 #include "goakt/cluster/crdt/core/replicator.h"
 #include "goakt/cluster/crdt/io/replicator_finder.h"
 #include "goakt/cluster/crdt/replica.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
@@ -68,7 +68,7 @@ class ReplicatorActor final : public Actor {
  public:
   // The messages that it gets from this node, besides those of replica.h.
   struct Members {
-    std::weak_ptr<const cluster::MemberList> list;
+    std::weak_ptr<const cluster::CurrentView> view;
   };
 
   struct Found {
@@ -127,7 +127,7 @@ class ReplicatorActor final : public Actor {
         [&](const Members& members) {
           // GoAkt (Go) publishes its deltas there.
           ctx.subscribe(core::kTopic);
-          members_ = members.list;
+          view_ = members.view;
           review_at_ = TimePoint::min();
         },
         [this](const OtherDatacenters& datacenters) {
@@ -159,10 +159,10 @@ class ReplicatorActor final : public Actor {
 
   void review_peers(TimePoint now) {
     review_at_ = TimePoint::max();
-    const auto members = members_.lock();
+    const auto view = view_.lock();
     const auto client = client_.lock();
-    if (!members || !client) return;
-    const bool is_leader = review_members(*members->present());
+    if (!view || !client) return;
+    const bool is_leader = review_members(view->get());
     if (finder_.has_asked_all() && !std::exchange(knows_peers_, true))
       for (const auto& call : std::exchange(early_syncs_, {})) begin_sync(call);
     if (datacenters_ && knows_peers_) review_datacenters(is_leader);
@@ -172,18 +172,15 @@ class ReplicatorActor final : public Actor {
   }
 
   // Returns true if this node is the oldest goaktd that has a replicator.
-  bool review_members(const std::vector<cluster::MemberInfo>& present) {
+  bool review_members(const cluster::ClusterView& view) {
     bool is_oldest = false;
     peers_.clear();
-    for (const cluster::MemberInfo& member : present) {
-      if (!member.node) continue;
-      const cluster::NodeMeta& node = *member.node;
-      if (member.self) {
-        is_oldest = std::ranges::count(peers_, true, &core::Peer::is_goaktd) == 0;
-      } else if (node.goaktd) {
-        if (node.goaktd->has_replicator) peers_.push_back({replicator_address(node), true});
-      } else if (std::string found =
-                     finder_.find({node.remoting_address().text(), member.birthdate});
+    for (const cluster::Member& member : view.present()) {
+      if (member.is_self) {
+        is_oldest = std::ranges::none_of(peers_, &core::Peer::is_extended);
+      } else if (member.abilities.extends_replication) {
+        if (member.abilities.replicates) peers_.push_back({replicator_address(member.node), true});
+      } else if (std::string found = finder_.find({member.address().text(), member.birthdate});
                  !found.empty()) {
         peers_.push_back({std::move(found), false});
       }
@@ -288,7 +285,7 @@ class ReplicatorActor final : public Actor {
   const std::weak_ptr<remote::Client> client_;
   core::Replicator core_;
   Pid self_;
-  std::weak_ptr<const cluster::MemberList> members_;
+  std::weak_ptr<const cluster::CurrentView> view_;
   OtherDatacenters datacenters_;
   ReplicatorFinder finder_;
   std::vector<core::Peer> peers_;
@@ -330,14 +327,14 @@ void start_replicator(ActorSystem& system, const config::Settings& settings,
       goakt::internal::behaviour_of<ReplicatorActor>()));
 }
 
-void replicate_with(ActorSystem& system, const std::shared_ptr<cluster::MemberList>& members) {
+void replicate_with(ActorSystem& system, const std::shared_ptr<cluster::CurrentView>& view) {
   const Pid replicator = Replica::of(system).replicator.get();
   if (!replicator) return;
-  const auto update = [runtime = RemoteAccess(system), replicator, list = std::weak_ptr(members)] {
+  const auto update = [runtime = RemoteAccess(system), replicator, weak = std::weak_ptr(view)] {
     static_cast<void>(
-        runtime.tell(replicator, Message::of(ReplicatorActor::Members{list}), replicator));
+        runtime.tell(replicator, Message::of(ReplicatorActor::Members{weak}), replicator));
   };
-  members->on_change(update);
+  view->on_change(update);
   update();
 }
 

@@ -14,7 +14,7 @@ class ActorSystem;
 }
 
 namespace goakt::cluster {
-class MemberList;
+class CurrentView;
 }
 
 namespace goakt::remote {
@@ -36,7 +36,7 @@ void start_replicator(ActorSystem& system, const config::Settings& settings,
                       std::weak_ptr<remote::Client> client);
 
 // Call it when the node has joined. The replicator follows the members from then on.
-void replicate_with(ActorSystem& system, const std::shared_ptr<cluster::MemberList>& members);
+void replicate_with(ActorSystem& system, const std::shared_ptr<cluster::CurrentView>& view);
 // The same for other datacenters.
 void replicate_with(ActorSystem& system, OtherDatacenters datacenters);
 

@@ -3,7 +3,7 @@
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/type_names.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/cluster_view.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
@@ -62,41 +62,33 @@ std::vector<std::string> fit_into(std::size_t bytes, std::vector<std::string> re
 
 }  // namespace
 
-void hand_over_to_go_members(const MemberList& membership, remote::Client& client, Store& store,
+void hand_over_to_go_members(const ClusterView& view, remote::Client& client, Store& store,
                              const Logger& log) {
-  const NodeMeta* self = nullptr;
-  std::vector<const NodeMeta*> successors;
-  const std::vector<MemberInfo> members = membership.members();
-  for (const MemberInfo& member : members) {
-    if (!member.is_present() || !member.node) continue;
-    if (member.self)
-      self = &*member.node;
-    else if (member.node->goaktd)
-      return;
-    else if (successors.size() < kReceivers)
-      successors.push_back(&*member.node);
+  std::vector<const Member*> successors;
+  for (const Member& peer : view.peers()) {
+    if (peer.abilities.coordinates) return;
+    if (successors.size() < kReceivers) successors.push_back(&peer);
   }
-  if (self == nullptr || successors.empty()) return;
+  if (successors.empty()) return;
+  const Member& self = view.self();
   const auto kinds =
-      client.call(successors.front()->remoting_address(), wire::GetKinds(), kGoHandOverTimeout)
-          .get();
+      client.call(successors.front()->address(), wire::GetKinds(), kGoHandOverTimeout).get();
   if (!kinds)
     return log.warn("the actors are not relocated", {{"reason", kinds.error().message()}});
   const wire::AnnounceLeave leaving{
-      .host = self->host,
-      .remoting_port = self->remoting_port,
-      .peers_port = self->peers_port,
-      .records = fit_into(client.max_batch_bytes(),
-                          find_records(store, self->remoting_address(), *kinds,
-                                       quarantine_of(client.runtime().system())),
-                          log)};
+      .host = self.node.host,
+      .remoting_port = self.node.remoting_port,
+      .peers_port = self.node.peers_port,
+      .records = fit_into(
+          client.max_batch_bytes(),
+          find_records(store, self.address(), *kinds, quarantine_of(client.runtime().system())),
+          log)};
   if (leaving.records.empty()) return;
-  for (const NodeMeta* successor : successors)
-    if (const Status told =
-            client.call(successor->remoting_address(), leaving, kGoHandOverTimeout).get();
+  for (const Member* successor : successors)
+    if (const Status told = client.call(successor->address(), leaving, kGoHandOverTimeout).get();
         !told)
       log.warn("a member cannot relocate the actors",
-               {{"node", successor->peers_address()}, {"reason", told.error().message()}});
+               {{"node", successor->id.text()}, {"reason", told.error().message()}});
 }
 
 }  // namespace goakt::cluster

@@ -117,6 +117,7 @@ class MemberlistService::Impl {
   std::optional<TimePoint> armed_;
   // members_ is up to date for the outputs that are being executed.
   bool members_updated_ = false;
+  std::uint64_t revision_ = 0;  // of the table that on_table has got
   mutable Mutex mutex_;
   std::vector<MemberInfo> members_ GOAKT_GUARDED_BY(mutex_);
   std::atomic<bool> stopped_ = false;
@@ -184,15 +185,21 @@ bool MemberlistService::Impl::run_and_wait(const std::function<void(Memberlist&)
   return done.wait().value_or(false);
 }
 
+static std::vector<MemberStatus> statuses_of(const MemberTable& table) {
+  const auto steady = NetTransport::now();
+  const auto wall = SystemClock::instance().wall();
+  std::vector<MemberStatus> statuses;
+  for (const auto& member : table) {
+    const auto age = std::chrono::duration_cast<WallTime::duration>(steady - member->changed);
+    statuses.push_back({*member, wall - age});
+  }
+  return statuses;
+}
+
 GossipStats MemberlistService::Impl::stats() {
   GossipStats stats;
   run_and_wait([&](const Memberlist& memberlist) {
-    const auto steady = NetTransport::now();
-    const auto wall = SystemClock::instance().wall();
-    for (const auto& member : memberlist.membership().table()) {
-      const auto age = std::chrono::duration_cast<WallTime::duration>(steady - member->changed);
-      stats.members.push_back({*member, wall - age});
-    }
+    stats.members = statuses_of(memberlist.membership().table());
     stats.counters = memberlist.counters();
     stats.health = memberlist.health();
     stats.queued = memberlist.membership().queue().size();
@@ -224,6 +231,9 @@ void MemberlistService::Impl::execute_outputs() {
     members_updated_ = false;
     for (auto& output : outputs) std::visit([this](auto& one) { execute(one); }, output);
   }
+  const MemberTable& table = memberlist_->membership().table();
+  if (std::exchange(revision_, table.revision()) != table.revision() && options_.on_table)
+    options_.on_table(statuses_of(table));
   arm_timer();
 }
 

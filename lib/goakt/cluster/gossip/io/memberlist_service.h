@@ -36,6 +36,10 @@ struct MemberlistServiceOptions {
   std::function<std::optional<net::Endpoint>(const MemberInfo&)> observed_at = {};
   // Called for each change of the member list, in order, on the service's thread. Must not block.
   std::function<void(const MemberEvent&)> on_event = {};
+  // Called with all known members after an input has changed any of them, also in ways that cause
+  // no event: a suspicion, its refutation, or the removal of a dead member. Under the same
+  // conditions.
+  std::function<void(const std::vector<MemberStatus>&)> on_table = {};
   // Called for each message that another member sent with send(), on the service's thread. Must not
   // block.
   std::function<void(const std::string&)> on_data = {};

@@ -1,29 +1,34 @@
 #include "goakt/cluster/members/io/cluster_watch.h"
 
 #include "goakt/actor/ports/remote.h"
-#include "goakt/cluster/members/io/member_states.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/current_view.h"
 
-#include <string>
 #include <utility>
 
 namespace goakt::cluster {
 
+namespace {
+
 static_assert(static_cast<MemberState>(NodeState::leaving) == MemberState::leaving);
 
-ClusterWatch::ClusterWatch(const NodeMeta& self, bool is_standalone) {
-  const std::string address = self.remoting_address().text();
-  const std::string id = is_standalone ? address : self.peers_address();
-  state_.self = {id, self.name.empty() ? id : self.name, address, self.roles};
-  state_.members = {state_.self};
-  if (is_standalone) state_.leader = state_.self;
+ClusterState state_for_actors(const ClusterView& view) {
+  const auto describe = [](const Member& member) {
+    return ClusterMember{member.id.text(), member.name, member.address().text(), member.node.roles,
+                         static_cast<MemberState>(member.status.state)};
+  };
+  ClusterState state{.self = describe(view.self())};
+  for (const Member& member : view.present()) state.members.push_back(describe(member));
+  if (const Member* const leader = view.leader()) state.leader = describe(*leader);
+  return state;
 }
 
-void ClusterWatch::follow(std::shared_ptr<const MemberList> members,
-                          std::shared_ptr<const MemberStates> states) {
+}  // namespace
+
+ClusterWatch::ClusterWatch(const ClusterView& first) : state_(state_for_actors(first)) {}
+
+void ClusterWatch::follow(std::shared_ptr<const CurrentView> view) {
   MutexLock lock(mutex_);
-  members_ = std::move(members);
-  states_ = std::move(states);
+  view_ = std::move(view);
 }
 
 ClusterState ClusterWatch::read() {
@@ -42,16 +47,10 @@ void ClusterWatch::publish(ActorSystem& system) {
 }
 
 void ClusterWatch::update() {
-  if (!members_) return;
-  ClusterState now{.self = state_.self};
-  const auto present = members_->present();
-  for (const MemberInfo& info : *present) {
-    if (!info.node) continue;
-    now.members.push_back({info.id, info.name(), info.node->remoting_address().text(),
-                           info.node->roles, static_cast<MemberState>(states_->of(info).state)});
-    if (info.self) now.self = now.members.back();
-    if (info.leader) now.leader = now.members.back();
-  }
+  if (!view_) return;
+  const ClusterView view = view_->get();
+  if (std::exchange(version_, view.version()) == view.version()) return;
+  ClusterState now = state_for_actors(view);
   has_changed_ |= now != state_;
   state_ = std::move(now);
 }

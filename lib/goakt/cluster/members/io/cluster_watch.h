@@ -2,8 +2,9 @@
 
 #include "goakt/actor/event_stream.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/members/cluster_view.h"
 
+#include <cstdint>
 #include <memory>
 
 namespace goakt {
@@ -12,8 +13,7 @@ class ActorSystem;
 
 namespace goakt::cluster {
 
-class MemberList;
-class MemberStates;
+class CurrentView;
 
 // The members as the application sees them: ActorSystem::cluster_state and kClusterTopic.
 //
@@ -22,12 +22,11 @@ class MemberStates;
 // if a change was undone between two publications. Thread-safe.
 class ClusterWatch {
  public:
-  // A standalone node leads itself. A member has no leader before follow().
-  ClusterWatch(const NodeMeta& self, bool is_standalone);
+  // Until follow(), the state is that of this view.
+  explicit ClusterWatch(const ClusterView& first);
 
-  // With null pointers, the state remains as it was last read.
-  void follow(std::shared_ptr<const MemberList> members,
-              std::shared_ptr<const MemberStates> states);
+  // With a null pointer, the state remains as it was last read.
+  void follow(std::shared_ptr<const CurrentView> view);
   ClusterState read();
   // Sends the state to the subscribers on this node if it has changed. Call it periodically, on one
   // thread, which keeps the messages in order.
@@ -37,8 +36,8 @@ class ClusterWatch {
   void update() GOAKT_REQUIRES(mutex_);
 
   Mutex mutex_;
-  std::shared_ptr<const MemberList> members_ GOAKT_GUARDED_BY(mutex_);
-  std::shared_ptr<const MemberStates> states_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<const CurrentView> view_ GOAKT_GUARDED_BY(mutex_);
+  std::uint64_t version_ GOAKT_GUARDED_BY(mutex_) = 0;  // of the view that `state_` shows
   ClusterState state_ GOAKT_GUARDED_BY(mutex_);
   bool has_changed_ GOAKT_GUARDED_BY(mutex_) = false;
 };

@@ -2,15 +2,14 @@
 
 #include "goakt/base/async/completion.h"
 #include "goakt/base/limits.h"
-#include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <iterator>
-#include <set>
 #include <utility>
 
 namespace goakt::cluster {
@@ -27,13 +26,18 @@ std::optional<MemberStatus> read_status(const std::string& encoded) {
   return encoded.size() > kMaxStatusBytes ? std::nullopt : MemberStatus::decode(encoded);
 }
 
-wire::Call<wire::ExchangeStatus> exchange_with(const MemberInfo& member, const MemberStatus& ours,
-                                               remote::Client& client) {
-  return client.call(HostPort{member.node->host, member.node->remoting_port},
-                     wire::ExchangeStatus{ours.encode()}, kStatusExchangeTimeout);
+bool exchanges_status(const Member& member) {
+  return member.is_peer() && member.abilities.reports_status;
 }
 
 }  // namespace
+
+MemberStates::MemberStates(std::shared_ptr<CurrentView> view, Clock& clock)
+    : view_(std::move(view)), clock_(clock) {
+  const ClusterView alone = view_->get();
+  own_ = alone.self().status;
+  own_.birthdate = alone.self().birthdate.time_since_epoch().count();
+}
 
 MemberStatus MemberStates::own() const {
   MutexLock lock(mutex_);
@@ -52,8 +56,9 @@ void MemberStates::change_own(const std::function<void(MemberStatus&)>& change) 
   MutexLock lock(mutex_);
   const MemberStatus before = own_;
   change(own_);
-  if (own_ != before) own_.sequence = before.sequence + 1;
-  compare_with_others();
+  if (own_ == before) return;
+  own_.sequence = before.sequence + 1;
+  view_->set_status(own_);
 }
 
 void MemberStates::change_failed(const std::function<void(FailedMembers&)>& change) {
@@ -70,64 +75,20 @@ MemberStatus MemberStates::outgoing() const {
   return status;
 }
 
-const MemberStates::Other* MemberStates::find(const MemberInfo& member) const {
-  const auto found = others_.find(member.id);
-  const bool is_current = found != others_.end() && found->second.status.birthdate ==
-                                                        member.birthdate.time_since_epoch().count();
-  return is_current ? &found->second : nullptr;
-}
-
-MemberStatus MemberStates::of(const MemberInfo& member) const {
-  MutexLock lock(mutex_);
-  if (member.self) return own_;
-  if (const Other* const other = find(member)) return other->status;
-  return {.id = member.id,
-          .remoting = member.node ? member.node->remoting_address() : NodeAddress()};
-}
-
-bool MemberStates::any_other(const std::function<bool(const MemberStatus&)>& matches) const {
-  MutexLock lock(mutex_);
-  return std::ranges::any_of(others_, [&](const auto& one) { return matches(one.second.status); });
-}
-
-std::vector<MemberStatus> MemberStates::newer() const {
-  std::vector<MemberStatus> found;
-  if (!is_outdated_) return found;
-  MutexLock lock(mutex_);
-  for (const auto& [id, other] : others_)
-    if (own_.is_outdated_by(other.status)) found.push_back(other.status);
-  return found;
-}
-
-bool MemberStates::newer_handles(std::string_view kind, std::string_view type) const {
-  if (!is_outdated_) return false;
-  MutexLock lock(mutex_);
-  for (const auto& [id, other] : others_)
-    if (other.status.state < NodeState::draining && own_.is_outdated_by(other.status) &&
-        other.status.handles(kind, type))
-      return true;
-  return false;
-}
-
-void MemberStates::compare_with_others() {
-  bool is_outdated = false;
-  for (const auto& [id, other] : others_) is_outdated |= own_.is_outdated_by(other.status);
-  is_outdated_ = is_outdated;
-}
-
 void MemberStates::remember(MemberStatus status, std::uint64_t acknowledged, int grace) {
-  change_failed([&](FailedMembers& ours) {
-    ours.merge(std::exchange(status.absences, {}), SystemClock::instance().wall());
-  });
+  if (status.id == view_->self_id()) return;
+  change_failed(
+      [&](FailedMembers& ours) { ours.merge(std::exchange(status.absences, {}), clock_.wall()); });
   MutexLock lock(mutex_);
   if (at_limit(Limit::member_states,
-               others_.size() >= kMaxStatuses && !others_.contains(status.id)))
+               exchanges_.size() >= kMaxStatuses && !exchanges_.contains(status.id)))
     return;
-  Other& other = others_[status.id];
-  if (other.status.birthdate != status.birthdate) other = {.status = {}, .grace = grace};
-  other.acknowledged = std::max(other.acknowledged, acknowledged);
-  if (status.sequence > other.status.sequence) other.status = std::move(status);
-  compare_with_others();
+  Exchange& exchange = exchanges_[status.id];
+  if (exchange.birthdate != status.birthdate) exchange = {status.birthdate, 0, 0, grace};
+  exchange.acknowledged = std::max(exchange.acknowledged, acknowledged);
+  if (status.sequence <= exchange.received) return;
+  exchange.received = status.sequence;
+  view_->set_status(std::move(status));
 }
 
 std::string MemberStates::exchange(const std::string& encoded) {
@@ -135,30 +96,38 @@ std::string MemberStates::exchange(const std::string& encoded) {
   return outgoing().encode();
 }
 
-std::vector<const MemberInfo*> MemberStates::find_uninformed(const std::vector<MemberInfo>& members,
-                                                             std::uint64_t sequence) {
-  std::vector<const MemberInfo*> uninformed;
-  std::set<std::string_view> present;
+std::vector<const Member*> MemberStates::find_uninformed(const ClusterView& view,
+                                                         std::uint64_t sequence) const {
+  std::vector<const Member*> uninformed;
   MutexLock lock(mutex_);
-  for (const MemberInfo& member : members) {
-    if (!member.is_other_goaktd()) continue;
-    present.insert(member.id);
-    if (const Other* const other = find(member); !other || other->acknowledged < sequence)
+  for (const Member& member : view.members()) {
+    if (!exchanges_status(member)) continue;
+    const auto found = exchanges_.find(member.id);
+    if (found == exchanges_.end() || found->second.acknowledged < sequence ||
+        WallTime(Duration(found->second.birthdate)) != member.birthdate)
       uninformed.push_back(&member);
   }
-  for (auto other = others_.begin(); other != others_.end();) {
-    const bool is_present = present.contains(other->first);
-    if (is_present) other->second.grace = 0;
-    other = is_present || other->second.grace-- > 0 ? std::next(other) : others_.erase(other);
-  }
-  compare_with_others();
   return uninformed;
 }
 
-void MemberStates::begin_announcing(const std::vector<MemberInfo>& members, remote::Client& client,
-                                    const std::function<void()>& done) {
+void MemberStates::forget_absent(const ClusterView& view) {
+  MutexLock lock(mutex_);
+  for (auto one = exchanges_.begin(); one != exchanges_.end();) {
+    auto& [id, exchange] = *one;
+    const Member* const member = view.find(id);
+    const bool is_listed = member != nullptr && exchanges_status(*member);
+    if (is_listed) exchange.grace = 0;
+    const bool stays = is_listed || exchange.grace-- > 0;
+    if (!stays) view_->drop_status(id);
+    one = stays ? std::next(one) : exchanges_.erase(one);
+  }
+}
+
+void MemberStates::begin_announcing(remote::Client& client, const std::function<void()>& done) {
+  const ClusterView view = view_->get();
   const MemberStatus ours = outgoing();
-  const std::vector<const MemberInfo*> uninformed = find_uninformed(members, ours.sequence);
+  forget_absent(view);
+  const std::vector<const Member*> uninformed = find_uninformed(view, ours.sequence);
   if (uninformed.empty()) return done();
   const auto open = std::make_shared<std::atomic<std::size_t>>(uninformed.size());
   const auto on_response = [self = shared_from_this(), sequence = ours.sequence, open,
@@ -166,25 +135,21 @@ void MemberStates::begin_announcing(const std::vector<MemberInfo>& members, remo
     if (const auto theirs = read_status(response.value_or(""))) self->remember(*theirs, sequence);
     if (--*open == 0) done();
   };
-  for (const MemberInfo* member : uninformed)
-    exchange_with(*member, ours, client).then(on_response);
+  const wire::ExchangeStatus request{ours.encode()};
+  for (const Member* member : uninformed)
+    client.call(member->address(), request, kStatusExchangeTimeout).then(on_response);
 }
 
-std::vector<std::string> MemberStates::announce(const std::vector<MemberInfo>& members,
-                                                remote::Client& client) {
+std::vector<MemberId> MemberStates::announce(remote::Client& client) {
+  const ClusterView view = view_->get();
   const std::uint64_t sequence = own().sequence;
   const auto answered = std::make_shared<Completion<>>();
-  begin_announcing(members, client, [answered] { answered->finish({}); });
+  begin_announcing(client, [answered] { answered->finish({}); });
   // The timeouts of the client are timers of the actor system, which never fire after it has
   // stopped.
   answered->wait_for(kStatusExchangeTimeout);
-  std::vector<std::string> silent;
-  MutexLock lock(mutex_);
-  for (const MemberInfo& member : members) {
-    const Other* const other = find(member);
-    if (member.is_other_goaktd() && (!other || other->acknowledged < sequence))
-      silent.push_back(member.id);
-  }
+  std::vector<MemberId> silent;
+  for (const Member* member : find_uninformed(view, sequence)) silent.push_back(member->id);
   return silent;
 }
 

@@ -5,8 +5,10 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/dmap/member_record.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/gossip/io/addresses.h"
 #include "goakt/cluster/gossip/io/memberlist_service.h"
+#include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/internal/link_service.h"
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 #include "goakt/cluster/members/io/internal/seed_search.h"
@@ -15,6 +17,7 @@
 #include <algorithm>
 #include <map>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 namespace goakt::cluster {
@@ -63,30 +66,33 @@ Result<std::string> encode_record(const std::string& id, std::int64_t birthdate,
           .with_hint("use fewer or shorter roles, or a shorter node.name"));
 }
 
-// Returns the metadata of a member if it is a goaktd.
-std::optional<NodeMeta> goaktd_meta(const gossip::MemberInfo& member) {
-  const auto record = dmap::MemberRecord::decode(member.meta.bytes);
-  const auto meta = record ? NodeMeta::parse(record->meta) : std::nullopt;
-  return meta && meta->goaktd ? meta : std::nullopt;
+Liveness liveness_of(gossip::State state) {
+  if (state == gossip::State::alive) return Liveness::alive;
+  if (state == gossip::State::suspect) return Liveness::suspect;
+  return state == gossip::State::dead ? Liveness::failed : Liveness::left;
 }
 
-// Returns what identifies the store in which the node registers names, or an empty text.
-std::string store_of(const std::optional<NodeMeta>& node) {
-  return node && node->goaktd ? node->goaktd->store : std::string();
-}
-
-// See MemberEvidence::store.
-std::optional<std::string> announced_store(const std::optional<NodeMeta>& node) {
-  return node && node->goaktd ? std::optional(node->goaktd->store) : std::nullopt;
-}
-
-LinkNode link_node(const NodeMeta& node, std::int64_t birthdate) {
-  return {node.peers_address(), birthdate,       node.host,
-          node.discovery_port,  node.peers_port, node.remoting_port};
+// Returns what gossip knows of the member, except for when it has entered its state.
+Member member_in_gossip(const gossip::MemberInfo& entry) {
+  const auto record = dmap::MemberRecord::decode(entry.meta.bytes);
+  const auto node = record ? NodeMeta::parse(record->meta) : std::nullopt;
+  const WallTime birthdate{std::chrono::nanoseconds(record ? record->birthdate : 0)};
+  Member member = node ? member_of(*node, birthdate)
+                       : Member{.birthdate = birthdate, .abilities = Abilities::none()};
+  member.id = member.status.id = MemberId(entry.name);
+  member.gossip = {.liveness = liveness_of(entry.state),
+                   .address = parse_host_port(text_of(entry.endpoint)).value_or(HostPort()),
+                   .incarnation = entry.incarnation};
+  return member;
 }
 
 std::int64_t nanoseconds(WallTime time) {
   return std::chrono::duration_cast<std::chrono::nanoseconds>(time.time_since_epoch()).count();
+}
+
+LinkNode link_node(const NodeMeta& node, WallTime birthdate) {
+  return {node.peers_address(), nanoseconds(birthdate), node.host,
+          node.discovery_port,  node.peers_port,        node.remoting_port};
 }
 
 }  // namespace
@@ -98,30 +104,9 @@ Status check_node(const NodeMeta& node) {
                                                  std::to_string(longest) +
                                                  " characters in a cluster");
   }
-  NodeMeta longest = node;
-  if (longest.goaktd) longest.goaktd->store.assign(kStoreIdLength, '0');
-  GOAKT_CHECK(
-      encode_record(node.peers_address(), nanoseconds(SystemClock::instance().wall()), longest));
+  const NodeMeta longest = node.with_store(std::string(kStoreIdLength, '0'));
+  GOAKT_CHECK(encode_record(node.peers_address(), nanoseconds(WallTime::max()), longest));
   return {};
-}
-
-void set_health(std::vector<MemberInfo>& members, const std::vector<std::string>& split_off) {
-  std::vector<MemberEvidence> evidence;
-  evidence.reserve(members.size());
-  for (const MemberInfo& member : members) {
-    evidence.push_back({.is_self = member.self,
-                        .is_present = member.is_present(),
-                        .store = announced_store(member.node),
-                        .is_split_off = std::ranges::count(split_off, member.id) != 0});
-  }
-  const std::vector<MemberHealth> health = assess_members(evidence);
-  for (std::size_t i = 0; i < members.size(); ++i) members[i].health = health[i];
-}
-
-std::shared_ptr<const std::vector<MemberInfo>> MemberList::present() const {
-  std::vector<MemberInfo> all = members();
-  std::erase_if(all, [](const MemberInfo& member) { return !member.is_present(); });
-  return std::make_shared<const std::vector<MemberInfo>>(std::move(all));
 }
 
 class Membership::Impl {
@@ -143,37 +128,6 @@ class Membership::Impl {
 
   void announce_store(std::string store);
 
-  void on_change(std::function<void()> listener) {
-    MutexLock lock(mutex_);
-    listeners_.push_back(std::move(listener));
-  }
-
-  const std::string& id() const { return id_; }
-
-  std::string name_of(std::string_view address) const { return options_.names->of(address); }
-
-  std::size_t quorum() const { return options_.quorum; }
-
-  SplitBrainResolver* resolver() const { return options_.resolver.get(); }
-
-  std::string leader() const {
-    MutexLock lock(mutex_);
-    return leader_;
-  }
-
-  std::size_t size() const {
-    MutexLock lock(mutex_);
-    return present_.size();
-  }
-
-  std::vector<NodeMeta> peers() const {
-    MutexLock lock(mutex_);
-    return find_peers();
-  }
-
-  std::vector<MemberInfo> members() const;
-  std::shared_ptr<const std::vector<MemberInfo>> present();
-
   gossip::GossipStats gossip_stats() const { return service_->stats(); }
 
   std::string isolation() const {
@@ -181,8 +135,11 @@ class Membership::Impl {
     return link_status_.isolation;
   }
 
-  std::map<std::string, std::string> isolated_nodes() const {
-    return links_ ? links_->monitor().isolated_nodes() : std::map<std::string, std::string>();
+  std::map<MemberId, std::string> isolated_nodes() const {
+    std::map<MemberId, std::string> nodes;
+    if (links_)
+      for (const auto& [id, links] : links_->monitor().isolated_nodes()) nodes.emplace(id, links);
+    return nodes;
   }
 
  private:
@@ -197,40 +154,27 @@ class Membership::Impl {
   std::string find_obstacle() const GOAKT_REQUIRES(mutex_);
   // Returns what a starting node waits for, for its log and its health check.
   std::string describe_wait() const GOAKT_REQUIRES(mutex_);
-  bool has_running_peer() const GOAKT_REQUIRES(mutex_);
+  bool has_running_peer() const;
   void on_request(const gossip::UserRequest& request);
 
   // Called on the gossip thread.
   void on_event(const gossip::MemberEvent& event);
+  void on_table(const std::vector<gossip::MemberStatus>& table);
+  void update_member(Member member, const gossip::MemberInfo& entry) GOAKT_REQUIRES(mutex_);
+  void report_event(const Member& member) const;
+  void report_leader();
   void log_conflict(const gossip::MemberEvent& event) const;
   void publish(const MembershipEvent& event) const;
 
   void update_search() GOAKT_REQUIRES(mutex_);
   void end_first_search() GOAKT_REQUIRES(mutex_);
 
-  // See SplitBrainStatus::inactive.
-  std::vector<std::string> split_off() const {
-    return options_.resolver ? options_.resolver->status().inactive : std::vector<std::string>();
-  }
-
-  std::string find_leader() const GOAKT_REQUIRES(mutex_);
-  // Returns the metadata of the other members that are present.
-  std::vector<NodeMeta> find_peers() const GOAKT_REQUIRES(mutex_);
-  // Returns their records.
-  std::vector<dmap::MemberRecord> find_records() const GOAKT_REQUIRES(mutex_);
-
-  struct Present {
-    std::string id;
-    // These have no value if the metadata is invalid.
-    std::optional<dmap::MemberRecord> record;
-    std::optional<NodeMeta> node;
-
-    std::pair<std::int64_t, std::string_view> seniority() const {
-      return {record ? record->birthdate : 0, id};
-    }
-  };
+  std::size_t size() const { return view_.get().size(); }
 
   const MembershipOptions options_;
+  Authority& authority_ = *options_.authority;
+  CurrentView& view_ = *authority_.view();
+  const std::shared_ptr<SplitBrainResolver> resolver_ = authority_.resolver();
   const std::string id_;
   const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
   // Before the services, which call it until they have stopped.
@@ -244,14 +188,12 @@ class Membership::Impl {
   CondVar changed_;
   // What announce_store() was called with.
   std::string store_ GOAKT_GUARDED_BY(mutex_);
-  // The members that are present, the oldest first.
-  std::vector<Present> present_ GOAKT_GUARDED_BY(mutex_);
-  // The result of present(), or null after a change of `present_`, and the split_off() that it has.
-  std::shared_ptr<const std::vector<MemberInfo>> snapshot_ GOAKT_GUARDED_BY(mutex_);
-  std::vector<std::string> split_off_in_snapshot_ GOAKT_GUARDED_BY(mutex_);
-  std::vector<std::function<void()>> listeners_ GOAKT_GUARDED_BY(mutex_);
+  // All that gossip knows, the oldest first, as evidence for the authority.
+  std::vector<Member> members_ GOAKT_GUARDED_BY(mutex_);
+  // Those of the other members that are present, for the map.
+  std::map<MemberId, dmap::MemberRecord> records_ GOAKT_GUARDED_BY(mutex_);
   LinkStatus link_status_ GOAKT_GUARDED_BY(mutex_);
-  std::string leader_ GOAKT_GUARDED_BY(mutex_);
+  MemberId leader_ GOAKT_GUARDED_BY(mutex_);
   bool may_start_ GOAKT_GUARDED_BY(mutex_) = !options_.needs_permission;
   bool has_searched_ GOAKT_GUARDED_BY(mutex_) = false;
   bool started_ GOAKT_GUARDED_BY(mutex_) = false;
@@ -271,24 +213,25 @@ Status Membership::Impl::start_service() {
   service.packets_over_tcp = options_.server_tls != nullptr;
   service.server_tls = options_.server_tls;
   service.client_tls = options_.client_tls;
-  service.keeps_connections = [](const auto& member) { return goaktd_meta(member).has_value(); };
-  service.observed_at = [](const gossip::MemberInfo& member) -> std::optional<net::Endpoint> {
-    // A node written in Go would wait for the end of these connections when it stops.
-    const auto meta = goaktd_meta(member);
-    if (!meta) return std::nullopt;
-    const auto remoting = net::Endpoint::parse(meta->remoting_address().text());
+  service.keeps_connections = [](const gossip::MemberInfo& entry) {
+    return member_in_gossip(entry).abilities.keeps_connections;
+  };
+  service.observed_at = [](const gossip::MemberInfo& entry) -> std::optional<net::Endpoint> {
+    const Member member = member_in_gossip(entry);
+    if (!member.abilities.keeps_connections) return std::nullopt;
+    const auto remoting = net::Endpoint::parse(member.address().text());
     return remoting ? std::optional(*remoting) : std::nullopt;
   };
   service.on_event = [this](const gossip::MemberEvent& event) { on_event(event); };
+  service.on_table = [this](const auto& table) { on_table(table); };
   service.on_rejected = [this](const gossip::StreamRejected& stream) {
     options_.log.warn("gossip of another node rejected",
                       {{"from", text_of(stream.from)}, {"error", stream.reason}});
   };
-  if (options_.resolver) {
-    resolver_link_.emplace(options_.resolver,
-                           MemberProcess{birthdate_, id_, service.bind.to_string()},
+  if (resolver_) {
+    resolver_link_.emplace(resolver_, MemberProcess{birthdate_, id_, service.bind.to_string()},
                            service.packets_over_tcp);
-    service.on_data = [this](const std::string& bytes) { options_.resolver->on_message(bytes); };
+    service.on_data = [this](const std::string& bytes) { resolver_->on_message(bytes); };
   }
   const bool has_link_monitor = probes_links() || options_.servers != nullptr;
   if (has_link_monitor) service.on_request = [this](const auto& request) { on_request(request); };
@@ -300,18 +243,17 @@ Status Membership::Impl::start_service() {
 
 // An isolated node relies on the resolver to stop its actors.
 bool Membership::Impl::probes_links() const {
-  return options_.map && options_.resolver && options_.node.goaktd &&
-         options_.node.remoting_port != 0 &&
-         options_.resolver->options().strategy.kind != SplitBrainStrategy::Kind::off;
+  return options_.map && resolver_ && options_.node.goaktd && options_.node.remoting_port != 0 &&
+         resolver_->options().strategy.kind != SplitBrainStrategy::Kind::off;
 }
 
 void Membership::Impl::start_link_monitor() {
-  LinkMonitorOptions options{.self = link_node(options_.node, birthdate_),
-                             .quorum = options_.quorum,
+  LinkMonitorOptions options{.self = link_node(options_.node, options_.birthdate),
+                             .quorum = authority_.quorum(),
                              .view = [this] { return link_view(); },
-                             .name_of = std::bind_front(&NodeNames::of, options_.names),
+                             .name_of = std::bind_front(&NodeNames::of, &view_.names()),
                              .servers = options_.servers};
-  if (options_.resolver) options.strategy = options_.resolver->options().strategy;
+  if (resolver_) options.strategy = resolver_->options().strategy;
   MutexLock lock(mutex_);
   links_ = std::make_unique<LinkService>(*service_, options_.control, std::move(options),
                                          [this](const auto& status) { on_link_status(status); });
@@ -330,16 +272,16 @@ void Membership::Impl::on_request(const gossip::UserRequest& request) {
 LinkView Membership::Impl::link_view() const {
   LinkView view{.checks_links = probes_links()};
   if (probes_links()) {
-    view.silent = options_.resolver->status().unreachable;
-    view.responders = options_.resolver->responders(kLinkInterval);
-    view.is_arbiter = options_.resolver->is_arbiter();
+    view.silent = resolver_->status().unreachable;
+    view.responders = resolver_->responders(kLinkInterval);
+    view.is_arbiter = resolver_->is_arbiter();
   }
   MutexLock lock(mutex_);
   view.has_started = has_searched_;
-  for (const auto& [id, record, node] : present_) {
-    if (id == id_ || !node) continue;
-    if (node->goaktd)
-      view.members.push_back(link_node(*node, record->birthdate));
+  const ClusterView cluster = view_.get();
+  for (const Member& peer : cluster.peers()) {
+    if (peer.abilities.checks_links)
+      view.members.push_back(link_node(peer.node, peer.birthdate));
     else
       view.checks_links = false;
   }
@@ -366,16 +308,17 @@ std::string Membership::Impl::find_obstacle() const {
 std::string Membership::Impl::describe_wait() const {
   if (const std::string obstacle = find_obstacle(); !obstacle.empty())
     return "working links to all members: " + obstacle;
-  if (present_.size() >= options_.quorum) return "the responses of its seeds";
-  return "other members: " + std::to_string(present_.size()) + " present, " +
-         std::to_string(options_.quorum) + " required" +
+  if (size() >= authority_.quorum()) return "the responses of its seeds";
+  return "other members: " + std::to_string(size()) + " present, " +
+         std::to_string(authority_.quorum()) + " required" +
          (has_searched_ ? "" : "; the search for them continues");
 }
 
 bool Membership::Impl::has_running_peer() const {
   // A member that uses a store has ended its own search.
-  return std::ranges::any_of(find_peers(),
-                             [](const NodeMeta& peer) { return !store_of(peer).empty(); });
+  const ClusterView view = view_.get();
+  return std::ranges::any_of(view.peers(),
+                             [](const Member& peer) { return !peer.node.store().empty(); });
 }
 
 Status Membership::Impl::open() {
@@ -406,15 +349,15 @@ Status Membership::Impl::join(Duration timeout) {
   const auto deadline = SystemClock::instance().now() + timeout;
   MutexLock lock(mutex_);
   const auto is_ready = [this]() GOAKT_REQUIRES(mutex_) {
-    return has_searched_ && present_.size() >= options_.quorum;
+    return has_searched_ && size() >= authority_.quorum();
   };
   unsigned report = 1;
   TimePoint report_at = SystemClock::instance().now() + kSlowStartReports.after(report);
   while (!is_ready() && SystemClock::instance().now() < deadline) {
     if (SystemClock::instance().now() >= report_at) {
-      options_.log.warn("waiting for other members", {{"present", present_.size()},
-                                                      {"quorum", options_.quorum},
-                                                      {"awaited", describe_wait()}});
+      options_.log.warn(
+          "waiting for other members",
+          {{"present", size()}, {"quorum", authority_.quorum()}, {"awaited", describe_wait()}});
       report_at = SystemClock::instance().now() + kSlowStartReports.after(++report);
     }
     changed_.wait_for(lock, kCancelPollInterval, is_ready);
@@ -431,11 +374,11 @@ Status Membership::Impl::join(Duration timeout) {
     return unexpected(Error(ErrorCode::cluster_quorum, "this node cannot join: " + obstacle)
                           .with_hint("open these ports between all nodes, in both directions"));
   }
-  if (present_.size() < options_.quorum) {
-    return unexpected(Error(ErrorCode::cluster_quorum,
-                            "only " + std::to_string(present_.size()) + " of " +
-                                std::to_string(options_.quorum) + " members are present after " +
-                                std::to_string(timeout / 1s) + " s")
+  if (size() < authority_.quorum()) {
+    return unexpected(Error(ErrorCode::cluster_quorum, "only " + std::to_string(size()) + " of " +
+                                                           std::to_string(authority_.quorum()) +
+                                                           " members are present after " +
+                                                           std::to_string(timeout / 1s) + " s")
                           .with_hint("start the missing members, then this node again; check the "
                                      "settings of discovery and cluster.minimum-peers-quorum"));
   }
@@ -455,114 +398,109 @@ void Membership::Impl::log_conflict(const gossip::MemberEvent& event) const {
 void Membership::Impl::on_event(const gossip::MemberEvent& event) {
   using Kind = gossip::MemberEvent::Kind;
   if (event.kind == Kind::conflict) return log_conflict(event);
+  // First, so that no view shows a member as gone and is still settled.
   if (resolver_link_) resolver_link_->on_event(event);
-  const auto& member = event.member;
-  const std::string address = text_of(member.endpoint);
-  const bool failed = event.kind == Kind::leave && member.state == gossip::State::dead;
-  const auto record = dmap::MemberRecord::decode(member.meta.bytes);
-  const auto node = record ? NodeMeta::parse(record->meta) : std::nullopt;
-  const NodeAddress remoting = node ? node->remoting_address() : NodeAddress();
+  const Member member = member_in_gossip(event.member);
   if (event.kind == Kind::leave)
-    options_.names->set_departed(member.name);
+    view_.names().set_departed(member.id.text());
   else
-    options_.names->add({member.name, remoting.text(), node ? node->name : std::string()});
-  const std::string name = name_of(member.name);
-  std::string old_leader, new_leader;
-  bool leader_changed = false;
-  bool has_found_another_store = false;
-  std::vector<NodeMeta> others;
+    view_.names().add({member.id.text(), member.address().text(), member.node.name});
   {
     MutexLock lock(mutex_);
-    snapshot_ = nullptr;
-    std::string former_store;
-    if (const auto former = std::ranges::find(present_, member.name, &Present::id);
-        former != present_.end()) {
-      former_store = store_of(former->node);
-      present_.erase(former);
-    }
-    if (event.kind != Kind::leave) {
-      const std::string store = store_of(node);
-      has_found_another_store =
-          !store.empty() && !store_.empty() && store != store_ && store != former_store;
-      const Present present{member.name, record, node};
-      present_.insert(
-          std::ranges::upper_bound(present_, present.seniority(), {}, &Present::seniority),
-          present);
-      if (!record)
-        options_.log.warn("invalid metadata of a member",
-                          {{"node", member.name}, {"gossip", address}});
-    }
-    new_leader = find_leader();
-    old_leader = std::exchange(leader_, new_leader);
-    leader_changed = started_ && !stopping_ && new_leader != old_leader;
-    others = find_peers();
-    // Before the search ends: a map that starts without the others would begin a cluster of its
-    // own.
-    if (options_.map) options_.map->set_members(find_records());
+    update_member(member, event.member);
     update_search();
+    const std::string address = text_of(event.member.endpoint);
     if (event.kind == Kind::join) search_.member_joined(address);
-    if (event.kind == Kind::leave) search_.member_left(address, failed);
+    if (event.kind == Kind::leave) search_.member_left(address, member.has_failed());
   }
   changed_.notify_all();
-  if (has_found_another_store && member.name != id_)
+  if (options_.on_peers) options_.on_peers(view_.get());
+  if (member.id != view_.self_id() && event.kind != Kind::update) report_event(member);
+  report_leader();
+}
+
+void Membership::Impl::update_member(Member member, const gossip::MemberInfo& entry) {
+  member.is_self = member.id == view_.self_id();
+  member.gossip.since = SystemClock::instance().wall();
+  const auto former = std::ranges::find(members_, member.id, &Member::id);
+  const std::string_view store = member.node.store();
+  const bool has_new_store = former == members_.end() || !is_live(former->gossip.liveness) ||
+                             former->node.store() != store;
+  if (entry.is_present() && !member.is_self && has_new_store && !store.empty() && !store_.empty() &&
+      store != store_)
     options_.log.error("a member uses another actor registry, so an actor can run twice",
-                       {{"node", name}});
-  if (options_.on_peers) options_.on_peers(others);
-  if (member.name != id_ && event.kind != Kind::update) {
-    const std::initializer_list<LogField> fields = {{"node", name}, {"id", member.name}};
-    if (event.kind == Kind::join) {
-      options_.log.info("member joined", fields);
-      publish({MembershipEvent::Kind::joined, member.name, remoting, name});
-    } else if (failed) {
-      options_.log.warn("member failed", fields);
-      publish({MembershipEvent::Kind::failed, member.name, remoting, name});
-    } else {
-      options_.log.info("member left", fields);
-      publish({MembershipEvent::Kind::left, member.name, remoting, name});
-    }
+                       {{"node", view_.name_of(member.id)}});
+  if (former != members_.end()) members_.erase(former);
+
+  records_.erase(member.id);
+  const auto record = dmap::MemberRecord::decode(entry.meta.bytes);
+  if (entry.is_present() && record && !member.is_self) records_.emplace(member.id, *record);
+  if (entry.is_present() && !record)
+    options_.log.warn("invalid metadata of a member",
+                      {{"node", entry.name}, {"gossip", text_of(entry.endpoint)}});
+
+  const auto seniority = [](const Member& one) { return std::tie(one.birthdate, one.id); };
+  members_.insert(std::ranges::upper_bound(members_, seniority(member), {}, seniority), member);
+  authority_.observe(members_);
+  // Before the search ends: a map that starts without the others would begin a cluster of its own.
+  if (options_.map) {
+    std::vector<dmap::MemberRecord> records;
+    for (const Member& one : members_)
+      if (const auto found = records_.find(one.id); found != records_.end())
+        records.push_back(found->second);
+    options_.map->set_members(std::move(records));
   }
-  if (leader_changed) {
-    const std::string leader_name = name_of(new_leader);
-    options_.log.info("leader changed", {{"node", leader_name}, {"before", name_of(old_leader)}});
-    publish({MembershipEvent::Kind::leader_changed, new_leader, {}, leader_name});
+}
+
+void Membership::Impl::on_table(const std::vector<gossip::MemberStatus>& table) {
+  std::map<std::string_view, const gossip::MemberStatus*> entries;
+  for (const gossip::MemberStatus& entry : table) entries[entry.name] = &entry;
+  MutexLock lock(mutex_);
+  std::erase_if(members_, [&](const Member& one) { return !entries.contains(one.id.text()); });
+  for (Member& member : members_) {
+    const gossip::MemberStatus& entry = *entries.at(member.id.text());
+    if (entry.is_present() != is_live(member.gossip.liveness)) continue;  // That is an event.
+    member.gossip.liveness = liveness_of(entry.state);
+    member.gossip.since = entry.since;
+    member.gossip.incarnation = entry.incarnation;
   }
+  authority_.observe(members_);
+}
+
+void Membership::Impl::report_event(const Member& member) const {
+  using Kind = MembershipEvent::Kind;
+  const std::string name = view_.name_of(member.id);
+  const auto report = [&](Kind kind, LogLevel level, const char* text) {
+    options_.log.log(level, text, {{"node", name}, {"id", member.id.text()}});
+    publish({kind, member.id, member.address(), name});
+  };
+  if (is_live(member.gossip.liveness))
+    report(Kind::joined, LogLevel::info, "member joined");
+  else if (member.has_failed())
+    report(Kind::failed, LogLevel::warn, "member failed");
+  else
+    report(Kind::left, LogLevel::info, "member left");
+}
+
+void Membership::Impl::report_leader() {
+  const ClusterView view = view_.get();
+  const MemberId leader = view.leader() != nullptr ? view.leader()->id : MemberId();
+  MutexLock lock(mutex_);
+  const MemberId before = std::exchange(leader_, leader);
+  if (!started_ || stopping_ || leader == before) return;
+  lock.unlock();
+  const std::string name = view_.name_of(leader);
+  options_.log.info("leader changed", {{"node", name}, {"before", view_.name_of(before)}});
+  publish({MembershipEvent::Kind::leader_changed, leader, {}, name});
 }
 
 void Membership::Impl::publish(const MembershipEvent& event) const {
   if (options_.on_event) options_.on_event(event);
-  MutexLock lock(mutex_);
-  const auto listeners = listeners_;
-  lock.unlock();
-  for (const auto& listener : listeners) listener();
-}
-
-std::string Membership::Impl::find_leader() const {
-  // The resolver has no say, because the map and GoAkt (Go) members must find the same leader.
-  std::vector<MemberEvidence> evidence;
-  for (const auto& [id, record, node] : present_)
-    evidence.push_back({id == id_, record.has_value(), announced_store(node)});
-  const std::vector<MemberHealth> health = assess_members(evidence);
-  for (std::size_t i = 0; i < health.size(); ++i)
-    if (health[i] == MemberHealth::working) return present_[i].id;
-  return {};
-}
-
-std::vector<NodeMeta> Membership::Impl::find_peers() const {
-  std::vector<NodeMeta> peers;
-  for (const auto& [id, record, node] : present_)
-    if (id != id_ && node) peers.push_back(*node);
-  return peers;
-}
-
-std::vector<dmap::MemberRecord> Membership::Impl::find_records() const {
-  std::vector<dmap::MemberRecord> records;
-  for (const auto& [id, record, node] : present_)
-    if (id != id_ && record) records.push_back(*record);
-  return records;
+  view_.notify();
 }
 
 void Membership::Impl::update_search() {
-  search_.set_view({.present = present_.size(),
+  search_.set_view({.present = size(),
                     .has_running_peer = has_running_peer(),
                     .has_obstacle = !may_start_ || !find_obstacle().empty()});
 }
@@ -580,7 +518,7 @@ void Membership::Impl::leave(Duration timeout) {
     if (std::exchange(stopping_, true)) return;
   }
   search_.stop();
-  if (options_.resolver) options_.resolver->leave();
+  if (resolver_) resolver_->leave();
   if (options_.map) options_.map->leave(kMapHandOverTimeout);
   const auto is_done = std::make_shared<bool>(false);
   service_->leave(timeout, [this, is_done](const gossip::CallDone& done) {
@@ -616,60 +554,12 @@ void Membership::Impl::stop() {
 
 void Membership::Impl::announce_store(std::string store) {
   GOAKT_ASSERT(!options_.map);
-  NodeMeta node = options_.node;
-  if (!node.goaktd) return;
   {
     MutexLock lock(mutex_);
     store_ = store;
   }
-  node.goaktd->store = std::move(store);
-  auto meta = encode_record(id_, birthdate_, node);
+  auto meta = encode_record(id_, birthdate_, options_.node.with_store(std::move(store)));
   if (meta) service_->update(*std::move(meta), kUpdateTimeout);
-}
-
-std::vector<MemberInfo> Membership::Impl::members() const {
-  std::vector<MemberInfo> members;
-  const auto current_leader = leader();
-  for (const auto& status : service_->stats().members) {
-    MemberInfo member;
-    member.id = status.name;
-    member.known_name = name_of(status.name);
-    member.gossip = gossip::to_net(status.endpoint).value_or(net::Endpoint());
-    member.state = status.state;
-    member.incarnation = status.incarnation;
-    member.since = status.since;
-    member.self = status.name == id_;
-    member.leader = status.name == current_leader;
-    if (const auto record = dmap::MemberRecord::decode(status.meta.bytes)) {
-      member.node = NodeMeta::parse(record->meta);
-      member.birthdate = WallTime(std::chrono::nanoseconds(record->birthdate));
-    }
-    members.push_back(std::move(member));
-  }
-  std::stable_sort(members.begin(), members.end(), [](const MemberInfo& a, const MemberInfo& b) {
-    return a.birthdate < b.birthdate;
-  });
-  set_health(members, split_off());
-  return members;
-}
-
-std::shared_ptr<const std::vector<MemberInfo>> Membership::Impl::present() {
-  std::vector<std::string> inactive = split_off();
-  MutexLock lock(mutex_);
-  if (snapshot_ && inactive == split_off_in_snapshot_) return snapshot_;
-  std::vector<MemberInfo> members;
-  for (const Present& one : present_) {
-    MemberInfo& member = members.emplace_back();
-    member.id = one.id;
-    member.known_name = name_of(one.id);
-    member.node = one.node;
-    member.birthdate = WallTime(std::chrono::nanoseconds(one.seniority().first));
-    member.self = one.id == id_;
-    member.leader = one.id == leader_;
-  }
-  set_health(members, inactive);
-  split_off_in_snapshot_ = std::move(inactive);
-  return snapshot_ = std::make_shared<const std::vector<MemberInfo>>(std::move(members));
 }
 
 Result<std::unique_ptr<Membership>> Membership::start(MembershipOptions options, Duration timeout) {
@@ -704,10 +594,6 @@ void Membership::stop() {
   impl_->stop();
 }
 
-void Membership::on_change(std::function<void()> listener) {
-  impl_->on_change(std::move(listener));
-}
-
 void Membership::set_seeds(const std::vector<net::Endpoint>& seeds) {
   impl_->set_seeds(seeds);
 }
@@ -716,48 +602,12 @@ void Membership::announce_store(std::string store) {
   impl_->announce_store(std::move(store));
 }
 
-const std::string& Membership::id() const noexcept {
-  return impl_->id();
-}
-
-std::string Membership::name_of(std::string_view address) const {
-  return impl_->name_of(address);
-}
-
-std::string Membership::leader() const {
-  return impl_->leader();
-}
-
-std::size_t Membership::size() const {
-  return impl_->size();
-}
-
-std::size_t Membership::quorum() const noexcept {
-  return impl_->quorum();
-}
-
 std::string Membership::isolation() const {
   return impl_->isolation();
 }
 
-std::map<std::string, std::string> Membership::isolated_nodes() const {
+std::map<MemberId, std::string> Membership::isolated_nodes() const {
   return impl_->isolated_nodes();
-}
-
-SplitBrainResolver* Membership::resolver() const noexcept {
-  return impl_->resolver();
-}
-
-std::vector<NodeMeta> Membership::peers() const {
-  return impl_->peers();
-}
-
-std::vector<MemberInfo> Membership::members() const {
-  return impl_->members();
-}
-
-std::shared_ptr<const std::vector<MemberInfo>> Membership::present() const {
-  return impl_->present();
 }
 
 gossip::GossipStats Membership::gossip_stats() const {

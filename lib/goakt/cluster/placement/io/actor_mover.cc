@@ -5,7 +5,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/checked_time.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
@@ -58,11 +58,8 @@ Mover::Node node_of(ActorSystem& system, const PlacementDependencies& cluster) {
     if (!actor || actor.is_system()) return nullptr;
     return std::make_unique<LocalActor>(actor, *cluster.directory);
   };
-  node.goaktd_peers = [&cluster] {
-    std::vector<NodeAddress> addresses;
-    for (const NodeMeta& member : cluster.membership->peers())
-      if (member.goaktd) addresses.push_back(member.remoting_address());
-    return addresses;
+  node.peers_to_notify = [&cluster] {
+    return cluster.view->get().addresses_of_peers(&Abilities::takes_notices);
   };
   node.on_moved = std::bind_front(cluster.on_event, "actor.moved");
   return node;
@@ -76,24 +73,8 @@ ActorMover::ActorMover(ActorSystem& system, Executor bulk, PlacementDependencies
       bulk_(std::move(bulk)),
       mover_(bulk_, *cluster_.store, *cluster_.client, node_of(system, cluster_)) {}
 
-void ActorMover::begin_move(std::vector<std::string> names, const NodeMeta& target,
-                            MoveOptions options,
-                            std::function<void(Result<std::vector<Status>>)> done) {
-  const Host host{.status = {.id = target.peers_address(), .remoting = target.remoting_address()},
-                  .is_goaktd = target.goaktd.has_value(),
-                  .known_name = cluster_.membership->name_of(target.peers_address())};
-  begin(std::move(names), host, std::move(options), std::move(done));
-}
-
-void ActorMover::begin_foreign_move(std::vector<std::string> names, const ForeignMember& target,
-                                    MoveOptions options, Callback<std::vector<Status>> done) {
-  const Host host{.status = {.id = target.id(), .remoting = NodeAddress(target.node())},
-                  .known_name = target.name()};
-  begin(std::move(names), host, std::move(options), std::move(done));
-}
-
-void ActorMover::begin(std::vector<std::string> names, Host target, MoveOptions options,
-                       Callback<std::vector<Status>> done) {
+void ActorMover::begin_move(std::vector<std::string> names, Member target, MoveOptions options,
+                            Callback<std::vector<Status>> done) {
   ++running_;
   const auto finish = [this, done = std::move(done)](Result<std::vector<Status>> outcomes) {
     --running_;

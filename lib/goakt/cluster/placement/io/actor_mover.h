@@ -4,13 +4,10 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/members/node_meta.h"
-#include "goakt/cluster/placement/foreign_member.h"
 #include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/placement/mover.h"
 
 #include <atomic>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -28,20 +25,14 @@ class GOAKT_INTERNAL_API ActorMover {
   ActorMover(ActorSystem& system, Executor bulk, PlacementDependencies cluster);
 
   // As Mover::move(), from any thread.
-  void begin_move(std::vector<std::string> names, const NodeMeta& target, MoveOptions options,
-                  std::function<void(Result<std::vector<Status>>)> done);
-  // The same for a member of another datacenter.
-  void begin_foreign_move(std::vector<std::string> names, const ForeignMember& target,
-                          MoveOptions options, Callback<std::vector<Status>> done);
+  void begin_move(std::vector<std::string> names, Member target, MoveOptions options,
+                  Callback<std::vector<Status>> done);
 
   // Refuses further moves, and waits until running ones have ended and no more messages wait or
   // arrive for actors that have moved. Await it before the node stops. Error: request_timeout.
   coro::Task<Status> close(Duration timeout);
 
  private:
-  void begin(std::vector<std::string> names, Host target, MoveOptions options,
-             Callback<std::vector<Status>> done);
-
   ActorSystem& system_;
   const PlacementDependencies cluster_;
   std::atomic<bool> is_closed_{false};

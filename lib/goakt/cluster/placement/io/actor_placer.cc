@@ -4,8 +4,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
-#include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/placement/io/known_members.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/store/actor_record.h"
@@ -41,11 +40,11 @@ NewActor new_actor(std::string_view name, std::string_view kind, const SpawnOnOp
   return actor;
 }
 
-Result<Pid> spawn_remotely(const KnownMember& member, remote::Client& client,
+Result<Pid> spawn_remotely(const Member& member, remote::Client& client,
                            const remote::RemoteSpawn& actor) {
   const HostPort node = member.address();
   // A Go node would return its running actor of that name.
-  if (!member.host.is_goaktd &&
+  if (!member.abilities.claims_names &&
       client.call(node, wire::FindActor{actor.name}, kRemoteSpawnTimeout).get())
     return unexpected(errors::actor_already_exists(actor.name));
   GOAKT_TRY(const Address address, client.call(node, actor, kRemoteSpawnTimeout).get());
@@ -112,8 +111,8 @@ Status ActorPlacer::check(std::string_view name, std::string_view kind,
                           const SpawnOnOptions& options) {
   const auto cluster = this->cluster();
   if (!cluster) return {};
-  GOAKT_CHECK(find_candidates(known_members(*cluster->membership->present(), cluster->states.get()),
-                              new_actor(name, kind, options), *rules_of(*cluster)));
+  GOAKT_CHECK(find_candidates(hosts_of(cluster->view->get()), new_actor(name, kind, options),
+                              *rules_of(*cluster)));
   return {};
 }
 
@@ -133,7 +132,7 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
   };
   remote::Client& client = *cluster->client;
   // All of these run on this thread, and so does the pre_start of an actor on this node.
-  const auto start = [&](const KnownMember& member, const Callback<void>& done) {
+  const auto start = [&](const Member& member, const Callback<void>& done) {
     if (member.is_self) return done(keep(spawn_here_(name, kind, options)));
     remote::RemoteSpawn actor{.name = std::string(name),
                               .kind = std::string(kind),
@@ -147,8 +146,7 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
       .peers = client,
       .random = Rng::local(),
       .recent_starts = recent_starts_,
-      .members =
-          [&] { return known_members(*cluster->membership->present(), cluster->states.get()); },
+      .members = [&] { return hosts_of(cluster->view->get()); },
       .rules = [&] { return rules_of(*cluster); },
       .count_here = std::bind_front(&ActorPlacer::count_here, this),
       .start = start,

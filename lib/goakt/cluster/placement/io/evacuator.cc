@@ -3,11 +3,11 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/ports/local_actors.h"
 #include "goakt/actor/system.h"
-#include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/placement/grain_plan.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
@@ -28,23 +28,22 @@ Evacuator::Evacuator(PlacementDependencies cluster, ActorMover& mover, Executor 
       strand_(std::make_shared<coro::Strand>(cluster_.client->runtime().clock(),
                                              std::move(executor))) {}
 
-void Evacuator::observe(const std::vector<KnownMember>& members) {
-  strand_->run([&] { update(members); });
+void Evacuator::observe(const ClusterView& view) {
+  strand_->run([&] { update(view); });
 }
 
-void Evacuator::update(const std::vector<KnownMember>& members) {
+void Evacuator::update(const ClusterView& view) {
   storage::Client* const database = state_client(system_);
   if (database == nullptr) return;
   const bool is_stranded = !database->write_health();
   destinations_.clear();
-  for (const KnownMember& member : members) {
-    if (member.is_self || !member.is_present()) continue;
-    const MemberStatus& status = member.host.status;
+  for (const Member& member : view.peers()) {
+    const MemberStatus& status = member.status;
     // If the cause is a common one, such as a full disk, an idle node must not seem to be healthy.
     if (!is_stranded && status.lacks_database) database->suspect_writes();
-    if (is_stranded && member.is_working() && member.host.is_in_service() &&
-        status.has_reported() && !status.is_impaired(/*for_durable=*/true))
-      destinations_.push_back(member);
+    if (is_stranded && member.is_working() && is_in_service(member) && status.has_reported() &&
+        !status.is_impaired(/*for_durable=*/true))
+      destinations_.push_back({member});
   }
   if (destinations_.empty()) return stranded_since_.reset();
   if (!stranded_since_) stranded_since_ = strand_->now();
@@ -59,14 +58,12 @@ void Evacuator::update(const std::vector<KnownMember>& members) {
 // -- Grains
 
 std::vector<std::string> Evacuator::stranded_kinds() const {
-  std::vector<Host> hosts;
-  for (const KnownMember& member : destinations_) hosts.push_back(member.host);
   std::vector<std::string> kinds;
   const GrainAccess grains(system_);
   for (const GrainKindMetric& kind : grains.metrics()) {
     if (kind.active == 0 || !grains.is_durable(kind.kind)) continue;
     const PlacedActor grain{.kind = kind.kind, .is_grain = true, .is_durable = true};
-    if (!choose_node(grain, hosts, *cluster_.rules->cached(), {UseExcluded::if_no_other})
+    if (!choose_node(grain, destinations_, *cluster_.rules->cached(), {UseExcluded::if_no_other})
              .eligible.empty())
       kinds.push_back(kind.kind);
   }
@@ -104,7 +101,7 @@ coro::Task<> Evacuator::evacuate_outboxes() {
   is_evacuating_outboxes_ = true;
   Result<std::vector<Host>> hosts =
       co_await query_targets(*cluster_.client, destinations_, kLoadQueryTimeout);
-  std::map<std::string, std::vector<std::string>> by_member;
+  std::map<MemberId, std::vector<std::string>> by_member;
   for (const PlacedActor& outbox : stranded_outboxes()) {
     const NodeChoice choice = choose_node(
         outbox, *hosts, *cluster_.rules->cached(),
@@ -112,7 +109,7 @@ coro::Task<> Evacuator::evacuate_outboxes() {
     if (choice.eligible.empty()) continue;
     Host& target = (*hosts)[choice.best];
     ++target.actors;
-    by_member[target.id()].push_back(outbox.name);
+    by_member[target.id].push_back(outbox.name);
   }
   for (const auto& batch : by_member) co_await move(batch.second, batch.first);
   // Those that have stayed are tried again after this pause.
@@ -120,10 +117,10 @@ coro::Task<> Evacuator::evacuate_outboxes() {
   is_evacuating_outboxes_ = false;
 }
 
-coro::Task<> Evacuator::move(std::vector<std::string> names, std::string member) {
-  const std::vector<NodeMeta> peers = cluster_.membership->peers();
-  const auto target = std::ranges::find(peers, member, &NodeMeta::peers_address);
-  if (target == peers.end()) co_return;
+coro::Task<> Evacuator::move(std::vector<std::string> names, MemberId member) {
+  const ClusterView view = cluster_.view->get();
+  const Member* const target = view.find(member);
+  if (target == nullptr || !target->is_present()) co_return;
   cluster_.log.warn("this node moves its outboxes, because it has lost the database");
   const MoveOptions options{.overrides_cordon = true};
   auto moving = strand_->call<std::vector<Status>>(

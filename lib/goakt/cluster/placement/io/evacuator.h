@@ -5,7 +5,6 @@
 #include "goakt/base/clock.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/io/placement_dependencies.h"
-#include "goakt/cluster/placement/load_query.h"
 
 #include <memory>
 #include <optional>
@@ -30,14 +29,14 @@ class Evacuator {
 
   ~Evacuator() { close(); }
 
-  // Takes the current members. Call it periodically.
-  void observe(const std::vector<KnownMember>& members);
+  // Takes the current view. Call it periodically.
+  void observe(const ClusterView& view);
 
   // Later calls of observe() have no effect.
   void close() { strand_->close(); }
 
  private:
-  void update(const std::vector<KnownMember>& members);
+  void update(const ClusterView& view);
 
   // Returns the kinds of active durable grains that one of the destinations can run.
   std::vector<std::string> stranded_kinds() const;
@@ -45,7 +44,7 @@ class Evacuator {
 
   std::vector<PlacedActor> stranded_outboxes() const;
   coro::Task<> evacuate_outboxes();
-  coro::Task<> move(std::vector<std::string> names, std::string member);
+  coro::Task<> move(std::vector<std::string> names, MemberId member);
 
   const PlacementDependencies cluster_;
   ActorSystem& system_;
@@ -54,7 +53,7 @@ class Evacuator {
 
   // The following belong to the strand. The destinations are the members that have the database, as
   // long as this one lacks it.
-  std::vector<KnownMember> destinations_;
+  std::vector<Host> destinations_;
   std::optional<TimePoint> stranded_since_;
   bool is_evacuating_grains_ = false;
   bool is_evacuating_outboxes_ = false;

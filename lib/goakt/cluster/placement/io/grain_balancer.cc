@@ -2,6 +2,7 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
 
@@ -32,31 +33,31 @@ GrainBalancer::~GrainBalancer() {
   close();
 }
 
-void GrainBalancer::observe(std::vector<KnownMember> members) {
+void GrainBalancer::observe(ClusterView view) {
   strand_->run([&] {
-    members_ = std::move(members);
+    view_ = std::move(view);
     consider_spreading();
   });
 }
 
 void GrainBalancer::consider_spreading() {
   std::vector<Participant> current;
-  for (const KnownMember& member : members_)
+  for (const Member& member : view_.members())
     if (shares_grains(member))
-      current.emplace_back(member.host.id(), member.birthdate, member.host.status.lacks_database);
+      current.emplace_back(member.id, member.birthdate, member.status.lacks_database);
   const bool has_changed = std::exchange(participants_, current) != current;
   if (has_changed || ((spread_at_ || is_spreading_) && is_operator_at_work()))
     spread_at_ = time_after(strand_->now(), options_.delay);
   if (!spread_at_ || strand_->now() < *spread_at_ || is_spreading_ || is_operator_at_work()) return;
   spread_at_.reset();
-  if (options_.rate != 0 && participants_.size() > 1 && standby_delay(members_) == Duration::zero())
+  if (options_.rate != 0 && participants_.size() > 1 && standby_delay(view_) == Duration::zero())
     strand_->start(spread());
 }
 
 bool GrainBalancer::is_operator_at_work() const {
   return !cluster_.rules->cached()->rebalance.owner.empty() ||
-         std::ranges::any_of(members_, [](const KnownMember& member) {
-           return member.is_present() && member.host.status.state == NodeState::draining;
+         std::ranges::any_of(view_.present(), [](const Member& member) {
+           return member.status.state == NodeState::draining;
          });
 }
 
@@ -67,8 +68,7 @@ bool GrainBalancer::may_continue() const {
 coro::Task<> GrainBalancer::spread() {
   is_spreading_ = true;
   for (int plans = 0; plans < kPlansPerChange && may_continue(); ++plans) {
-    const Result<std::vector<GrainHost>> hosts =
-        co_await query_grain_loads(*cluster_.client, members_);
+    const Result<std::vector<Host>> hosts = co_await query_grain_loads(*cluster_.client, view_);
     if (!may_continue()) break;
     if (!hosts || hosts->size() != participants_.size()) {
       spread_at_ = time_after(strand_->now(), options_.delay);

@@ -6,7 +6,6 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/grain_plan.h"
 #include "goakt/cluster/placement/io/placement_dependencies.h"
-#include "goakt/cluster/placement/load_query.h"
 
 #include <cstdint>
 #include <memory>
@@ -34,8 +33,8 @@ class GOAKT_INTERNAL_API GrainBalancer {
   GrainBalancer(PlacementDependencies cluster, Executor executor, Options options);
   ~GrainBalancer();
 
-  // Takes the current members. Call it periodically.
-  void observe(std::vector<KnownMember> members);
+  // Takes the current view. Call it periodically.
+  void observe(ClusterView view);
 
   // Later calls of observe() have no effect.
   void close() { strand_->close(); }
@@ -43,7 +42,7 @@ class GOAKT_INTERNAL_API GrainBalancer {
  private:
   // The id, the birthdate, and whether it lacks its database. The end of an overload is no change,
   // because refilling the member would cause the next one.
-  using Participant = std::tuple<std::string, WallTime, bool>;
+  using Participant = std::tuple<MemberId, WallTime, bool>;
 
   void consider_spreading();
   bool is_operator_at_work() const;
@@ -59,7 +58,7 @@ class GOAKT_INTERNAL_API GrainBalancer {
   const std::shared_ptr<coro::Strand> strand_;
 
   // These belong to the strand.
-  std::vector<KnownMember> members_;
+  ClusterView view_;
   std::vector<Participant> participants_;
   // Set from a change of the participants until spread() begins.
   std::optional<TimePoint> spread_at_;

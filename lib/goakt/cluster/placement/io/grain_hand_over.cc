@@ -18,7 +18,7 @@ void GrainHandOver::evacuate_some(std::string_view kind, Duration grace) const {
 
 void GrainHandOver::transfer(const wire::HandOverGrains& request,
                              std::shared_ptr<const PlacementRules> rules, Done done) {
-  const auto batch = std::make_shared<Batch>(request.target, std::move(done));
+  const auto batch = std::make_shared<Batch>(MemberId(request.target), std::move(done));
   std::uint64_t count = 0;
   for (const GrainKindMetric& kind : grains_.metrics())
     if (kind.kind == request.kind && kind.active > request.keep)
@@ -33,14 +33,14 @@ void GrainHandOver::transfer(const wire::HandOverGrains& request,
   end_after(kHandOverTime, batch);
 }
 
-void GrainHandOver::move(const GrainId& id, const std::string& target, const std::string& remoting,
-                         Duration grace, std::function<void(Status)> done) {
+void GrainHandOver::move(const GrainId& id, const Member& target, Duration grace,
+                         std::function<void(Status)> done) {
   if (!grains_.find(id)) return done(unexpected(errors::actor_not_found(id.text())));
   const auto report = [done = std::move(done)](std::uint64_t moved) {
     if (moved != 0) return done(Status());
     done(fail(ErrorCode::no_eligible_node, "the grain was not activated there"));
   };
-  const auto batch = std::make_shared<Batch>(target, report, remoting);
+  const auto batch = std::make_shared<Batch>(target.id, report, target.address().text());
   add_to_batch(id, batch);
   grains_.reactivate(id, grace);
   end_after(grace + kHandOverTime, batch);

@@ -6,6 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
+#include "goakt/cluster/members/member.h"
 #include "goakt/cluster/placement/missing_grains.h"
 #include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/remote/wire/member_requests.h"
@@ -35,20 +36,19 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
   class Batch {
    public:
     // With `remoting`, the address of the target, a grain that arrives elsewhere does not count.
-    Batch(std::string target, Done done, std::string remoting = {})
+    Batch(MemberId target, Done done, std::string remoting = {})
         : target_(std::move(target)), remoting_(std::move(remoting)), done_(std::move(done)) {}
 
     ~Batch() { done_(moved_); }
 
-    // The id of the member.
-    const std::string& target() const { return target_; }
+    const MemberId& target() const { return target_; }
 
     void count_arrival(std::string_view node) {
       if (remoting_.empty() || node == remoting_) ++moved_;
     }
 
    private:
-    const std::string target_;
+    const MemberId target_;
     const std::string remoting_;
     const Done done_;
     std::atomic<std::uint64_t> moved_{0};
@@ -67,10 +67,10 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
   // on any thread.
   void transfer(const wire::HandOverGrains& request, std::shared_ptr<const PlacementRules> rules,
                 Done done);
-  // Moves one grain, even if it is busy, to the member with that id and remoting address. Errors:
+  // Moves one grain, even if it is busy, to the member. Errors:
   // actor_not_found; no_eligible_node if it has not arrived there.
-  void move(const GrainId& id, const std::string& target, const std::string& remoting,
-            Duration grace, std::function<void(Status)> done);
+  void move(const GrainId& id, const Member& target, Duration grace,
+            std::function<void(Status)> done);
 
   // -- For GrainPlacer
 

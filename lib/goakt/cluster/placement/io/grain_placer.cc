@@ -8,13 +8,11 @@
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/datacenter/grain_router.h"
 #include "goakt/cluster/go/go_records.h"
+#include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/member_states.h"
-#include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/address_cache.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
-#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
@@ -92,6 +90,16 @@ bool lacks_kind(const Error& error) {
          error.code() == ErrorCode::grain_not_registered;
 }
 
+// Returns true if a peer with a newer version of the application is active or cordoned, and handles
+// the type; see MemberStatus::handles.
+bool newer_peer_handles(const ClusterView& view, std::string_view kind, std::string_view type) {
+  const MemberStatus& own = view.self().status;
+  return view.any_peer([&](const MemberStatus& other) {
+    return other.state < NodeState::draining && own.is_outdated_by(other) &&
+           other.handles(kind, type);
+  });
+}
+
 }  // namespace
 
 // What exists while the node is a member. The coroutines for a grain run on strand_of() its id.
@@ -103,8 +111,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         grains_(runtime_.system()),
         store_(*cluster.store),
         go_route_(remote::make_go_grain_route(cluster.client)) {
-    for (const KnownMember& member : known_members(*cluster.membership, cluster.states.get()))
-      if (member.is_self) self_ = member.host;
+    const ClusterView view = cluster.view->get();
+    self_ = view.self();
     self_.status.weight = 1;  // is_allowed() checks the current weight itself.
     Rng seeds(Rng::local()());
     for (Shard& shard : shards_)
@@ -121,9 +129,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     for (const Shard& shard : shards_) shard.strand->close();
   }
 
-  bool is_here(const Address& grain) const {
-    return grain.host_port() == self_.status.remoting.text();
-  }
+  bool is_here(const Address& grain) const { return grain.host_port() == self_.address().text(); }
 
   // Returns false if the grain runs in another datacenter.
   bool is_local(const GrainId& id) const { return !cluster.router || cluster.router->is_local(id); }
@@ -155,7 +161,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   // The datacenter of a grain can change while it is being located.
   coro::Task<Result<Owner>> locate_in_any_datacenter(GrainId id, ActivationCause cause,
-                                                     std::string destination) {
+                                                     MemberId destination) {
     coro::Strand& strand = strand_of(id);
     const Backoff backoff{kMinLookupInterval, kMaxLookupInterval};
     const TimePoint began = strand.now();
@@ -170,8 +176,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     }
   }
 
-  // `destination` is empty unless the grain is being handed over to the member with that id.
-  coro::Task<Result<Owner>> locate(GrainId id, ActivationCause cause, std::string destination) {
+  // `destination` is empty unless the grain is being handed over to that member.
+  coro::Task<Result<Owner>> locate(GrainId id, ActivationCause cause, MemberId destination) {
     coro::Strand& strand = strand_of(id);
     const TimePoint deadline = strand.now() + kGrainWait;
     std::optional<TimePoint> first_contest;
@@ -196,7 +202,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   coro::Task<Result<Pid>> activate_here(GrainId id, ActivationCause cause) {
     if (const Pid existing = grains_.find(id)) co_return unless_ending(existing);
     GOAKT_CO_CHECK(check_can_run(id, cause));
-    if (!cluster.membership->has_quorum())
+    if (!cluster.view->get().has_quorum())
       co_return fail(ErrorCode::cluster_quorum,
                      "fewer members are present than cluster.minimum-peers-quorum");
     auto claim = cluster.registry->call(&Claims::claim, record_of(id));
@@ -223,15 +229,16 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   Shard& shard_of(const GrainId& id) { return shards_[id.hash() % shards_.size()]; }
 
-  // GoAkt (Go) nodes never replace a record, so none is left in their way unless a goaktd can.
+  // GoAkt (Go) nodes never replace a record, so none is left in their way unless another member
+  // can.
   bool must_run(const GrainId& id) const {
-    const auto is_go = [](const NodeMeta& peer) { return !peer.goaktd; };
+    const auto claims_names = [](const Member& peer) { return peer.abilities.claims_names; };
     const auto can_take = [&](const MemberStatus& other) {
       return other.state == NodeState::active && other.has_grain_kind(id.kind());
     };
-    return grains_.options_of(id.kind())->eager &&
-           (cluster.states->any_other(can_take) ||
-            std::ranges::none_of(cluster.membership->peers(), is_go));
+    if (!grains_.options_of(id.kind())->eager) return false;
+    const ClusterView view = cluster.view->get();
+    return view.any_peer(can_take) || std::ranges::all_of(view.peers(), claims_names);
   }
 
   coro::Pending<Result<Pid>> start_claimed(const GrainId& id, const ActivationCause& cause) {
@@ -280,7 +287,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   // `go_record` keeps the record with which a Go node has chosen this one in vain. It has the
   // options for the member that activates the grain instead.
   coro::Task<Result<Owner>> find_or_activate(const GrainId& id, ActivationCause cause,
-                                             const std::string& destination, std::string& go_record,
+                                             const MemberId& destination, std::string& go_record,
                                              bool claims_first) {
     Result<std::optional<Address>> found = co_await claim_or_find(id, claims_first);
     if (found && !*found) {
@@ -295,14 +302,15 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     if (known && !is_here(*known))
       co_return remote_grain(*known).map([](RemoteActor grain) { return Owner(std::move(grain)); });
 
+    const ClusterView view = cluster.view->get();
     Status admitted = check_can_run(id, cause);
     const bool is_unhandled = !admitted && admitted.error().code() == ErrorCode::unhandled;
     // Each attempt asks again. If the newer members have gone, this node gives the honest error.
     cause.needs_newer = (cause.needs_newer || is_unhandled) &&
-                        cluster.states->newer_handles(id.kind(), cause.message_type);
+                        newer_peer_handles(view, id.kind(), cause.message_type);
     // A record that names this node is being released, or a Go node has chosen this one with it.
     if (grains_.find(id) || (admitted && !cause.needs_newer && destination.empty() &&
-                             is_first_choice(id, known.has_value()))) {
+                             is_first_choice(view, id, known.has_value()))) {
       GOAKT_CO_CHECK(co_await activate_here(id, cause));
       co_return Owner();
     }
@@ -314,25 +322,25 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       GOAKT_CO_TRY(std::string removed, co_await remove_go_grain(store_, *known));
       if (!removed.empty()) go_record = std::move(removed);
     }
-    std::vector<KnownMember> members =
-        known_members(*cluster.membership->present(), cluster.states.get());
-    const auto of_go = std::stable_partition(
-        members.begin(), members.end(), [](const KnownMember& one) { return one.host.is_goaktd; });
-    std::vector<KnownMember> go_nodes(of_go, members.end());
-    members.erase(of_go, members.end());
-    Result<Owner> owner = co_await place(id, cause, destination, go_record, std::move(members));
+    Result<Owner> owner =
+        co_await place(id, cause, destination, go_record, view, /*claims_names=*/true);
     // A Go node is asked only for a kind that no goaktd has, because it gets the record first.
     if (!owner && lacks_kind(owner.error()) &&
-        std::ranges::count(go_nodes, true, &KnownMember::is_present) != 0)
-      owner = co_await place(id, cause, destination, go_record, std::move(go_nodes));
+        std::ranges::any_of(view.present(),
+                            [](const Member& one) { return !one.abilities.claims_names; }))
+      owner = co_await place(id, cause, destination, go_record, view, /*claims_names=*/false);
     if (owner || !lacks_kind(owner.error())) co_return std::move(owner);
     co_return unexpected(
         Error(ErrorCode::grain_not_registered).with_hint("no member has the kind " + id.kind()));
   }
 
+  // Chooses among the members whose Abilities::claims_names has the given value.
   coro::Task<Result<Owner>> place(const GrainId& id, const ActivationCause& cause,
-                                  const std::string& destination, const std::string& go_record,
-                                  std::vector<KnownMember> members) {
+                                  const MemberId& destination, const std::string& go_record,
+                                  const ClusterView& view, bool claims_names) {
+    const auto is_candidate = [claims_names](const Member& member) {
+      return member.abilities.claims_names == claims_names;
+    };
     NewActor grain{placed_grain(id, grains_)};
     grain.destination = destination;
     grain.message_type = cause.message_type;
@@ -347,11 +355,11 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         .peers = *cluster.client,
         .random = shard_of(id).random,
         .recent_starts = recent_starts_,
-        .members = [&members] { return members; },
+        .members = [&view, is_candidate] { return hosts_of(view, is_candidate); },
         .rules = std::bind_front(&SharedRules::cached, cluster.rules),
         .count_here = [this](const std::string&) { return ++own_count_; },
         .start =
-            [this, id, cause, go_record, attempts](const KnownMember& member, Callback<void> done) {
+            [this, id, cause, go_record, attempts](const Member& member, Callback<void> done) {
               strand_of(id).serve<void>(std::move(done), [&] {
                 return try_member(id, cause, go_record, member, attempts);
               });
@@ -361,9 +369,9 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     Status placed = co_await spawn_actor(std::move(environment), std::move(grain));
     // Members that are out of service refuse in any case, but their errors tell whether the kind
     // exists.
-    for (const KnownMember& member : members)
-      if (!placed && lacks_kind(placed.error()) && member.is_present() &&
-          !member.host.is_in_service())
+    for (const Member& member : view.members())
+      if (!placed && lacks_kind(placed.error()) && member.is_present() && is_candidate(member) &&
+          !is_in_service(member))
         placed = co_await try_member(id, cause, go_record, member, attempts);
     if (placed) co_return attempts->owner;
     if (lacks_kind(placed.error()) && attempts->refusal)
@@ -372,9 +380,9 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   }
 
   coro::Task<Status> try_member(GrainId id, ActivationCause cause, std::string go_record,
-                                KnownMember member, std::shared_ptr<Attempts> attempts) {
+                                Member member, std::shared_ptr<Attempts> attempts) {
     const HostPort node = parse_host_port(member.address().text()).value_or(HostPort());
-    const std::string system = member.host.is_goaktd ? runtime_.system().name() : "";
+    const std::string system = member.abilities.claims_names ? runtime_.system().name() : "";
     const Address grain = wire::grain_address(id, system, node.host, node.port);
     const std::string record = wire::encode_grain_like(grain, go_record);
     const std::function<void(Callback<void>)> request = [this, grain, record,
@@ -386,7 +394,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     if (member.is_self) {
       Result<Pid> here = co_await activate_here(id, cause);
       if (!here) started = unexpected(std::move(here).error());
-    } else if (member.host.is_goaktd) {
+    } else if (member.abilities.claims_names) {
       auto response = strand_of(id).call<void>(request);
       started = co_await response;
       if (started) remember(id, grain);
@@ -415,7 +423,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   Status check_can_run(const GrainId& id, const ActivationCause& cause) const {
     const GrainOptions* const options = grains_.options_of(id.kind());
-    if (options == nullptr || !has_role(self_.roles, options->actor.role))
+    if (options == nullptr || !has_role(self_.node.roles, options->actor.role))
       return fail(ErrorCode::type_not_registered);
     if (!is_local(id))
       return fail(ErrorCode::no_eligible_node, "the grain belongs to another datacenter");
@@ -424,23 +432,23 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     if (const NodeState state = cluster.states->own_condition().state;
         state != NodeState::active &&
         (state != NodeState::cordoned || !is_last_resort(id, Rivals::not_older)))
-      return fail(ErrorCode::no_eligible_node,
-                  self_.name() + " is " + std::string(to_string(state)));
+      return fail(ErrorCode::no_eligible_node, self_.name + " is " + std::string(to_string(state)));
     return grains_.admit(id, cause);
   }
 
   // Returns true if this node would activate the grain unless it is active, and a claim does not
   // have to wait for a fence or for other members.
   bool may_claim_first(const GrainId& id, const ActivationCause& cause) const {
-    return !cause.needs_newer && (!cluster.resolver || cluster.resolver->admits_at_once()) &&
-           grains_.options_of(id.kind()) != nullptr && is_first_choice(id, false) &&
-           !grains_.is_overloaded() && !grains_.find(id) && cluster.membership->has_quorum() &&
+    const ClusterView view = cluster.view->get();
+    return !cause.needs_newer && cluster.authority->admits_at_once() &&
+           grains_.options_of(id.kind()) != nullptr && is_first_choice(view, id, false) &&
+           !grains_.is_overloaded() && !grains_.find(id) && view.has_quorum() &&
            check_can_run(id, cause).has_value();
   }
 
   // Returns true if choose_node() would prefer no other member to this one, which is the obvious
   // place of the grain. That spares most activations the list of members. Requires the kind.
-  bool is_first_choice(const GrainId& id, bool has_record) const {
+  bool is_first_choice(const ClusterView& view, const GrainId& id, bool has_record) const {
     const MemberStatus own = cluster.states->own_condition();
     const bool is_durable = own.lacks_database && grains_.is_durable(id.kind());
     const auto is_better = [&](const MemberStatus& other) {
@@ -449,9 +457,9 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
           other.state == NodeState::active || (is_durable && other.state == NodeState::cordoned);
       return is_open && other.has_grain_kind(id.kind()) && !other.is_impaired(is_durable);
     };
-    if (own.is_impaired(is_durable) && cluster.states->any_other(is_better)) return false;
+    if (own.is_impaired(is_durable) && view.any_peer(is_better)) return false;
     if (has_record) return own.state == NodeState::active;
-    if (grains_.options_of(id.kind())->eager && cluster.states->newer_handles(id.kind(), {}))
+    if (grains_.options_of(id.kind())->eager && newer_peer_handles(view, id.kind(), {}))
       return false;
     const auto rules = cluster.rules->cached();
     return strategy_of_grains(id.kind(), grains_, *rules) == Strategy::local &&
@@ -467,15 +475,13 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   // Returns true if this node can run the grain, and no rival satisfies the preferences better.
   bool is_last_resort(const GrainId& id, Rivals rivals) const {
-    std::vector<Host> hosts;
-    for (KnownMember& member : known_members(*cluster.membership->present(), cluster.states.get()))
-      if (member.is_working() &&
-          (rivals == Rivals::all || !member.host.status.is_outdated_by(self_.status)))
-        hosts.push_back(std::move(member.host));
+    const std::vector<Host> hosts = hosts_of(cluster.view->get(), [&](const Member& member) {
+      return member.is_working() &&
+             (rivals == Rivals::all || !member.status.is_outdated_by(self_.status));
+    });
     const NodeChoice choice = choose_node(placed_grain(id, grains_), hosts,
                                           *cluster.rules->cached(), {UseExcluded::if_no_other});
-    return std::ranges::any_of(choice.eligible,
-                               [&](std::size_t i) { return hosts[i].id() == self_.id(); });
+    return std::ranges::any_of(choice.eligible, [&](std::size_t i) { return hosts[i].is_self; });
   }
 
   ActorRecord record_of(const GrainId& id) {
@@ -493,7 +499,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   // The result must not look like that of a message which may have arrived.
   Error explain(Error last) const {
     if (last.code() == ErrorCode::no_eligible_node) return last;
-    if (!cluster.membership->has_quorum())
+    if (!cluster.view->get().has_quorum())
       return Error(ErrorCode::grain_activation_barrier_timeout)
           .with_hint("fewer members are present than cluster.minimum-peers-quorum");
     return Error(ErrorCode::cluster_quorum,
@@ -506,7 +512,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   const GrainAccess grains_;
   Store& store_;
   const std::shared_ptr<RemoteRoute> go_route_;
-  Host self_;  // constant after the constructor, so its state and weight do not apply
+  Member self_;  // constant after the constructor, so its state and weight do not apply
   std::array<Shard, 16> shards_;
   RecentStarts recent_starts_;
   std::atomic<std::uint64_t> own_count_{0};
@@ -518,8 +524,8 @@ GrainPlacer::~GrainPlacer() = default;
 void GrainPlacer::open(PlacementDependencies cluster) {
   auto opened = std::make_shared<Protocol>(std::move(cluster));
   MutexLock lock(mutex_);
-  owned_states_ = opened->cluster.states;
-  states_ = owned_states_.get();
+  owned_view_ = opened->cluster.view;
+  view_ = owned_view_.get();
   owned_cache_ = opened->cluster.registry->cache();
   cache_ = owned_cache_.get();
   owned_router_ = opened->cluster.router;
@@ -586,31 +592,32 @@ void GrainPlacer::is_active(const GrainId& id, std::function<void(Result<bool>)>
 }
 
 bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type) {
-  const MemberStates* const states = states_;
-  return states != nullptr && states->newer_handles(kind, type);
+  const CurrentView* const current = view_;
+  return current != nullptr && newer_peer_handles(current->get(), kind, type);
 }
 
 bool GrainPlacer::has_ready_newer_member(std::string_view kind, std::string_view type,
                                          bool is_durable) {
-  const MemberStates* const states = states_;
-  if (states == nullptr) return false;
-  std::vector<MemberStatus> able = states->newer();
-  std::erase_if(able, [&](const MemberStatus& newer) {
-    return !newer.handles(kind, type) || (is_durable && newer.lacks_database);
-  });
+  const CurrentView* const current = view_;
+  if (current == nullptr) return false;
+  const ClusterView view = current->get();
+  const auto is_able = [&, &own = view.self().status](const MemberStatus& other, NodeState state) {
+    return other.state == state && own.is_outdated_by(other) && other.handles(kind, type) &&
+           !(is_durable && other.lacks_database);
+  };
   // A cordoned member does not stand in for one that is merely overloaded.
-  const bool has_active = std::ranges::count(able, NodeState::active, &MemberStatus::state) != 0;
+  const bool has_active =
+      view.any_peer([&](const MemberStatus& other) { return is_able(other, NodeState::active); });
   const NodeState wanted = has_active ? NodeState::active : NodeState::cordoned;
-  return std::ranges::any_of(able, [&](const MemberStatus& newer) {
-    return newer.state == wanted && !newer.is_overloaded;
-  });
+  return view.any_peer(
+      [&](const MemberStatus& other) { return is_able(other, wanted) && !other.is_overloaded; });
 }
 
 void GrainPlacer::locate(const GrainId& id, const ActivationCause& cause,
                          std::function<void(Result<Owner>)> done) {
   const auto open = protocol();
   if (!open) return done(unexpected(grains_not_joined()));
-  std::string destination;
+  MemberId destination;
   if (const auto batch = open->cluster.hand_over->take_batch(id)) {
     destination = batch->target();
     done = [batch, located = std::move(done)](Result<Owner> owner) {

@@ -24,8 +24,7 @@ class GOAKT_INTERNAL_API GrainPlacer final : public GrainDirectory {
   GrainPlacer();
   ~GrainPlacer() override;
 
-  // Blocks until the gossip thread responds. The system of the client must exist until close().
-  // Call it once.
+  // The system of the client must exist until close(). Call it once.
   void open(PlacementDependencies cluster);
   // Lets open calls fail with system_shutting_down.
   void close();
@@ -51,9 +50,10 @@ class GOAKT_INTERNAL_API GrainPlacer final : public GrainDirectory {
 
   Mutex mutex_;
   std::shared_ptr<Protocol> protocol_ GOAKT_GUARDED_BY(mutex_);
-  // Each message of a durable grain reads the states, so that takes no lock. They outlast close().
-  std::shared_ptr<const MemberStates> owned_states_ GOAKT_GUARDED_BY(mutex_);
-  std::atomic<const MemberStates*> states_{nullptr};
+  // Each message of a durable grain reads the view, which must not take `mutex_`. It outlasts
+  // close().
+  std::shared_ptr<const CurrentView> owned_view_ GOAKT_GUARDED_BY(mutex_);
+  std::atomic<const CurrentView*> view_{nullptr};
   // Likewise, each message to a grain on another node reads the cache. The pointer is null unless
   // the placer is open.
   std::shared_ptr<AddressCache> owned_cache_ GOAKT_GUARDED_BY(mutex_);

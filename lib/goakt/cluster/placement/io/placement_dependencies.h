@@ -18,20 +18,20 @@ class Client;
 namespace goakt::cluster {
 
 class ActorDirectory;
+class Authority;
+class CurrentView;
 class DepartedGoNodes;
 class GrainHandOver;
 class KnownSingletons;
-class MemberList;
 class MemberStates;
 class Registry;
 class SharedRules;
-class SplitBrainResolver;
 class Store;
 
 // What the placers, the mover and the relocator of a member work with. In a cluster without a
 // registry, only the first two are set.
 struct PlacementDependencies {
-  std::shared_ptr<const MemberList> membership;
+  std::shared_ptr<const CurrentView> view;
   std::shared_ptr<remote::Client> client;
   std::shared_ptr<Store> store = {};
   std::shared_ptr<Registry> registry = {};
@@ -41,8 +41,7 @@ struct PlacementDependencies {
   std::shared_ptr<GrainHandOver> hand_over = {};
   std::shared_ptr<KnownSingletons> singletons = {};
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = {};
-  // Set if the store is the distributed map.
-  std::shared_ptr<const SplitBrainResolver> resolver = {};
+  std::shared_ptr<const Authority> authority = {};
   // Set if the cluster is one of several datacenters.
   std::shared_ptr<datacenter::GrainRouter> router = {};
   Logger log = {};

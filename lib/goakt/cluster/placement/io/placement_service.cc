@@ -8,15 +8,15 @@
 #include "goakt/base/names.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/go_requests.h"
-#include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/placement/foreign_member.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
-#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/actor_calls.h"
@@ -32,19 +32,11 @@ namespace goakt::cluster {
 
 namespace {
 
-std::vector<MemberInfo> described_members(const MemberList& membership) {
-  std::vector<MemberInfo> members = membership.members();
-  std::erase_if(members,
-                [](const MemberInfo& member) { return !member.is_present() || !member.node; });
-  return members;
-}
-
-Result<NodeMeta> node_with_id(const MemberList& membership, const std::string& id) {
-  const std::vector<MemberInfo> members = described_members(membership);
-  const auto found = std::ranges::find(members, id, &MemberInfo::id);
-  if (found == members.end())
-    return fail(ErrorCode::peer_not_found, membership.name_of(id) + " is no longer a member");
-  return *found->node;
+Result<Member> find_present(const ClusterView& view, const MemberId& id, const CurrentView& names) {
+  const Member* const member = view.find(id);
+  if (member == nullptr || !member->is_present())
+    return fail(ErrorCode::peer_not_found, names.name_of(id) + " is no longer a member");
+  return *member;
 }
 
 bool is_grain_name(const std::string& name) {
@@ -67,33 +59,33 @@ struct HostedRecord {
   // That in the record may be ambiguous: GoAkt 4.6 registers children as PARENT/NAME.
   std::string name;
   ActorRecord record;
-  std::string member;  // an id; empty if the owner is gone, or is not present
+  MemberId member;  // empty if the owner is gone, or is not present
 };
 
 // Returns HostedRecord::member.
-coro::Task<Result<std::string>> member_of_owner(Store& store, const NodeSession& owner,
-                                                const std::vector<MemberInfo>& members) {
-  const auto member = std::ranges::find_if(members, [&](const MemberInfo& one) {
-    return one.node->remoting_address() == owner.node &&
+coro::Task<Result<MemberId>> member_of_owner(Store& store, const NodeSession& owner,
+                                             const ClusterView& view) {
+  const auto member = std::ranges::find_if(view.members(), [&](const Member& one) {
+    return one.is_present() && one.address() == owner.node &&
            (!owner.is_goaktd() || WallTime(Duration(owner.birthdate)) == one.birthdate);
   });
-  if (member == members.end()) co_return std::string();
+  if (member == view.members().end()) co_return MemberId();
   if (!owner.is_goaktd()) co_return member->id;
   GOAKT_CO_TRY(const bool has_ended, co_await has_session_ended(store, owner));
-  co_return has_ended ? std::string() : member->id;
+  co_return has_ended ? MemberId() : member->id;
 }
 
 coro::Task<Result<std::vector<HostedRecord>>> hosted_records(
     const std::vector<StoreEntry>& entries, const PlacementService::Cluster& cluster) {
-  const std::vector<MemberInfo> members = described_members(cluster.membership);
-  std::map<std::string, std::string> ids;  // by session
+  const ClusterView view = cluster.view.get();
+  std::map<std::string, MemberId> ids;  // by session
   std::vector<HostedRecord> records;
   for (const StoreEntry& entry : entries) {
     auto record = ActorRecord::decode(entry.value);
     if (!record) continue;
     const std::string session = record->owner.to_string();
     if (!ids.contains(session)) {
-      GOAKT_CO_TRY(std::string id, co_await member_of_owner(cluster.store, record->owner, members));
+      GOAKT_CO_TRY(MemberId id, co_await member_of_owner(cluster.store, record->owner, view));
       ids.emplace(session, std::move(id));
     }
     records.push_back({entry.key.substr(kActorPrefix.size()), *std::move(record), ids.at(session)});
@@ -127,15 +119,15 @@ coro::Task<Result<std::vector<PlacedActor>>> placed_actors_in(
 }
 
 // Moves an actor of a GoAkt (Go) node, which has no request for that.
-coro::Task<Status> stop_and_start(const std::string& name, const NodeMeta& from, const NodeMeta& to,
+coro::Task<Status> stop_and_start(const std::string& name, const Member& from, const Member& to,
                                   const PlacementService::Cluster& cluster) {
   coro::Strand& strand = coro::Strand::current();
   GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster.store, name));
   const auto record = entries.empty() ? std::nullopt : ActorRecord::decode(entries[0].value);
-  if (!record || record->owner.node != from.remoting_address())
+  if (!record || record->owner.node != from.address())
     co_return unexpected(errors::actor_not_found(name));
   const remote::CommandActor stop{remote::CommandActor::Verb::stop, name};
-  auto stopping = cluster.client.call(from.remoting_address(), stop, kDelegationTimeout).on(strand);
+  auto stopping = cluster.client.call(from.address(), stop, kDelegationTimeout).on(strand);
   Status stopped = co_await stopping;
   if (!stopped && !stopped.error().is(ErrorCode::address_not_found)) co_return std::move(stopped);
 
@@ -146,10 +138,10 @@ coro::Task<Status> stop_and_start(const std::string& name, const NodeMeta& from,
     if (left && left->empty()) break;
     co_await strand.sleep(kGoRecordInterval);
   }
-  cluster.directory.forget_node(from.remoting_address().text());
+  cluster.directory.forget_node(from.address().text());
 
-  const auto spawn_on = [&](const NodeMeta& node) {
-    return spawn_on_go_node(cluster.client, node.remoting_address(), entries[0].value,
+  const auto spawn_on = [&](const Member& node) {
+    return spawn_on_go_node(cluster.client, node.address(), entries[0].value,
                             /*may_run_elsewhere=*/false, kDelegationTimeout);
   };
   Status started = co_await spawn_on(to);
@@ -214,32 +206,28 @@ coro::Task<> PlacementService::announce() {
   const auto open = cluster();
   if (!open) co_return;
   std::stop_source answered;
-  states_->begin_announcing(open->membership.members(), open->client,
-                            [answered]() mutable { answered.request_stop(); });
+  states_->begin_announcing(open->client, [answered]() mutable { answered.request_stop(); });
   // The timeouts of the requests do not suffice: they never fire after the actor system has
   // stopped.
   co_await coro::sleep_unless_stopped(answered.get_token(), kStatusExchangeTimeout);
 }
 
-std::vector<MemberStatus> PlacementService::others() const {
-  std::vector<MemberStatus> statuses;
-  if (const auto cluster = this->cluster())
-    for (const MemberInfo& member : described_members(cluster->membership))
-      if (!member.self) statuses.push_back(states_->of(member));
-  return statuses;
+ClusterView PlacementService::view() const {
+  const auto open = cluster();
+  return open ? open->view.get() : ClusterView();
 }
 
-std::string PlacementService::name_of(std::string_view address) const {
-  if (const auto foreign = ForeignMember::from_id(address)) return foreign->name();
+std::string PlacementService::name_of(const MemberId& id) const {
+  if (const auto foreign = ForeignMember::from_id(id)) return foreign->name();
   const auto open = cluster();
-  return open ? open->membership.name_of(address) : unnamed(address);
+  return open ? open->view.name_of(id) : id.text();
 }
 
 coro::Task<std::vector<Host>> PlacementService::query_targets() const {
   const auto open = cluster();
   if (!open) co_return std::vector<Host>();
-  auto query = goakt::cluster::query_targets(
-      open->client, known_members(open->membership, states_.get()), kLoadQueryTimeout);
+  auto query =
+      goakt::cluster::query_targets(open->client, hosts_of(open->view.get()), kLoadQueryTimeout);
   auto hosts = co_await query;
   co_return std::move(*hosts);
 }
@@ -247,24 +235,14 @@ coro::Task<std::vector<Host>> PlacementService::query_targets() const {
 coro::Task<Result<std::vector<Host>>> PlacementService::query_members() const {
   const auto open = cluster();
   if (!open) co_return fail(ErrorCode::system_shutting_down);
-  auto query =
-      query_hosts(open->client, known_members(open->membership, states_.get()), kLoadQueryTimeout);
+  auto query = query_hosts(open->client, hosts_of(open->view.get()), kLoadQueryTimeout);
   co_return co_await query;
 }
 
-std::vector<Host> PlacementService::members() const {
-  std::vector<Host> hosts;
-  if (const auto open = cluster())
-    for (KnownMember& member : known_members(described_members(open->membership), states_.get()))
-      hosts.push_back(std::move(member.host));
-  return hosts;
-}
-
-coro::Task<std::vector<GrainHost>> PlacementService::query_grain_loads() const {
+coro::Task<std::vector<Host>> PlacementService::query_grain_loads() const {
   const auto open = cluster();
-  if (!open) co_return std::vector<GrainHost>();
-  auto query = goakt::cluster::query_grain_loads(open->client,
-                                                 known_members(open->membership, states_.get()));
+  if (!open) co_return std::vector<Host>();
+  auto query = goakt::cluster::query_grain_loads(open->client, open->view.get());
   auto hosts = co_await query;
   co_return std::move(*hosts);
 }
@@ -308,12 +286,12 @@ coro::Task<Result<std::vector<PlacedActor>>> PlacementService::find_grains(std::
   co_return co_await placed_actors_in(entries, *cluster);
 }
 
-coro::Task<Result<std::map<std::string, std::string>>> PlacementService::locate_actors() const {
+coro::Task<Result<std::map<std::string, MemberId>>> PlacementService::locate_actors() const {
   const auto cluster = this->cluster();
   if (!cluster) co_return fail(ErrorCode::system_shutting_down);
   GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster->store, ""));
   GOAKT_CO_TRY(const auto records, co_await hosted_records(entries, *cluster));
-  std::map<std::string, std::string> places;
+  std::map<std::string, MemberId> places;
   for (const auto& [name, record, member] : records)
     if (!member.empty() || record.relocatable) places.emplace(name, member);
   co_return std::move(places);
@@ -324,17 +302,17 @@ coro::Task<Result<std::set<std::string>>> PlacementService::find_exempt(
     remote::SpareLimits limits) const {
   const auto cluster = this->cluster();
   if (!cluster) co_return fail(ErrorCode::system_shutting_down);
-  std::map<std::string, std::vector<std::string>> names;
+  std::map<MemberId, std::vector<std::string>> names;
   for (const PlacedActor& actor : actors) names[actor.node].push_back(actor.name);
   std::set<std::string> exempt;
   for (const Host& host : hosts) {
-    if (!host.is_goaktd) continue;
-    const std::vector<std::string>& own = names[host.id()];
+    if (!host.abilities.moves_actors) continue;
+    const std::vector<std::string>& own = names[host.id];
     for (auto name = own.begin(); name != own.end();) {
       remote::FindExempt request{limits};
       while (name != own.end() && request.names.size() < remote::FindExempt::kMaxNames)
         request.names.push_back(*name++);
-      auto response = cluster->client.call(host.status.remoting, request, kLoadQueryTimeout)
+      auto response = cluster->client.call(host.address(), request, kLoadQueryTimeout)
                           .on(coro::Strand::current());
       GOAKT_CO_TRY(const auto found, co_await response);
       exempt.insert(found.begin(), found.end());
@@ -344,8 +322,7 @@ coro::Task<Result<std::set<std::string>>> PlacementService::find_exempt(
 }
 
 coro::Task<Result<std::vector<Status>>> PlacementService::move_own(const MoveBatch& batch,
-                                                                   const NodeMeta& to,
-                                                                   Duration grace,
+                                                                   const Member& to, Duration grace,
                                                                    std::stop_token stop) {
   coro::Strand& strand = coro::Strand::current();
   const auto open = cluster();
@@ -355,21 +332,15 @@ coro::Task<Result<std::vector<Status>>> PlacementService::move_own(const MoveBat
         .grace = grace,
         .is_cancelled = [this, stop] { return stop.stop_requested() || !cluster(); },
         .overrides_cordon = batch.overrides_cordon};
-    const auto foreign = ForeignMember::from_id(batch.to);
-    auto moving =
-        foreign
-            ? strand.call<std::vector<Status>>(std::bind_front(
-                  &ActorMover::begin_foreign_move, &open->mover, batch.names, *foreign, options))
-            : strand.call<std::vector<Status>>(
-                  std::bind_front(&ActorMover::begin_move, &open->mover, batch.names, to, options));
+    auto moving = strand.call<std::vector<Status>>(
+        std::bind_front(&ActorMover::begin_move, &open->mover, batch.names, to, options));
     co_return co_await moving;
   }
   std::vector<coro::Pending<Status>> arrivals;
   for (const std::string& name : batch.names)
-    arrivals.push_back(
-        strand.call<void>(std::bind_front(&GrainHandOver::move, open->hand_over.shared_from_this(),
-                                          GrainId::from_text(name).value_or(GrainId()), batch.to,
-                                          std::string(to.remoting_address().text()), grace)));
+    arrivals.push_back(strand.call<void>(
+        std::bind_front(&GrainHandOver::move, open->hand_over.shared_from_this(),
+                        GrainId::from_text(name).value_or(GrainId()), to, grace)));
   std::vector<Status> results;
   for (auto& arrival : arrivals) {
     // A grain may take its whole grace period, for which a node that stops must not wait.
@@ -388,21 +359,23 @@ coro::Task<Result<std::vector<Status>>> PlacementService::try_move(const MoveBat
   if (!open) co_return fail(ErrorCode::system_shutting_down);
   if (batch.from == batch.to)
     co_return fail(ErrorCode::invalid_argument, "source and target are the same");
-  GOAKT_CO_TRY(const NodeMeta from, node_with_id(open->membership, batch.from));
-  const bool is_foreign = from.goaktd && ForeignMember::from_id(batch.to) &&
-                          std::ranges::none_of(batch.names, is_grain_name);
-  GOAKT_CO_TRY(const NodeMeta to,
-               is_foreign ? Result<NodeMeta>() : node_with_id(open->membership, batch.to));
+  const ClusterView view = open->view.get();
+  GOAKT_CO_TRY(const Member from, find_present(view, batch.from, open->view));
+  const auto foreign = ForeignMember::from_id(batch.to);
+  const bool is_foreign =
+      foreign && from.abilities.moves_actors && std::ranges::none_of(batch.names, is_grain_name);
+  GOAKT_CO_TRY(const Member to, is_foreign ? Result<Member>(foreign->as_member())
+                                           : find_present(view, batch.to, open->view));
   std::vector<Status> results;
-  if (batch.from == states_->own().id) {
+  if (from.is_self) {
     auto moving = move_own(batch, to, grace, stop);
     GOAKT_CO_TRY(results, co_await moving);
     if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
-  } else if (from.goaktd) {
-    const remote::MoveRequest request{batch.names, batch.to, grace};
+  } else if (from.abilities.moves_actors) {
+    const remote::MoveRequest request{batch.names, batch.to.text(), grace};
     auto moving = coro::unless_stopped(
         abandons_delegated_.get_token(),
-        open->client.call(from.remoting_address(), request, grace + kDelegationTimeout).on(strand));
+        open->client.call(from.address(), request, grace + kDelegationTimeout).on(strand));
     auto moved = co_await moving;
     if (moved || !abandons_delegated_.stop_requested()) co_return std::move(moved);
     co_return fail(ErrorCode::system_shutting_down,
@@ -427,27 +400,26 @@ bool PlacementService::accepts_actors() const {
 }
 
 bool PlacementService::is_in_service() const {
-  return Host{states_->own_condition()}.is_in_service();
+  return goakt::cluster::is_in_service({.status = states_->own_condition()});
 }
 
 std::optional<remote::Substitute> PlacementService::find_substitute(
     const remote::RedirectedActor& actor) {
   const auto cluster = this->cluster();
   if (!cluster) return std::nullopt;
-  const std::vector<KnownMember> members = known_members(cluster->membership, states_.get());
-  const auto self = std::ranges::find_if(members, &KnownMember::is_self);
-  if (self == members.end()) return std::nullopt;
+  const ClusterView view = cluster->view.get();
   const PlacedActor placed{.name = actor.name,
                            .kind = actor.kind,
                            .role = actor.role,
                            .is_singleton = actor.is_singleton,
                            .needs_go = actor.needs_go};
-  const std::vector<Host> hosts =
-      query_targets_blocking(cluster->client, members, kLoadQueryTimeout);
-  const auto host = choose_substitute(placed, self->host, hosts, *cluster->rules.cached());
-  const auto address = host ? parse_host_port(host->status.remoting.text()) : std::nullopt;
+  const std::vector<Host> hosts = *coro::block_on([&] {
+    return goakt::cluster::query_targets(cluster->client, hosts_of(view), kLoadQueryTimeout);
+  });
+  const auto host = choose_substitute(placed, view.self(), hosts, *cluster->rules.cached());
+  const auto address = host ? parse_host_port(host->address().text()) : std::nullopt;
   if (!address) return std::nullopt;
-  return remote::Substitute{*address, host->is_goaktd};
+  return remote::Substitute{*address, host->abilities.claims_names};
 }
 
 std::optional<Address> PlacementService::find_same(const remote::RedirectedActor& actor) {
@@ -484,7 +456,7 @@ void PlacementService::take_singletons(const std::string& report) {
 }
 
 std::vector<Status> PlacementService::move_away(const remote::MoveRequest& request) {
-  const MoveBatch batch{states_->own().id, request.target, request.names};
+  const MoveBatch batch{states_->own().id, MemberId(request.target), request.names};
   // In a test cluster, the other nodes run while this one waits.
   const auto prepare_wait = [open = cluster()](const std::function<bool()>& is_ready) {
     return !open || open->client.prepare_wait(is_ready, Duration::max());

@@ -17,6 +17,7 @@
 #include <set>
 #include <stop_token>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace goakt {
@@ -31,10 +32,8 @@ namespace goakt::cluster {
 
 class ActorMover;
 class GrainHandOver;
-class MemberList;
 class SharedRules;
 class Store;
-struct NodeMeta;
 
 // Connects the plans of move_plan.h to the cluster: collects their inputs, executes their
 // batches, and answers other members that do the same.
@@ -46,7 +45,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
  public:
   // All of these must exist until close().
   struct Cluster {
-    const MemberList& membership;
+    const CurrentView& view;
     remote::Client& client;
     Store& store;
     SharedRules& rules;
@@ -54,6 +53,8 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
     ActorMover& mover;
     GrainHandOver& hand_over;
   };
+
+  explicit PlacementService(std::shared_ptr<MemberStates> states) : states_(std::move(states)) {}
 
   void open(const Cluster& cluster);
   // Waits for calls that are in progress. Actors that have not yet stopped for a move stay.
@@ -70,10 +71,10 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   std::string exchange_status(const std::string& status);
   // Sends the status of this node to the other members, and waits for a second at most.
   coro::Task<> announce();
-  // Returns the statuses of the other members that are present.
-  std::vector<MemberStatus> others() const;
-  // See NodeNames::of.
-  std::string name_of(std::string_view address) const;
+  // Returns the current view, which has no members unless the service is open.
+  ClusterView view() const;
+  // As CurrentView::name_of(), but also for a ForeignMember.
+  std::string name_of(const MemberId& id) const;
 
   // Asks the members in service for their kinds and loads, and returns those that respond, the
   // oldest first. Takes two seconds at most.
@@ -81,30 +82,28 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // The same for all members that are present, whatever their state. One that does not respond
   // has only the kinds of grains that it has reported.
   coro::Task<Result<std::vector<Host>>> query_members() const;
-  // Returns the present members without asking them, so they have only their kinds of grains.
-  std::vector<Host> members() const;
   // Returns the actors of all present members according to the store; with a name, only that one,
   // which may be the GrainId::text() of a grain. Errors: those of the store.
   coro::Task<Result<std::vector<PlacedActor>>> find_actors(std::string name = {}) const;
   // The same for the active grains of a kind, which is in lower case.
   coro::Task<Result<std::vector<PlacedActor>>> find_grains(std::string kind) const;
-  // Returns the id of the member that runs each actor, by name. The id is empty if the actor waits
+  // Returns the member that runs each actor, by name. The id is empty if the actor waits
   // for its relocation. Errors: those of the store.
-  coro::Task<Result<std::map<std::string, std::string>>> locate_actors() const;
-  // Asks the goaktd among `hosts` which of their `actors` are outside the limits, and returns the
-  // names. Errors: those of remoting.
+  coro::Task<Result<std::map<std::string, MemberId>>> locate_actors() const;
+  // Asks the `hosts` that can move actors which of their `actors` are outside the limits, and
+  // returns the names. Errors: those of remoting.
   coro::Task<Result<std::set<std::string>>> find_exempt(const std::vector<PlacedActor>& actors,
                                                         const std::vector<Host>& hosts,
                                                         remote::SpareLimits limits) const;
   // Moves actors and grains of any member, and returns a result for each. Those of a GoAkt (Go)
   // node are stopped and started, which loses their waiting messages. `stop` applies to the actors
-  // of this node: see MoveOptions::is_cancelled. The target of a goaktd's actors may be a
-  // ForeignMember.
+  // of this node: see MoveOptions::is_cancelled. If the source can move actors, their target may be
+  // a ForeignMember.
   coro::Task<std::vector<Status>> move(const MoveBatch& batch, Duration grace,
                                        std::stop_token stop);
 
   // As cluster::query_grain_loads(). Takes two seconds at most.
-  coro::Task<std::vector<GrainHost>> query_grain_loads() const;
+  coro::Task<std::vector<Host>> query_grain_loads() const;
   // See GrainHandOver::evacuate_some.
   void evacuate_some_grains(Duration grace) const;
   // See MissingGrains::is_handing_over.
@@ -138,13 +137,13 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
 
  private:
   std::shared_ptr<const Cluster> cluster() const;
-  // Moves actors and grains of this node. `to` is empty for a ForeignMember.
-  coro::Task<Result<std::vector<Status>>> move_own(const MoveBatch& batch, const NodeMeta& to,
+  // Moves actors and grains of this node.
+  coro::Task<Result<std::vector<Status>>> move_own(const MoveBatch& batch, const Member& to,
                                                    Duration grace, std::stop_token stop);
   coro::Task<Result<std::vector<Status>>> try_move(const MoveBatch& batch, Duration grace,
                                                    std::stop_token stop);
 
-  const std::shared_ptr<MemberStates> states_ = std::make_shared<MemberStates>();
+  const std::shared_ptr<MemberStates> states_;
   const std::shared_ptr<KnownSingletons> singletons_ = std::make_shared<KnownSingletons>();
   const std::shared_ptr<void> start_token_ = std::make_shared<char>();
   std::atomic<bool> is_forwarding_{false};

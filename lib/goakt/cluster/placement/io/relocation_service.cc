@@ -4,16 +4,14 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/completion.h"
-#include "goakt/cluster/members/io/member_states.h"
-#include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
-#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/relocator.h"
 #include "goakt/cluster/timing.h"
@@ -59,13 +57,9 @@ RelocationService::~RelocationService() = default;
 
 RelocatorOptions RelocationService::relocator_options() {
   RelocatorOptions options;
-  options.view = [this] {
-    const MemberList& membership = *cluster_.membership;
-    return ClusterView{known_members(membership, cluster_.states.get()), membership.has_quorum(),
-                       !cluster_.resolver || cluster_.resolver->is_settled()};
-  };
+  options.view = std::bind_front(&CurrentView::get, cluster_.view);
   options.rules = std::bind_front(&SharedRules::cached, cluster_.rules);
-  options.trusts_gossip = cluster_.resolver != nullptr;
+  options.trusts_gossip = cluster_.authority->trusts_gossip();
   options.departed_go_nodes = cluster_.departed_go_nodes;
   options.singletons = cluster_.singletons;
   options.missing_grains = cluster_.hand_over->missing();
@@ -73,23 +67,23 @@ RelocatorOptions RelocationService::relocator_options() {
   if (cluster_.store->partitioning().count == 0)
     options.store_identity = [this] { return cluster_.registry->run(&Session::store_identity); };
   options.log = cluster_.log;
-  options.name_of = std::bind_front(&MemberList::name_of, cluster_.membership);
-  options.on_begun = [this](const std::string& departed, std::size_t actors) {
-    RemoteAccess(system_).publish(RelocationStarted{departed, clock_.wall(), actors, 0, false,
-                                                    cluster_.membership->name_of(departed)});
+  options.name_of = std::bind_front(&NodeNames::of, &cluster_.view->names());
+  options.on_begun = [this](const MemberId& departed, std::size_t actors) {
+    RemoteAccess(system_).publish(RelocationStarted{departed.text(), clock_.wall(), actors, 0,
+                                                    false, cluster_.view->name_of(departed)});
   };
-  options.on_relocated = [this](const std::string& name, const std::string& target) {
-    cluster_.on_event("actor.relocated", name, "to " + cluster_.membership->name_of(target));
+  options.on_relocated = [this](const std::string& name, const MemberId& target) {
+    cluster_.on_event("actor.relocated", name, "to " + cluster_.view->name_of(target));
   };
   options.check_restart = restart_check_of(quarantine_of(system_));
   options.on_failed = [this](std::size_t actors) { failed_ += actors; };
-  options.on_finished = [this](const std::string& departed, const Relocation::Summary& summary) {
+  options.on_finished = [this](const MemberId& departed, const Relocation::Summary& summary) {
     const auto& [address, relocated, failures, lost] = summary;
-    const std::string name = cluster_.membership->name_of(departed);
+    const std::string name = cluster_.view->name_of(departed);
     relocated_ += relocated;
     if (!failures.empty())
-      RemoteAccess(system_).publish(RelocationFailed{departed, clock_.wall(), failures.size(), 0,
-                                                     describe_failures(failures), name});
+      RemoteAccess(system_).publish(RelocationFailed{
+          departed.text(), clock_.wall(), failures.size(), 0, describe_failures(failures), name});
     std::string text = std::to_string(relocated) + " actors relocated, " +
                        std::to_string(failures.size()) + " failed";
     if (lost != 0) text += ", an unknown number lost with " + std::to_string(lost) + " partitions";
@@ -124,14 +118,15 @@ void RelocationService::hand_over_singletons() {
   std::erase_if(singletons,
                 [](const Pid& actor) { return !actor.is_singleton() || is_moving(actor); });
   if (singletons.empty()) return;
-  const std::vector<Host> hosts = query_targets_blocking(
-      *cluster_.client, known_members(*cluster_.membership, cluster_.states.get()),
-      kRelocationLoadQueryTimeout);
+  const std::vector<Host> hosts = *coro::block_on([&] {
+    return query_targets(*cluster_.client, hosts_of(cluster_.view->get()),
+                         kRelocationLoadQueryTimeout);
+  });
   // At the same time, so that a slow start delays no other.
   BlockingPool transfers("goakt-placement", singletons.size());
   for (const Pid& actor : singletons) {
     const PlacedActor singleton{.kind = actor.kind(),
-                                .node = cluster_.states->own().id,
+                                .node = cluster_.view->self_id(),
                                 .role = LocalActors::role_of(actor),
                                 .is_singleton = true};
     const NodeChoice choice = choose_node(
@@ -142,7 +137,7 @@ void RelocationService::hand_over_singletons() {
   transfers.finish();
 }
 
-void RelocationService::hand_over(const Pid& actor, const Host& target) {
+void RelocationService::hand_over(const Pid& actor, const Member& target) {
   const std::string name(actor.name());
   const NodeAddress self = NodeAddress::of(*Address::parse(actor.path()));
   auto offered = Completion<std::optional<std::string>>::of(
@@ -151,18 +146,18 @@ void RelocationService::hand_over(const Pid& actor, const Host& target) {
   const auto record = offered->wait(kOfferTimeout);
   if (!record || !*record) return;
   const wire::Relocate request{
-      .departed = self.text(), .actors = {**record}, .overrides_cordon = target.is_cordoned()};
+      .departed = self.text(), .actors = {**record}, .overrides_cordon = is_cordoned(target)};
   const auto failures =
-      cluster_.client->call(target.status.remoting, request, kRelocationStartTimeout).get();
+      cluster_.client->call(target.address(), request, kRelocationStartTimeout).get();
   if (failures && failures->empty()) {
     cluster_.log.info("a singleton continues on another node",
-                      {{"actor", name}, {"node", target.name()}});
-    return cluster_.on_event("actor.relocated", name, "to " + target.name());
+                      {{"actor", name}, {"node", target.name}});
+    return cluster_.on_event("actor.relocated", name, "to " + target.name);
   }
   cluster_.log.warn(
       "a singleton could not be handed over; it will be relocated after this node has left",
       {{"actor", name},
-       {"node", target.name()},
+       {"node", target.name},
        {"reason", failures ? failures->front().reason : failures.error().message()}});
 }
 

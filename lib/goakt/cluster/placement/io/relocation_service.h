@@ -49,15 +49,15 @@ class GOAKT_INTERNAL_API RelocationService {
 
   std::uint64_t failed() const { return failed_; }
 
-  // The number of partitions of the map that have lost all copies while this node was the oldest
-  // goaktd, and when it has found the last of them; the epoch if there is none.
+  // The number of partitions of the map that have lost all copies while this node was the
+  // coordinator, and when it has found the last of them; the epoch if there is none.
   std::uint64_t lost_partitions() const { return lost_partitions_; }
 
   WallTime last_loss() const { return last_loss_; }
 
  private:
   RelocatorOptions relocator_options();
-  void hand_over(const Pid& actor, const Host& target);
+  void hand_over(const Pid& actor, const Member& target);
 
   ActorSystem& system_;
   Clock& clock_;

@@ -5,7 +5,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/remote/peer_client.h"
 
@@ -38,7 +38,8 @@ coro::Task<std::uint64_t> await_waiting_tells(
     if (at_senders + sent.backlogged_tells != 0) acknowledged_at = now + flight_time;
     const bool is_in_flight = is_resolving || sent.pending_tells != 0;
     if (waiting == 0 && (!is_in_flight || now >= acknowledged_at)) co_return waiting;
-    if (deps.membership.peers().empty() || !keep_waiting(waiting)) co_return waiting;
+    const cluster::ClusterView view = deps.view.get();
+    if (view.peers().empty() || !keep_waiting(waiting)) co_return waiting;
     co_await strand.sleep(kInterval);
   }
 }

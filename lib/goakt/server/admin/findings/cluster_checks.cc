@@ -3,8 +3,8 @@
 #include "goakt/cluster/datacenter/member_directory.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/cluster/discovery/peer_finder.h"
-#include "goakt/cluster/members/io/roster.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/members/io/authority.h"
+#include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
@@ -49,26 +49,26 @@ constexpr Duration kLastingSilence = std::chrono::seconds(15);
 constexpr std::size_t kMembersProbedInTurn = 4;
 
 std::string describe_redundancy(const MemberInspection& in) {
-  const std::size_t failures = in.node.cluster()->roster.tolerated_failures();
+  const std::size_t failures = in.node.cluster()->authority.tolerated_failures();
   if (failures == 0) return "the cluster survives no further failure";
   return "the cluster survives " + std::to_string(failures) +
          (failures == 1 ? " further failure" : " further failures");
 }
 
 void inspect_members(MemberInspection& in) {
-  if (in.cluster.leader().empty()) in.add(FindingKind::leader, {}, "there is no leader");
-  const auto isolated = in.cluster.isolated_nodes();
+  if (in.view.leader() == nullptr) in.add(FindingKind::leader, {}, "there is no leader");
+  const auto isolated = in.node.cluster()->gossip.isolated_nodes();
   for (const auto& [id, links] : isolated)
     in.add(member_finding(FindingKind::port, in.node.name_of(id), "has isolated itself: " + links));
-  for (const cluster::MemberInfo& member : in.members) {
-    if (member.state == gossip::State::suspect)
-      in.add(member_finding(FindingKind::responds, member.name(), "does not respond"));
+  for (const cluster::Member& member : in.members) {
+    if (member.gossip.liveness == cluster::Liveness::suspect)
+      in.add(member_finding(FindingKind::responds, member.name, "does not respond"));
     if (member.has_failed() && !isolated.contains(member.id))
-      in.add(
-          member_finding(FindingKind::failed, member.name(),
-                         "failed at " + time_text(member.since) + "; " + describe_redundancy(in)));
+      in.add(member_finding(
+          FindingKind::failed, member.name,
+          "failed at " + time_text(member.gossip.since) + "; " + describe_redundancy(in)));
   }
-  if (std::ranges::none_of(in.members, [&](const cluster::MemberInfo& member) {
+  if (std::ranges::none_of(in.members, [&](const cluster::Member& member) {
         const std::string_view state = member_state(member, in.node);
         return member.is_present() && state != "cordoned" && state != "draining" &&
                state != "drained";
@@ -80,10 +80,10 @@ void inspect_members(MemberInspection& in) {
 // A member that has left in order is no fault, and is soon forgotten, so this counts those that
 // remain. It is only a warning, because each step of a rolling update can cause it.
 void inspect_redundancy(MemberInspection& in) {
-  const std::size_t quorum = in.cluster.quorum();
+  const std::size_t quorum = in.view.quorum();
   // The finding about a failed member already says how many further failures the cluster survives.
-  if (quorum > 1 && in.cluster.size() == quorum &&
-      std::ranges::none_of(in.members, &cluster::MemberInfo::has_failed))
+  if (quorum > 1 && in.view.size() == quorum &&
+      std::ranges::none_of(in.members, &cluster::Member::has_failed))
     in.add(FindingKind::redundancy, {},
            "the next failure stops the cluster, because the quorum needs all " +
                std::to_string(quorum) + " members that are present");
@@ -91,8 +91,8 @@ void inspect_redundancy(MemberInspection& in) {
 
 void inspect_node_names(MemberInspection& in) {
   std::set<std::string> names;
-  for (const cluster::MemberInfo& member : in.members)
-    if (member.node) names.insert(member.node->name);
+  for (const cluster::Member& member : in.members)
+    if (member.has_metadata()) names.insert(member.node.name);
   for (const std::string& name : names)
     if (const auto shared = check_unambiguous(name, in.node))
       in.add(FindingKind::node_name, name, shared->detail());
@@ -100,13 +100,13 @@ void inspect_node_names(MemberInspection& in) {
 
 // Returns the other members that are present, beginning with those whose turn it is. Each node
 // starts with its successor, so that they do not all probe the same members.
-std::vector<const cluster::MemberInfo*> members_in_probing_order(const MemberInspection& in) {
-  std::vector<const cluster::MemberInfo*> others;
+std::vector<const cluster::Member*> members_in_probing_order(const MemberInspection& in) {
+  std::vector<const cluster::Member*> others;
   std::size_t first = 0;
-  for (const cluster::MemberInfo& member : in.members) {
-    if (member.self)
+  for (const cluster::Member& member : in.members) {
+    if (member.is_self)
       first = others.size();
-    else if (member.is_present() && member.node)
+    else if (member.is_present())
       others.push_back(&member);
   }
   if (!in.periodic || others.size() <= kMembersProbedInTurn) return others;
@@ -119,12 +119,12 @@ std::vector<const cluster::MemberInfo*> members_in_probing_order(const MemberIns
 void inspect_ports(MemberInspection& in) {
   const auto others = members_in_probing_order(in);
   for (std::size_t i = 0; i < others.size(); ++i) {
-    const cluster::MemberInfo& member = *others[i];
-    const cluster::NodeMeta& meta = *member.node;
+    const cluster::Member& member = *others[i];
+    const cluster::NodeMeta& meta = member.node;
     const auto probe_port = [&](const char* use, std::uint16_t port, bool is_pooled,
                                 const auto& start) {
       Finding finding = member_finding(
-          FindingKind::port, member.name(),
+          FindingKind::port, member.name,
           std::string("does not respond to ") + use + " on port " + std::to_string(port));
       finding.subject += std::string("/") + use;
       const auto is_same = [&](const Finding& old) {
@@ -141,21 +141,21 @@ void inspect_ports(MemberInspection& in) {
     connect_to("gossip", meta.discovery_port);
     if (need_map(in.node)) connect_to("map", meta.peers_port);
     if (meta.remoting_port == 0) continue;
-    const auto client = in.remoting.probe_client(meta.goaktd.has_value());
-    probe_port("remoting", meta.remoting_port, /*is_pooled=*/meta.goaktd.has_value(),
+    const auto client = in.remoting.probe_client(member.abilities.keeps_connections);
+    probe_port("remoting", meta.remoting_port, /*is_pooled=*/member.abilities.keeps_connections,
                [&](auto done) {
                  client->call(meta.remoting_address(), wire::GetKinds(), kProbeTimeout).then(done);
                });
   }
 }
 
-void inspect_resolver(MemberInspection& in) {
-  if (in.cluster.resolver() == nullptr) return;
-  const cluster::SplitBrainStatus split = in.cluster.resolver()->status();
-  for (const std::string& id : split.unreachable)
+void inspect_split_brain(MemberInspection& in) {
+  const auto split = in.node.cluster()->authority.split_brain();
+  if (!split) return;
+  for (const std::string& id : split->unreachable)
     in.add(member_finding(FindingKind::split_brain, in.node.name_of(id),
                           "answers no heartbeats, and may still run actors"));
-  for (const std::string& id : split.misconfigured)
+  for (const std::string& id : split->misconfigured)
     in.add(member_finding(FindingKind::settings, in.node.name_of(id),
                           "has another cluster.split-brain.strategy, quorum or timeout, so both "
                           "sides of a split may continue"));
@@ -169,24 +169,23 @@ Finding store_finding(const MemberInspection& in, std::string subject, std::stri
 }
 
 void inspect_store(MemberInspection& in) {
-  for (const cluster::MemberInfo& member : in.members) {
-    if (member.self) continue;
-    if (member.health == cluster::MemberHealth::other_store)
+  for (const cluster::Member& member : in.members) {
+    if (member.is_self) continue;
+    if (member.standing == cluster::Standing::other_store)
       in.add(member_finding(
-          FindingKind::settings, member.name(),
+          FindingKind::settings, member.name,
           "uses another actor registry (etcd.endpoints), so an actor can run twice"));
-    if (member.health == cluster::MemberHealth::no_session)
+    if (member.standing == cluster::Standing::no_session)
       in.add(member_finding(
-                 FindingKind::paused, member.name(),
+                 FindingKind::paused, member.name,
                  "cannot register actors: it is starting, or cannot reach the actor registry"))
           .caused_by(FindingKind::store);
   }
-  cluster::SplitBrainResolver* const resolver = in.cluster.resolver();
   // On the losing side of a split, this node itself refuses to use the store.
-  if (in.node.registry() == nullptr || (resolver != nullptr && !resolver->check())) return;
+  if (in.node.registry() == nullptr || !in.node.cluster()->authority.check()) return;
   // An entry with a ttl, because a full etcd still reads, and renews the sessions that it has.
   in.probe(store_finding(in, {}, "the actor registry accepts no writes"), [&](auto done) {
-    in.node.registry()->store.create(std::string(cluster::kProbeKey), in.node.id(),
+    in.node.registry()->store.create(std::string(cluster::kProbeKey), in.node.id().text(),
                                      cluster::kProbeKeyTtl, done);
   });
 }
@@ -213,13 +212,13 @@ void inspect_servers(MemberInspection& in, const node::LeaseKeeper& keeper) {
   const cluster::ServerAgreement servers = keeper.servers();
   const TimePoint now = SystemClock::instance().now();
   std::vector<std::string> names = servers.on_other_servers(now);
-  for (const cluster::MemberInfo& member : in.members) {
-    if (!member.is_other_goaktd() || in.node.registry() == nullptr) continue;
-    const auto status = in.node.registry()->maintenance.placement().states()->of(member);
+  for (const cluster::Member& member : in.view.peers()) {
+    if (in.node.registry() == nullptr) continue;
+    const cluster::MemberStatus& status = member.status;
     if (!status.durable_kinds.empty() && !status.lacks_database &&
         servers.silence_of(now, member.process()) >= kLastingSilence &&
-        std::ranges::count(names, member.name()) == 0)
-      names.push_back(member.name());
+        std::ranges::count(names, member.name) == 0)
+      names.push_back(member.name);
   }
   for (const std::string& name : names)
     in.add(member_finding(FindingKind::store_superseded, name,
@@ -340,7 +339,7 @@ void inspect_datacenters(MemberInspection& in) {
   const auto is_of_another = [&](const cluster::MemberStatus& member) {
     return !member.datacenter.empty() && member.datacenter != id;
   };
-  if (in.node.registry()->maintenance.placement().states()->any_other(is_of_another))
+  if (in.view.any_peer(is_of_another))
     in.add(
         FindingKind::datacenter, id,
         "this cluster has members of other datacenters; give each its own seeds, and restart them");
@@ -374,7 +373,7 @@ double unix_time() {
 // Returns by how many seconds the clock of this node is at least ahead of the member's, or behind
 // it if negative. The member reads its clock between the request and the response, so a delay can
 // only shrink the result. Blocks. Returns 0 without a response.
-double least_clock_offset(const cluster::MemberInfo& member, remote::Client& client) {
+double least_clock_offset(const cluster::Member& member, remote::Client& client) {
   const remote::AdminRequest request{.method = "GET",
                                      .path = "/v1/version",
                                      .caller = "clock check",
@@ -382,8 +381,7 @@ double least_clock_offset(const cluster::MemberInfo& member, remote::Client& cli
                                      .max_response = remote::AdminRequest::kMaxBody};
   const double sent = unix_time();
   const auto ask = [&](auto done) {
-    client.call(member.node->remoting_address(), request, cluster::kClockProbeTimeout)
-        .then(std::move(done));
+    client.call(member.address(), request, cluster::kClockProbeTimeout).then(std::move(done));
   };
   const auto response = block_on_call<remote::AdminResponse>(ask, cluster::kClockProbeTimeout);
   if (!response) return 0;
@@ -394,15 +392,15 @@ double least_clock_offset(const cluster::MemberInfo& member, remote::Client& cli
 
 // All members compare their clocks with that of the oldest goaktd, which takes one request each.
 void inspect_clock(MemberInspection& in) {
-  const auto oldest = std::ranges::find_if(in.members, is_goaktd);
-  if (oldest == in.members.end() || oldest->self) return;
-  const double offset = least_clock_offset(*oldest, *in.remoting.probe_client(/*is_goaktd=*/true));
+  const auto oldest = std::ranges::find_if(in.members, serves_admin);
+  if (oldest == in.members.end() || oldest->is_self) return;
+  const double offset =
+      least_clock_offset(*oldest, *in.remoting.probe_client(oldest->abilities.keeps_connections));
   if (std::chrono::duration<double>(std::abs(offset)) <= cluster::kToleratedClockSkew) return;
-  in.add(FindingKind::clock, {},
-         "the clock of " + in.node.name() + " is " +
-             std::to_string(std::llround(std::abs(offset))) +
-             (offset > 0 ? " seconds ahead of that of " : " seconds behind that of ") +
-             oldest->name())
+  in.add(
+        FindingKind::clock, {},
+        "the clock of " + in.node.name() + " is " + std::to_string(std::llround(std::abs(offset))) +
+            (offset > 0 ? " seconds ahead of that of " : " seconds behind that of ") + oldest->name)
       .links_to("member", in.node.name());
 }
 
@@ -430,7 +428,7 @@ void inspect_readiness(Inspection& in) {
 
 void inspect_cluster(MemberInspection& in) {
   for (const auto check :
-       {inspect_members, inspect_redundancy, inspect_node_names, inspect_ports, inspect_resolver,
+       {inspect_members, inspect_redundancy, inspect_node_names, inspect_ports, inspect_split_brain,
         inspect_store, inspect_store_lease, inspect_discovery, inspect_datacenters})
     check(in);
   if (const operations::Registry* const registry = in.node.registry())

@@ -36,19 +36,15 @@ constexpr std::size_t kGrainsPerPage = kNamesPerPage / 2;
 // The grains follow the actors. Their cursors have this bit, which no position of a scan has.
 constexpr std::uint64_t kGrainsCursor = std::uint64_t{1} << 62;
 
-bool is_go(const cluster::MemberInfo& member) {
-  return member.node && !member.node->goaktd;
-}
-
 // These two return the reason if the member does not list all of its names.
-std::optional<std::string> list_goaktd_names(Request request, const cluster::MemberInfo& member,
+std::optional<std::string> list_by_admin_api(Request request, const cluster::Member& member,
                                              const Router& here, const operations::LocalNode& node,
                                              const OnName& on_name) {
   request.path = "/v1/cluster/names";
   for (std::string cursor = "0"; !cursor.empty();) {
     request.query = {{"cursor", cursor}};
     const Response response =
-        member.self ? here.dispatch(request) : ask_member(request, member, node);
+        member.is_self ? here.dispatch(request) : ask_member(request, member, node);
     const Json page = Json::parse(response.body).value_or(Json());
     if (response.status != 200) return page.text("detail");
     for (const Json& name : page.items("items")) on_name(name.text());
@@ -57,26 +53,26 @@ std::optional<std::string> list_goaktd_names(Request request, const cluster::Mem
   return std::nullopt;
 }
 
-std::optional<std::string> list_go_names(const cluster::NodeMeta& member, node::Remoting& remoting,
-                                         const OnName& on_name) {
-  const auto client = remoting.probe_client(/*is_goaktd=*/false);
-  const auto actors =
-      cluster::await_go_actors(*client, member.remoting_address(), cluster::kProbeTimeout);
+std::optional<std::string> list_by_remoting(const cluster::Member& member, node::Remoting& remoting,
+                                            const OnName& on_name) {
+  const auto client = remoting.probe_client(member.abilities.keeps_connections);
+  const auto actors = cluster::await_go_actors(*client, member.address(), cluster::kProbeTimeout);
   if (!actors) return errors::in_one_line(actors.error().message());
   for (const Address& actor : *actors) on_name(actor.name());
   return std::nullopt;
 }
 
-// Returns the names of the actors on the Go members, each with the name of a member that has it.
-std::map<std::string, std::string> find_go_names(const std::vector<cluster::MemberInfo>& members,
-                                                 node::Remoting& remoting) {
+// Returns the names of the actors on the members without a session, each with the name of a member
+// that has it.
+std::map<std::string, std::string> find_unchecked_names(const std::vector<cluster::Member>& members,
+                                                        node::Remoting& remoting) {
   std::map<std::string, std::string> names;
-  for (const cluster::MemberInfo& member : members) {
+  for (const cluster::Member& member : members) {
     const auto add = [&](std::string_view name) {
-      names.try_emplace(std::string(name), member.name());
+      names.try_emplace(std::string(name), member.name);
     };
     // find_duplicates() reports a member that does not respond.
-    if (is_go(member)) list_go_names(*member.node, remoting, add);
+    if (!member.abilities.coordinates) list_by_remoting(member, remoting, add);
   }
   return names;
 }
@@ -110,17 +106,18 @@ HandlerResult list_running_names(const Request& request, const operations::Local
       list_json(std::move(names), next == 0 ? std::string() : std::to_string(next)));
 }
 
-Findings find_duplicates(const Request& request, const std::vector<cluster::MemberInfo>& members,
+Findings find_duplicates(const Request& request, const std::vector<cluster::Member>& members,
                          const Router& here, const operations::LocalNode& node,
                          node::Remoting& remoting) {
   Findings findings;
   if (members.size() < 2) return findings;
   const SharedNames shared =
       find_shared_names(members.size(), [&](std::size_t index, const OnName& add) {
-        const cluster::MemberInfo& member = members[index];
-        if (const auto reason = is_go(member) ? list_go_names(*member.node, remoting, add)
-                                              : list_goaktd_names(request, member, here, node, add))
-          findings.push_back(member_finding(FindingKind::responds, member.name(),
+        const cluster::Member& member = members[index];
+        if (const auto reason = member.abilities.serves_admin
+                                    ? list_by_admin_api(request, member, here, node, add)
+                                    : list_by_remoting(member, remoting, add))
+          findings.push_back(member_finding(FindingKind::responds, member.name,
                                             "does not list its actors: " + *reason));
       });
   std::size_t named = 0;
@@ -134,7 +131,7 @@ Findings find_duplicates(const Request& request, const std::vector<cluster::Memb
       break;
     }
     std::set<std::string> hosts;
-    for (const std::size_t index : indexes) hosts.insert(members[index].name());
+    for (const std::size_t index : indexes) hosts.insert(members[index].name);
     const auto grain = GrainId::from_path(name);
     std::string detail =
         (grain ? "the grain " + grain->to_string() : "the actor " + name) + " runs on ";
@@ -147,9 +144,9 @@ Findings find_duplicates(const Request& request, const std::vector<cluster::Memb
   return findings;
 }
 
-Findings find_unregistered(const std::vector<cluster::MemberInfo>& members,
+Findings find_unregistered(const std::vector<cluster::Member>& members,
                            const operations::LocalNode& node, node::Remoting& remoting) {
-  auto suspects = find_go_names(members, remoting);
+  auto suspects = find_unchecked_names(members, remoting);
   if (suspects.empty()) return {};
   // A store that fails is a finding of its own.
   const auto records =
@@ -171,7 +168,7 @@ Findings find_unregistered(const std::vector<cluster::MemberInfo>& members,
   }
   if (findings.empty()) return findings;
   // An actor that has stopped since the first list needs no record.
-  const auto running = find_go_names(members, remoting);
+  const auto running = find_unchecked_names(members, remoting);
   std::erase_if(findings, [&](const Finding& one) { return !running.contains(one.subject); });
   if (findings.size() > kNamedActors)
     findings.back() = {

@@ -15,7 +15,7 @@ MemberInspection::MemberInspection(const operations::LocalNode& inspected,
                                    std::optional<PeriodicCheck> its_period)
     : Inspection(inspected, its_health),
       remoting(its_remoting),
-      cluster(node.cluster()->members),
+      view(node.view()),
       members(node.cluster()->roster.members()),
       periodic(std::move(its_period)) {}
 

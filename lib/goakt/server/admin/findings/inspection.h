@@ -2,7 +2,7 @@
 
 #include "goakt/base/async/completion.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/cluster_view.h"
 #include "goakt/server/admin/findings/checks.h"
 #include "goakt/server/admin/findings/finding.h"
 
@@ -63,9 +63,9 @@ class MemberInspection : public Inspection {
                    goakt::node::Remoting& its_remoting, std::optional<PeriodicCheck> its_period);
 
   goakt::node::Remoting& remoting;
-  const goakt::cluster::Membership& cluster;
+  const cluster::ClusterView view;
   // Includes the members that have failed.
-  const std::vector<goakt::cluster::MemberInfo> members;
+  const std::vector<cluster::Member> members;
   // Not set if an operator has asked for the check.
   const std::optional<PeriodicCheck> periodic;
 };

@@ -17,7 +17,7 @@ namespace {
 // only if a rule could concern them.
 class MisplacedSearch {
  public:
-  MisplacedSearch(const operations::LocalNode& node, const cluster::Host& self,
+  MisplacedSearch(const operations::LocalNode& node, const cluster::Member& self,
                   const cluster::PlacementRules& rules)
       : node_(node), grains_(node.system()), self_(self), rules_(rules) {}
 
@@ -42,8 +42,7 @@ class MisplacedSearch {
   static constexpr std::size_t kPageSize = 1'000;
 
   bool avoids(const std::string& kind) const {
-    return self_.is_cordoned() ||
-           !cluster::broken_preference({.kind = kind}, self_, rules_).empty();
+    return is_cordoned(self_) || !cluster::broken_preference({.kind = kind}, self_, rules_).empty();
   }
 
   void scan(const auto& read_page) {
@@ -64,7 +63,7 @@ class MisplacedSearch {
 
   // A cordon leaves alone what was running before it.
   bool has_started_despite_cordon(const Pid& actor) const {
-    return self_.is_cordoned() &&
+    return is_cordoned(self_) &&
            SystemClock::instance().wall() - actor.uptime() > WallTime(Duration(self_.status.since));
   }
 
@@ -82,7 +81,7 @@ class MisplacedSearch {
 
   const operations::LocalNode& node_;
   const GrainAccess grains_;
-  const cluster::Host& self_;
+  const cluster::Member& self_;
   const cluster::PlacementRules& rules_;
   std::string found_;
 };
@@ -91,11 +90,9 @@ class MisplacedSearch {
 
 void inspect_preferences(Inspection& in) {
   operations::Maintenance& maintenance = in.node.registry()->maintenance;
-  const std::vector<cluster::Host> hosts = maintenance.placement().members();
-  const auto self = std::ranges::find(hosts, in.node.id(), &cluster::Host::id);
-  if (self == hosts.end()) return;
+  const cluster::ClusterView view = in.node.view();
   const auto rules = maintenance.rules().cached();
-  if (const std::string found = MisplacedSearch(in.node, *self, *rules).run(); !found.empty())
+  if (const std::string found = MisplacedSearch(in.node, view.self(), *rules).run(); !found.empty())
     in.add(FindingKind::misplaced, in.node.name(), found).links_to("member", in.node.name());
 }
 

@@ -70,9 +70,9 @@ std::string top_level_name(std::string_view name) {
 
 // The id of an operation says which member has it.
 OtherNode find_operation_owner(std::string_view id, const operations::LocalNode& node) {
-  for (const cluster::MemberInfo& member : known_members(node)) {
-    if (member.self || !member.is_present() || !member.node) continue;
-    std::string address = member.node->remoting_address().text();
+  const cluster::ClusterView view = node.view();
+  for (const cluster::Member& member : view.peers()) {
+    std::string address = member.address().text();
     if (id.starts_with("op-" + operations::Operations::member_tag(address))) return address;
   }
   return std::nullopt;
@@ -93,9 +93,9 @@ std::optional<std::string> parse_remoting_address(std::string_view text) {
 // that names a member that has left.
 OrProblem<void> check_reachable(const Request& request, std::string_view remoting_address,
                                 const operations::LocalNode& node) {
-  std::optional<cluster::MemberInfo> absent;
-  for (cluster::MemberInfo& member : known_members(node)) {
-    if (!member.node || member.node->remoting_address().text() != remoting_address) continue;
+  std::optional<cluster::Member> absent;
+  for (cluster::Member& member : known_members(node)) {
+    if (!member.has_metadata() || member.address().text() != remoting_address) continue;
     if (member.is_present()) return {};
     if (member.has_failed() || !named_node(request).empty()) absent = std::move(member);
   }
@@ -117,7 +117,7 @@ OrProblem<OtherNode> find_node_of_named_actor(Request& request, const operations
     auto elsewhere = route_to_datacenter(name, request, node);
     if (name.size() != size) rename_actor(request, name);
     // The actors of this cluster are found by their names.
-    if (!elsewhere || (*elsewhere && !find_goaktd(node, **elsewhere))) return elsewhere;
+    if (!elsewhere || (*elsewhere && !find_admin_member(node, **elsewhere))) return elsewhere;
   }
   const std::string actor = top_level_name(name);
   if (actor.empty()) return std::nullopt;
@@ -209,9 +209,9 @@ std::optional<std::string> find_peer(const std::string& name, const operations::
   if (name.empty() || check_is_this_node(name, node)) return std::nullopt;
   auto address = parse_remoting_address(name);
   const auto member = find_member(node, name);
-  if (!member || (address && member->id != name)) return address;
-  if (!member->node || member->node->remoting_port == 0) return std::nullopt;
-  return member->node->remoting_address().text();
+  if (!member || (address && member->id.text() != name)) return address;
+  if (member->node.remoting_port == 0) return std::nullopt;
+  return member->address().text();
 }
 
 OrProblem<void> Forwarder::locate(Request& request) const {
@@ -305,7 +305,7 @@ HandlerResult Forwarder::ask_nodes(const Request& request) const {
 
 bool Forwarder::is_forwarded_whole(const Request& request) const {
   const Route& route = *request.route;
-  if (!route.forwards || !find_goaktd(node_, request.target_node)) return false;
+  if (!route.forwards || !find_admin_member(node_, request.target_node)) return false;
   // Members are usually configured alike, so this spares the other one a refusal in its audit log.
   return request.is_safe() || !route.by_remoting || trusts_nodes_;
 }
@@ -313,7 +313,7 @@ bool Forwarder::is_forwarded_whole(const Request& request) const {
 HandlerResult Forwarder::ask_target_node(const Request& request) const {
   const Route& route = *request.route;
   const auto member =
-      is_forwarded_whole(request) ? find_goaktd(node_, request.target_node) : std::nullopt;
+      is_forwarded_whole(request) ? find_admin_member(node_, request.target_node) : std::nullopt;
   if (!member && route.from_records) return route.from_records(request);
   // A viewer only reads from members. Otherwise it could make this node connect to any address.
   if (!member || !request.is_safe())

@@ -19,10 +19,9 @@ namespace {
 constexpr std::chrono::seconds kSuspectTimeout{1};
 constexpr std::chrono::seconds kChangeTimeout{60};
 
-Duration timeout_of(const Request& request, const cluster::MemberInfo& member,
-                    Duration read_timeout) {
+Duration timeout_of(const Request& request, const cluster::Member& member, Duration read_timeout) {
   if (request.method != "GET") return time_for_peer(request, kChangeTimeout);
-  if (member.state == gossip::State::suspect)
+  if (member.gossip.liveness == cluster::Liveness::suspect)
     read_timeout = std::min<Duration>(read_timeout, kSuspectTimeout);
   // Some requests measure for this time before they respond.
   const auto window = query_number(request, "windowMs", 1'000, 0, 10'000);
@@ -32,24 +31,23 @@ Duration timeout_of(const Request& request, const cluster::MemberInfo& member,
 using Pending = std::shared_ptr<Completion<remote::AdminResponse>>;
 
 // Returns null if the member does not support forwarded requests.
-Pending send_to(const cluster::MemberInfo& member, const remote::AdminRequest& request,
+Pending send_to(const cluster::Member& member, const remote::AdminRequest& request,
                 Duration timeout, const operations::LocalNode& node) {
-  if (!is_goaktd(member)) return {};
+  if (!serves_admin(member)) return {};
   return Completion<remote::AdminResponse>::of([&](auto done) {
-    node.client()->call(member.node->remoting_address(), request, timeout).then(std::move(done));
+    node.client()->call(member.address(), request, timeout).then(std::move(done));
   });
 }
 
-MemberResponse wait_for(Pending pending, const cluster::MemberInfo& member,
-                        const Request& request) {
+MemberResponse wait_for(Pending pending, const cluster::Member& member, const Request& request) {
   if (member.has_failed()) return {problem_response(member_is_absent(member), request)};
   if (!pending) {
     return {problem_response(
         ProblemDetails(Problem::peer_unsupported,
-                       member.name() + " runs GoAkt (Go), which does not support this request"),
+                       member.name + " runs GoAkt (Go), which does not support this request"),
         request)};
   }
-  return response_of_member(pending->wait(), member.name(), request);
+  return response_of_member(pending->wait(), member.name, request);
 }
 
 // The request as its node should get it. That may know itself by other names than this node uses.
@@ -62,13 +60,14 @@ Request without_target(Request request) {
   return request;
 }
 
-using Members = std::vector<cluster::MemberInfo>;
+using Members = std::vector<cluster::Member>;
 
 // The members in a list such as "all" or "self,n2", each once.
 tl::expected<Members, ProblemDetails> listed_members(std::string_view list,
                                                      const operations::LocalNode& node) {
   Members all = node.cluster() == nullptr ? present_members(node) : known_members(node);
-  std::erase_if(all, [](const auto& one) { return one.state == gossip::State::left; });
+  std::erase_if(all,
+                [](const auto& one) { return one.gossip.liveness == cluster::Liveness::left; });
   if (list == "all") return all;
   Members chosen;
   while (!list.empty()) {
@@ -78,7 +77,7 @@ tl::expected<Members, ProblemDetails> listed_members(std::string_view list,
     const bool is_self = check_is_this_node(id, node).has_value();
     const auto member = is_self ? std::nullopt : find_member(node, id);
     const auto found = std::find_if(all.begin(), all.end(), [&](const auto& one) {
-      return is_self ? one.self : member && one.id == member->id;
+      return is_self ? one.is_self : member && one.id == member->id;
     });
     if (found == all.end()) {
       return problem(ProblemDetails(Problem::node_not_found,
@@ -127,41 +126,40 @@ ProblemDetails no_response(const std::string& node, const Error& error) {
       "remoting.compression and tls settings");
 }
 
-bool is_goaktd(const cluster::MemberInfo& member) {
-  return member.is_present() && member.node && member.node->goaktd &&
-         member.node->remoting_port != 0;
+bool serves_admin(const cluster::Member& member) {
+  return member.is_present() && member.abilities.serves_admin && member.node.remoting_port != 0;
 }
 
-std::vector<cluster::MemberInfo> known_members(const operations::LocalNode& node) {
+std::vector<cluster::Member> known_members(const operations::LocalNode& node) {
   if (node.cluster() == nullptr) return {};
   auto members = node.cluster()->roster.members();
-  const auto address = [](const cluster::MemberInfo& member) {
-    return net::Endpoint::parse(member.id).value_or(member.gossip);
+  const auto address = [](const cluster::Member& member) {
+    const HostPort& gossip = member.gossip.address;
+    return net::Endpoint::parse(member.id.text())
+        .value_or(net::Endpoint::parse(gossip.host, gossip.port).value_or(net::Endpoint()));
   };
   std::sort(members.begin(), members.end(),
             [&](const auto& a, const auto& b) { return address(a) < address(b); });
   return members;
 }
 
-std::vector<cluster::MemberInfo> present_members(const operations::LocalNode& node) {
+std::vector<cluster::Member> present_members(const operations::LocalNode& node) {
   if (node.cluster() == nullptr) {
-    cluster::MemberInfo self;
-    self.id = node.id();
-    self.known_name = node.name();
-    self.self = true;
-    return {std::move(self)};
+    const cluster::ClusterView view = node.view();
+    return {view.self()};
   }
   auto members = known_members(node);
-  std::erase_if(members, [](const cluster::MemberInfo& member) { return !member.is_present(); });
+  std::erase_if(members, [](const cluster::Member& member) { return !member.is_present(); });
   return members;
 }
 
-std::optional<cluster::MemberInfo> find_goaktd(const operations::LocalNode& node,
-                                               std::string_view remoting_address) {
-  for (auto& member : present_members(node))
-    if (is_goaktd(member) && member.node->remoting_address().text() == remoting_address)
-      return std::move(member);
-  return std::nullopt;
+std::optional<cluster::Member> find_admin_member(const operations::LocalNode& node,
+                                                 std::string_view remoting_address) {
+  if (node.cluster() == nullptr) return std::nullopt;
+  const cluster::ClusterView view = node.view();
+  const cluster::Member* const member = view.find(cluster::NodeAddress(remoting_address));
+  if (member == nullptr || !serves_admin(*member)) return std::nullopt;
+  return *member;
 }
 
 remote::AdminRequest forwarded_request(const Request& request, std::size_t max_response) {
@@ -206,7 +204,7 @@ MemberResponse response_of_member(Result<remote::AdminResponse> received, const 
   return response;
 }
 
-MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
+MemberResponse ask_member(const Request& request, const cluster::Member& member,
                           const operations::LocalNode& node) {
   const Request copy = without_target(request);
   return wait_for(send_to(member, forwarded_request(copy, remote::AdminRequest::kMaxBody),
@@ -214,26 +212,26 @@ MemberResponse ask_member(const Request& request, const cluster::MemberInfo& mem
                   member, copy);
 }
 
-MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInfo> members,
+MemberResponses::MemberResponses(Request request, std::vector<cluster::Member> members,
                                  const Router& here, const operations::LocalNode& node,
                                  Duration read_timeout)
     : request_(without_target(std::move(request))), members_(std::move(members)) {
   const auto copy =
       forwarded_request(request_, std::min(remote::AdminRequest::kMaxBody,
                                            kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
-  for (const cluster::MemberInfo& member : members_)
+  for (const cluster::Member& member : members_)
     pending_.push_back(
-        member.self ? Pending()
-                    : send_to(member, copy, timeout_of(request_, member, read_timeout), node));
+        member.is_self ? Pending()
+                       : send_to(member, copy, timeout_of(request_, member, read_timeout), node));
   // This node handles its own part while the requests to the other members are in flight. Waiting
   // for an unresponsive member first could use up the timeout.
-  if (std::ranges::any_of(members_, &cluster::MemberInfo::self)) own_ = here.dispatch(request_);
+  if (std::ranges::any_of(members_, &cluster::Member::is_self)) own_ = here.dispatch(request_);
 }
 
 Response MemberResponses::next() {
-  const cluster::MemberInfo& member = members_.at(next_);
+  const cluster::Member& member = members_.at(next_);
   auto& pending = pending_[next_++];
-  if (member.self) return std::move(own_);
+  if (member.is_self) return std::move(own_);
   return wait_for(std::move(pending), member, request_);
 }
 
@@ -243,14 +241,14 @@ HandlerResult ask_listed_members(const Request& request, const Router& here,
   if (!members) return problem(members.error());
   MemberResponses responses(request, *members, here, node);
   Json items = Json::array();
-  for (const cluster::MemberInfo& member : *members) {
+  for (const cluster::Member& member : *members) {
     Response response = responses.next();
-    if (request.route->from_records && member.is_present() && member.node && !member.node->goaktd) {
+    if (request.route->from_records && member.is_peer() && !member.abilities.serves_admin) {
       Request about_member = request;
-      about_member.target_node = member.node->remoting_address().text();
+      about_member.target_node = member.address().text();
       response = run_route(about_member, request.route->from_records);
     }
-    items.push_back(member_response_json(member.name(), response));
+    items.push_back(member_response_json(member.name, response));
   }
   return json_response(list_json(std::move(items)));
 }

@@ -3,7 +3,7 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/member.h"
 #include "goakt/remote/admin_request.h"
 #include "goakt/server/admin/rest.h"
 
@@ -27,15 +27,15 @@ namespace goakt::admin {
 // node-unreachable, with the probable cause.
 ProblemDetails no_response(const std::string& node, const Error& error);
 
-// Returns true if the member is present and is a goaktd.
-bool is_goaktd(const cluster::MemberInfo& member);
+// Returns true if the member is present and answers forwarded requests.
+bool serves_admin(const cluster::Member& member);
 // The members of cluster::Roster, ordered by address. Empty without a cluster.
-std::vector<cluster::MemberInfo> known_members(const operations::LocalNode& node);
+std::vector<cluster::Member> known_members(const operations::LocalNode& node);
 // Those that are present, this node included. Without a cluster, only this node.
-std::vector<cluster::MemberInfo> present_members(const operations::LocalNode& node);
-// The present goaktd with that remoting address, IP:PORT.
-std::optional<cluster::MemberInfo> find_goaktd(const operations::LocalNode& node,
-                                               std::string_view remoting_address);
+std::vector<cluster::Member> present_members(const operations::LocalNode& node);
+// The member with that remoting address, IP:PORT, if serves_admin() is true of it.
+std::optional<cluster::Member> find_admin_member(const operations::LocalNode& node,
+                                                 std::string_view remoting_address);
 
 // How long another member may take to respond to a GET request, in addition to the time for which
 // the request measures. A member that gossip suspects to have failed has only a second.
@@ -52,7 +52,7 @@ MemberResponse response_of_member(Result<remote::AdminResponse> received, const 
                                   const Request& request);
 
 // Sends the request to another member and waits for the response: see MemberResponses::next().
-MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
+MemberResponse ask_member(const Request& request, const cluster::Member& member,
                           const operations::LocalNode& node);
 
 // The responses to one request, which several members handle at the same time.
@@ -63,7 +63,7 @@ class MemberResponses {
 
   // Sends the request, without the parameters that choose the node, to all `members`. `here`
   // handles that of this node, before the constructor returns. `node` must outlive this object.
-  MemberResponses(Request request, std::vector<cluster::MemberInfo> members, const Router& here,
+  MemberResponses(Request request, std::vector<cluster::Member> members, const Router& here,
                   const operations::LocalNode& node, Duration read_timeout = kReadTimeout);
 
   // Waits for the response of the next member, in the order of `members`, for at most the time that
@@ -73,7 +73,7 @@ class MemberResponses {
 
  private:
   Request request_;
-  const std::vector<cluster::MemberInfo> members_;
+  const std::vector<cluster::Member> members_;
   Response own_;
   // One for each member. Null for this node and those that run GoAkt.
   std::vector<std::shared_ptr<Completion<remote::AdminResponse>>> pending_;

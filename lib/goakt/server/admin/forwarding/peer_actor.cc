@@ -110,7 +110,7 @@ Result<Json> peer_actor_document(const Peer& peer, const Address& actor) {
 
 Result<Json> remote_actor_document(const Request& request, const Peer& peer, const Address& actor,
                                    const operations::LocalNode& node) {
-  if (const auto member = find_goaktd(node, remoting_address_of(peer))) {
+  if (const auto member = find_admin_member(node, remoting_address_of(peer))) {
     Request about_actor;
     about_actor.method = "GET";
     about_actor.path = "/v1/actors/" + percent_encode(peer_name(actor));

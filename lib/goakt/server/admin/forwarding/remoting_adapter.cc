@@ -289,7 +289,7 @@ Prepared spawn_actor(const Request& request, const operations::LocalNode& node,
   auto spawn = read_spawn(request, node);
   if (!spawn) return problem(std::move(spawn).error());
   // The placer respects cordons, which GoAkt's request to spawn does not report.
-  if (spawn->parent.empty() && find_goaktd(node, request.target_node)) {
+  if (spawn->parent.empty() && find_admin_member(node, request.target_node)) {
     spawn->node = request.target_node;
     return plan_spawn(request, *std::move(spawn), node, spawner);
   }

@@ -63,11 +63,11 @@ class RelayedSource {
 
 }  // namespace
 
-HandlerResult relay_stream(const Request& request, const cluster::MemberInfo& member,
+HandlerResult relay_stream(const Request& request, const cluster::Member& member,
                            const operations::LocalNode& node, StreamPump& pump) {
   Response response = ask_member(request, member, node);
   if (response.status != 200 || request.dry_run) return response;
-  return relay_parked_stream(request, response, member.node->remoting_address(), node, pump);
+  return relay_parked_stream(request, response, member.address(), node, pump);
 }
 
 StreamPump::Source parked_source(const Response& parked, const HostPort& member,

@@ -5,7 +5,7 @@
 #include "goakt/server/admin/rest.h"
 
 namespace goakt::cluster {
-struct MemberInfo;
+struct Member;
 }
 
 namespace goakt::operations {
@@ -24,7 +24,7 @@ namespace goakt::admin {
 
 // Forwards the request, whose route must call offer_stream(), and responds with its stream. That
 // ends without a last object if the member stops responding.
-HandlerResult relay_stream(const Request& request, const cluster::MemberInfo& member,
+HandlerResult relay_stream(const Request& request, const cluster::Member& member,
                            const operations::LocalNode& node, StreamPump& pump);
 // Returns the source that `member` has parked, according to its response `parked`.
 StreamPump::Source parked_source(const Response& parked, const HostPort& member,

@@ -2,9 +2,11 @@
 #include "goakt/cluster/crdt/inspection.h"
 #include "goakt/cluster/discovery/peer_finder.h"
 #include "goakt/cluster/dmap/io/map_service.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/gossip/packet.h"
+#include "goakt/cluster/members/io/authority.h"
+#include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/io/roster.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/lease_keeper.h"
@@ -79,15 +81,16 @@ void add_remoting_metrics(Exposition& out, node::Remoting& link) {
 
 // The members of the cluster, and the state of the gossip protocol.
 void add_membership_metrics(Exposition& out, const operations::LocalNode& node,
-                            const cluster::Membership& cluster) {
-  using gossip::State;
+                            const operations::Cluster& joined) {
+  using cluster::Liveness;
 
   std::map<std::string_view, std::size_t> states, peers{{"cpp", 0}, {"go", 0}};
-  for (const State state : {State::alive, State::suspect, State::dead, State::left})
+  for (const Liveness state :
+       {Liveness::alive, Liveness::suspect, Liveness::failed, Liveness::left})
     states[state_word(state)] = 0;
-  for (const auto& view : node.cluster()->roster.members()) {
-    ++states[state_word(view.state)];
-    if (view.is_present() && !view.self && view.node) ++peers[view.node->goaktd ? "cpp" : "go"];
+  for (const cluster::Member& member : joined.roster.members()) {
+    ++states[state_word(member.gossip.liveness)];
+    if (member.is_peer()) ++peers[cluster::implementation_of(member)];
   }
   out.family("goakt_cluster_members", MetricType::gauge, "Members by state, including this one.");
   for (const auto& [state, count] : states)
@@ -95,19 +98,20 @@ void add_membership_metrics(Exposition& out, const operations::LocalNode& node,
   out.family("goakt_peers", MetricType::gauge,
              "Other members that are alive or suspect, by implementation.");
   for (const auto& [impl, count] : peers) out.sample({{"impl", impl}}, static_cast<double>(count));
-  out.gauge("goakt_cluster_leader", "1 if this member is the leader.", cluster.is_leader() ? 1 : 0);
+  const cluster::ClusterView view = node.view();
+  out.gauge("goakt_cluster_leader", "1 if this member is the leader.",
+            view.self().is_leader ? 1 : 0);
   out.gauge("goakt_cluster_quorum", "1 if the quorum of members is present.",
-            cluster.has_quorum() ? 1 : 0);
-  if (cluster.resolver() != nullptr) {
-    const auto split = cluster.resolver()->status();
+            view.has_quorum() ? 1 : 0);
+  if (const auto split = joined.authority.split_brain()) {
     out.gauge("goakt_split_brain", "1 while the split-brain resolver lets this node run no actors.",
-              split.runs_actors() ? 0 : 1);
+              split->runs_actors() ? 0 : 1);
     out.gauge("goakt_split_brain_unreachable",
               "Members that do not respond and may still run actors.",
-              static_cast<double>(split.unreachable.size()));
+              static_cast<double>(split->unreachable.size()));
     out.counter("goakt_split_brain_downs_total",
                 "Splits of the cluster in which this node has stopped its actors.",
-                static_cast<double>(split.downs));
+                static_cast<double>(split->downs));
   }
   if (const auto* const keeper = node.store_lease()) {
     const auto lease = keeper->status();
@@ -128,7 +132,7 @@ void add_membership_metrics(Exposition& out, const operations::LocalNode& node,
             "the cluster is split.",
             node.is_paused() ? 1 : 0);
 
-  const auto facts = cluster.gossip_stats();
+  const auto facts = joined.gossip.gossip_stats();
   const auto& counters = facts.counters;
   out.family("goakt_gossip_packets_total", MetricType::counter,
              "Gossip packets received and sent.");
@@ -203,12 +207,12 @@ void add_relocation_metrics(Exposition& out, const cluster::RelocationService& r
 }
 
 // This node's part of the distributed map.
-void add_map_metrics(Exposition& out, const std::string& id, const dmap::MapService& map,
+void add_map_metrics(Exposition& out, const cluster::MemberId& id, const dmap::MapService& map,
                      const cluster::RelocationService& relocator) {
   const dmap::MapStatus status = map.status();
   std::size_t owned = 0, moving = 0, entries = 0, copies = 0;
   for (const dmap::PartitionStatus& partition : status.partitions) {
-    if (!partition.owners.empty() && partition.owners.front() == id) ++owned;
+    if (!partition.owners.empty() && partition.owners.front() == id.text()) ++owned;
     if (partition.owners.size() > 1) ++moving;
     entries += partition.primary_entries;
     copies += partition.backup_entries;

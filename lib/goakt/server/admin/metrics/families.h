@@ -3,8 +3,6 @@
 #include "goakt/base/metrics/exposition.h"
 #include "goakt/node/operations/local_node.h"
 
-#include <string>
-
 namespace goakt::node {
 class Remoting;
 }
@@ -37,11 +35,11 @@ void add_index_metrics(Exposition& out, const operations::LocalNode& node);
 void add_data_metrics(Exposition& out, const operations::LocalNode& node);
 void add_remoting_metrics(Exposition& out, node::Remoting& link);
 void add_membership_metrics(Exposition& out, const operations::LocalNode& node,
-                            const cluster::Membership& cluster);
+                            const operations::Cluster& joined);
 void add_discovery_metrics(Exposition& out, const discovery::PeerFinder& finder);
 void add_registry_metrics(Exposition& out, const operations::Registry& registry);
 void add_relocation_metrics(Exposition& out, const cluster::RelocationService& relocator);
-void add_map_metrics(Exposition& out, const std::string& id, const dmap::MapService& map,
+void add_map_metrics(Exposition& out, const cluster::MemberId& id, const dmap::MapService& map,
                      const cluster::RelocationService& relocator);
 
 // The process and its APIs. Defined in node.cc.

@@ -239,7 +239,8 @@ void add_runtime_metrics(Exposition& out, const operations::LocalNode& node) {
     out.sample({{"state", state}}, state == current);
   out.family("goakt_node_info", MetricType::gauge,
              "Name of the actor system, and name and id of the node.");
-  out.sample({{"system", node.system().name()}, {"node", node.name()}, {"id", node.id()}}, 1);
+  out.sample({{"system", node.system().name()}, {"node", node.name()}, {"id", node.id().text()}},
+             1);
   out.family("goakt_build_info", MetricType::gauge, "Version and build of goaktd.");
   out.sample({{"version", GOAKT_VERSION}, {"build", library_build_id()}, {"impl", "cpp"}}, 1);
 }

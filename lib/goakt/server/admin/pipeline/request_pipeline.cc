@@ -145,7 +145,7 @@ bool RequestPipeline::is_served_while_starting(const Request& request) const {
     return route.method == request.route->method && route.path == request.route->path;
   };
   const auto is_this_node = [this](std::string_view name) {
-    return name.empty() || name == "self" || name == node_.name() || name == node_.id();
+    return name.empty() || name == "self" || name == node_.name() || name == node_.id().text();
   };
   return request.route != nullptr && std::ranges::any_of(startup_routes_.routes(), is_its_route) &&
          is_this_node(request.param("node")) && is_this_node(request.query_value("node")) &&

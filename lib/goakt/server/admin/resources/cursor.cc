@@ -56,7 +56,7 @@ tl::expected<Cursor, ProblemDetails> Cursor::parse(std::string_view text, std::s
 }
 
 std::string list_scope(std::string_view list, const operations::LocalNode& node) {
-  return std::string(list) + "|" + node.id() + "|" +
+  return std::string(list) + "|" + node.id().text() + "|" +
          std::to_string(node.birthdate().time_since_epoch().count());
 }
 

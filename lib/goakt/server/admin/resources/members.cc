@@ -4,6 +4,7 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/host_port.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/node/lease_keeper.h"
@@ -24,7 +25,7 @@ namespace goakt::admin {
 
 namespace {
 
-using gossip::State;
+using cluster::Liveness;
 
 // A whole address is no abbreviation: port 332 is not port 3320.
 bool abbreviates(std::string_view text, std::string_view id) {
@@ -42,15 +43,15 @@ void add_status(Json& json, const cluster::MemberStatus& status) {
 
 }  // namespace
 
-std::string_view state_word(State state) {
-  switch (state) {
-    case State::alive:
+std::string_view state_word(Liveness liveness) {
+  switch (liveness) {
+    case Liveness::alive:
       return "active";
-    case State::suspect:
+    case Liveness::suspect:
       return "suspect";
-    case State::dead:
+    case Liveness::failed:
       return "failed";
-    case State::left:
+    case Liveness::left:
       return "left";
   }
   return "unknown";
@@ -62,19 +63,19 @@ std::string_view own_state(const operations::LocalNode& node) {
   return to_string(node.registry()->maintenance.placement().states()->own().state);
 }
 
-std::string_view member_state(const cluster::MemberInfo& view, const operations::LocalNode& node) {
-  std::string_view state = state_word(view.state);
-  if (view.self)
+std::string_view member_state(const cluster::Member& member, const operations::LocalNode& node) {
+  std::string_view state = state_word(member.gossip.liveness);
+  if (member.is_self)
     state = own_state(node);
-  else if (view.state == State::alive && node.registry() != nullptr)
-    state = to_string(node.registry()->maintenance.placement().states()->of(view).state);
-  return state == "active" && is_paused(view, node) ? "paused" : state;
+  else if (member.gossip.liveness == Liveness::alive && node.registry() != nullptr)
+    state = to_string(member.status.state);
+  return state == "active" && is_paused(member, node) ? "paused" : state;
 }
 
-bool is_paused(const cluster::MemberInfo& view, const operations::LocalNode& node) {
-  return view.state == State::alive &&
-         (view.health == cluster::MemberHealth::split_off ||
-          view.health == cluster::MemberHealth::no_session || (view.self && node.is_paused()));
+bool is_paused(const cluster::Member& member, const operations::LocalNode& node) {
+  return member.gossip.liveness == Liveness::alive &&
+         (member.standing == cluster::Standing::split_off ||
+          member.standing == cluster::Standing::no_session || (member.is_self && node.is_paused()));
 }
 
 Json store_lease_json(const node::LeaseKeeper& keeper) {
@@ -90,77 +91,79 @@ Json store_lease_json(const node::LeaseKeeper& keeper) {
   return json;
 }
 
-void add_membership(Json& json, const cluster::MemberInfo& view) {
-  json.set("gossip", view.gossip.to_string()).set("incarnation", view.incarnation);
-  json.set("since", time_text(view.since));
+void add_membership(Json& json, const cluster::Member& member) {
+  json.set("gossip", join_host_port(member.gossip.address.host, member.gossip.address.port));
+  json.set("incarnation", member.gossip.incarnation);
+  json.set("since", time_text(member.gossip.since));
 }
 
-Json member_json(const cluster::MemberInfo& view, const operations::LocalNode& node) {
+Json member_json(const cluster::Member& member, const operations::LocalNode& node) {
   Json json;
   json.set("kind", "Node")
-      .set("id", view.id)
-      .set("name", view.name())
-      .set("state", member_state(view, node));
-  json.set("leader", view.leader);
+      .set("id", member.id.text())
+      .set("name", member.name)
+      .set("state", member_state(member, node));
+  json.set("leader", member.is_leader);
   Json roles = Json::array();
-  if (view.node) {
-    const cluster::NodeMeta& meta = *view.node;
+  if (member.has_metadata()) {
+    const cluster::NodeMeta& meta = member.node;
     for (const std::string& role : meta.roles) roles.push_back(role);
     json.set("host", meta.host).set("discoveryPort", meta.discovery_port);
     json.set("peersPort", meta.peers_port).set("remotingPort", meta.remoting_port);
-    json.set("system", meta.system).set("impl", meta.goaktd ? "cpp" : "go");
-    if (meta.goaktd && meta.goaktd->admin_port != 0) json.set("adminPort", meta.goaktd->admin_port);
-    json.set("birthdate", time_text(view.birthdate));
+    json.set("system", meta.system).set("impl", cluster::implementation_of(member));
+    if (meta.admin_port() != 0) json.set("adminPort", meta.admin_port());
+    json.set("birthdate", time_text(member.birthdate));
   } else {
-    json.set("host", view.gossip.ip()).set("discoveryPort", view.gossip.port());
-    json.set("remotingPort", 0).set("impl", "unknown");
-    json.set("problem", "the metadata of " + view.id + " is invalid");
+    json.set("host", member.gossip.address.host).set("discoveryPort", member.gossip.address.port);
+    json.set("remotingPort", 0).set("impl", cluster::implementation_of(member));
+    json.set("problem", "the metadata of " + member.id.text() + " is invalid");
   }
   json.set("roles", std::move(roles));
-  add_membership(json, view);
-  if (view.has_failed()) json.set("problem", view.name() + " failed at " + time_text(view.since));
-  if (node.registry() != nullptr)
-    add_status(json, node.registry()->maintenance.placement().states()->of(view));
+  add_membership(json, member);
+  if (member.has_failed())
+    json.set("problem", member.name + " failed at " + time_text(member.gossip.since));
+  if (node.registry() != nullptr) add_status(json, member.status);
   return json;
 }
 
-std::optional<cluster::MemberInfo> find_member(const operations::LocalNode& node,
-                                               std::string_view text) {
+std::optional<cluster::Member> find_member(const operations::LocalNode& node,
+                                           std::string_view text) {
   if (node.cluster() == nullptr || text.empty() || check_unambiguous(text, node))
     return std::nullopt;
-  std::vector<cluster::MemberInfo> members = node.cluster()->roster.members();
+  std::vector<cluster::Member> members = node.cluster()->roster.members();
   // The youngest first, because several departed members can have the same name.
-  const auto exact = std::find_if(members.rbegin(), members.rend(), [&](const auto& view) {
-    return view.name() == text || view.id == text || (text == "leader" && view.leader) ||
-           (view.is_present() && view.node && view.node->remoting_address().text() == text);
+  const auto exact = std::find_if(members.rbegin(), members.rend(), [&](const auto& member) {
+    return member.name == text || member.id.text() == text ||
+           (text == "leader" && member.is_leader) ||
+           (member.is_present() && member.address().text() == text);
   });
   if (exact != members.rend()) return std::move(*exact);
-  std::erase_if(members, [&](const cluster::MemberInfo& view) {
-    return !view.is_present() || !abbreviates(text, view.id);
+  std::erase_if(members, [&](const cluster::Member& member) {
+    return !member.is_present() || !abbreviates(text, member.id.text());
   });
   if (members.size() != 1) return std::nullopt;
   return std::move(members.front());
 }
 
-ProblemDetails member_is_absent(const cluster::MemberInfo& member) {
+ProblemDetails member_is_absent(const cluster::Member& member) {
   if (!member.has_failed())
-    return ProblemDetails(Problem::node_unreachable, member.name() + " has left the cluster")
+    return ProblemDetails(Problem::node_unreachable, member.name + " has left the cluster")
         .not_executed();
-  return ProblemDetails(Problem::node_failed,
-                        member.name() + " is unreachable: it failed at " + time_text(member.since))
+  return ProblemDetails(Problem::node_failed, member.name + " is unreachable: it failed at " +
+                                                  time_text(member.gossip.since))
       .with_hint("start it again or replace it; if it is gone for good: goaktctl node forget " +
-                 hint_word("node", member.name()))
+                 hint_word("node", member.name))
       .not_executed();
 }
 
 std::optional<ProblemDetails> check_unambiguous(std::string_view text,
                                                 const operations::LocalNode& node) {
   if (node.cluster() == nullptr || text.empty()) return std::nullopt;
-  const auto present = node.cluster()->members.present();
+  const cluster::ClusterView view = node.view();
   std::string ids;
   std::size_t count = 0;
-  for (const cluster::MemberInfo& member : *present)
-    if (member.node && member.node->name == text) ids += (count++ == 0 ? "" : ", ") + member.id;
+  for (const cluster::Member& member : view.present())
+    if (member.node.name == text) ids += (count++ == 0 ? "" : ", ") + member.id.text();
   if (count < 2) return std::nullopt;
   return ProblemDetails(Problem::ambiguous_name,
                         "several members have the name \"" + std::string(text) + "\": " + ids)
@@ -169,13 +172,13 @@ std::optional<ProblemDetails> check_unambiguous(std::string_view text,
 
 tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
                                                       const operations::LocalNode& node) {
-  if (text == "self" || text == node.name() || text == node.id()) return {};
+  if (text == "self" || text == node.name() || text == node.id().text()) return {};
   if (node.cluster() == nullptr) {
-    if (text == "leader" || abbreviates(text, node.id())) return {};
+    if (text == "leader" || abbreviates(text, node.id().text())) return {};
     return problem(
         ProblemDetails(Problem::node_not_found,
                        "no node \"" + std::string(text) + "\" is known here")
-            .with_hint("this node is not a member of a cluster; its id is " + node.id()));
+            .with_hint("this node is not a member of a cluster; its id is " + node.id().text()));
   }
   if (text == node.remoting_address()) return {};
   if (auto ambiguous = check_unambiguous(text, node)) return problem(*std::move(ambiguous));
@@ -186,10 +189,10 @@ tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
                                       "\" is not a member, or the beginning of several ids")
                        .with_hint("goaktctl members"));
   }
-  if (found->self) return {};
-  if (!found->is_present()) return problem(member_is_absent(*found));
+  if (found->is_self) return {};
+  if (!is_live(found->gossip.liveness)) return problem(member_is_absent(*found));
   return problem(ProblemDetails(Problem::peer_unsupported,
-                                "this node cannot handle this request for " + found->name())
+                                "this node cannot handle this request for " + found->name)
                      .with_hint("use an endpoint of that node: goaktctl --endpoint"));
 }
 
@@ -225,13 +228,10 @@ tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_els
       coro::block_on([&] { return node.registry()->store.get(cluster::actor_key(id.path())); });
   if (!entry) return records_unavailable(entry.error());
   auto record = *entry ? cluster::ActorRecord::decode((*entry)->value) : std::nullopt;
-  const auto is_owner = [&](const cluster::MemberInfo& member) {
-    return !member.self && member.is_present() && member.node &&
-           member.node->remoting_address() == record->owner.node;
-  };
-  if (!record || record->owner.number == cluster::NodeSession::kNone ||
-      std::ranges::none_of(node.cluster()->members.members(), is_owner))
-    return std::nullopt;
+  if (!record || record->owner.number == cluster::NodeSession::kNone) return std::nullopt;
+  const cluster::ClusterView view = node.view();
+  const cluster::Member* const owner = view.find(record->owner.node);
+  if (owner == nullptr || owner->is_self) return std::nullopt;
   return record;
 }
 

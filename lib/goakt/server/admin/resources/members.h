@@ -3,7 +3,8 @@
 #include "goakt/actor/pid.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/member.h"
+#include "goakt/cluster/members/split_brain_status.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/server/admin/rest.h"
 
@@ -22,28 +23,28 @@ class LeaseKeeper;
 namespace goakt::admin {
 
 // The state of a member as the API writes it: "active", "suspect", "failed" or "left".
-std::string_view state_word(gossip::State state);
+std::string_view state_word(cluster::Liveness liveness);
 // The same, but for a member that is alive, one of cluster::NodeState or, for this node,
 // "stopping".
-std::string_view member_state(const cluster::MemberInfo& view, const operations::LocalNode& node);
+std::string_view member_state(const cluster::Member& member, const operations::LocalNode& node);
 std::string_view own_state(const operations::LocalNode& node);
-// Returns true if the member is alive, but the resolver or the registry lets it run no actors. Its
+// Returns true if the member is alive, but the Authority or the registry lets it run no actors. Its
 // state is then "paused" instead of "active".
-bool is_paused(const cluster::MemberInfo& view, const operations::LocalNode& node);
+bool is_paused(const cluster::Member& member, const operations::LocalNode& node);
 
 // Adds the data of the gossip protocol to the document of a node.
-void add_membership(Json& json, const cluster::MemberInfo& view);
+void add_membership(Json& json, const cluster::Member& member);
 // The document Node of a member, from the data that it broadcasts.
-Json member_json(const cluster::MemberInfo& view, const operations::LocalNode& node);
+Json member_json(const cluster::Member& member, const operations::LocalNode& node);
 
 // Finds a member by its name, its id or "leader". A present one is also found by its remoting
 // address, and by the beginning of its id if that is unambiguous. Returns nothing without a
 // cluster.
-std::optional<cluster::MemberInfo> find_member(const operations::LocalNode& node,
-                                               std::string_view text);
+std::optional<cluster::Member> find_member(const operations::LocalNode& node,
+                                           std::string_view text);
 
 // The problem of a request for a member that has failed or left.
-ProblemDetails member_is_absent(const cluster::MemberInfo& member);
+ProblemDetails member_is_absent(const cluster::Member& member);
 
 // Returns the problem ambiguous_name if several present members have that node.name.
 std::optional<ProblemDetails> check_unambiguous(std::string_view text,
@@ -70,7 +71,7 @@ tl::unexpected<ProblemDetails> records_unavailable(const Error& error);
 std::optional<ProblemDetails> check_scope(const Request& request,
                                           const operations::LocalNode& node);
 
-Json split_brain_json(cluster::SplitBrainResolver& resolver);
+Json split_brain_json(const cluster::SplitBrainStatus& status, const operations::LocalNode& node);
 Json store_lease_json(const node::LeaseKeeper& keeper);
 
 }  // namespace goakt::admin

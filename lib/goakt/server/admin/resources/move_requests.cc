@@ -37,8 +37,8 @@ Preparer with_maintenance(
                    });
 }
 
-tl::expected<std::string, ProblemDetails> present_member_id(std::string_view text,
-                                                            const operations::LocalNode& node) {
+tl::expected<cluster::MemberId, ProblemDetails> present_member_id(
+    std::string_view text, const operations::LocalNode& node) {
   if (text.starts_with("node/")) text.remove_prefix(text.find('/') + 1);  // from goaktctl -o name
   if (check_is_this_node(text, node)) return node.id();
   const auto member = find_member(node, text);
@@ -68,6 +68,7 @@ void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& n
   for (const cluster::GrainTransfer& transfer : grains.staying) staying += transfer.request.count;
   if (staying != 0) change.summary += "; " + grains_text(staying) + " would stay";
 
+  const cluster::PlacementService& placement = node.registry()->maintenance.placement();
   Json actors = Json::array();
   std::size_t total = 0;
   for (const auto* list : {&plan.blocked, &plan.staying, &plan.moves}) {
@@ -75,7 +76,7 @@ void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& n
       if (++total > kMaxPlannedActors) continue;
       Json actor;
       actor.set("name", move.name).set("from", node.name_of(move.from));
-      if (!move.to.empty()) actor.set("to", node.name_of(move.to));
+      if (!move.to.empty()) actor.set("to", placement.name_of(move.to));
       actors.push_back(std::move(actor.set("reason", move.reason)));
     }
   }

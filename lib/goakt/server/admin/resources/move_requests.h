@@ -25,10 +25,10 @@ Preparer with_maintenance(
     std::function<Prepared(const Request&, Fields&, operations::Maintenance&)> prepare);
 
 // Returns the id of the present member that "self", "leader", an id or its beginning means.
-tl::expected<std::string, ProblemDetails> present_member_id(std::string_view text,
-                                                            const operations::LocalNode& node);
+tl::expected<cluster::MemberId, ProblemDetails> present_member_id(
+    std::string_view text, const operations::LocalNode& node);
 
-// Describes the plan in the summary and the detail of the change.
+// Describes the plan in the summary and the detail of the change. Requires a registry.
 void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& node,
                    PlannedChange& change, const cluster::GrainPlan& grains = {});
 

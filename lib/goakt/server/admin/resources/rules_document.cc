@@ -220,7 +220,8 @@ class RulesReader {
   }
 
   void check_node(const std::string& at, const std::string& node) {
-    if (std::ranges::none_of(context_.hosts, [&](const auto& host) { return host.is_named(node); }))
+    if (std::ranges::none_of(context_.hosts,
+                             [&](const auto& host) { return cluster::is_named(host, node); }))
       check(at, problem(Problem::node_not_found, "\"" + node + "\" is not a present member"));
   }
 

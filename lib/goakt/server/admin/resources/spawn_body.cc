@@ -43,10 +43,10 @@ std::shared_ptr<const Supervisor> read_supervisor(const std::string& text, Field
       fields.add_error("directives", "must hold objects");
       continue;
     }
-    Fields parts(*rule);
-    const std::string error = parts.text("error").value_or("*");
-    const auto word = parts.word("directive", {"stop", "resume", "restart", "escalate"});
-    for (const FieldError& wrong : parts.finish())
+    Fields rule_fields(*rule);
+    const std::string error = rule_fields.text("error").value_or("*");
+    const auto word = rule_fields.word("directive", {"stop", "resume", "restart", "escalate"});
+    for (const FieldError& wrong : rule_fields.finish())
       fields.add_error("directives" + wrong.pointer, wrong.detail);
     if (!word) continue;
     const Directive directive = *word == "stop"      ? Directive::stop
@@ -128,7 +128,7 @@ bool read_node(const std::string& text, const Request& request, operations::Spaw
   if (!other) return check_is_this_node(text, node).has_value();
   if (request.is_forwarded) return false;
   spawn.node = *other;
-  return find_goaktd(node, *other).has_value();
+  return find_admin_member(node, *other).has_value();
 }
 
 // A spawn is local by default. Rules and cordons need the placer instead, which applies the rules
@@ -140,7 +140,7 @@ void respect_rules(bool names_place, operations::SpawnRequest& spawn,
     return;
   const bool is_cordoned = !registry->maintenance.placement().accepts_actors();
   const auto rules = registry->maintenance.rules().cached();
-  if (names_place && is_cordoned) spawn.node = node.id();
+  if (names_place && is_cordoned) spawn.node = node.id().text();
   if (!names_place &&
       (is_cordoned || rules->policy_of(spawn.kind) || rules->pins.contains(spawn.name)))
     spawn.placement = Placement::round_robin;

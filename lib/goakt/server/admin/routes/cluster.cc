@@ -1,4 +1,5 @@
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/cluster/members/io/authority.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/node/operations/health.h"
@@ -23,31 +24,34 @@ namespace goakt::admin {
 
 namespace {
 
-using gossip::State;
+using cluster::Liveness;
 
 HandlerResult get_cluster(const operations::LocalNode& node, const operations::Health& health,
-                          const Request&, const operations::Cluster& parts) {
-  const cluster::Membership& cluster = parts.members;
+                          const Request&, const operations::Cluster& joined) {
+  const cluster::ClusterView view = node.view();
   std::array<std::size_t, 4> counts{};
   std::size_t paused = 0;
-  for (const auto& view : parts.roster.members())
-    ++(is_paused(view, node) ? paused : counts[static_cast<std::size_t>(view.state)]);
+  for (const cluster::Member& member : joined.roster.members())
+    ++(is_paused(member, node) ? paused : counts[static_cast<std::size_t>(member.gossip.liveness)]);
   Json members;
-  for (const State state : {State::alive, State::suspect, State::dead, State::left})
+  for (const Liveness state :
+       {Liveness::alive, Liveness::suspect, Liveness::failed, Liveness::left})
     members.set(state_word(state), counts[static_cast<std::size_t>(state)]);
   if (paused != 0) members.set("paused", paused);
-  const auto facts = cluster.gossip_stats();
+  const auto facts = joined.gossip.gossip_stats();
   Json json;
   json.set("kind", "Cluster").set("system", node.system().name()).set("node", node.name());
-  json.set("leader", node.name_of(cluster.leader())).set("members", std::move(members));
-  json.set("quorum", cluster.quorum()).set("hasQuorum", cluster.has_quorum());
+  const cluster::Member* const leader = view.leader();
+  json.set("leader", leader != nullptr ? leader->name : "").set("members", std::move(members));
+  json.set("quorum", view.quorum()).set("hasQuorum", view.has_quorum());
   Json obstacles = Json::array();
   for (const operations::Check& check : health.readiness())
     if (!check.ok) obstacles.push_back(std::string(check.name) + ": " + check.detail);
   json.set("notReady", std::move(obstacles));
   json.set("healthScore", facts.health).set("newsQueued", facts.queued);
-  if (cluster.resolver() != nullptr) json.set("splitBrain", split_brain_json(*cluster.resolver()));
-  if (parts.lease != nullptr) json.set("storeLease", store_lease_json(*parts.lease));
+  if (const auto split = joined.authority.split_brain())
+    json.set("splitBrain", split_brain_json(*split, node));
+  if (joined.lease != nullptr) json.set("storeLease", store_lease_json(*joined.lease));
   add_datacenter(json, node);
   if (const auto map = need_map(node)) json.set("partitions", partition_counts(**map, node.id()));
   return json_response(json);
@@ -82,11 +86,10 @@ HandlerResult find_node_of_actor(const Router& here, const operations::LocalNode
   const std::string_view top = name.substr(0, name.find('/'));
   auto owner = find_other_node(node, top);
   if (!owner) return problem(owner.error());
-  std::vector<cluster::MemberInfo> asked = present_members(node);
+  std::vector<cluster::Member> asked = present_members(node);
   if (*owner)
-    std::erase_if(asked, [&](const cluster::MemberInfo& member) {
-      return !member.node || member.node->remoting_address().text() != **owner;
-    });
+    std::erase_if(
+        asked, [&](const cluster::Member& member) { return member.address().text() != **owner; });
 
   Request about_actor = request;
   about_actor.path = "/v1/actors/" + percent_encode(name);
@@ -94,14 +97,14 @@ HandlerResult find_node_of_actor(const Router& here, const operations::LocalNode
   MemberResponses responses(std::move(about_actor), asked, here, node);
   Json items = Json::array();
   std::string failures;
-  for (const cluster::MemberInfo& member : asked) {
+  for (const cluster::Member& member : asked) {
     const Response response = responses.next();
     const auto document = Json::parse(response.body);
     if (response.status == 200 && document)
       items.push_back(place_json(*document));
     else if (response.status != 404 && response.status != http_status(Problem::peer_unsupported))
       failures += (failures.empty() ? "" : "; ") +
-                  (document ? document->text("detail") : member.name() + ": invalid response");
+                  (document ? document->text("detail") : member.name + ": invalid response");
   }
   // The actor may have left this node while the members were asked.
   if (items.items().empty() && !*owner) owner = find_other_node(node, top);

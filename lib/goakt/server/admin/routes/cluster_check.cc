@@ -55,23 +55,23 @@ tl::expected<Findings, ProblemDetails> check_conditions(const Request& request,
           {FindingKind::dead_letters, node.name(),
            std::to_string(rate) + " per second on " + node.name() + " in the last minute"});
   }
-  const operations::Cluster* const parts = node.cluster();
-  if (const std::size_t size = parts != nullptr ? parts->members.size() : 1;
-      std::cmp_less(size, *min_members))
+  const cluster::ClusterView view = node.view();
+  if (const std::size_t size = view.size(); std::cmp_less(size, *min_members))
     findings.push_back(Finding{
         FindingKind::members,
         {},
         std::to_string(size) + " members are present, fewer than " + std::to_string(*min_members)}
                            .caused_by_member());
-  if (parts == nullptr) return findings;
-  for (const cluster::MemberInfo& member : parts->members.members()) {
+  if (node.cluster() == nullptr) return findings;
+  for (const cluster::Member& member : view.members()) {
     if (query_flag(request, "noDrains") && member_state(member, node) == "draining")
-      findings.push_back(member_finding(FindingKind::drains, member.name(), "is being drained"));
+      findings.push_back(member_finding(FindingKind::drains, member.name, "is being drained"));
     if (*settled > 0 &&
-        SystemClock::instance().wall() - member.since < std::chrono::milliseconds(*settled))
-      findings.push_back(member_finding(
-          FindingKind::settled, member.name(),
-          "became " + std::string(state_word(member.state)) + " at " + time_text(member.since)));
+        SystemClock::instance().wall() - member.gossip.since < std::chrono::milliseconds(*settled))
+      findings.push_back(member_finding(FindingKind::settled, member.name,
+                                        "became " +
+                                            std::string(state_word(member.gossip.liveness)) +
+                                            " at " + time_text(member.gossip.since)));
   }
   return findings;
 }
@@ -94,25 +94,25 @@ HandlerResult check_cluster(const Router& here, const operations::LocalNode& nod
   observe_here(*unmet);
 
   // GoAkt (Go) members have no findings of their own, but the others probe them.
-  std::vector<cluster::MemberInfo> asked, compared;
-  for (const cluster::MemberInfo& member : present_members(node))
-    if (member.self || is_goaktd(member))
+  std::vector<cluster::Member> asked, compared;
+  for (const cluster::Member& member : present_members(node))
+    if (member.is_self || serves_admin(member))
       asked.push_back(member);
-    else if (member.node && member.node->remoting_port != 0)
+    else if (member.node.remoting_port != 0)
       compared.push_back(member);
   Request question = request;
   question.method = "GET";
   question.path = "/v1/cluster/findings";
   question.query.clear();
   MemberResponses responses(question, asked, here, node);
-  for (const cluster::MemberInfo& member : asked) {
+  for (const cluster::Member& member : asked) {
     const Response response = responses.next();
     const Json document = Json::parse(response.body).value_or(Json());
-    for (const Json& finding : document.items("items")) seen.push_back({finding, member.name()});
+    for (const Json& finding : document.items("items")) seen.push_back({finding, member.name});
     if (response.status == 200)
       compared.push_back(member);
     else
-      observe_here({member_finding(FindingKind::responds, member.name(),
+      observe_here({member_finding(FindingKind::responds, member.name,
                                    "does not report its findings: " + document.text("detail"))});
   }
   if (node.registry() != nullptr) {

@@ -1,6 +1,5 @@
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/cluster/datacenter/datacenters.h"
-#include "goakt/cluster/placement/foreign_member.h"
 #include "goakt/node/operations/datacenter_evacuation.h"
 #include "goakt/node/operations/datacenter_promotion.h"
 #include "goakt/server/admin/resources/move_requests.h"
@@ -63,10 +62,7 @@ Prepared prepare_evacuation(const operations::LocalNode& node, operations::Opera
   if (!plan) return problem(plan.error());
 
   PlannedChange change{"dc.evacuate", datacenters.self().id(), {}, {}};
-  cluster::MovePlan shown = plan->actors;
-  for (cluster::PlannedMove& move : shown.moves)
-    if (const auto member = cluster::ForeignMember::from_id(move.to)) move.to = member->name();
-  describe_plan(shown, node, change);
+  describe_plan(plan->actors, node, change);
   const std::string& successor = plan->successor.datacenter.name;
   change.summary = "would evacuate " + datacenters.self().name + " to " + successor +
                    (plan->hands_over ? "; would hand over the store " + plan->store : "") +

@@ -202,8 +202,8 @@ class ReplayKeys {
 bool may_be_for_other_datacenter(const DeadLetter& letter, const operations::LocalNode& node) {
   const auto address = Address::parse(letter.receiver);
   if (node.datacenters() == nullptr || !address) return false;
-  return std::ranges::none_of(known_members(node), [&](const cluster::MemberInfo& member) {
-    return member.node && member.node->remoting_address().text() == address->host_port();
+  return std::ranges::none_of(known_members(node), [&](const cluster::Member& member) {
+    return member.has_metadata() && member.address().text() == address->host_port();
   });
 }
 

@@ -45,16 +45,17 @@ Prepared change_cordon(const OwnNode& own, const Request& request, Fields& field
                        }};
 }
 
-Prepared prepare_drain(const char* action, operations::DrainRequest drain, Fields& fields,
+Prepared prepare_drain(const char* action, operations::DrainRequest drain,
+                       const std::vector<std::string>& targets, Fields& fields,
                        const operations::LocalNode& node, operations::Drainer& drainer) {
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  for (std::string& target : drain.to) {
+  for (const std::string& target : targets) {
     const auto id = present_member_id(target, node);
     if (!id) return problem(id.error());
     if (*id == node.id())
       return problem(Problem::invalid_argument, "a node cannot be the target of its own drain");
-    target = *id;
+    drain.to.push_back(*id);
   }
   const auto plan = drainer.plan(drain);
   if (!plan) return problem(plan.error());
@@ -85,13 +86,14 @@ Prepared drain_node(const OwnNode& own, const Request& request, Fields& fields,
     drain.limits.grace = std::chrono::milliseconds(*time);
   if (const auto count = fields.integer("concurrency", 1, remote::MoveRequest::kMaxNames))
     drain.limits.concurrency = static_cast<std::size_t>(*count);
-  drain.to = fields.texts("to").value_or(drain.to);
+  const auto targets = fields.texts("to").value_or(std::vector<std::string>());
   drain.leaves = fields.flag("leave").value_or(false);
   if (drain.leaves && request.role < Role::admin)
     return problem(Problem::forbidden, "a drain with leave needs the role admin");
   drain.is_forced = fields.flag("force").value_or(false);
   drain.keeps_cordoned = fields.flag("keepCordoned").value_or(true);
-  return prepare_drain("node.drain", std::move(drain), fields, own.node, maintenance.drainer());
+  return prepare_drain("node.drain", std::move(drain), targets, fields, own.node,
+                       maintenance.drainer());
 }
 
 Prepared leave_cluster(const OwnNode& own, const Request& request, Fields& fields,
@@ -100,14 +102,15 @@ Prepared leave_cluster(const OwnNode& own, const Request& request, Fields& field
                        {.cause = read_cause(request, fields),
                         .moves_actors = fields.flag("drain").value_or(true),
                         .leaves = true},
-                       fields, own.node, maintenance.drainer());
+                       {}, fields, own.node, maintenance.drainer());
 }
 
 // The youngest member is first and the leader last, so that leadership and singletons move once.
 HandlerResult upgrade_order(const operations::LocalNode& node, const Request& request,
-                            const operations::Cluster& parts) {
+                            const operations::Cluster&) {
   const std::string_view wanted = request.query_value("appVersion");
-  const std::vector<cluster::MemberInfo> members = parts.members.members();
+  const cluster::ClusterView view = node.view();
+  const std::vector<cluster::Member>& members = view.members();
   Json items = Json::array();
   for (auto member = members.rbegin(); member != members.rend(); ++member) {
     Json item = member_json(*member, node);

@@ -248,7 +248,7 @@ bool may_be_durable(const GrainId& id, const operations::LocalNode& node) {
   if (const Kind* const kind = node.kinds().find(id.kind())) return kind->durable.has_value();
   if (node.registry() == nullptr) return false;
   const auto record = find_grain_elsewhere(id, node).value_or(std::nullopt);
-  return !record || find_goaktd(node, record->owner.node.text());
+  return !record || find_admin_member(node, record->owner.node.text());
 }
 
 void add_grain_routes(Router& router, const operations::LocalNode& node,

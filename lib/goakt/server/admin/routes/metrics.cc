@@ -25,10 +25,10 @@ std::string metrics_text(const MetricSources& sources, const AdminMetrics& admin
   add_mailbox_metrics(out, node);
   add_runtime_metrics(out, node);
   if (sources.remoting != nullptr) add_remoting_metrics(out, *sources.remoting);
-  if (const operations::Cluster* const parts = node.cluster()) {
-    add_membership_metrics(out, node, parts->members);
+  if (const operations::Cluster* const joined = node.cluster()) {
+    add_membership_metrics(out, node, *joined);
     monitor.add_metrics(out);
-    add_discovery_metrics(out, parts->peer_finder);
+    add_discovery_metrics(out, joined->peer_finder);
     add_datacenter_metrics(out, node);
   }
   if (const operations::Registry* const registry = node.registry()) {

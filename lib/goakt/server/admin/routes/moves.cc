@@ -42,11 +42,12 @@ ChosenMove read_move(const char* type, const Request& request, Fields& fields) {
   return move;
 }
 
-Prepared prepare_move(ChosenMove move, const std::string& from, const operations::LocalNode& node,
-                      operations::Maintenance& maintenance) {
-  const auto source = find_member(node, from);
-  if (source && source->node && !source->node->goaktd && !move.allows_stop_start &&
-      std::ranges::none_of(move.actors, &cluster::PlacedActor::is_grain))
+Prepared prepare_move(ChosenMove move, const cluster::MemberId& from,
+                      const operations::LocalNode& node, operations::Maintenance& maintenance) {
+  const cluster::ClusterView view = node.view();
+  const cluster::Member* const source = view.find(from);
+  if (source != nullptr && source->has_metadata() && !source->abilities.moves_actors &&
+      !move.allows_stop_start && std::ranges::none_of(move.actors, &cluster::PlacedActor::is_grain))
     return problem(
         ProblemDetails(Problem::peer_unsupported,
                        node.name_of(from) + " runs GoAkt (Go), which cannot move running actors")
@@ -135,20 +136,19 @@ OrProblem<void> check_kind_exists(const std::string& kind, const operations::Loc
 
 // Adds the active grains of the kinds that the source has, or of one kind. A kind whose grains must
 // stay gets a single entry, which says why.
-Status add_grains_of(const cluster::Host& source, const std::string& kind,
+Status add_grains_of(const cluster::Member& source, const std::string& kind,
                      const operations::LocalNode& node, const cluster::PlacementService& placement,
                      std::vector<cluster::PlacedActor>& all) {
-  if (!source.is_goaktd) return {};
-  GOAKT_TRY(const auto loads,
-            node.client()
-                ->call(source.status.remoting, wire::GetGrainLoads(), cluster::kHandOverTime)
-                .get());
+  if (!source.abilities.reports_status) return {};
+  GOAKT_TRY(
+      const auto loads,
+      node.client()->call(source.address(), wire::GetGrainLoads(), cluster::kHandOverTime).get());
   for (const wire::GrainLoad& load : loads) {
     if (load.active == 0 || (!kind.empty() && !names::is_same_type(load.kind, kind))) continue;
     if (const char* const obstacle = cluster::why_grains_stay(load, !kind.empty())) {
       all.push_back({.name = GrainId(load.kind, "*").text(),
                      .kind = load.kind,
-                     .node = source.id(),
+                     .node = source.id,
                      .is_relocatable = false,
                      .is_grain = true,
                      .stays_because = obstacle});
@@ -174,9 +174,9 @@ Prepared move_from_node(const operations::LocalNode& node, const Request& reques
   const cluster::PlacementService& placement = maintenance.placement();
   if (const auto known = check_kind_exists(kind, node, placement); !known)
     return problem(known.error());
-  const std::vector<cluster::Host> hosts = placement.members();
-  const auto source = std::ranges::find(hosts, *from, &cluster::Host::id);
-  if (source == hosts.end())
+  const cluster::ClusterView view = node.view();
+  const cluster::Member* const source = view.find(*from);
+  if (source == nullptr || !source->is_present())
     return problem(Problem::node_not_found, node.name_of(*from) + " has left");
   auto all = coro::block_on([&] { return placement.find_actors(); });
   if (!all) return problem(all.error());
@@ -186,7 +186,7 @@ Prepared move_from_node(const operations::LocalNode& node, const Request& reques
   for (cluster::PlacedActor& actor : *all) {
     if (movable == limit) break;
     if (actor.node != *from || (!kind.empty() && !names::is_same_type(actor.kind, kind))) continue;
-    if (source->is_named(cluster::pin_of(actor, *rules))) {
+    if (is_named(*source, cluster::pin_of(actor, *rules))) {
       actor.is_relocatable = false;
       actor.stays_because = "it is pinned to its node";
     }

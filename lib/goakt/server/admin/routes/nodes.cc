@@ -2,6 +2,7 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/base/host_port.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/reload.h"
@@ -38,8 +39,8 @@ std::string entity_tag(const OwnNode& own) {
 }
 
 // This node as the gossip protocol sees it; nothing without a cluster.
-std::optional<cluster::MemberInfo> own_view(const operations::LocalNode& node) {
-  return node.cluster() == nullptr ? std::nullopt : find_member(node, node.id());
+std::optional<cluster::Member> own_member(const operations::LocalNode& node) {
+  return node.cluster() == nullptr ? std::nullopt : find_member(node, node.id().text());
 }
 
 // The messages in the mailboxes of all user actors and grains.
@@ -57,22 +58,23 @@ int own_weight(const OwnNode& own) {
 }
 
 Json node_json_without_gossip(const operations::LocalNode& node) {
-  const std::string id = node.id();
+  const std::string& id = node.id().text();
   const HostPort address = parse_host_port(node.remoting_address())
                                .value_or(parse_host_port(id).value_or(HostPort{id, 0}));
   Json json;
   json.set("kind", "Node").set("id", id).set("name", node.name()).set("host", address.host);
   json.set("remotingPort", address.port).set("roles", Json::array());
-  json.set("leader", node.cluster() == nullptr || node.cluster()->members.is_leader());
+  const cluster::ClusterView view = node.view();
+  json.set("leader", node.cluster() == nullptr || view.self().is_leader);
   json.set("impl", "cpp").set("birthdate", time_text(node.birthdate()));
   json.set("state", own_state(node));
   return json;
 }
 
 // This node. `details` are those that take time to collect.
-Json node_json(const OwnNode& own, const std::optional<cluster::MemberInfo>& view, bool details) {
+Json node_json(const OwnNode& own, const std::optional<cluster::Member>& member, bool details) {
   const operations::LocalNode& node = own.node;
-  Json json = view ? member_json(*view, node) : node_json_without_gossip(node);
+  Json json = member ? member_json(*member, node) : node_json_without_gossip(node);
   json.set("ready", own.health.is_ready());
   json.set("version", GOAKT_VERSION).set("system", node.system().name());
   json.set("uptimeSeconds", std::chrono::duration<double>(node.system().uptime()).count());
@@ -130,20 +132,21 @@ HandlerResult list_nodes(const Request& request, const Router& here, const OwnNo
     if (filter.matches(own_state(node), "cpp", {})) items.push_back(node_json(own, {}, details));
     return json_response(list_json(std::move(items)));
   }
-  std::vector<cluster::MemberInfo> chosen;
-  for (auto& view : known_members(node)) {
-    const auto roles = view.node ? view.node->roles : std::vector<std::string>();
-    const std::string_view impl = !view.node ? "unknown" : view.node->goaktd ? "cpp" : "go";
-    if (filter.matches(member_state(view, node), impl, roles)) chosen.push_back(std::move(view));
+  std::vector<cluster::Member> chosen;
+  for (auto& member : known_members(node)) {
+    if (filter.matches(member_state(member, node), cluster::implementation_of(member),
+                       member.node.roles))
+      chosen.push_back(std::move(member));
   }
-  std::vector<cluster::MemberInfo> asked;
+  std::vector<cluster::Member> asked;
   if (details)
-    std::copy_if(chosen.begin(), chosen.end(), std::back_inserter(asked),
-                 [](const cluster::MemberInfo& view) { return !view.self && is_goaktd(view); });
+    std::copy_if(
+        chosen.begin(), chosen.end(), std::back_inserter(asked),
+        [](const cluster::Member& member) { return !member.is_self && serves_admin(member); });
   MemberResponses responses(about_itself(request), asked, here, node, kDetailsTimeout);
-  for (const cluster::MemberInfo& view : chosen) {
-    Json item = view.self ? node_json(own, view, details) : member_json(view, node);
-    if (details && !view.self && is_goaktd(view)) add_details(item, responses.next());
+  for (const cluster::Member& member : chosen) {
+    Json item = member.is_self ? node_json(own, member, details) : member_json(member, node);
+    if (details && !member.is_self && serves_admin(member)) add_details(item, responses.next());
     items.push_back(std::move(item));
   }
   return json_response(list_json(std::move(items)));
@@ -155,9 +158,9 @@ HandlerResult get_node(const Request& request, const OwnNode& own) {
   // In this order, a member that joins between the two lookups is found.
   const auto self = check_is_this_node(wanted, node);
   const auto member = self ? std::nullopt : find_member(node, wanted);
-  if (member && !member->self) {
+  if (member && !member->is_self) {
     Json json = member_json(*member, node);
-    if (is_goaktd(*member)) add_details(json, ask_member(about_itself(request), *member, node));
+    if (serves_admin(*member)) add_details(json, ask_member(about_itself(request), *member, node));
     return json_response(json);
   }
   if (!self) return problem(self.error());
@@ -235,9 +238,10 @@ Prepared ping_node(const Request& request, const operations::LocalNode& node) {
 }
 
 Prepared forget_node(const operations::LocalNode& node, telemetry::EventLog& events,
-                     const Request& request, const operations::Cluster& parts) {
+                     const Request& request, const operations::Cluster& joined) {
   const std::string_view wanted = request.param("node");
-  const auto member = find_member(node, wanted == "self" ? std::string_view(node.id()) : wanted);
+  const auto member =
+      find_member(node, wanted == "self" ? std::string_view(node.id().text()) : wanted);
   if (auto ambiguous = check_unambiguous(wanted, node)) return problem(*std::move(ambiguous));
   if (!member)
     return problem(
@@ -245,13 +249,13 @@ Prepared forget_node(const operations::LocalNode& node, telemetry::EventLog& eve
             .with_hint("goaktctl members --state failed"));
   if (!member->has_failed())
     return problem(
-        ProblemDetails(Problem::wrong_state, member->name() + " has not failed: its state is " +
+        ProblemDetails(Problem::wrong_state, member->name + " has not failed: its state is " +
                                                  std::string(member_state(*member, node)))
             .with_hint("to remove a member that runs: goaktctl node leave"));
   return PlannedChange{
-      "node.forget", member->name(), "would forget " + member->name(),
-      [&node, &events, &roster = parts.roster, failed = *member]() -> HandlerResult {
-        if (roster.forget(failed.id)) events.add("node.forgotten", failed.name(), "");
+      "node.forget", member->name, "would forget " + member->name,
+      [&node, &events, &roster = joined.roster, failed = *member]() -> HandlerResult {
+        if (roster.forget(failed.id)) events.add("node.forgotten", failed.name, "");
         Json json = member_json(failed, node);
         json.set("state", "forgotten");
         return json_response(json);
@@ -333,7 +337,7 @@ Prepared reload(const Request& request, const operations::LocalNode& node,
 }  // namespace
 
 Response own_node_response(const OwnNode& own) {
-  Response response = json_response(node_json(own, own_view(own.node), true));
+  Response response = json_response(node_json(own, own_member(own.node), true));
   response.set_header("ETag", entity_tag(own));
   return response;
 }

@@ -54,7 +54,7 @@ Json partition_json(std::size_t id, const dmap::PartitionStatus& partition, cons
       .set("owner", self.node.name_of(owner))
       .set("backups", std::move(backups));
   json.set("movingFrom", std::move(previous));
-  if (owner == self.node.id()) json.set("entries", partition.primary_entries);
+  if (owner == self.node.id().text()) json.set("entries", partition.primary_entries);
   return json;
 }
 
@@ -74,7 +74,7 @@ HandlerResult list_partitions(const MapMember& self, const Request& request,
   Json items = Json::array();
   for (std::size_t id = first; id < end; ++id) {
     const dmap::PartitionStatus& partition = (*partitions)[id];
-    if ((!only_owned || partition.owners.front() == self.node.id()) &&
+    if ((!only_owned || partition.owners.front() == self.node.id().text()) &&
         (!only_moving || is_moving(partition)))
       items.push_back(partition_json(id, partition, self));
   }
@@ -96,7 +96,7 @@ HandlerResult get_partition(const MapMember& self, const Request& request,
 
 }  // namespace
 
-Json partition_counts(const dmap::MapService& map, const std::string& id) {
+Json partition_counts(const dmap::MapService& map, const cluster::MemberId& id) {
   const dmap::MapStatus status = map.status();
   const auto count = [&](const auto& condition) {
     return std::count_if(status.partitions.begin(), status.partitions.end(), condition);
@@ -105,7 +105,7 @@ Json partition_counts(const dmap::MapService& map, const std::string& id) {
   Json json;
   json.set("total", status.partitions.size());
   json.set("owned", count([&](const dmap::PartitionStatus& one) {
-             return !one.owners.empty() && one.owners.front() == id;
+             return !one.owners.empty() && one.owners.front() == id.text();
            }));
   json.set("moving", count(is_moving));
   return json;

@@ -212,7 +212,7 @@ Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& event
   const auto hosts = coro::block_on([&] { return maintenance.placement().query_members(); });
   if (!hosts) return problem(hosts.error());
   const cluster::PlacedActor placed = running->empty() ? cluster::PlacedActor() : running->front();
-  if (const auto able = cluster::check_pin(actor, *id, *hosts, placed.kind, placed.role);
+  if (const auto able = cluster::check_pin(actor, id->text(), *hosts, placed.kind, placed.role);
       !able && !is_forced)
     return problem(able.error());
   const std::string name = node.name_of(*id);

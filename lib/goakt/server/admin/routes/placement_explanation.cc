@@ -63,7 +63,7 @@ HandlerResult explain_placement(const operations::LocalNode& node, const Request
   if (!actor) return problem(actor.error());
 
   // Its node is judged like the others.
-  const std::string current = std::exchange(actor->node, {});
+  const cluster::MemberId current = std::exchange(actor->node, {});
   const cluster::Strategy of_grains =
       cluster::strategy_of_grains(actor->kind, GrainAccess(node.system()), *rules);
   const cluster::NodeChoice choice =
@@ -75,8 +75,8 @@ HandlerResult explain_placement(const operations::LocalNode& node, const Request
   for (std::size_t i = 0; i < hosts->size(); ++i) {
     const auto& [rank, reason] = choice.verdicts[i];
     Json item;
-    item.set("kind", "PlacementVerdict").set("node", (*hosts)[i].name());
-    item.set("runsHere", (*hosts)[i].id() == current).set("verdict", cluster::to_string(rank));
+    item.set("kind", "PlacementVerdict").set("node", (*hosts)[i].name);
+    item.set("runsHere", (*hosts)[i].id == current).set("verdict", cluster::to_string(rank));
     item.set("reason",
              reason.empty() ? "the node satisfies all constraints and preferences" : reason);
     items.push_back(std::move(item));

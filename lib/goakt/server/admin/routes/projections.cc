@@ -2,13 +2,11 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/members/io/member_states.h"
 #include "goakt/durable/projections/projection.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -36,11 +34,10 @@ std::vector<std::string> registered_projections(const StateStore& store) {
 // Returns true if no member has the kind of the projection.
 bool is_abandoned(const StateStore& store, const ProjectionStatus& status) {
   if (std::ranges::count(registered_projections(store), status.id) != 0) return false;
-  const operations::Registry* const registry = store.node.registry();
   const auto has_kind = [kind = lower_case(status.kind())](const cluster::MemberStatus& member) {
     return member.has_grain_kind(kind);
   };
-  return registry == nullptr || !registry->maintenance.placement().states()->any_other(has_kind);
+  return store.node.registry() == nullptr || !store.node.view().any_peer(has_kind);
 }
 
 OrProblem<ProjectionStatus> read_projection(const StateStore& store, const std::string& id) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/cluster/members/member_id.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/schema/message_types.h"
@@ -38,8 +39,8 @@ class TraceExporter;
 }  // namespace goakt::telemetry
 
 // The routes of the admin API, with a function and a file for each resource. Each function
-// gets only the parts of the node that its routes use, which must outlive the router. Handlers are
-// thin: they read the request, call a part and write the response.
+// gets only the components of the node that its routes use, which must outlive the router. Handlers
+// are thin: they read the request, call a component and write the response.
 namespace goakt::admin {
 
 class Rates;
@@ -69,7 +70,7 @@ struct MetricSources {
 // The response of GET /v1/nodes/self.
 Response own_node_response(const OwnNode& own);
 // How many partitions of the distributed map there are, belong to that member, and are being moved.
-Json partition_counts(const dmap::MapService& map, const std::string& id);
+Json partition_counts(const dmap::MapService& map, const cluster::MemberId& id);
 // Says that the node is starting, and what it waits for.
 // That includes addresses and errors of servers, so callers without a role do not get it.
 std::string startup_text(const Request& request, const operations::Health& health);
@@ -139,8 +140,8 @@ void add_datacenter_transfer_routes(Router& router, const operations::LocalNode&
 void add_discovery_routes(Router& router, const operations::LocalNode& node,
                           const operations::Health& health);
 
-// These two hand out the parts. The first adds the routes that work while the node starts: health
-// checks and diagnostics. The second adds those of a node that has started, which are `all`.
+// These two hand out the components. The first adds the routes that work while the node starts:
+// health checks and diagnostics. The second adds those of a node that has started, which are `all`.
 void add_startup_routes(Router& router, node::Node& whole, const Router& all);
 void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, StreamPump& pump);
 

@@ -91,11 +91,11 @@ HandlerResult trace_next_activation(const Request& request, const TraceRequest& 
   Request brief = request;
   brief.headers["request-timeout"] = std::to_string(kReadTimeout / std::chrono::milliseconds(1));
   std::optional<Response> unavailable;
-  for (const cluster::MemberInfo& member : present_members(node)) {
-    if (is_for_this_node || member.self || !is_goaktd(member)) continue;
+  for (const cluster::Member& member : present_members(node)) {
+    if (is_for_this_node || member.is_self || !serves_admin(member)) continue;
     Response response = ask_member(brief, member, node);
     if (response.status == 200)
-      sources.push_back(parked_source(response, member.node->remoting_address(), node));
+      sources.push_back(parked_source(response, member.address(), node));
     else if (response.status >= 502 && response.status <= 504)
       unavailable = std::move(response);
     else if (response.status != http_status(Problem::not_found))
@@ -166,7 +166,7 @@ void add_trace_routes(Router& router, const operations::LocalNode& node,
     const auto address = node_to_trace(request, node);
     if (!address) return problem(address.error());
     if (address->empty()) return here(request);
-    if (const auto member = find_goaktd(node, *address))
+    if (const auto member = find_admin_member(node, *address))
       return relay_stream(request, *member, node, pump);
     return problem(Problem::peer_unsupported, "only a goaktd member can trace its actors, and " +
                                                   node.name_of(*address) + " is none");

@@ -5,10 +5,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/members/io/member_states.h"
-#include "goakt/cluster/members/io/membership.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/maintenance.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/remote/admin_request.h"
 #include "goakt/remote/peer_client.h"
@@ -35,22 +32,21 @@ constexpr std::string_view kPrintPath = "/members/print";
 std::vector<HostPort> converting_members(const operations::LocalNode& node,
                                          std::string_view kind = {}) {
   if (node.registry() == nullptr) return {};
-  const auto& states = node.registry()->maintenance.placement().states();
-  std::vector<cluster::MemberStatus> able;
-  if (!kind.empty()) {
-    const auto present = node.cluster()->members.present();
-    for (const cluster::MemberInfo& member : *present)
-      if (auto status = states->of(member); !member.self && status.has_grain_kind(lower_case(kind)))
-        able.push_back(std::move(status));
-  }
-  if (able.empty()) able = states->newer();
+  const cluster::ClusterView view = node.view();
+  std::vector<const cluster::MemberStatus*> able;
+  if (!kind.empty())
+    for (const cluster::Member& peer : view.peers())
+      if (peer.status.has_grain_kind(lower_case(kind))) able.push_back(&peer.status);
+  if (const cluster::MemberStatus& own = view.self().status; able.empty())
+    for (const cluster::Member& peer : view.peers())
+      if (own.is_outdated_by(peer.status)) able.push_back(&peer.status);
   std::ranges::shuffle(able, Rng::local());
-  std::ranges::stable_sort(able, [](const auto& a, const auto& b) {
-    return cluster::compare_versions(a.app_version, b.app_version) > 0;
+  std::ranges::stable_sort(able, [](const auto* a, const auto* b) {
+    return cluster::compare_versions(a->app_version, b->app_version) > 0;
   });
   std::vector<HostPort> addresses;
-  for (const cluster::MemberStatus& member : able)
-    if (auto address = parse_host_port(member.remoting.text()))
+  for (const cluster::MemberStatus* member : able)
+    if (auto address = parse_host_port(member->remoting.text()))
       addresses.push_back(*std::move(address));
   return addresses;
 }

@@ -1,0 +1,118 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/members/current_view.h"
+#include "goakt/cluster/members/split_brain_status.h"
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+class SplitBrainResolver;
+class StoreLease;
+struct RegistryOptions;
+
+// Decides which members may run actors, and publishes that as the view of this node
+// (docs/design/012-membership.md). Gossip and the other failure detectors only give it evidence.
+//
+// With EtcdAuthority, the sessions in etcd decide. With MapAuthority, a majority of the members or
+// the database does. No other code needs to know which one it is. Thread-safe.
+class GOAKT_INTERNAL_API Authority {
+ public:
+  virtual ~Authority() = default;
+
+  const std::shared_ptr<CurrentView>& view() const { return view_; }
+
+  // The setting cluster.minimum-peers-quorum.
+  std::size_t quorum() const { return quorum_; }
+
+  // -- Evidence
+
+  // Takes all members that gossip knows, the oldest first, and publishes them with their standing.
+  void observe(std::vector<Member> members);
+
+  // This node has got a session in the registry with that identity, or has lost it if that is
+  // empty.
+  virtual void on_session(const std::string& /*registry*/) {}
+
+  // Discovery has found that the machines with these gossip addresses no longer exist, while
+  // `remaining` nodes do. Returns the members that count as dead because of that.
+  virtual std::vector<MemberId> on_deleted(const std::vector<std::string>& /*addresses*/,
+                                           std::size_t /*remaining*/) {
+    return {};
+  }
+
+  // -- This node
+
+  // Lets this node be accepted. Call it once, when the first search for other members has ended.
+  virtual void start(ControlledActors /*actors*/) {}
+
+  // Fails with cluster_quorum while the other members do not let this node run actors. Cheap.
+  [[nodiscard]] virtual Status check() { return {}; }
+
+  // Lets the store lease list the members that may run actors. It lists this node no sooner
+  // than `has_joined` returns true.
+  virtual void start_lease(StoreLease& lease, std::function<bool()> has_joined) = 0;
+
+  // -- Names
+
+  // Sets what the registry must ask before it trusts its store.
+  virtual void govern(RegistryOptions& /*options*/) {}
+
+  // Returns true if a member that is gone runs no actors once the view is settled. Otherwise only
+  // the end of its session shows that.
+  virtual bool trusts_gossip() const = 0;
+
+  // Returns true if a claim would not have to wait for other members.
+  virtual bool admits_at_once() const { return true; }
+
+  // -- Operators
+
+  // Returns nothing if the cluster cannot split, because etcd decides.
+  virtual std::optional<SplitBrainStatus> split_brain() { return std::nullopt; }
+
+  // Continues without the members that do not respond, because an operator says that they do not
+  // run. Returns their ids.
+  virtual std::vector<MemberId> down_unreachable() { return {}; }
+
+  // Returns how many of the present members can fail at once, whichever they are, while the others
+  // keep the quorum and continue.
+  std::size_t tolerated_failures() const;
+
+ protected:
+  Authority(std::shared_ptr<CurrentView> view, std::size_t quorum);
+
+  // Publishes the view again. Call it when the result of judge() may have changed.
+  void publish();
+  // Starts the lease with those working members that `counts` accepts.
+  void start_lease_with(StoreLease& lease, std::function<bool(const Member&)> counts);
+
+ private:
+  // It carries the heartbeats, and lets the link monitor see who responds.
+  friend class Membership;
+
+  virtual std::shared_ptr<SplitBrainResolver> resolver() const { return nullptr; }
+
+  // Lowers the standing of the present members that may not run actors. Returns
+  // ClusterView::is_settled.
+  virtual bool judge(std::vector<Member>& members) const = 0;
+
+  // Returns true if that many of `total` members would continue without the others.
+  virtual bool can_continue(std::size_t /*members*/, std::size_t /*total*/) const { return true; }
+
+  const std::shared_ptr<CurrentView> view_;
+  const std::size_t quorum_;
+
+  // Keeps the views in their order.
+  Mutex mutex_;
+  std::vector<Member> members_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::cluster
