@@ -44,18 +44,18 @@ goakt_planted_fault(outage-taken-for-copy cluster/lease/copy_detector.cc
 goakt_planted_fault(both-halves-win cluster/members/split_brain_strategy.cc
   "2 * side.members > side.total" "2 * side.members >= side.total" --even-split)
 goakt_planted_fault(loser-never-pauses cluster/members/split_brain_resolver.cc
-  "state_ == ResolverState::active && !has_support()" "false" --even-split)
+  "node_.is_active() && !node_.has_support()" "false" --even-split)
 goakt_planted_fault(loser-never-stops cluster/members/split_brain_resolver.cc
-  "now_ - state_since_ >= options_.stable_after" "false" --even-split)
-goakt_planted_fault(fenced-too-early cluster/members/split_brain_resolver.cc
-  "now_ - voter->answered >= options_.timeout + interval_" "true" --split-with-lease-in-etcd)
+  "node_.now - state_since_ >= options_.stable_after" "false" --even-split)
+goakt_planted_fault(fenced-too-early cluster/members/resolver_node.cc
+  "now - voter->answered >= timeout + interval" "true" --split-with-lease-in-etcd)
 goakt_planted_fault(fenced-without-votes cluster/members/split_brain_resolver.cc
-  "voters_.wins(options_.strategy, has_lease_, confirms)" "true" --even-split)
-goakt_planted_fault(lease-for-all cluster/members/split_brain_lease.cc
+  "node_.wins(confirms)" "true" --even-split)
+goakt_planted_fault(lease-for-all cluster/members/etcd_arbitration.cc
   "written && written->applied" "written.has_value()" --split-with-lease-in-etcd)
-goakt_planted_fault(support-without-deadline cluster/members/split_brain_resolver.cc
+goakt_planted_fault(support-without-deadline cluster/members/resolver_node.cc
   "end == expiries.end()" "true" --frozen-node)
-goakt_planted_fault(crash-taken-for-split cluster/members/split_brain_resolver.cc
+goakt_planted_fault(crash-taken-for-split cluster/members/failure_detector.cc
   "on_refused(key)" "void()" --crashes)
 goakt_planted_fault(coordinator-never-changes cluster/placement/relocator.cc
   "!has_stalled" "true" --coordinator-cut-off)
@@ -77,12 +77,12 @@ goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc
   "stored_.rows.size() < kMaxKeptRows" "false" --return-with-empty-control-plane)
 goakt_planted_fault(paused-datacenter-serves cluster/lease/lease_policy.cc
   "cluster_.role <= ClusterReport::Role::waiting" "false" --owner-loses-majority)
-goakt_planted_fault(arbiter-isolates-itself cluster/members/split_brain_arbitration.cc
-  "clock_.now() < end_of_lease()" "false" --broken-link)
+goakt_planted_fault(arbiter-isolates-itself cluster/members/split_brain_resolver.cc
+  "clock_.now() < arbitration_->end_of_lease()" "false" --broken-link)
 
 # Entering and leaving the store lease.
 set(policy cluster/lease/lease_policy.cc)
-set(arbitration cluster/members/split_brain_arbitration.cc)
+set(database cluster/members/database_arbitration.cc)
 set(resolver cluster/members/split_brain_resolver.cc)
 goakt_planted_fault(renewed-too-often cluster/lease/store_lease.cc
   "LeaseTimes::of(options_.timeout).interval()" "options_.timeout / 8" --members-come-and-go)
@@ -105,43 +105,43 @@ goakt_planted_fault(lease-never-expires ${policy}
 goakt_planted_fault(stranger-enters ${policy}
   "cluster_.active_peers.contains(member.process)" "true" --second-cluster)
 goakt_planted_fault(removed-node-continues ${resolver}
-  "has_actors(state_) && is_excluded()" "false" --second-cluster)
-goakt_planted_fault(deposed-cluster-accepted ${arbitration}
-  "store_.deposed.contains(stranger.key)" "false" --second-cluster)
+  "has_actors(node_.state) && arbitration_->is_excluded()" "false" --second-cluster)
+goakt_planted_fault(deposed-cluster-accepted ${database}
+  "facts_.deposed.contains(other.key)" "false" --second-cluster)
 goakt_planted_fault(loser-renews ${policy}
   "cluster_.role != ClusterReport::Role::retired" "true" --lost-session)
 
 # The arbiter of a split.
-goakt_planted_fault(no-head-start ${arbitration}
-  "voters_.wins({}, false, is_punctual)" "true" --larger-side-wins)
+goakt_planted_fault(no-head-start cluster/members/arbitration.cc
+  "node_.voters.wins({}, false, is_punctual)" "true" --larger-side-wins)
 goakt_planted_fault(two-arbiters ${policy}
   "arbiter == self_ && now_ >= facts_.arbiter_until" "now_ >= facts_.arbiter_until" --larger-side-wins)
-goakt_planted_fault(founded-without-store ${resolver}
-  "may_found_cluster()" "true" --larger-side-wins)
+goakt_planted_fault(founded-without-store ${database}
+  "is_listed() && has_won && std::ranges::all_of(facts_.listed, is_member)" "true" --larger-side-wins)
 goakt_planted_fault(arbiter-never-resigns ${policy}
   "facts_.arbiter_until <= now_ - times().last_vote()" "false" --larger-side-wins)
 goakt_planted_fault(arbiter-not-asked ${resolver}
-  "ask_arbiter()" "void()" --smaller-side-has-database)
+  "arbitration_->arbiter_to_ask()" "nullptr" --smaller-side-has-database)
 goakt_planted_fault(arbiter-waits-for-gossip ${resolver}
-  "declare_lost_members()" "void()" --lone-survivor)
+  "detector_.declare_dead(lost)" "void()" --lone-survivor)
 goakt_planted_fault(mandate-never-ends ${policy}
   "own_times_.arbiter_term()" "100 * own_times_.lease" --lost-arbiter)
 goakt_planted_fault(lost-arbiter-kept ${policy}
   "rely_on_expiry(change, arbiter, times().succession())" "false" --lost-arbiter)
 goakt_planted_fault(down-without-database ${resolver}
-  "awaits_arbiter()" "false" --split-without-database)
+  "arbitration_->awaits_arbiter()" "false" --split-without-database)
 goakt_planted_fault(no-head-start-after-outage ${policy}
   "std::max(smaller_side_from_, now_ + delay)" "smaller_side_from_" --split-without-database)
 goakt_planted_fault(arbiter-stays-paused ${resolver}
-  "is_with_arbiter()" "false" --split-without-database)
-goakt_planted_fault(fenced-before-removal ${resolver}
+  "arbitration_->is_with_arbiter()" "false" --split-without-database)
+goakt_planted_fault(fenced-before-removal ${database}
   "is_unlisted(absent.key)" "true" --split-without-database)
 goakt_planted_fault(rewind-accepted ${policy}
   "can_follow(view.record.epoch, record_.epoch)" "true" --failover-forgets-split)
 goakt_planted_fault(new-server-trusted ${policy}
   "new_server_at_ = now" "new_server_at_" --failover-forgets-split)
-goakt_planted_fault(successor-ignored ${arbitration}
-  "give_way()" "void()" --winner-restarts)
+goakt_planted_fault(successor-ignored ${database}
+  "!is_deposed && node_.state == ResolverState::paused" "false" --winner-restarts)
 goakt_planted_fault(rival-kept ${policy}
   "now_ - strangers_.at(process) >= patience" "false" --rejecting-firewall)
 

@@ -15,7 +15,7 @@ struct Side {
   // The number of members on all sides.
   std::size_t total = 0;
   bool has_oldest = false;
-  // One of its members holds the SplitBrainLease, or is the arbiter of the StoreLease.
+  // One of its members holds the lease in etcd, or is the arbiter of the StoreLease.
   bool has_lease = false;
 };
 

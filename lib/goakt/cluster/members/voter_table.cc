@@ -20,6 +20,13 @@ bool awaits_verdict(const Voter& voter) {
 
 }  // namespace
 
+void Voter::readmit(TimePoint now) {
+  standing = Standing::member;
+  is_returning = true;
+  contact = kNever;
+  known_since = answered = now;
+}
+
 VoterTable::VoterTable(MemberProcess self) : self_{.process = std::move(self)} {
   self_.key = self_.process.key();
   agreed_ = {self_.key};
@@ -46,7 +53,11 @@ void VoterTable::replace(Voter& voter, const MemberProcess& process, TimePoint n
 }
 
 Voter* VoterTable::find(ProcessKey key) {
-  for (Voter& voter : voters_)
+  return const_cast<Voter*>(std::as_const(*this).find(key));
+}
+
+const Voter* VoterTable::find(ProcessKey key) const {
+  for (const Voter& voter : voters_)
     if (voter.key == key) return &voter;
   return nullptr;
 }

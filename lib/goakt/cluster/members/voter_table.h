@@ -74,6 +74,9 @@ struct Voter {
   }
 
   bool is_present() const { return presence() == Presence::present; }
+
+  // It has returned after a fence or a refusal.
+  void readmit(TimePoint now);
 };
 
 // The members among which the split-brain resolver counts votes. Not thread-safe.
@@ -104,11 +107,16 @@ class GOAKT_INTERNAL_API VoterTable {
 
   auto end() { return voters_.end(); }
 
+  auto begin() const { return voters_.begin(); }
+
+  auto end() const { return voters_.end(); }
+
   // Returns the entry for the id of the process, or null if the table is full. A newer process
   // replaces the known one, which has ended then. Invalidates other pointers to entries.
   Voter* add(const MemberProcess& process, TimePoint now);
   // Lets the entry describe another process with its id.
   static void replace(Voter& voter, const MemberProcess& process, TimePoint now);
+  const Voter* find(ProcessKey key) const;
   Voter* find(ProcessKey key);
 
   // Returns true if the condition holds for all whose standing is `member`.

@@ -1,0 +1,75 @@
+#include "goakt/cluster/members/arbitration.h"
+
+#include <algorithm>
+
+namespace goakt::cluster {
+
+bool Arbitration::may_found_cluster(bool has_operator_fence) const {
+  if (!node_.is_whole()) return false;
+  if (node_.state == ResolverState::joining) {
+    const auto others = std::ranges::count_if(node_.voters, &Voter::counts);
+    return node_.has_common_view() && static_cast<std::size_t>(others) + 1 >= node_.strategy.quorum;
+  }
+  if (has_operator_fence) return true;
+  // While this node was fenced, a member may have joined or returned that has won since.
+  const std::uint64_t view = node_.voters.view(node_.responded_within(node_.timeout));
+  return node_.voters.all_members([view](const Voter& voter) {
+    return !voter.has_resolver || voter.latest.state == ResolverState::joining ||
+           voter.latest.view == view;
+  });
+}
+
+void Arbitration::take(const LeaseFacts& facts) {
+  if (!node_.has_lease) arbiter_since_ = node_.now;
+  facts_ = facts;
+}
+
+ClusterReport Arbitration::report() const {
+  ClusterReport result;
+  const bool is_active = node_.is_active();
+  if (is_active) result.role = ClusterReport::Role::accepted;
+  if (node_.state == ResolverState::down) result.role = ClusterReport::Role::retired;
+  if (!node_.is_open || node_.state == ResolverState::left) return result;
+  result.is_complete =
+      node_.is_whole() && (is_active ? node_.has_common_view() : !node_.meets_active());
+  const auto responds = node_.responded_within(node_.timeout);
+  for (const Voter& voter : node_.voters) {
+    if (!voter.is_member()) {
+      // A refusal counts only when the remaining members have agreed that they win.
+      if (is_active && !voter.is_refused()) result.ended.insert(voter.key);
+      continue;
+    }
+    result.members.insert(voter.key);
+    if (voter.latest.options == node_.options) result.alike.insert(voter.key);
+    // A response from before a removal is no invitation to enter again.
+    if (responds(voter) && voter.contact > facts_.removed_at &&
+        (!voter.has_resolver || has_actors(voter.latest.state)))
+      result.active_peers.insert(voter.key);
+    if (!voter.is_present() && node_.is_silent(voter.key)) result.silent.insert(voter.key);
+  }
+  return result;
+}
+
+// The next round of heartbeats may bring the vote of a new arbiter only after this node has paused.
+const Voter* Arbitration::arbiter_to_ask() const {
+  const Voter* const arbiter = node_.voters.find(facts_.arbiter);
+  if (arbiter == nullptr || arbiter->response.has_lease) return nullptr;
+  return node_.is_active() && bid() != Bid::none ? arbiter : nullptr;
+}
+
+ClusterReport::Bid Arbitration::bid_of_side(Duration margin) const {
+  const auto is_punctual = node_.responded_within(2 * node_.interval);
+  if (node_.voters.all_members(is_punctual)) return Bid::none;
+  if (node_.voters.wins({}, false, is_punctual))
+    return misses_member_for(2 * node_.interval) ? Bid::larger_side : Bid::none;
+  // The last contacts of the sides can be an interval apart.
+  return misses_member_for(3 * node_.interval + margin) ? Bid::smaller_side : Bid::none;
+}
+
+bool Arbitration::misses_member_for(Duration time) const {
+  return !node_.voters.all_members([limit = node_.now - time](const Voter& voter) {
+    return std::max(voter.contact, voter.known_since) > limit;
+  });
+}
+
+}  // namespace goakt::cluster
