@@ -41,27 +41,27 @@ goakt_planted_fault(outage-taken-for-copy cluster/lease/copy_detector.cc
   "!does_owner_renew" "false" --owner-loses-database)
 
 # Splits and failovers of spawned actors.
-goakt_planted_fault(both-halves-win cluster/members/split_brain_strategy.cc
+goakt_planted_fault(both-halves-win cluster/members/split_brain/split_brain_strategy.cc
   "2 * side.members > side.total" "2 * side.members >= side.total" --even-split)
-goakt_planted_fault(loser-never-pauses cluster/members/split_brain_resolver.cc
+goakt_planted_fault(loser-never-pauses cluster/members/split_brain/split_brain_resolver.cc
   "node_.is_active() && !node_.has_support()" "false" --even-split)
-goakt_planted_fault(loser-never-stops cluster/members/split_brain_resolver.cc
+goakt_planted_fault(loser-never-stops cluster/members/split_brain/split_brain_resolver.cc
   "node_.now - state_since_ >= options_.stable_after" "false" --even-split)
-goakt_planted_fault(fenced-too-early cluster/members/resolver_node.cc
+goakt_planted_fault(fenced-too-early cluster/members/split_brain/resolver_node.cc
   "now - voter->answered >= timeout + interval" "true" --split-with-lease-in-etcd)
-goakt_planted_fault(fenced-without-votes cluster/members/split_brain_resolver.cc
+goakt_planted_fault(fenced-without-votes cluster/members/split_brain/split_brain_resolver.cc
   "node_.wins(confirms)" "true" --even-split)
-goakt_planted_fault(lease-for-all cluster/members/etcd_arbitration.cc
+goakt_planted_fault(lease-for-all cluster/members/split_brain/etcd_arbitration.cc
   "written && written->applied" "written.has_value()" --split-with-lease-in-etcd)
-goakt_planted_fault(support-without-deadline cluster/members/resolver_node.cc
+goakt_planted_fault(support-without-deadline cluster/members/split_brain/resolver_node.cc
   "end == expiries.end()" "true" --frozen-node)
-goakt_planted_fault(crash-taken-for-split cluster/members/failure_detector.cc
+goakt_planted_fault(crash-taken-for-split cluster/members/split_brain/failure_detector.cc
   "on_refused(key)" "void()" --crashes)
 goakt_planted_fault(coordinator-never-changes cluster/placement/relocator.cc
   "!has_stalled" "true" --coordinator-cut-off)
 
 # Singletons and roles.
-goakt_planted_fault(members-not-asked cluster/members/name_admissions.cc
+goakt_planted_fault(members-not-asked cluster/members/split_brain/name_admissions.cc
   "message.name_use == NameUse::none" "true" --singletons-without-records)
 goakt_planted_fault(singleton-not-admitted cluster/names/claims.cc
   "ActorRecord::is_of_singleton(claim.value)" "false" --singletons-without-records)
@@ -77,13 +77,13 @@ goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc
   "stored_.rows.size() < kMaxKeptRows" "false" --return-with-empty-control-plane)
 goakt_planted_fault(paused-datacenter-serves cluster/lease/lease_policy.cc
   "cluster_.role <= ClusterReport::Role::waiting" "false" --owner-loses-majority)
-goakt_planted_fault(arbiter-isolates-itself cluster/members/split_brain_resolver.cc
+goakt_planted_fault(arbiter-isolates-itself cluster/members/split_brain/split_brain_resolver.cc
   "clock_.now() < arbitration_->end_of_lease()" "false" --broken-link)
 
 # Entering and leaving the store lease.
 set(policy cluster/lease/lease_policy.cc)
-set(database cluster/members/database_arbitration.cc)
-set(resolver cluster/members/split_brain_resolver.cc)
+set(database cluster/members/split_brain/database_arbitration.cc)
+set(resolver cluster/members/split_brain/split_brain_resolver.cc)
 goakt_planted_fault(renewed-too-often cluster/lease/store_lease.cc
   "LeaseTimes::of(options_.timeout).interval()" "options_.timeout / 8" --members-come-and-go)
 goakt_planted_fault(member-expires ${policy}
@@ -112,7 +112,7 @@ goakt_planted_fault(loser-renews ${policy}
   "cluster_.role != ClusterReport::Role::retired" "true" --lost-session)
 
 # The arbiter of a split.
-goakt_planted_fault(no-head-start cluster/members/arbitration.cc
+goakt_planted_fault(no-head-start cluster/members/split_brain/arbitration.cc
   "node_.voters.wins({}, false, is_punctual)" "true" --larger-side-wins)
 goakt_planted_fault(two-arbiters ${policy}
   "arbiter == self_ && now_ >= facts_.arbiter_until" "now_ >= facts_.arbiter_until" --larger-side-wins)

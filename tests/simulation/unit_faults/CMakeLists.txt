@@ -4,7 +4,7 @@
 goakt_planted_fault(undone-winner-kept cluster/lease/lease_policy.cc
   "remove_absent(change)" "void()")
 # It takes a response that the network has held for the whole of a split.
-goakt_planted_fault(old-response-counts cluster/members/failure_detector.cc
+goakt_planted_fault(old-response-counts cluster/members/split_brain/failure_detector.cc
   "message.request_sent < voter.known_since" "false")
 # It takes a third datacenter, which reads from a former primary that lists no member.
 goakt_planted_fault(promoted-at-once cluster/lease/lease_policy.cc

@@ -7,7 +7,7 @@
 #include "goakt/cluster/lease/lease_status.h"
 #include "goakt/cluster/lease/lease_times.h"
 #include "goakt/cluster/lease/renewal_watch.h"
-#include "goakt/cluster/members/cluster_report.h"
+#include "goakt/cluster/members/split_brain/cluster_report.h"
 #include "goakt/durable/storage/lease/lease_connection.h"
 
 #include <cstdint>

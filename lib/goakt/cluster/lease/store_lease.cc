@@ -1,7 +1,7 @@
 #include "goakt/cluster/lease/store_lease.h"
 
 #include "goakt/cluster/lease/lease_policy.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 
 #include <utility>
 

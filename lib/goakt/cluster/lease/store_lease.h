@@ -6,7 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/lease/datacenter_facts.h"
 #include "goakt/cluster/lease/lease_status.h"
-#include "goakt/cluster/members/cluster_report.h"
+#include "goakt/cluster/members/split_brain/cluster_report.h"
 #include "goakt/durable/storage/lease/lease_connection.h"
 
 #include <chrono>

@@ -6,7 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/links.h"
-#include "goakt/cluster/members/split_brain_strategy.h"
+#include "goakt/cluster/members/split_brain/split_brain_strategy.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -6,7 +6,7 @@
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/members/io/etcd_authority.h"
 #include "goakt/cluster/members/io/map_authority.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/config/etcd.h"

@@ -5,7 +5,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/current_view.h"
-#include "goakt/cluster/members/split_brain_status.h"
+#include "goakt/cluster/members/split_brain/split_brain_status.h"
 #include "goakt/node/telemetry/event_log.h"
 
 #include <array>

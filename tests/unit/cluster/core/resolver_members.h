@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/cluster/members/deleted_members.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain/deleted_members.h"
+#include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 #include "tests/unit/cluster/core/memory_store.h"
 
 #include <chrono>

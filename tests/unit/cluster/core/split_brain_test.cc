@@ -1,5 +1,5 @@
-#include "goakt/cluster/members/deleted_members.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain/deleted_members.h"
+#include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 #include "tests/unit/cluster/core/resolver_members.h"
 
 #include <doctest/doctest.h>

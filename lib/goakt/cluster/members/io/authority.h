@@ -4,7 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/current_view.h"
-#include "goakt/cluster/members/split_brain_status.h"
+#include "goakt/cluster/members/split_brain/split_brain_status.h"
 
 #include <cstddef>
 #include <functional>

@@ -1,8 +1,8 @@
 #include "goakt/cluster/members/io/map_authority.h"
 
 #include "goakt/cluster/lease/store_lease.h"
-#include "goakt/cluster/members/deleted_members.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain/deleted_members.h"
+#include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 #include "goakt/cluster/names/registry.h"
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/members/member.h"
-#include "goakt/cluster/members/split_brain_status.h"
+#include "goakt/cluster/members/split_brain/split_brain_status.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/server/admin/rest.h"
 

@@ -4,7 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/gossip/io/memberlist_service.h"
 #include "goakt/cluster/gossip/outputs.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 
 #include <functional>
 #include <memory>

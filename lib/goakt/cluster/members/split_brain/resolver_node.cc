@@ -1,4 +1,4 @@
-#include "goakt/cluster/members/resolver_node.h"
+#include "goakt/cluster/members/split_brain/resolver_node.h"
 
 #include <algorithm>
 

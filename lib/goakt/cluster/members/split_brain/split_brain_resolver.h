@@ -3,8 +3,8 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/cluster/members/failure_detector.h"
-#include "goakt/cluster/members/resolver_observers.h"
+#include "goakt/cluster/members/split_brain/failure_detector.h"
+#include "goakt/cluster/members/split_brain/resolver_observers.h"
 
 #include <functional>
 #include <memory>

@@ -3,7 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/members/heartbeat.h"
-#include "goakt/cluster/members/split_brain_strategy.h"
+#include "goakt/cluster/members/split_brain/split_brain_strategy.h"
 
 #include <cstddef>
 #include <cstdint>

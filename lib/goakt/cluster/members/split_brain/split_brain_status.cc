@@ -1,4 +1,4 @@
-#include "goakt/cluster/members/split_brain_status.h"
+#include "goakt/cluster/members/split_brain/split_brain_status.h"
 
 #include <cstddef>
 #include <string_view>

@@ -1,4 +1,4 @@
-#include "goakt/cluster/members/arbitration.h"
+#include "goakt/cluster/members/split_brain/arbitration.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "goakt/cluster/members/failure_detector.h"
+#include "goakt/cluster/members/split_brain/failure_detector.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "goakt/cluster/members/voter_table.h"
+#include "goakt/cluster/members/split_brain/voter_table.h"
 
 #include "goakt/base/limits.h"
 

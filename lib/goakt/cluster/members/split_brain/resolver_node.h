@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/cluster/members/split_brain_status.h"
-#include "goakt/cluster/members/voter_table.h"
+#include "goakt/cluster/members/split_brain/split_brain_status.h"
+#include "goakt/cluster/members/split_brain/voter_table.h"
 
 #include <atomic>
 

@@ -1,4 +1,4 @@
-#include "goakt/cluster/members/name_admissions.h"
+#include "goakt/cluster/members/split_brain/name_admissions.h"
 
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"

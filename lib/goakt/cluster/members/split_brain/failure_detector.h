@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/cluster/members/arbitration.h"
-#include "goakt/cluster/members/name_admissions.h"
+#include "goakt/cluster/members/split_brain/arbitration.h"
+#include "goakt/cluster/members/split_brain/name_admissions.h"
 
 #include <optional>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/cluster/members/arbitration.h"
+#include "goakt/cluster/members/split_brain/arbitration.h"
 
 #include <optional>
 #include <utility>

@@ -5,7 +5,7 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/members/node_names.h"
-#include "goakt/cluster/members/voter_table.h"
+#include "goakt/cluster/members/split_brain/voter_table.h"
 
 #include <atomic>
 #include <cstddef>

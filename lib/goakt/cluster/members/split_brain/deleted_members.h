@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/async/strand.h"
-#include "goakt/cluster/members/cluster_report.h"
-#include "goakt/cluster/members/resolver_node.h"
+#include "goakt/cluster/members/split_brain/cluster_report.h"
+#include "goakt/cluster/members/split_brain/resolver_node.h"
 #include "goakt/cluster/store/store.h"
 
 namespace goakt::cluster {

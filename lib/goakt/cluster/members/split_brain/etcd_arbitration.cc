@@ -1,5 +1,5 @@
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/members/arbitration.h"
+#include "goakt/cluster/members/split_brain/arbitration.h"
 
 #include <utility>
 
