@@ -18,6 +18,7 @@ class MemoryLease {
  public:
   // See LeaseConnection::exchange.
   Result<LeaseView> exchange(const LeaseRequest& request, TimePoint now) {
+    const bool is_sample = request.sample && holds(*request.sample);
     if (request.change && holds(*request.change)) record_ = request.change->record;
     Row& own = rows_[request.node.process];
     own.node = request.node;
@@ -26,6 +27,7 @@ class MemoryLease {
       ++own.renewals;
       own.renewed = now;
     }
+    if (is_sample) return read(*request.sample, now);
     std::erase_if(rows_, [&](const auto& row) {
       const bool leaves = request.leaves && row.first == request.node.process;
       return !record_.find(row.first) && (leaves || now - row.second.seen > request.retention);
@@ -85,6 +87,19 @@ class MemoryLease {
       if (counter.renewals != (row == rows_.end() ? 0 : row->second.renewals)) return false;
     }
     return change.expected == record_.epoch && (change.server == 0 || change.server == server_);
+  }
+
+  bool holds(const LeaseSample& sample) const {
+    return sample.epoch == record_.epoch && sample.server == server_ &&
+           sample.nodes == rows_.size();
+  }
+
+  LeaseView read(const LeaseSample& sample, TimePoint now) const {
+    LeaseView view{.server = server_, .is_sample = true};
+    for (const auto& [process, row] : rows_)
+      if (std::ranges::count(sample.processes, process) != 0)
+        view.rows.push_back({{process}, row.renewals, now - row.seen});
+    return view;
   }
 
   bool is_fresh(std::uint64_t process, TimePoint now) const {

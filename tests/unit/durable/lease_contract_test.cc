@@ -45,6 +45,30 @@ void check_lease_admission(LeasedStore& leased) {
   CHECK(leased.engine->check("shop").has_value());
 }
 
+// The sender is the rival, and `seen` is the current view.
+void check_lease_sample(LeasedStore& leased, const LeaseView& seen) {
+  const LeaseSample sample{seen.record.epoch, seen.server, 2, {kHolder}};
+  const LeaseView view = leased.exchange({.node = leased.rival, .renews = true, .sample = sample});
+  CHECK((view.is_sample && view.server == seen.server));
+  REQUIRE(view.rows.size() == 1);
+  CHECK((view.rows[0].node.process == kHolder && view.rows[0].renewals == 1));
+  CHECK(view.rows[0].silence > 1h);
+
+  std::vector<LeaseSample> outdated(4, sample);
+  ++outdated[0].epoch.number;
+  ++outdated[1].epoch.token;
+  ++outdated[2].server;
+  --outdated[3].nodes;
+  std::int64_t renewals = 1;
+  for (const LeaseSample& one : outdated) {
+    const LeaseView whole = leased.exchange({.node = leased.rival, .renews = true, .sample = one});
+    CHECK((!whole.is_sample && whole.record == leased.record));
+    REQUIRE(whole.rows.size() == 2);
+    ++renewals;
+    CHECK(whole.rows[0].renewals == renewals);
+  }
+}
+
 void check_lease_contract(TestStore& store) {
   LeasedStore leased(store);
   check_lease_admission(leased);
@@ -57,6 +81,7 @@ void check_lease_contract(TestStore& store) {
   CHECK((seen.rows[0].node == leased.rival && seen.rows[0].renewals == 0));
   CHECK((seen.rows[1].node == leased.holder && seen.rows[1].renewals == 1));
   CHECK(seen.rows[1].silence > 1h);
+  check_lease_sample(leased, seen);
 
   const LeaseRecord next{.cluster = 8, .epoch = {2, 22}, .members = {{2, 44}}};
   const LeaseChange takeover{seen.record.epoch, next, seen.server, {{kHolder, 1}, {3, 0}}};

@@ -6,6 +6,7 @@
 #include "goakt/durable/storage/lease/server_rule.h"
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -30,6 +31,15 @@ struct LeaseChange {
   std::vector<Counter> unrenewed = {};
 };
 
+// Lets an exchange read only some rows of the table of nodes, and remove none. Unless the store is
+// still as described here, the sample is ignored.
+struct LeaseSample {
+  Epoch epoch = {};
+  std::uint64_t server = 0;                   // see LeaseView
+  std::size_t nodes = 0;                      // the number of rows
+  std::vector<std::uint64_t> processes = {};  // whose rows are read; others than the sender
+};
+
 // What a process sends once a second.
 struct LeaseRequest {
   LeaseNode node = {};  // is inserted or replaced
@@ -37,6 +47,7 @@ struct LeaseRequest {
   std::optional<LeaseChange> change = {};
   bool leaves = false;  // removes the row instead, unless the record still lists the process
   Duration retention = kLeaseRowRetention;
+  std::optional<LeaseSample> sample = {};  // only if the request neither changes nor leaves
 };
 
 // The lease after a request, which is committed.
@@ -47,6 +58,8 @@ struct LeaseView {
   // Unlike `server`, it can be compared between nodes. It is set only for a member of a cluster,
   // and not if a pooler has led to a server that the node refuses.
   ServerIdentity identity = {};
+  // The view has no record, and only the rows of the sample, whose nodes have only their processes.
+  bool is_sample = false;
 };
 
 // A connection for the store lease. It shares no session with other requests, so it works when

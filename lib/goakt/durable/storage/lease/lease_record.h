@@ -78,6 +78,8 @@ struct LeaseRow {
   // The time since the last exchange of the process. It is measured by the server's clock, which
   // can jump, so it must not decide that a lease has expired.
   Duration silence{};
+  // The last exchange has not read this row, so these values are from an earlier one.
+  bool is_stale = false;
 };
 
 }  // namespace goakt::storage

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 
 namespace goakt::storage::postgres {
 
@@ -14,7 +15,7 @@ Parameter as_bigint(auto number) {
 
 Parameter as_bigints(const auto& items, auto field) {
   Array numbers(Type::bigint);
-  for (const auto& item : items) numbers.add(as_bigint(item.*field));
+  for (const auto& item : items) numbers.add(as_bigint(std::invoke(field, item)));
   return std::move(numbers).finish();
 }
 
@@ -51,6 +52,7 @@ LeaseView lease_view_of(const Table& rows) {
   };
   LeaseView view;
   view.server = id(0, 0);
+  view.is_sample = rows.columns() > 16 && rows.number(0, 16) != 0;
   view.record = {.datacenter = rows.text(0, 1),
                  .cluster = id(0, 2),
                  .epoch = {rows.number(0, 3), id(0, 4)},
@@ -85,16 +87,27 @@ Result<LeaseView> ServerLease::exchange(const LeaseRequest& request) {
   return view;
 }
 
-Result<LeaseView> ServerLease::call(const LeaseRequest& request) {
+std::vector<Statement> ServerLease::statements_for(const LeaseRequest& request) const {
   const LeaseChange change = request.change.value_or(LeaseChange());
-  const Statement statement{
-      Access::write,
-      "SELECT * FROM {schema}.exchange_lease($1, $2, $3, $4, $5, $6, $7, $8)",
-      {lease_node(request.node), boolean(request.renews), boolean(request.leaves),
-       in_milliseconds(request.retention), boolean(request.change.has_value()),
-       lease_condition(change), lease_record(change.record)}};
-  auto results = sessions_.execute_all(caller_, {statement}, TimeLimit::for_each_step(timeout_));
-  GOAKT_TRY(const Table rows, std::move(results.front()));
+  Statement statement{Access::write,
+                      "SELECT * FROM {schema}.exchange_lease($1, $2, $3, $4, $5, $6, $7, $8)",
+                      {lease_node(request.node), boolean(request.renews), boolean(request.leaves),
+                       in_milliseconds(request.retention), boolean(request.change.has_value()),
+                       lease_condition(change), lease_record(change.record)}};
+  if (!request.sample) return {statement};
+  const LeaseSample& sample = *request.sample;
+  statement.sql = store_->named_read("lease.exchange_sample").sql;
+  statement.parameters.insert(
+      statement.parameters.end(),
+      {bigint(sample.epoch.number), as_bigint(sample.epoch.token), as_bigint(sample.server),
+       as_bigint(sample.nodes), as_bigints(sample.processes, std::identity())});
+  return {store_->named_read("lease.begin_sample"), statement};
+}
+
+Result<LeaseView> ServerLease::call(const LeaseRequest& request) {
+  auto results =
+      sessions_.execute_all(caller_, statements_for(request), TimeLimit::for_each_step(timeout_));
+  GOAKT_TRY(const Table rows, std::move(results.back()));
   if (rows.rows() == 0)
     return fail(ErrorCode::state_outcome_unknown, "PostgreSQL has returned no store lease");
   LeaseView view = lease_view_of(rows);

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <utility>
+#include <vector>
 
 namespace goakt::storage::postgres {
 
@@ -14,7 +15,10 @@ namespace goakt::storage::postgres {
 class ServerLease final : public LeaseConnection {
  public:
   ServerLease(std::shared_ptr<Store> store, Caller caller, Duration timeout)
-      : sessions_(std::move(store), 1), caller_(std::move(caller)), timeout_(timeout) {
+      : store_(std::move(store)),
+        sessions_(store_, 1),
+        caller_(std::move(caller)),
+        timeout_(timeout) {
     sessions_.attach();
   }
 
@@ -22,7 +26,9 @@ class ServerLease final : public LeaseConnection {
 
  private:
   Result<LeaseView> call(const LeaseRequest& request);
+  std::vector<Statement> statements_for(const LeaseRequest& request) const;
 
+  const std::shared_ptr<Store> store_;
   SessionPool sessions_;
   const Caller caller_;
   const Duration timeout_;

@@ -61,6 +61,9 @@ class Store {
   Result<Table> execute(Session& session, std::string_view statement,
                         std::span<const Parameter> parameters, TimePoint deadline) const;
 
+  // Returns a statement of sql/statements, without parameters.
+  Statement named_read(std::string_view name) const;
+
   const std::string& schema() const { return schema_; }
 
   const Logger& logger() const { return log_; }
@@ -92,7 +95,6 @@ class Store {
  private:
   struct Meta;
 
-  Statement named_read(std::string_view name) const;
   Status await_migration(const Target& server, TimePoint deadline);
   Result<Meta> find_or_create(Session& session, const Target& server, TimeLimit limit);
   Status identify_server(Session& session, TimeLimit limit) const;
