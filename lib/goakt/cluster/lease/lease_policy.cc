@@ -1,7 +1,10 @@
 #include "goakt/cluster/lease/lease_policy.h"
 
+#include "goakt/cluster/lease/table_sample.h"
+
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <utility>
 #include <vector>
 
@@ -9,7 +12,7 @@ namespace goakt::cluster {
 
 namespace {
 
-// Each exchange reads all rows, and each crash of a node leaves one behind.
+// Each crash of a node leaves a row behind, and each exchange then reads all rows.
 constexpr std::size_t kMaxKeptRows = 256;
 
 // An arbiter stays named while other members may rely on its votes.
@@ -90,11 +93,26 @@ LeaseStatus LeasePolicy::status() const {
 }
 
 // The silence of a row does not suffice, because a node that has lost its cluster keeps reading.
+bool LeasePolicy::is_renewing(const storage::LeaseRow& row) const {
+  return stored_.record.find(row.node.process) != nullptr && is_writing(row, times().lease) &&
+         renewals_.silence_of(row.node.process) < times().lease / 2;
+}
+
 bool LeasePolicy::is_renewed() const {
-  return std::ranges::any_of(stored_.rows, [&](const storage::LeaseRow& row) {
-    return stored_.record.find(row.node.process) != nullptr && is_writing(row, times().lease) &&
-           renewals_.silence_of(row.node.process) < times().lease / 2;
-  });
+  return std::ranges::any_of(stored_.rows, std::bind_front(&LeasePolicy::is_renewing, this));
+}
+
+bool LeasePolicy::is_calm() const {
+  const auto is_well = [this](const storage::LeaseRow& row) {
+    const ProcessKey process = row.node.process;
+    return is_renewing(row) && (process == self_ || cluster_.active_peers.contains(process));
+  };
+  // After an outage, all processes seem to renew during their grace period.
+  return !error_ && !is_rewound() && returned_at_ <= now_ - times().lease &&
+         cluster_.role == ClusterReport::Role::accepted &&
+         cluster_.bid == ClusterReport::Bid::none && record_.arbiter == 0 &&
+         stored_.rows.size() == record_.members.size() &&
+         std::ranges::all_of(stored_.rows, is_well);
 }
 
 // --- Datacenters ---
@@ -186,7 +204,9 @@ void LeasePolicy::on_error(const Error& error) {
 void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint sent, TimePoint now,
                               storage::LeaseView view) {
   now_ = now;
+  ++responses_;
   first_response_at_ = std::min(first_response_at_, now);
+  if (view.is_sample) view = with_sample(stored_, view);
   if (should_adopt(view)) adopt(view.record);
   const bool is_new_server =
       stored_at_ && (view.server != stored_.server || view.record.epoch != record_.epoch);
@@ -266,6 +286,8 @@ storage::LeaseRequest LeasePolicy::next_request(TimePoint now, ClusterReport clu
   const storage::LeaseRecord& intended = request.change ? request.change->record : record_;
   request.renews = intended.find(self_) != nullptr &&
                    cluster_.role != ClusterReport::Role::retired && !is_paused();
+  if (request.renews && !request.change && is_calm())
+    request.sample = sample_after(stored_, self_, responses_);
   return request;
 }
 

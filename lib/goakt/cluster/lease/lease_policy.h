@@ -10,6 +10,7 @@
 #include "goakt/cluster/members/split_brain/cluster_report.h"
 #include "goakt/durable/storage/lease/lease_connection.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -62,7 +63,12 @@ class LeasePolicy {
   bool is_behind_claim() const;
   // Returns true if that is so, or if the record says that it was so.
   bool is_superseded() const;
+  // Returns true if the row is that of a listed process which seems to renew.
+  bool is_renewing(const storage::LeaseRow& row) const;
   bool is_renewed() const;
+  // Returns true if no decision can depend on the rows of the others: the table has exactly the
+  // listed processes, and all of them renew and are in contact with this node.
+  bool is_calm() const;
   // See LeaseStatus.
   bool is_paused() const;
   std::set<std::string> silent_datacenters() const;
@@ -126,6 +132,7 @@ class LeasePolicy {
   storage::LeaseRecord record_;
   LeaseFacts facts_;
   RenewalWatch renewals_;
+  std::size_t responses_ = 0;
   TimePoint first_response_at_ = TimePoint::max();
   TimePoint new_server_at_ = TimePoint::min();
   // The highest epoch that the previous server may have.

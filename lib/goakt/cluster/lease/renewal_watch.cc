@@ -9,11 +9,12 @@ void RenewalWatch::observe(const storage::LeaseView& view, Duration elapsed) {
   for (const storage::LeaseMember& member : view.record.members) states_[member.process] = {};
   if (view.record.arbiter != 0) states_[view.record.arbiter] = {};
   for (const storage::LeaseRow& row : view.rows)
-    if (states_.contains(row.node.process)) states_[row.node.process].renewals = row.renewals;
+    if (states_.contains(row.node.process))
+      states_[row.node.process] = {.renewals = row.renewals, .is_stale = row.is_stale};
   for (auto& [process, state] : states_) {
     const auto before = previous.find(process);
     if (before != previous.end() && before->second.renewals == state.renewals)
-      state.silence = before->second.silence + elapsed;
+      state.silence = before->second.silence + (state.is_stale ? Duration::zero() : elapsed);
   }
 }
 

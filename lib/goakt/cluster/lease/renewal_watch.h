@@ -10,7 +10,8 @@
 namespace goakt::cluster {
 
 // Measures for how long the processes of the store lease have not renewed although they could have.
-// It counts only time in which this node has seen the database work. Not thread-safe.
+// It counts only time in which this node has seen the database work, and has read their rows. Not
+// thread-safe.
 class RenewalWatch {
  public:
   // Takes the next view. The database has worked for `elapsed` since the previous one.
@@ -31,6 +32,7 @@ class RenewalWatch {
     std::int64_t renewals = 0;
     // Negative during a grace period.
     Duration silence{};
+    bool is_stale = false;
   };
 
   std::map<ProcessKey, RenewalState> states_;

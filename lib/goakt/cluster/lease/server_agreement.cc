@@ -244,13 +244,14 @@ std::vector<std::string> ServerAgreement::on_other_servers(TimePoint now) const 
 }
 
 Duration ServerAgreement::silence_of(TimePoint now, ProcessKey process) const {
-  if (!is_current(now)) return Duration::zero();
+  const storage::LeaseRow* const row = row_of(lease_, process);
+  // Other members watch a row that is not in this node's sample.
+  if (!is_current(now) || (row != nullptr && row->is_stale)) return Duration::zero();
   const auto seen = sharing_.find(process);
   const TimePoint since =
       std::max(reached_since_, seen == sharing_.end() ? reached_since_ : seen->second);
   const Duration observed = std::max(lease_.read_at - since, Duration::zero());
   // A process that is not listed does not count its exchanges, so most of them cannot be seen.
-  const storage::LeaseRow* const row = row_of(lease_, process);
   return row != nullptr && lease_.record.find(process) == nullptr ? std::min(observed, row->silence)
                                                                   : observed;
 }

@@ -15,12 +15,13 @@ struct StartingNode {
   ServerAgreement agreement;
   TimePoint now{std::chrono::hours(1)};
 
-  void read_lease(std::int64_t renewals, Duration silence, std::uint64_t server = 11) {
+  void read_lease(std::int64_t renewals, Duration silence, std::uint64_t server = 11,
+                  bool is_stale = false) {
     now += std::chrono::seconds(1);
     const ProcessKey process = old_member.process.key();
     agreement.observe(now, {.state = LeaseState::waiting,
                             .record = {.cluster = 5, .members = {{process, 1}}},
-                            .rows = {{.node = {process}, .renewals = renewals, .silence = silence}},
+                            .rows = {{{process}, renewals, silence, is_stale}},
                             .server = {.store = 1, .id = server},
                             .read_at = now});
   }
@@ -53,6 +54,16 @@ TEST_CASE_FIXTURE(StartingNode,
   read_lease(7, {}, 13);
   CHECK(compare(member));
   CHECK(agreement.obstacle().empty());
+}
+
+TEST_CASE_FIXTURE(StartingNode,
+                  "a member is in doubt only while the node reads its unchanged row") {
+  for (int second = 0; second < 4; ++second) read_lease(7, {});
+  CHECK(agreement.in_doubt(now, {old_member.process}).size() == 1);
+  read_lease(7, {}, 11, /*is_stale=*/true);
+  CHECK(agreement.in_doubt(now, {old_member.process}).empty());
+  // A stale row is no evidence that the member uses this server.
+  CHECK_FALSE(agreement.may_enter({old_member.process.key()}));
 }
 
 TEST_CASE_FIXTURE(StartingNode, "requests go only to the server on which the lease was last read") {

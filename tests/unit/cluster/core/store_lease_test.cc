@@ -6,9 +6,11 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -61,6 +63,8 @@ class Anchored : public Members {
   // The responses to that many changes are lost.
   int lost_responses = 0;
   int requests = 0;
+  // How often the row of each process was read.
+  std::map<ProcessKey, int> reads;
   std::deque<StoreLease> leases;
 
  private:
@@ -70,6 +74,7 @@ class Anchored : public Members {
     timers_.at(now() + latency, [this, id, request, done] {
       if (without_database.contains(id)) return done(fail(ErrorCode::state_unavailable));
       auto view = database.exchange(request, now());
+      for (const storage::LeaseRow& row : view->rows) ++reads[row.node.process];
       if (request.change && lost_responses-- > 0) return done(fail(ErrorCode::request_timeout));
       done(std::move(view));
     });
@@ -86,6 +91,49 @@ TEST_CASE("store lease: a calm cluster makes one request a second for each node,
   CHECK(cluster.after(10s) == "AAAAA");
   CHECK(cluster.requests == 50);
   CHECK(cluster.database.record().epoch == epoch);
+}
+
+TEST_CASE("store lease: in a large cluster, a member reads two rows until something happens") {
+  Anchored cluster(8);
+  cluster.after(2s);
+  cluster.reads.clear();
+  // In this time, each member reads its successor six times, and each other member once.
+  CHECK(cluster.after(6s) == "AAAAAAAA");
+  for (std::size_t id = 0; id < 8; ++id) CHECK(cluster.reads[Members::process(id).key()] == 12);
+
+  const auto count_whole_readers = [&] {
+    return std::ranges::count_if(cluster.leases, [](const StoreLease& lease) {
+      const LeaseStatus status = lease.status();
+      return std::ranges::none_of(status.rows, &storage::LeaseRow::is_stale);
+    });
+  };
+  CHECK(count_whole_readers() == 0);
+  SUBCASE("another node appears") {
+    cluster.start({});
+    cluster.after(2s);
+    CHECK(count_whole_readers() == 9);
+  }
+  SUBCASE("the server changes") {
+    cluster.database.fail_over();
+    cluster.after(4s);
+    CHECK(count_whole_readers() == 8);
+  }
+  SUBCASE("a member loses the database") {
+    cluster.without_database = {0};
+    CHECK(cluster.after(5s) == "AAAAAAAA");
+    CHECK(count_whole_readers() > 0);
+    cluster.after(7s);
+    CHECK(count_whole_readers() == 7);
+  }
+  SUBCASE("the majority crashes") {
+    cluster.killed = {1, 2, 3, 4, 5, 6, 7};
+    cluster.isolate({1, 2, 3, 4, 5, 6, 7}, {0});
+    cluster.cuts_refuse = true;
+    cluster.after(4s);
+    CHECK(cluster.database.record().members.size() == 8);
+    CHECK(cluster.after(5s).front() == 'A');
+    CHECK(cluster.database.record().members.size() == 1);
+  }
 }
 
 TEST_CASE("store lease: a second cluster waits until the first has left") {
