@@ -7,6 +7,7 @@
 #include "goakt/durable/storage/retention.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 #include <vector>
 
@@ -328,6 +329,17 @@ void Client::read_events(EventQuery query, Callback<EventPage> done) {
   const bool is_first = reads_.size() == 1;
   lock.unlock();
   if (is_first) send_next_read();
+}
+
+void Client::read_feed_end(Callback<EventCursor> done) {
+  if (Status available = health(); !available)
+    return done(unexpected(std::move(available).error()));
+  const auto read = [](Connection& connection) -> Result<EventCursor> {
+    const EventRange behind_all{.after = std::numeric_limits<std::int64_t>::max(), .limit = 0};
+    GOAKT_TRY(const EventRows found, connection.list_events(behind_all));
+    return found.before;
+  };
+  send_background<EventCursor>(event_reading_, read, std::move(done));
 }
 
 void Client::send_next_read() {

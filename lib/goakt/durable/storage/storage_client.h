@@ -100,6 +100,8 @@ class GOAKT_INTERNAL_API Client {
   // turns on one connection at a time, so that any number of readers leaves the others to actors.
   // They fail with state_unavailable while the database is unavailable.
   void read_events(EventQuery query, Callback<EventPage> done);
+  // The same for the cursor of the last event of the feed, but it does not wait for other reads.
+  void read_feed_end(Callback<EventCursor> done);
   // These call the functions of Connection and then `done`, on any thread, but not after close().
   // Errors, besides those of a Connection:
   //   state_unavailable   The database is unavailable, or too many requests are waiting.

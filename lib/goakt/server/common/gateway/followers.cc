@@ -144,7 +144,6 @@ void Followers::end(Groups::iterator group, const ProblemDetails& problem) {
 
 // -- The poll
 
-// It reads from the feed which grains have recorded, so its work does not depend on the followers.
 void Followers::poll() {
   if (groups_.empty()) {
     is_polling_ = false;
@@ -153,38 +152,54 @@ void Followers::poll() {
     failing_since_.reset();
     return;
   }
-  storage::EventQuery query{.after = polled_, .limit = kPolledEvents, .omits_bodies = true};
-  if (!polled_) query.last = 0;
-  client_.read_events(std::move(query), [this, loop = loop_](Result<storage::EventPage> page) {
-    loop.post([this, page = std::move(page)] { on_polled(page); });
+  client_.read_feed_end([this, loop = loop_](Result<storage::EventCursor> end) {
+    loop.post([this, end = std::move(end)] { on_feed_end(end); });
   });
 }
 
-void Followers::on_polled(const Result<storage::EventPage>& page) {
-  next_poll_.start(
-      page && page->has_more ? Duration::zero() : Duration(storage::Client::kPollInterval),
-      [this] { poll(); });
-  if (!page) {
-    if (page.error().is(ErrorCode::cursor_expired)) return polled_.reset();
-    const TimePoint now = SystemClock::instance().now();
-    if (!failing_since_) failing_since_ = now;
-    if (now - *failing_since_ < kMaxOutage) return;
-    // Another node may be able to serve the clients.
-    const auto problem = ProblemDetails::from_error(page.error());
-    while (!groups_.empty()) end(groups_.begin(), problem);
-    return;
-  }
-  failing_since_.reset();
-  // What was recorded before a new beginning is unknown.
-  if (!std::exchange(polled_, page->next))
+// Either the new events of the feed tell which groups are behind, or each group reads to find out.
+// The poll takes the cheaper way, so its work is bounded both by the events and by the groups.
+void Followers::on_feed_end(const Result<storage::EventCursor>& end) {
+  if (!end) return fail_poll(end.error());
+  const std::int64_t events = polled_ ? end->position - polled_->position : 0;
+  // Apart from its events, a read of the feed costs as much as that of one history.
+  if (events > 0 && 1 + events / kEventsPerHistoryRead < std::ssize(groups_))
+    return client_.read_events({.after = polled_, .limit = kPolledEvents, .omits_bodies = true},
+                               [this, loop = loop_](Result<storage::EventPage> page) {
+                                 loop.post([this, page = std::move(page)] { on_feed_page(page); });
+                               });
+  if (std::exchange(polled_, *end) != *end)
     for (auto group = groups_.begin(); group != groups_.end(); ++group)
       if (group->second.state == Group::State::current) enqueue(group, ReadQueue::Class::catch_up);
+  finish_poll(storage::Client::kPollInterval);
+}
+
+void Followers::on_feed_page(const Result<storage::EventPage>& page) {
+  if (!page) return fail_poll(page.error());
+  polled_ = page->next;
+  for (const storage::EventRow& row : page->events) on_recorded(row.id, row.number);
+  if (!page->events.empty()) on_recorded({});
+  finish_poll(page->has_more ? Duration::zero() : Duration(storage::Client::kPollInterval));
+}
+
+void Followers::finish_poll(Duration pause) {
+  next_poll_.start(pause, [this] { poll(); });
+  failing_since_.reset();
   for (const Place& place : std::exchange(failed_, {}))
     if (const auto group = groups_.find(place);
         group != groups_.end() && group->second.state == Group::State::failed)
       enqueue(group, ReadQueue::Class::catch_up);
-  for (const storage::EventRow& row : page->events) on_recorded(row.id, row.number);
-  if (!page->events.empty()) on_recorded({});
+}
+
+void Followers::fail_poll(const Error& error) {
+  next_poll_.start(storage::Client::kPollInterval, [this] { poll(); });
+  if (error.is(ErrorCode::cursor_expired)) return polled_.reset();
+  const TimePoint now = SystemClock::instance().now();
+  if (!failing_since_) failing_since_ = now;
+  if (now - *failing_since_ < kMaxOutage) return;
+  // Another node may be able to serve the clients.
+  const auto problem = ProblemDetails::from_error(error);
+  while (!groups_.empty()) end(groups_.begin(), problem);
 }
 
 }  // namespace goakt::server

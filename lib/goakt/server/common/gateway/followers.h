@@ -46,6 +46,9 @@ class Followers {
  private:
   // Of the events that one poll looks at.
   static constexpr std::size_t kPolledEvents = 1'000;
+  // PostgreSQL takes 58 microseconds to find that a history has no new events, and 2.9 for each
+  // event of the feed.
+  static constexpr std::int64_t kEventsPerHistoryRead = 20;
   // Followers outlast a failover of the database, but not a node that has lost it for good.
   static constexpr std::chrono::seconds kMaxOutage{30};
 
@@ -90,7 +93,10 @@ class Followers {
   void end(Groups::iterator group, const ProblemDetails& problem);
 
   void poll();
-  void on_polled(const Result<storage::EventPage>& page);
+  void on_feed_end(const Result<storage::EventCursor>& end);
+  void on_feed_page(const Result<storage::EventPage>& page);
+  void finish_poll(Duration pause);
+  void fail_poll(const Error& error);
 
   const net::Loop loop_;
   ReadQueue& queue_;
