@@ -9,10 +9,11 @@ import sqlite3
 from support import build
 from support.admin import metric
 from support.api import Api, grain_path
-from support.cluster import Cluster
+from support.cluster import NO_DRAIN, Cluster, three_nodes
 from support.followers import Crowd, Follower
 from support.node import Node
 from support.ports import free_ports
+from support.postgres import Postgres
 from support.waiting import DEADLINE, eventually
 
 PLUGIN = f"--plugin={build.plugin('neighbour_plugin')}"
@@ -64,6 +65,28 @@ def test_the_poll_finds_events_that_no_node_has_announced(folder):
         for number in (1, 2, 3):
             say(writer, str(number))
             assert follower.numbers(1) == [number]
+
+
+def test_followers_of_a_silent_grain_add_nothing_to_the_cost_of_other_grains(folder):
+    calls, apis = 30, list(map(Api, free_ports(3)))
+    with Postgres(folder, "shared_preload_libraries=pg_stat_statements") as database, contextlib.ExitStack() as stack:
+        database.sql("CREATE EXTENSION pg_stat_statements")
+        cluster = Cluster(folder, 3, PLUGIN, f"--database={database.url}", "--state.timeout=60s", "--shutdown.linger=1ms", NO_DRAIN)
+        cluster.seeds = []
+        nodes = stack.enter_context(three_nodes(cluster, *([f"--api.listen=127.0.0.1:{api.port}"] for api in apis)))
+        followers = [stack.enter_context(Follower(api, ROOM)) for api in apis]
+        for number in range(calls):
+            say(apis[0], str(number), "neighbour.ledger/other")
+
+        # This is what a node leaves that is killed between its commit and its announcement.
+        # Only a poll that has passed the other events finds it.
+        database.sql(f"INSERT INTO goakt.events (id, number, at, type, body) VALUES ('{ROOM}', 1, now(), 'google.protobuf.Empty', '')")
+        assert [follower.numbers(1) for follower in followers] == [[1]] * 3
+
+        # Besides its events, each query returns a row with a cursor.
+        events_read = int(database.sql("SELECT sum(rows - calls) FROM pg_stat_statements WHERE query LIKE '%.list_events($%'"))
+        assert len(followers) <= events_read <= 2 * calls
+        assert 0 < sum(metric(node, "goakt_state_event_announcements_total") for node in nodes) <= calls
 
 
 def test_the_followers_of_many_grains_share_their_reads(folder):

@@ -499,9 +499,8 @@ void ClusterServices::open_placement_service() {
 
 void ClusterServices::relay_events() {
   if (storage::Client* const client = state_client(system_))
-    client->watchers().set_relay(
-        std::bind_front(&cluster::EventRelay::send,
-                        std::make_shared<cluster::EventRelay>(view_, environment_.client)));
+    client->watchers().set_relay(std::make_shared<cluster::EventRelay>(self_.remoting_address(),
+                                                                       view_, environment_.client));
 }
 
 void ClusterServices::start_relocator() {

@@ -4,7 +4,9 @@
 #include "goakt/base/limits.h"
 #include "goakt/cluster/members/current_view.h"
 #include "goakt/remote/peer_client.h"
-#include "goakt/remote/wire/member_requests.h"
+
+#include <algorithm>
+#include <vector>
 
 namespace goakt::cluster {
 
@@ -14,48 +16,98 @@ constexpr std::chrono::seconds kAnnounceEventsTimeout{5};
 
 }  // namespace
 
-void EventRelay::send(const std::vector<std::string>& ids) {
-  const ClusterView view = view_->get();
-  for (const Member& peer : view.peers()) {
-    if (!peer.abilities.takes_notices) continue;
-    const NodeAddress& member = peer.address();
-    MutexLock lock(mutex_);
-    const auto [entry, was_idle] = pending_.try_emplace(member);
-    Pending& pending = entry->second;
-    if (pending.is_skipped) continue;
+bool EventRelay::Receiver::wants(const std::string& id, TimePoint now) const {
+  return !filter || now >= filter_expiry ||
+         std::ranges::binary_search(*filter, storage::EventWatchers::hash_of(id));
+}
+
+void EventRelay::announce(const storage::EventWatchers::Ids& ids) {
+  const auto client = client_.lock();
+  if (!client) return;
+  const TimePoint now = client->runtime().clock().now();
+  const std::vector<NodeAddress> peers = view_->get().addresses_of_peers(&Abilities::takes_notices);
+  std::vector<NodeAddress> due;
+  MutexLock lock(mutex_);
+  std::erase_if(receivers_, [now](const auto& entry) {
+    return !entry.second.is_busy && now >= entry.second.filter_expiry;
+  });
+  for (const NodeAddress& member : peers) {
+    Receiver& receiver = receivers_[member];
     for (const std::string& id : ids) {
-      if (at_limit(Limit::event_notifications, pending.ids.size() >= kMaxGrains)) break;
-      pending.ids.insert(id);
+      if (!receiver.wants(id, now)) continue;
+      if (at_limit(Limit::event_notifications, receiver.ids.size() >= kMaxGrains)) break;
+      receiver.ids.insert(id);
     }
-    lock.unlock();
-    if (was_idle) send_waiting(member);
+    if (!receiver.ids.empty() && !std::exchange(receiver.is_busy, true)) due.push_back(member);
   }
+  lock.unlock();
+  for (const NodeAddress& member : due) send_waiting(member);
 }
 
 void EventRelay::send_waiting(const NodeAddress& member) {
   const auto client = client_.lock();
+  if (!client) return;
   MutexLock lock(mutex_);
-  const std::set<std::string> ids = std::exchange(pending_[member].ids, {});
-  if (ids.empty() || !client) {
-    pending_.erase(member);
-    return;
-  }
+  Receiver& receiver = receivers_.at(member);
+  const std::set<std::string> ids = std::exchange(receiver.ids, {});
+  receiver.is_busy = !ids.empty();
+  if (!receiver.is_busy) return;
+  receiver.has_revoked = false;
+  const bool wants_filter = client->runtime().clock().now() >= receiver.filter_expiry;
   lock.unlock();
-  client->call(member, wire::AnnounceEvents{{ids.begin(), ids.end()}}, kAnnounceEventsTimeout)
-      .then([self = shared_from_this(), member](const Result<bool>& has_readers) {
-        self->pause(member, has_readers && *has_readers);
+  using Response = wire::AnnounceEvents::Response;
+  client
+      ->call(member, wire::AnnounceEvents{self_.text(), {ids.begin(), ids.end()}, wants_filter},
+             kAnnounceEventsTimeout)
+      .then([self = shared_from_this(), member, wants_filter](Result<Response> response) {
+        self->on_response(member, wants_filter, std::move(response).value_or(Response()));
       });
 }
 
-void EventRelay::pause(const NodeAddress& member, bool has_readers) {
-  if (!has_readers) {
-    MutexLock lock(mutex_);
-    pending_[member] = {{}, true};
+void EventRelay::on_response(const NodeAddress& member, bool wanted_filter,
+                             wire::AnnounceEvents::Response response) {
+  const auto client = client_.lock();
+  if (!client) return;
+  const TimePoint now = client->runtime().clock().now();
+  const bool is_skipped = !response.has_readers && !response.filter;
+  if (is_skipped) response.filter.emplace();
+  if (response.filter) std::ranges::sort(*response.filter);
+  MutexLock lock(mutex_);
+  Receiver& receiver = receivers_.at(member);
+  if ((wanted_filter || is_skipped) && !receiver.has_revoked) {
+    receiver.filter = std::move(response.filter);
+    receiver.filter_expiry = now + (is_skipped ? kSkipTime : kFilterLifetime);
+    std::erase_if(receiver.ids, [&](const std::string& id) { return !receiver.wants(id, now); });
   }
-  if (const auto client = client_.lock())
-    client->runtime().tasks().after(
-        has_readers ? Duration(kPause) : Duration(kSkipTime),
-        [self = shared_from_this(), member] { self->send_waiting(member); });
+  lock.unlock();
+  client->runtime().tasks().after(
+      kPause, [self = shared_from_this(), member] { self->send_waiting(member); });
+}
+
+void EventRelay::add_filter_holder(std::string_view node) {
+  MutexLock lock(mutex_);
+  without_filter_.erase(NodeAddress(node));
+}
+
+void EventRelay::revoke_filter() {
+  const auto client = client_.lock();
+  if (!client) return;
+  const std::vector<NodeAddress> peers = view_->get().addresses_of_peers(&Abilities::takes_notices);
+  MutexLock lock(mutex_);
+  const auto spared = std::exchange(without_filter_, {peers.begin(), peers.end()});
+  lock.unlock();
+  const wire::AnnounceEvents revocation{.sender = self_.text(), .revokes_filter = true};
+  for (const NodeAddress& member : peers)
+    if (!spared.contains(member))
+      client->call(member, revocation, kAnnounceEventsTimeout).then([](const auto&) {});
+}
+
+void EventRelay::forget_filter_of(std::string_view node) {
+  MutexLock lock(mutex_);
+  const auto found = receivers_.find(NodeAddress(node));
+  if (found == receivers_.end()) return;
+  found->second.filter_expiry = TimePoint::min();
+  found->second.has_revoked = true;
 }
 
 }  // namespace goakt::cluster

@@ -1,17 +1,21 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/node_meta.h"
+#include "goakt/durable/storage/event_watchers.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <chrono>
 #include <cstddef>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
-#include <vector>
 
 namespace goakt::remote {
 class Client;
@@ -21,40 +25,58 @@ namespace goakt::cluster {
 
 class CurrentView;
 
-// Tells the other goaktd members which grains have committed events on this node
-// (docs/design/048-live-clients.md). Each member has at most one request in flight, and the grains
-// that commit meanwhile share the next one. Nothing is sent twice: the polls of the readers make up
-// for what is lost. Thread-safe.
-class GOAKT_INTERNAL_API EventRelay : public std::enable_shared_from_this<EventRelay> {
+// Tells the other goaktd members which of the grains that they watch have committed events on this
+// node (docs/design/048-live-clients.md). Each member has at most one announcement in flight, and
+// the grains that commit meanwhile share the next one. Nothing is sent twice: the polls of the
+// readers make up for what is lost. Thread-safe.
+class GOAKT_INTERNAL_API EventRelay final : public storage::EventWatchers::Relay,
+                                            public std::enable_shared_from_this<EventRelay> {
  public:
   // Of the grains that wait for the next request to one member.
   static constexpr std::size_t kMaxGrains = 1'024;
   // Between a response and the next request.
   static constexpr std::chrono::milliseconds kPause{1};
-  // A member that has no readers, or has not responded, is told nothing for this time.
+  // It limits the effect of a revocation that is lost.
+  static constexpr std::chrono::seconds kFilterLifetime{10};
+  // A member that has not responded, or has neither readers nor a filter, is told nothing for this
+  // time.
   static constexpr std::chrono::seconds kSkipTime{1};
 
   // The actor system owns the relay, and the client refers to the system.
-  EventRelay(std::shared_ptr<const CurrentView> view, std::weak_ptr<remote::Client> client)
-      : view_(std::move(view)), client_(std::move(client)) {}
+  EventRelay(NodeAddress self, std::shared_ptr<const CurrentView> view,
+             std::weak_ptr<remote::Client> client)
+      : self_(std::move(self)), view_(std::move(view)), client_(std::move(client)) {}
 
-  // Never blocks.
-  void send(const std::vector<std::string>& ids);
+  void announce(const storage::EventWatchers::Ids& ids) override;
+  void add_filter_holder(std::string_view node) override;
+  void revoke_filter() override;
+  void forget_filter_of(std::string_view node) override;
 
  private:
-  // A member has one from a request until the end of the pause that follows it.
-  struct Pending {
-    std::set<std::string> ids;
-    bool is_skipped = false;
+  // It exists while it is busy, and until its filter has expired.
+  struct Receiver {
+    bool wants(const std::string& id, TimePoint now) const;
+
+    std::set<std::string> ids;  // for the next request
+    bool is_busy = false;       // from a request until the end of the pause that follows it
+    std::optional<storage::EventWatchers::Filter> filter;  // sorted; without one, it wants all
+    TimePoint filter_expiry = TimePoint::min();
+    // Since the last request began. A revocation can overtake the response that has the filter.
+    bool has_revoked = false;
   };
 
   void send_waiting(const NodeAddress& member);
-  void pause(const NodeAddress& member, bool has_readers);
+  void on_response(const NodeAddress& member, bool wanted_filter,
+                   wire::AnnounceEvents::Response response);
 
+  const NodeAddress self_;
   const std::shared_ptr<const CurrentView> view_;
   const std::weak_ptr<remote::Client> client_;
   Mutex mutex_;
-  std::map<NodeAddress, Pending> pending_ GOAKT_GUARDED_BY(mutex_);
+  std::map<NodeAddress, Receiver> receivers_ GOAKT_GUARDED_BY(mutex_);
+  // The members that have not asked for the filter of this node since it was revoked. Any other may
+  // have one, if only from an earlier process with this address.
+  std::set<NodeAddress> without_filter_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace goakt::cluster

@@ -458,6 +458,7 @@ ClientMetrics Client::metrics() const {
   MutexLock lock(mutex_);
   ClientMetrics metrics = metrics_;
   metrics.pending_bytes = static_cast<std::size_t>(pending_bytes_.load());
+  metrics.event_announcements = watchers_.announcements();
   if (is_available()) metrics.blockage = batcher_.blockage(host_.clock.now());
   return metrics;
 }

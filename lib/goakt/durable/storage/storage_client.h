@@ -44,6 +44,8 @@ struct ClientMetrics {
   Vitals vitals;                  // up to a minute ago
   bool has_old_snapshot = false;  // see Snapshot::is_old
   Blockage blockage;              // at this moment; empty during an outage
+  // See EventWatchers::announcements.
+  std::uint64_t event_announcements = 0;
   // The ids of the projections for which events are kept beyond their retention.
   std::vector<std::string> retaining_projections;
 };

@@ -194,11 +194,19 @@ Encoded<void> ShareCrashes::encode(const HostPort&) const {
   return expect<goaktd::v1::ShareCrashesResponse>(std::move(query));
 }
 
-Encoded<bool> AnnounceEvents::encode(const HostPort&) const {
+Encoded<AnnounceEvents::Response> AnnounceEvents::encode(const HostPort&) const {
   goaktd::v1::AnnounceEventsRequest query;
   for (const std::string& id : ids) query.add_ids(id);
+  query.set_sender(sender);
+  query.set_wants_filter(wants_filter);
+  query.set_revokes_filter(revokes_filter);
   return expect<Response, goaktd::v1::AnnounceEventsResponse>(
-      std::move(query), [](const auto& answer) { return answer.has_readers(); });
+      std::move(query), [](const auto& answer) {
+        Response response{answer.has_readers()};
+        const auto& hashes = answer.filter().hashes();
+        if (answer.has_filter()) response.filter.emplace(hashes.begin(), hashes.end());
+        return response;
+      });
 }
 
 Encoded<void> ReportSingletons::encode(const HostPort&) const {

@@ -166,10 +166,17 @@ struct GOAKT_INTERNAL_API ShareCrashes {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Passes the ids of grains to storage::EventWatchers::notify of a goaktd, and gets its result.
+// Passes the ids of grains to the storage::EventWatchers of a goaktd.
 struct GOAKT_INTERNAL_API AnnounceEvents {
-  using Response = bool;
-  std::vector<std::string> ids;
+  struct Response {
+    bool has_readers = false;
+    std::optional<std::vector<std::uint32_t>> filter = {};
+  };
+
+  std::string sender;
+  std::vector<std::string> ids = {};
+  bool wants_filter = false;
+  bool revokes_filter = false;
   Encoded<Response> encode(const HostPort& node) const;
 };
 

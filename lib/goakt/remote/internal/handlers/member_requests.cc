@@ -31,6 +31,21 @@ RequestResult<void> check_member(const HandlerContext& node, const Query& query)
   return node.check_address(query.node_address());
 }
 
+goaktd::v1::AnnounceEventsResponse receive_announcement(
+    storage::EventWatchers& watchers, const goaktd::v1::AnnounceEventsRequest& query) {
+  goaktd::v1::AnnounceEventsResponse response;
+  response.set_has_readers(watchers.on_announcement({query.ids().begin(), query.ids().end()}));
+  const auto relay = watchers.relay();
+  if (!relay) return response;
+  if (query.revokes_filter()) relay->forget_filter_of(query.sender());
+  if (!query.wants_filter()) return response;
+  // In this order, a new watch either is in the filter or revokes it.
+  relay->add_filter_holder(query.sender());
+  if (const auto filter = watchers.filter())
+    response.mutable_filter()->mutable_hashes()->Add(filter->begin(), filter->end());
+  return response;
+}
+
 }  // namespace
 
 void add_member_requests(Handlers& handlers, HandlerContext& node) {
@@ -76,12 +91,10 @@ void add_member_requests(Handlers& handlers, HandlerContext& node) {
       handlers,
       [&node](const auto& query,
               const Request&) -> RequestResult<goaktd::v1::AnnounceEventsResponse> {
-        goaktd::v1::AnnounceEventsResponse response;
-        if (storage::Client* const client =
-                node.system.is_running() ? state_client(node.system) : nullptr)
-          response.set_has_readers(
-              client->watchers().notify({query.ids().begin(), query.ids().end()}));
-        return response;
+        storage::Client* const client =
+            node.system.is_running() ? state_client(node.system) : nullptr;
+        if (client == nullptr) return goaktd::v1::AnnounceEventsResponse();
+        return receive_announcement(client->watchers(), query);
       });
   handle<PersistPeerStateRequest>(
       handlers,

@@ -83,6 +83,9 @@ void add_state_metrics(Exposition& out, const operations::LocalNode& node) {
       .sample({}, coarse(seen.batch_size, 1, {1, 4, 16, 64, 256}));
   out.gauge("goakt_state_pending_bytes", "Changes of durable grains that are not committed.",
             static_cast<double>(seen.pending_bytes));
+  out.counter("goakt_state_event_announcements_total",
+              "Requests from other members that announce events or new followers.",
+              static_cast<double>(seen.event_announcements));
   out.counter("goakt_state_conflicts_total",
               "Requests that were refused because another instance has loaded the actor.",
               static_cast<double>(seen.conflicts));
