@@ -12,7 +12,7 @@ namespace sim {
 // clock decides, so the actors of a frozen process are paused although it has not run since.
 struct Pause {
   const goakt::Clock& clock;
-  // See RegistryOptions::on_deadline and SplitBrainResolver::Actors::on_deadline.
+  // See RegistryOptions::on_deadline and ControlledActors::on_deadline.
   TimePoint session_deadline = TimePoint::max();
   TimePoint resolver_deadline = TimePoint::max();
 

@@ -1,5 +1,6 @@
 #include "goakt/cluster/members/current_view.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace goakt::cluster {
@@ -62,6 +63,11 @@ void CurrentView::drop_status(const MemberId& id) {
 void CurrentView::invalidate() {
   view_.reset();
   ++version_;
+  const auto own = statuses_.find(self_id_);
+  may_be_outdated_ =
+      own != statuses_.end() && std::ranges::any_of(statuses_, [&](const auto& other) {
+        return own->second.is_outdated_by(other.second);
+      });
 }
 
 }  // namespace goakt::cluster

@@ -5,6 +5,7 @@
 #include "goakt/cluster/members/cluster_view.h"
 #include "goakt/cluster/members/node_names.h"
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -26,6 +27,10 @@ class GOAKT_INTERNAL_API CurrentView {
   ClusterView get() const;
 
   const MemberId& self_id() const { return self_id_; }
+
+  // Returns false if no peer has a newer version of the application. It takes no lock, because each
+  // message to a durable grain asks.
+  bool may_be_outdated() const { return may_be_outdated_; }
 
   // See NodeNames::of. These also know members that have been gone for long.
   std::string name_of(const MemberId& id) const { return names_.of(id.text()); }
@@ -58,6 +63,7 @@ class GOAKT_INTERNAL_API CurrentView {
 
   const MemberId self_id_;
   NodeNames names_;
+  std::atomic<bool> may_be_outdated_{false};
 
   mutable Mutex mutex_;
   std::vector<Member> members_ GOAKT_GUARDED_BY(mutex_);

@@ -45,7 +45,7 @@ std::vector<MemberId> MapAuthority::on_deleted(const std::vector<std::string>& a
 }
 
 void MapAuthority::start(ControlledActors actors) {
-  resolver_->start({actors.on_state, actors.use_of, actors.on_deadline});
+  resolver_->start(std::move(actors));
 }
 
 Status MapAuthority::check() {

@@ -64,7 +64,7 @@ void SplitBrainResolver::open(MemberProcess self, Transport transport) {
   observers_.notify_verdict();
 }
 
-void SplitBrainResolver::start(Actors actors) {
+void SplitBrainResolver::start(ControlledActors actors) {
   const auto inside = strand_->enter();
   actors_ = std::move(actors);
   has_started_ = true;

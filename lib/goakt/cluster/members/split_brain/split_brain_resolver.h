@@ -54,19 +54,6 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   using OnVerdict = ResolverObservers::OnVerdict;
   using Transport = FailureDetector::Transport;
 
-  struct Actors {
-    // Called one at a time, in order. Pauses, stops or resumes the actors.
-    std::function<void(const SplitBrainStatus&)> on_state = [](const SplitBrainStatus&) {};
-    // Gets the name and the version that a member has passed to admit(). Must not call the
-    // resolver.
-    std::function<NameUse(const std::string&, Version)> use_of = [](const auto&, Version) {
-      return NameUse::none;
-    };
-    // The actors may handle messages until that time, at which the responses of the members expire.
-    // It is TimePoint::min() while the node is paused or down. Called in order with `on_state`.
-    std::function<void(TimePoint)> on_deadline = {};
-  };
-
   // The strategy "lease" uses an entry of `lease_store`. Without one, a StoreLease decides.
   SplitBrainResolver(Clock& clock, SplitBrainOptions options,
                      std::shared_ptr<Store> lease_store = nullptr);
@@ -74,14 +61,14 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   const SplitBrainOptions& options() const noexcept { return options_; }
 
   // Sets a function that gets SplitBrainStatus::inactive and is_settled(): at once, and whenever
-  // one of them changes. It is called inside the strand, and so before Actors::on_state for the
-  // same input. It must not call the resolver. May precede open().
+  // one of them changes. It is called inside the strand, and so before ControlledActors::on_state
+  // for the same input. It must not call the resolver. May precede open().
   void on_verdict(OnVerdict observer);
 
   // Call it once, before all other inputs.
   void open(MemberProcess self, Transport transport);
   // Lets the node become active. Call it once, when the first search for other members has ended.
-  void start(Actors actors);
+  void start(ControlledActors actors);
   // Tells the other members that the actors of this node have stopped for good.
   void leave();
   // Lets open calls fail, and ignores further inputs.
@@ -125,9 +112,9 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   // Returns true if admit() would not wait, unless it has to ask all members.
   bool admits_at_once() const noexcept { return is_settled() && !admissions_.has_asked_names(); }
 
-  // Waits until this node may claim the name, which Actors::use_of must already report. If the
-  // store cannot be trusted, or if `asks_all`, that is when all members have confirmed that they do
-  // not use it. `version` is that of the actor's last record, or 0 for a new actor. Errors:
+  // Waits until this node may claim the name, which ControlledActors::use_of must already report.
+  // If the store cannot be trusted, or if `asks_all`, that is when all members have confirmed that
+  // they do not use it. `version` is that of the actor's last record, or 0 for a new actor. Errors:
   // actor_already_exists, cluster_quorum.
   void admit(const std::string& name, Version version, bool asks_all, Done done);
 
@@ -160,7 +147,7 @@ class GOAKT_INTERNAL_API SplitBrainResolver {
   FailureDetector detector_;
   NameAdmissions admissions_;
   ResolverObservers observers_;
-  Actors actors_;
+  ControlledActors actors_;
   bool has_started_ = false;
   // The wait for an arbiter does not count.
   TimePoint state_since_{};

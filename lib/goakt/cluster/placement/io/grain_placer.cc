@@ -593,13 +593,14 @@ void GrainPlacer::is_active(const GrainId& id, std::function<void(Result<bool>)>
 
 bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type) {
   const CurrentView* const current = view_;
-  return current != nullptr && newer_peer_handles(current->get(), kind, type);
+  return current != nullptr && current->may_be_outdated() &&
+         newer_peer_handles(current->get(), kind, type);
 }
 
 bool GrainPlacer::has_ready_newer_member(std::string_view kind, std::string_view type,
                                          bool is_durable) {
   const CurrentView* const current = view_;
-  if (current == nullptr) return false;
+  if (current == nullptr || !current->may_be_outdated()) return false;
   const ClusterView view = current->get();
   const auto is_able = [&, &own = view.self().status](const MemberStatus& other, NodeState state) {
     return other.state == state && own.is_outdated_by(other) && other.handles(kind, type) &&
