@@ -65,7 +65,22 @@ RULES = [
     Rule(r"\bIssuer::open\(|\bbearer_token\(", "let server::Authenticator check credentials, with a PortPolicy",
          ("server/common/auth/", "server/common/jwt/issuer.cc")),
 
+    # Members (docs/design/012-membership.md)
+    Rule(r"\bgossip::(?:State|Member\w*)\b|\bMembership[&*>]", "read the members from the ClusterView",
+         ("cluster/gossip/", "cluster/members/",
+          # These start gossip, or show its counters and broken links.
+          "node/node.h", "node/internal/clustering.", "node/lease_keeper.", "node/operations/local_node.h")),
+    Rule(r"\bstruct (?:Known|Cluster)?(?:Member|Node)(?:Info|View|Evidence)\b|\bstruct Known(?:Member|Node)\b", "use cluster::Member",
+         ("cluster/gossip/member.h",)),
+    Rule(r"\b(?:SplitBrainResolver|Arbitration|(?:Map|Etcd)Authority|StoreLease)\b", "ask the cluster::Authority",
+         ("cluster/members/", "cluster/lease/",
+          # These create them.
+          "node/internal/shared_store.cc", "node/lease_keeper.", "testkit/cluster/")),
+    Rule(r"(?:\.|->)goaktd\b(?!\.renew)", "ask for one of the member's Abilities",
+         ("cluster/go/adapter.cc", "cluster/members/", "node/internal/clustering.cc")),
+
     # Settings
+    Rule(r"\bkCluster(?:Store|SplitBrainStrategy|Enabled)\b|\bkDatacenterEnabled\b", "ask the config::Topology", ("config/",)),
     Rule(r'\b(?:TypedKey<[\w:]+>|(?:Text|Number|Flag|Duration)Key|config::Key|config::find_key)(?: \w+)?[({](?:\.name = )?"',
          "declare the setting in config/node_keys.inc, and use its constant"),
 

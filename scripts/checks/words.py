@@ -21,7 +21,14 @@ RETIRED = {
     "mandate": "term",
     "refuge": "destination",
     "episode": "run",
+    "stranger": "anonymous caller or unlisted node",
 }
+# These are ordinary words too, so they count only in these forms, and in the code that controls a cluster.
+RETIRED_IN_CODE = {
+    r"(?<![a-z])news(?!Queued)|News": "change or update",
+    r"\bparts of (?:a|one|the) (?:node|[mM]ember)|\b(?:struct|class) Parts\b": "components or dependencies",
+}
+CONTROL_CODE = ("lib/goakt/cluster/", "lib/goakt/node/", "lib/goakt/server/admin/")
 # GoAkt has chosen these, and they are part of its protocol.
 PROTOCOL_NAMES = re.compile(r"reliable(_| delivery )?companion", re.I)
 
@@ -33,6 +40,9 @@ def retired_terms(name, text):
         return []
     problems = []
     for number, line in enumerate([name, *text.split("\n")]):
+        if name.startswith(CONTROL_CODE):
+            problems += [f"{name}:{max(number, 1)}: a retired term: {found.group()}; write {better}"
+                         for pattern, better in RETIRED_IN_CODE.items() if (found := re.search(pattern, line))]
         line = PROTOCOL_NAMES.sub("", line).lower()
         problems += [f"{name}:{max(number, 1)}: a retired term: {term}; write {better}"
                      for term, better in RETIRED.items() if term in line]

@@ -39,9 +39,9 @@ Task<EventPageResult> read_event_page(ReceiveContext& ctx, storage::Client& data
 
 // Tells the reader of a history whether its grain has committed events since its last read began.
 // For the feed, it only lets the time pass.
-class EventNews {
+class CommitSignal {
  public:
-  EventNews(storage::Client& database, const std::string& id) {
+  CommitSignal(storage::Client& database, const std::string& id) {
     if (!id.empty()) watch_ = database.watchers().watch(id, [this] { on_commit(); });
   }
 
@@ -52,7 +52,7 @@ class EventNews {
     has_news_ = false;
   }
 
-  // Ends when there is news, or at the time of the next poll.
+  // Ends when the grain has committed, or at the time of the next poll.
   Task<Status> wait(ReceiveContext& ctx) {
     Wakeup wakeup(ctx, next_poll_);
     set_reader(wakeup.waker());
@@ -81,16 +81,16 @@ class EventNews {
 
 // Waits until there are events behind the cursor of the query, which it advances meanwhile.
 Task<EventPageResult> await_event_page(ReceiveContext& ctx, storage::Client& database,
-                                       storage::EventQuery& query, EventNews& news) {
+                                       storage::EventQuery& query, CommitSignal& commits) {
   const Duration longest = query.id.empty() ? storage::Client::kPollInterval : kIdleHistoryInterval;
   const Backoff interval{storage::Client::kPollInterval, longest};
   for (unsigned reads = 1;; ++reads) {
-    news.clear(ctx.clock().now() + interval.after(reads));
+    commits.clear(ctx.clock().now() + interval.after(reads));
     EventPageResult page = co_await read_event_page(ctx, database, query);
     if (page ? page->has_more || !page->events.empty() : storage::is_rejection(page.error()))
       co_return page;
     if (page) query.after = page->next;
-    GOAKT_CO_CHECK(co_await news.wait(ctx));
+    GOAKT_CO_CHECK(co_await commits.wait(ctx));
   }
 }
 
@@ -108,10 +108,10 @@ Stream<StoredEvent> stored_events(std::string id, std::vector<std::string> kinds
   if (!options.after.empty()) {
     GOAKT_CO_TRY(query.after, storage::EventCursor::parse(options.after));
   }
-  std::optional<EventNews> news;
-  if (options.follows) news.emplace(*database, query.id);
+  std::optional<CommitSignal> commits;
+  if (options.follows) commits.emplace(*database, query.id);
   for (;;) {
-    auto reading = options.follows ? await_event_page(ctx, *database, query, *news)
+    auto reading = options.follows ? await_event_page(ctx, *database, query, *commits)
                                    : read_event_page(ctx, *database, query);
     GOAKT_CO_TRY(const storage::EventPage page, co_await reading);
     for (const storage::EventRow& row : page.events) {
@@ -126,7 +126,7 @@ Stream<StoredEvent> stored_events(std::string id, std::vector<std::string> kinds
     }
     if (!options.follows && !page.has_more) co_return Status();
     query.after = page.next;
-    if (!page.has_more && !query.id.empty()) GOAKT_CO_CHECK(co_await news->wait(ctx));
+    if (!page.has_more && !query.id.empty()) GOAKT_CO_CHECK(co_await commits->wait(ctx));
   }
 }
 

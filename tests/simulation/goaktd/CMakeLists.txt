@@ -143,7 +143,7 @@ goakt_planted_fault(new-server-trusted ${policy}
 goakt_planted_fault(successor-ignored ${database}
   "!is_deposed && node_.state == ResolverState::paused" "false" --winner-restarts)
 goakt_planted_fault(rival-kept ${policy}
-  "now_ - strangers_.at(process) >= patience" "false" --rejecting-firewall)
+  "now_ - non_members_.at(process) >= patience" "false" --rejecting-firewall)
 
 # The store lease of datacenters.
 goakt_planted_fault(datacenter-ignored ${policy}

@@ -30,7 +30,7 @@ struct Counters {
   void drop(DropReason why) { ++drops[static_cast<std::size_t>(why)]; }
 };
 
-// State that the parts of one Memberlist share.
+// State that the components of one Memberlist share.
 struct Context {
   Context(Config c, Delegate& d, std::uint64_t seed)
       : config(std::move(c)), delegate(d), random(seed), health(config.awareness_max_multiplier) {}

@@ -217,7 +217,7 @@ void LeasePolicy::on_response(const storage::LeaseRequest& request, TimePoint se
   if (is_new_server || error_ || elapsed > times().lease) {
     renewals_.restart(times().lease);
     returned_at_ = now;
-    strangers_.clear();
+    non_members_.clear();
     delay_smaller_side(times().lease);
   }
   if (is_new_server) {
@@ -280,7 +280,7 @@ void LeasePolicy::delay_smaller_side(Duration delay) {
 storage::LeaseRequest LeasePolicy::next_request(TimePoint now, ClusterReport cluster) {
   now_ = now;
   cluster_ = std::move(cluster);
-  note_strangers();
+  note_non_members();
   storage::LeaseRequest request{
       .node = node_, .change = next_change(), .retention = row_retention()};
   const storage::LeaseRecord& intended = request.change ? request.change->record : record_;
@@ -303,12 +303,12 @@ storage::LeaseRequest LeasePolicy::leave() {
           .retention = row_retention()};
 }
 
-void LeasePolicy::note_strangers() {
-  const auto previous = std::exchange(strangers_, {});
+void LeasePolicy::note_non_members() {
+  const auto previous = std::exchange(non_members_, {});
   if (!cluster_.is_complete || !is_listed()) return;
   for (const ProcessKey process : facts_.listed)
     if (process != self_ && !cluster_.members.contains(process))
-      strangers_[process] = previous.contains(process) ? previous.at(process) : now_;
+      non_members_[process] = previous.contains(process) ? previous.at(process) : now_;
 }
 
 std::optional<storage::LeaseChange> LeasePolicy::next_change() {
@@ -394,7 +394,8 @@ void LeasePolicy::remove_others(storage::LeaseChange& change) const {
       (cluster_.role == ClusterReport::Role::accepted ? 1 : 2) * times().lease;
   for (const ProcessKey process : facts_.listed) {
     if (process == self_ || cluster_.members.contains(process)) continue;
-    const bool is_rival = strangers_.contains(process) && now_ - strangers_.at(process) >= patience;
+    const bool is_rival =
+        non_members_.contains(process) && now_ - non_members_.at(process) >= patience;
     if (cluster_.ended.contains(process) || is_rival ||
         rely_on_expiry(change, process, times().lease))
       unlist(change.record, process);

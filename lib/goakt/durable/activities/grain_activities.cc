@@ -242,24 +242,24 @@ template <class What>
 auto GrainActivities::reporter_for(const Entry& entry) {
   return [grain = pid_of(cell_), weak = weak_from_this(), reminder = entry.reminder,
           serial = entry.serial](What what) {
-    post(grain, [weak, news = News{reminder, serial, std::move(what)}](Cell&) mutable {
-      if (const auto self = weak.lock()) self->receive(std::move(news));
+    post(grain, [weak, update = Update{reminder, serial, std::move(what)}](Cell&) mutable {
+      if (const auto self = weak.lock()) self->receive(std::move(update));
     });
   };
 }
 
-void GrainActivities::receive(News news) {
-  Entry* const entry = addressee_of(news);
+void GrainActivities::receive(Update update) {
+  Entry* const entry = addressee_of(update);
   if (entry == nullptr) return;
   entry->attempt.reset();  // Its slot must not wait until the outcome can be stored.
-  news_.push_back(std::move(news));
+  updates_.push_back(std::move(update));
   proceed();
 }
 
 // Returns null if the activity has been cancelled or replaced.
-GrainActivities::Entry* GrainActivities::addressee_of(const News& news) const {
-  const auto found = entries_.find(news.reminder);
-  if (found == entries_.end() || found->second->serial != news.serial) return nullptr;
+GrainActivities::Entry* GrainActivities::addressee_of(const Update& update) const {
+  const auto found = entries_.find(update.reminder);
+  if (found == entries_.end() || found->second->serial != update.serial) return nullptr;
   return found->second.get();
 }
 
@@ -356,20 +356,20 @@ void GrainActivities::store_outcome() {
 }
 
 void GrainActivities::proceed() {
-  while (!news_.empty() && !is_suspended_ && host_.has_room()) {
-    News news = std::move(news_.front());
-    news_.pop_front();
-    store(std::move(news));
+  while (!updates_.empty() && !is_suspended_ && host_.has_room()) {
+    Update update = std::move(updates_.front());
+    updates_.pop_front();
+    store(std::move(update));
   }
 }
 
-void GrainActivities::store(News news) {
-  Entry* const entry = addressee_of(news);
+void GrainActivities::store(Update update) {
+  Entry* const entry = addressee_of(update);
   if (entry == nullptr) return;
-  if (SlotPtr* const slot = std::get_if<SlotPtr>(&news.what))
-    return replace_row(news.reminder, begin_attempt(*entry, std::move(*slot)));
-  const auto ended = entries_.extract(news.reminder);
-  end_attempt(*ended.mapped(), std::get<Outcome>(std::move(news.what)));
+  if (SlotPtr* const slot = std::get_if<SlotPtr>(&update.what))
+    return replace_row(update.reminder, begin_attempt(*entry, std::move(*slot)));
+  const auto ended = entries_.extract(update.reminder);
+  end_attempt(*ended.mapped(), std::get<Outcome>(std::move(update.what)));
 }
 
 void GrainActivities::watch_for_stall() {
@@ -391,7 +391,8 @@ void GrainActivities::check_for_stall() {
       const Entry& entry = *named.second;
       return entry.ticket || (entry.attempt && !entry.attempt->has_started());
     });
-    std::erase_if(news_, [this](const News& news) { return addressee_of(news) == nullptr; });
+    std::erase_if(updates_,
+                  [this](const Update& update) { return addressee_of(update) == nullptr; });
   }
   if (!entries_.empty()) watch_for_stall();
 }
@@ -406,8 +407,8 @@ void GrainActivities::suspend(bool restarts) {
 
 // The attempts that this interrupts count neither as failures nor as interruptions.
 void GrainActivities::hand_back() {
-  for (News& news : std::exchange(news_, {}))
-    if (std::holds_alternative<Outcome>(news.what)) store(std::move(news));
+  for (Update& update : std::exchange(updates_, {}))
+    if (std::holds_alternative<Outcome>(update.what)) store(std::move(update));
   for (const auto& [reminder, entry] : std::exchange(entries_, {})) {
     if (!host_.has_room()) break;  // The other rows become due by themselves.
     entry->stored.set_running(false);

@@ -118,7 +118,7 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   using Outcome = Result<storage::Value>;
 
   // What another thread has for an entry.
-  struct News {
+  struct Update {
     std::string reminder;
     std::uint64_t serial;
     std::variant<SlotPtr, Outcome> what;
@@ -140,18 +140,18 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
 
   void replace_row(const std::string& reminder, std::optional<storage::Effect> row,
                    const storage::DueMessage* fetched = nullptr);
-  void receive(News news);
-  void store(News news);
+  void receive(Update update);
+  void store(Update update);
   void cancel(const std::string& reminder);
   void hand_back();
   void watch_for_stall();
   void check_for_stall();
-  Entry* addressee_of(const News& news) const;
+  Entry* addressee_of(const Update& update) const;
 
   Cell& cell_;
   Host& host_;
   Entries entries_;
-  std::deque<News> news_;  // at most one for each entry
+  std::deque<Update> updates_;  // at most one for each entry
   std::optional<storage::DueMessage> unstored_outcome_;
   // Unstored outcomes whose rows are removed by steps that await their commit, in that order.
   std::vector<storage::DueMessage> uncommitted_outcomes_;

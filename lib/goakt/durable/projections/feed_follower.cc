@@ -58,9 +58,9 @@ void FeedFollower::read_later() {
 
 void FeedFollower::on_read(Result<storage::EventPage> page) {
   // The client reports the failures of the database.
-  const bool is_news = page ? page->next != position_.after || position_.failure.has_value()
-                            : page.error().is(ErrorCode::cursor_expired);
-  if (!is_news) return read_later();
+  const bool has_changed = page ? page->next != position_.after || position_.failure.has_value()
+                                : page.error().is(ErrorCode::cursor_expired);
+  if (!has_changed) return read_later();
   page_ = std::move(page);
   index_ = 0;
 }

@@ -34,7 +34,8 @@ ProblemDetails problem_of_webhook(const Error& error) {
 
 }  // namespace
 
-// The server cannot replace a connection that waits for its response, so strangers get few of them.
+// The server cannot replace a connection that waits for its response, so anonymous callers get few
+// of them.
 WebhookEndpoint::WebhookEndpoint(const goakt::internal::Webhook& webhook,
                                  AdmissionControl& admission, Calls& calls, std::size_t connections,
                                  std::size_t bytes, Logger log)
@@ -46,7 +47,7 @@ WebhookEndpoint::WebhookEndpoint(const goakt::internal::Webhook& webhook,
                   std::clamp<std::size_t>(connections / 32, 1, kMaxUnverified), bytes) {}
 
 void WebhookEndpoint::start(Exchange&& exchange) {
-  // Only its address identifies a stranger.
+  // Only its address identifies an anonymous caller.
   Quota::Share share = unverified_.take({server::Claimant::Priority::normal, exchange.request.peer},
                                         exchange.request.body.size());
   if (!share)

@@ -42,7 +42,7 @@ void log_problem(const Logger& log, const Request& request, const Response& resp
   if (response.status == 424) return write(Logger::Where::current());  // a handler
   if (response.status >= 500) return write(Logger::Where::current());  // the cluster
   if (response.status == 429) return write(Logger::Where::current());  // overload
-  if (response.status == 401) return write(Logger::Where::current());  // strangers
+  if (response.status == 401) return write(Logger::Where::current());  // anonymous callers
   if (response.status == 403) return write(Logger::Where::current());  // forgers of webhooks
   if (response.status == 404) return write(Logger::Where::current());  // clients that poll
   write(Logger::Where::current());

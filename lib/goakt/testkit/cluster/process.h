@@ -177,7 +177,7 @@ class GOAKT_INTERNAL_API Process {
   node::Stages stages_{log_};
 };
 
-// Gives simulations the parts of a TestCluster.
+// Gives simulations the components of a TestCluster.
 struct GOAKT_INTERNAL_API ClusterAccess {
   static Site& site(TestCluster& cluster);
   // Returns the latest process of the node that has started.

@@ -24,7 +24,7 @@ namespace goakt {
 class ActorSystem;
 }
 
-// The parts of a TestCluster. None of them is thread-safe.
+// The components of a TestCluster. None of them is thread-safe.
 namespace goakt::testkit {
 
 // The number of a node, or kServers.

@@ -31,7 +31,7 @@ struct Limits {
   std::size_t head = 8 << 10;   // bytes
   std::size_t body = 16 << 20;  // bytes
   // The bytes of all unfinished requests. Beyond it, the connection that has most is closed.
-  // Anonymous requests go first, so that strangers cannot displace the requests of others.
+  // Anonymous requests go first, so that they cannot displace the requests of others.
   std::size_t unfinished = 256 << 20;
   Duration idle = std::chrono::seconds(75);         // after this time, an idle connection is closed
   Duration request = std::chrono::seconds(30);      // for the client to send a whole request

@@ -20,7 +20,7 @@ namespace goakt::admin {
 class RequestAudit {
  public:
   // Per second, with bursts of twice as many. Callers without a role share one such limit, and each
-  // other caller has its own, so that strangers cannot hide the refusals of known callers.
+  // other caller has its own, so that anonymous callers cannot hide the refusals of known callers.
   static constexpr double kRefusalRate = 5;
   // The bytes of each text in the entry of a refusal.
   static constexpr std::size_t kMaxRefusalText = 256;

@@ -42,7 +42,7 @@ class History {
   std::map<std::string, Result> results_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// A detail can name members and the host of the database, which strangers must not learn.
+// A detail can name members and the host of the database, which anonymous callers must not learn.
 std::string visible_detail(const Check& check, Role role) {
   if (role >= Role::viewer) return with_visible_error(check.detail, check.cause, role);
   if (check.ok) return {};

@@ -75,8 +75,8 @@ void SeedSearch::on_contacted(const std::string& address, const Status& joined) 
   if (thread_.is_stop_requested()) return;
   const bool has_responded = joined.has_value();
   const TimePoint now = SystemClock::instance().now();
-  const bool is_news = policy_.contacted(now, address, has_responded);
-  const LogLevel level = is_news ? LogLevel::info : LogLevel::debug;
+  const bool has_changed = policy_.contacted(now, address, has_responded);
+  const LogLevel level = has_changed ? LogLevel::info : LogLevel::debug;
   if (!has_responded)
     log_.log(level, "cannot join, trying again",
              {{"seed", address}, {"error", joined.error().message()}});
