@@ -6,6 +6,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <memory>
 
 namespace member_states_test {
@@ -32,6 +33,17 @@ TEST_CASE("the status of a node that gossip does not list yet is kept for a whil
   CHECK(appears_once_listed());
   for (int i = 0; i < 20; ++i) states->begin_announcing(*client);
   CHECK_FALSE(appears_once_listed());
+}
+
+TEST_CASE("a member whose status has only defaults has reported nevertheless") {
+  const Member a{.id = "a:1", .status = {.id = "a:1", .remoting = "a:2"}};
+  const Member b{.id = "b:1", .is_self = true, .status = {.id = "b:1", .remoting = "b:2"}};
+  const auto view_of_b = std::make_shared<CurrentView>(b);
+  view_of_b->publish({a, b}, 1, true);
+  MemberStates of_a(std::make_shared<CurrentView>(a), SystemClock::instance());
+  MemberStates(view_of_b, SystemClock::instance()).exchange(of_a.exchange(""));
+  const ClusterView view = view_of_b->get();
+  CHECK(std::ranges::all_of(view.members(), &MemberStatus::has_reported, &Member::status));
 }
 
 TEST_CASE("a status belongs to one process, and cannot change its address") {

@@ -3,8 +3,8 @@
 namespace goakt::cluster {
 
 // What a member can do besides running actors and exchanging messages. The defaults describe a
-// goaktd of this release. Code asks for the ability that it needs, and never for the member's
-// implementation, which only abilities_of() in go/adapter.h knows. Plain value.
+// goaktd of this release. Code outside this folder asks for the ability that it needs, and never
+// for the member's implementation; see go/adapter.h. Plain value.
 struct Abilities {
   // It exchanges a MemberStatus, and reports its loads of grains.
   bool reports_status = true;

@@ -24,7 +24,7 @@ class GOAKT_INTERNAL_API ClusterView {
   explicit ClusterView(std::vector<Member> members = {}, std::size_t quorum = 1,
                        bool is_settled = true, std::uint64_t version = 0);
 
-  // Increases with each change. Only views of the same process can be compared.
+  // Two views of one process are equal if their versions are. A later view has a higher version.
   std::uint64_t version() const { return version_; }
 
   // Returns all members, the oldest first. One that has left or failed remains for about half a
@@ -71,7 +71,8 @@ class GOAKT_INTERNAL_API ClusterView {
 
   bool has_quorum() const { return size_ >= quorum_; }
 
-  // Returns false while the Authority cannot rule out that a member which is gone still runs actors.
+  // Returns false while the Authority cannot rule out that a member which is gone still runs
+  // actors.
   bool is_settled() const { return is_settled_; }
 
  private:

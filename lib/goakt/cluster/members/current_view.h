@@ -18,7 +18,7 @@
 namespace goakt::cluster {
 
 // Holds the latest ClusterView of a node. Placement, routes, operations, findings and the admin API
-// know the members only from here. Thread-safe, and no function blocks.
+// know the members only from here. Thread-safe, and no function waits for gossip or the network.
 class GOAKT_INTERNAL_API CurrentView {
  public:
   // Until the first publish(), `self` is the only member.

@@ -2,43 +2,48 @@
 
 #include "goakt/base/limits.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace goakt::cluster {
 
 void NodeNames::add(Node node) {
-  const auto has_its_id = [&](const Node& other) { return other.id == node.id; };
   MutexLock lock(mutex_);
-  std::erase_if(present_, has_its_id);
-  std::erase_if(departed_, has_its_id);
-  present_.push_back(std::move(node));
+  take_present(node.id);
+  std::erase_if(departed_, [&](const Node& other) { return other.id == node.id; });
+  present_names_.insert(node.name);
+  present_.emplace(node.id, node);
 }
 
 void NodeNames::set_departed(std::string_view id) {
   MutexLock lock(mutex_);
-  const auto node = std::ranges::find(present_, id, &Node::id);
-  if (node == present_.end()) return;
+  auto node = take_present(id);
+  if (!node) return;
   if (at_limit(Limit::departed_names, departed_.size() >= kMaxDeparted)) departed_.pop_back();
-  departed_.insert(departed_.begin(), std::move(*node));
-  present_.erase(node);
+  departed_.insert(departed_.begin(), *std::move(node));
+}
+
+std::optional<NodeNames::Node> NodeNames::take_present(std::string_view id) {
+  const auto found = present_.find(id);
+  if (found == present_.end()) return std::nullopt;
+  present_names_.erase(present_names_.find(found->second.name));
+  return std::move(present_.extract(found).mapped());
+}
+
+const NodeNames::Node* NodeNames::find(std::string_view address) const {
+  if (const auto found = present_.find(address); found != present_.end()) return &found->second;
+  for (const auto& [id, node] : present_)
+    if (node.remoting_address == address) return &node;
+  for (const Node& node : departed_)
+    if (node.id == address || node.remoting_address == address) return &node;
+  return nullptr;
 }
 
 std::string NodeNames::of(std::string_view address) const {
-  if (address.empty()) return {};
-  const auto has_address = [&](const Node& node) {
-    return node.id == address || node.remoting_address == address;
-  };
   MutexLock lock(mutex_);
-  for (const std::vector<Node>* nodes : {&present_, &departed_}) {
-    const auto node = std::ranges::find_if(*nodes, has_address);
-    if (node == nodes->end()) continue;
-    const auto shares_name = [&](const Node& other) {
-      return other.name == node->name && other.id != node->id;
-    };
-    return node->name.empty() || std::ranges::any_of(present_, shares_name) ? node->id : node->name;
-  }
-  return std::string(address);
+  const Node* const node = address.empty() ? nullptr : find(address);
+  if (node == nullptr) return std::string(address);
+  const bool shares_name = present_names_.count(node->name) > present_.count(node->id);
+  return node->name.empty() || shares_name ? node->id : node->name;
 }
 
 }  // namespace goakt::cluster

@@ -5,6 +5,9 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,8 +37,13 @@ class GOAKT_INTERNAL_API NodeNames {
   std::string of(std::string_view address) const;
 
  private:
+  const Node* find(std::string_view address) const GOAKT_REQUIRES(mutex_);
+  // Returns nothing if no node with that id is present.
+  std::optional<Node> take_present(std::string_view id) GOAKT_REQUIRES(mutex_);
+
   mutable Mutex mutex_;
-  std::vector<Node> present_ GOAKT_GUARDED_BY(mutex_);
+  std::map<std::string, Node, std::less<>> present_ GOAKT_GUARDED_BY(mutex_);  // by id
+  std::multiset<std::string> present_names_ GOAKT_GUARDED_BY(mutex_);
   std::vector<Node> departed_ GOAKT_GUARDED_BY(mutex_);  // the most recent first
 };
 

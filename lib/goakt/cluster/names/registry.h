@@ -48,7 +48,7 @@ struct RegistryOptions {
   std::size_t max_lookups = 1'000'000;
   // Returns the other goaktd that are present. Must not block.
   std::function<std::vector<NodeAddress>()> members = [] { return std::vector<NodeAddress>(); };
-  // Returns true if only members run actors (ClusterView::is_settled). Must not take a
+  // Returns true if only members run actors (Authority::govern). Must not take a
   // lock.
   std::function<bool()> are_members_complete = [] { return false; };
   // The session of a node that is not among the members is about to end

@@ -55,7 +55,8 @@ struct MoveOutcome {
 GOAKT_INTERNAL_API std::string_view to_string(MoveOutcome::Kind kind);
 // Returns {"actors": [...], "actorsTruncated": N, "remaining": N} with the first `limit` outcomes,
 // and the number of all actors that are still on their former nodes.
-GOAKT_INTERNAL_API Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit);
+GOAKT_INTERNAL_API Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit,
+                                      const std::function<std::string(const MemberId&)>& name_of);
 
 // The course of a drain, a rebalance or a move: divides plans into batches, repeats failed moves,
 // and asks for new plans until one has nothing left to do. It always ends, because attempts and

@@ -222,7 +222,8 @@ std::optional<JournalEntry> JournalEntry::decode(std::string_view text) {
   return json_struct::parse<JournalEntry>(text);
 }
 
-Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit) {
+Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit,
+                   const std::function<std::string(const MemberId&)>& name_of) {
   using Kind = MoveOutcome::Kind;
   Json actors = Json::array();
   std::size_t remaining = 0;
@@ -230,9 +231,9 @@ Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit) 
     if (kind == Kind::failed || kind == Kind::unattempted || kind == Kind::stayed) ++remaining;
     if (actors.items().size() == limit) continue;
     Json actor;
-    actor.set("from", move.from.text()).set("name", move.name);
+    actor.set("from", name_of(move.from)).set("name", move.name);
     actor.set("outcome", to_string(kind)).set("reason", move.reason);
-    if (kind == Kind::moved || kind == Kind::restarted) actor.set("to", move.to.text());
+    if (kind == Kind::moved || kind == Kind::restarted) actor.set("to", name_of(move.to));
     actors.push_back(std::move(actor));
   }
   const std::size_t truncated = outcomes.size() - actors.items().size();

@@ -157,19 +157,18 @@ coro::Task<Status> await_relocation(Operation& operation,
 void report_outcomes(Operation& operation, const cluster::PlacementService& placement,
                      std::vector<MoveOutcome> outcomes) {
   std::ranges::stable_sort(outcomes, {}, &MoveOutcome::kind);
-  for (auto& [kind, move] : outcomes) {
-    // The result is for people, so it has names in place of the ids.
-    move.from = MemberId(placement.name_of(move.from));
-    move.to = MemberId(placement.name_of(move.to));
+  const auto name_of = std::bind_front(&cluster::PlacementService::name_of, &placement);
+  for (const auto& [kind, move] : outcomes) {
     if (kind == MoveOutcome::Kind::failed || kind == MoveOutcome::Kind::restarted ||
         kind == MoveOutcome::Kind::lost)
       operation.item_failed({move.name, "actor", move.problem, move.reason});
     else if (kind != MoveOutcome::Kind::moved)
       operation.item_skipped();
   }
-  operation.add_result(cluster::outcomes_json(outcomes, kOutcomesInResult));
+  operation.add_result(cluster::outcomes_json(outcomes, kOutcomesInResult, name_of));
   if (outcomes.size() > kOutcomesInResult)
-    operation.attach("application/json", cluster::outcomes_json(outcomes, outcomes.size()).dump());
+    operation.attach("application/json",
+                     cluster::outcomes_json(outcomes, outcomes.size(), name_of).dump());
   operation.set_phase("");
 }
 

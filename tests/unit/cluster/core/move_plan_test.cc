@@ -191,7 +191,7 @@ TEST_CASE_FIXTURE(Fleet, "a move that fails is tried three times, also with anot
   CHECK(now == TimePoint() + 3 * kMoveRetryDelay);
   CHECK(outcomes.back().kind == MoveOutcome::Kind::gone);
   CHECK(
-      outcomes_json(outcomes, 1).dump() ==
+      outcomes_json(outcomes, 1, &MemberId::text).dump() ==
       R"({"actors":[{"from":"a","name":"n0","outcome":"failed","reason":"moving to b: no room"}],)"
       R"("actorsTruncated":1,"remaining":1})");
 }

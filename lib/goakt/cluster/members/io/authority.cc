@@ -17,8 +17,14 @@ void Authority::observe(std::vector<Member> members) {
   {
     MutexLock lock(mutex_);
     members_ = std::move(members);
+    expects_change_ = false;
   }
   publish();
+}
+
+void Authority::expect_change() {
+  MutexLock lock(mutex_);
+  expects_change_ = true;
 }
 
 void Authority::publish() {
@@ -28,7 +34,7 @@ void Authority::publish() {
     const bool is_present = is_live(member.gossip.liveness) && member.has_metadata();
     member.standing = is_present ? Standing::working : Standing::gone;
   }
-  const bool is_settled = judge(members);
+  const bool is_settled = judge(members) && !expects_change_;
   // A split has no say, because the map and GoAkt (Go) members must find the same leader.
   const auto leader = std::ranges::find_if(members, [](const Member& member) {
     return member.is_working() || member.standing == Standing::split_off;

@@ -23,7 +23,7 @@ struct RegistryOptions;
 // (docs/design/012-membership.md). Gossip and the other failure detectors only give it evidence.
 //
 // With EtcdAuthority, the sessions in etcd decide. With MapAuthority, a majority of the members or
-// the database does. No other code needs to know which one it is. Thread-safe.
+// the database does. Other code asks only this interface. Thread-safe.
 class GOAKT_INTERNAL_API Authority {
  public:
   virtual ~Authority() = default;
@@ -37,6 +37,10 @@ class GOAKT_INTERNAL_API Authority {
 
   // Takes all members that gossip knows, the oldest first, and publishes them with their standing.
   void observe(std::vector<Member> members);
+
+  // Call it before a failure detector learns of a change. No view is settled from then until the
+  // next observe(), because it would combine a new verdict with the old members.
+  void expect_change();
 
   // This node has got a session in the registry with that identity, or has lost it if that is
   // empty.
@@ -113,6 +117,7 @@ class GOAKT_INTERNAL_API Authority {
   // Keeps the views in their order.
   Mutex mutex_;
   std::vector<Member> members_ GOAKT_GUARDED_BY(mutex_);
+  bool expects_change_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace goakt::cluster

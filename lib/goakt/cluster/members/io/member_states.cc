@@ -10,6 +10,7 @@
 #include <atomic>
 #include <chrono>
 #include <iterator>
+#include <set>
 #include <utility>
 
 namespace goakt::cluster {
@@ -37,6 +38,8 @@ MemberStates::MemberStates(std::shared_ptr<CurrentView> view, Clock& clock)
   const ClusterView alone = view_->get();
   own_ = alone.self().status;
   own_.birthdate = alone.self().birthdate.time_since_epoch().count();
+  own_.sequence = 1;  // Even the defaults are a report.
+  view_->set_status(own_);
 }
 
 MemberStatus MemberStates::own() const {
@@ -111,11 +114,13 @@ std::vector<const Member*> MemberStates::find_uninformed(const ClusterView& view
 }
 
 void MemberStates::forget_absent(const ClusterView& view) {
+  std::set<MemberId> listed;
+  for (const Member& member : view.members())
+    if (exchanges_status(member)) listed.insert(member.id);
   MutexLock lock(mutex_);
   for (auto one = exchanges_.begin(); one != exchanges_.end();) {
     auto& [id, exchange] = *one;
-    const Member* const member = view.find(id);
-    const bool is_listed = member != nullptr && exchanges_status(*member);
+    const bool is_listed = listed.contains(id);
     if (is_listed) exchange.grace = 0;
     const bool stays = is_listed || exchange.grace-- > 0;
     if (!stays) view_->drop_status(id);

@@ -398,7 +398,8 @@ void Membership::Impl::log_conflict(const gossip::MemberEvent& event) const {
 void Membership::Impl::on_event(const gossip::MemberEvent& event) {
   using Kind = gossip::MemberEvent::Kind;
   if (event.kind == Kind::conflict) return log_conflict(event);
-  // First, so that no view shows a member as gone and is still settled.
+  authority_.expect_change();
+  // Before the view, which must not show a member as gone and still be settled.
   if (resolver_link_) resolver_link_->on_event(event);
   const Member member = member_in_gossip(event.member);
   if (event.kind == Kind::leave)

@@ -92,7 +92,9 @@ bool lacks_kind(const Error& error) {
 
 // Returns true if a peer with a newer version of the application is active or cordoned, and handles
 // the type; see MemberStatus::handles.
-bool newer_peer_handles(const ClusterView& view, std::string_view kind, std::string_view type) {
+bool newer_peer_handles(const CurrentView& current, std::string_view kind, std::string_view type) {
+  if (!current.may_be_outdated()) return false;
+  const ClusterView view = current.get();
   const MemberStatus& own = view.self().status;
   return view.any_peer([&](const MemberStatus& other) {
     return other.state < NodeState::draining && own.is_outdated_by(other) &&
@@ -307,7 +309,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const bool is_unhandled = !admitted && admitted.error().code() == ErrorCode::unhandled;
     // Each attempt asks again. If the newer members have gone, this node gives the honest error.
     cause.needs_newer = (cause.needs_newer || is_unhandled) &&
-                        newer_peer_handles(view, id.kind(), cause.message_type);
+                        newer_peer_handles(*cluster.view, id.kind(), cause.message_type);
     // A record that names this node is being released, or a Go node has chosen this one with it.
     if (grains_.find(id) || (admitted && !cause.needs_newer && destination.empty() &&
                              is_first_choice(view, id, known.has_value()))) {
@@ -459,7 +461,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     };
     if (own.is_impaired(is_durable) && view.any_peer(is_better)) return false;
     if (has_record) return own.state == NodeState::active;
-    if (grains_.options_of(id.kind())->eager && newer_peer_handles(view, id.kind(), {}))
+    if (grains_.options_of(id.kind())->eager && newer_peer_handles(*cluster.view, id.kind(), {}))
       return false;
     const auto rules = cluster.rules->cached();
     return strategy_of_grains(id.kind(), grains_, *rules) == Strategy::local &&
@@ -593,8 +595,7 @@ void GrainPlacer::is_active(const GrainId& id, std::function<void(Result<bool>)>
 
 bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type) {
   const CurrentView* const current = view_;
-  return current != nullptr && current->may_be_outdated() &&
-         newer_peer_handles(current->get(), kind, type);
+  return current != nullptr && newer_peer_handles(*current, kind, type);
 }
 
 bool GrainPlacer::has_ready_newer_member(std::string_view kind, std::string_view type,
