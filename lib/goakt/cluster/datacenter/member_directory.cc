@@ -18,9 +18,6 @@ using cluster::ForeignMember;
 using cluster::MemberStatus;
 using controlplane::Record;
 
-// The next member is asked, too, if one has not responded for this time.
-constexpr Duration kHedgeDelay = std::chrono::milliseconds(300);
-constexpr Duration kPreferredHedgeDelay = std::chrono::seconds(1);
 constexpr std::size_t kMaxPreferredMembers = 256;
 
 // Returns the endpoints that a node may contact.
@@ -69,26 +66,38 @@ Result<SearchResult> lookup_result(const HostPort& node, Result<Address> found) 
   return unexpected(std::move(found).error());
 }
 
+// For how long an endpoint may be silent before the next one is asked, too.
+struct HedgeDelays {
+  Duration first;
+  Duration later;
+};
+
+constexpr HedgeDelays kLookupDelays{std::chrono::milliseconds(300), std::chrono::milliseconds(300)};
+// The order is always the same, so members that drop packets must not use up the time of the
+// others.
+constexpr HedgeDelays kPreferredDelays{std::chrono::seconds(1), Duration::zero()};
+
 // Probes the endpoints in their order. The open probes own it. Thread-safe.
 class MemberSearch : public std::enable_shared_from_this<MemberSearch> {
  public:
   MemberSearch(std::weak_ptr<remote::Client> client, std::string id,
                const std::vector<std::string>& endpoints, MemberDirectory::Probe probe,
-               Duration timeout, Callback<SearchResult> done)
+               HedgeDelays delays, Duration timeout, Callback<SearchResult> done)
       : client_(std::move(client)),
         id_(std::move(id)),
         nodes_(usable_endpoints(endpoints)),
         probe_(std::move(probe)),
+        delays_(delays),
         deadline_(time_after(SystemClock::instance().now(), timeout)),
         outcome_(std::move(done)) {}
 
-  void start(Duration hedge_delay) { nodes_.empty() ? give_up({}) : ask(0, hedge_delay); }
+  void start() { nodes_.empty() ? give_up({}) : ask(0); }
 
  private:
   Duration time_left() const { return deadline_ - SystemClock::instance().now(); }
 
   // Does nothing if that endpoint has been asked already.
-  void ask(std::size_t index, Duration hedge_delay = kHedgeDelay) {
+  void ask(std::size_t index) {
     if (index == nodes_.size() || outcome_.is_done() ||
         !next_.compare_exchange_strong(index, index + 1))
       return;
@@ -100,7 +109,8 @@ class MemberSearch : public std::enable_shared_from_this<MemberSearch> {
     const auto hedge = [weak = weak_from_this(), index] {
       if (const auto self = weak.lock()) self->ask(index + 1);
     };
-    client->runtime().tasks().after(std::min(hedge_delay, left / 2), hedge);
+    const Duration delay = index == 0 ? delays_.first : delays_.later;
+    client->runtime().tasks().after(std::min(delay, left / 2), hedge);
   }
 
   void on_result(const HostPort& node, Result<SearchResult> result) {
@@ -121,6 +131,7 @@ class MemberSearch : public std::enable_shared_from_this<MemberSearch> {
   const std::string id_;
   const std::vector<HostPort> nodes_;
   const MemberDirectory::Probe probe_;
+  const HedgeDelays delays_;
   const TimePoint deadline_;
   Completion<SearchResult> outcome_;
   std::atomic<std::size_t> next_{0};
@@ -143,9 +154,9 @@ void MemberDirectory::find_actor(const Record& datacenter, std::string actor, Du
   };
   std::vector<std::string> endpoints = datacenter.endpoints;
   std::shuffle(endpoints.begin(), endpoints.end(), Rng::local());
-  std::make_shared<MemberSearch>(client_, datacenter.id, endpoints, look_up, timeout,
+  std::make_shared<MemberSearch>(client_, datacenter.id, endpoints, look_up, kLookupDelays, timeout,
                                  std::move(done))
-      ->start(kHedgeDelay);
+      ->start();
 }
 
 Result<HostPort> MemberDirectory::find_preferred(const Record& datacenter, Probe probe,
@@ -157,9 +168,9 @@ Result<HostPort> MemberDirectory::find_preferred(const Record& datacenter, Probe
   lock.unlock();
   std::rotate(endpoints.begin(), last, endpoints.end());
   const auto search = [&](Callback<SearchResult> done) {
-    std::make_shared<MemberSearch>(client_, datacenter.id, endpoints, std::move(probe), timeout,
-                                   std::move(done))
-        ->start(kPreferredHedgeDelay);
+    std::make_shared<MemberSearch>(client_, datacenter.id, endpoints, std::move(probe),
+                                   kPreferredDelays, timeout, std::move(done))
+        ->start();
   };
   GOAKT_TRY(const SearchResult found, block_on_call<SearchResult>(search));
   lock.lock();

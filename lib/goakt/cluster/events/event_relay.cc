@@ -69,6 +69,9 @@ void EventRelay::on_response(const NodeAddress& member, bool wanted_filter,
   const auto client = client_.lock();
   if (!client) return;
   const TimePoint now = client->runtime().clock().now();
+  // No member builds such a filter, and keeping it would cost memory.
+  if (response.filter && response.filter->size() > storage::EventWatchers::kMaxFilterSize)
+    response = {.has_readers = true};
   const bool is_skipped = !response.has_readers && !response.filter;
   if (is_skipped) response.filter.emplace();
   if (response.filter) std::ranges::sort(*response.filter);

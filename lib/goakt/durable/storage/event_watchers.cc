@@ -10,10 +10,11 @@ std::uint32_t EventWatchers::hash_of(std::string_view id) {
 
 EventWatchers::Watch EventWatchers::watch(std::string id, std::function<void()> recorded) {
   MutexLock lock(table_->mutex);
-  const bool had_filter = table_->watchers.size() <= kMaxFilterSize;
+  const bool changes_filter =
+      table_->watchers.size() <= kMaxFilterSize && !table_->watchers.contains(id);
   const auto entry = table_->watchers.emplace(std::move(id), std::move(recorded));
   lock.unlock();
-  if (const auto relay = relay_.get(); relay && had_filter) relay->revoke_filter();
+  if (const auto relay = relay_.get(); relay && changes_filter) relay->revoke_filter();
   return Watch(this, [table = table_, entry](void*) {
     MutexLock erasing(table->mutex);
     table->watchers.erase(entry);

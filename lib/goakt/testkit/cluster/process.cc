@@ -149,8 +149,9 @@ Status Process::create_system() {
     of_kit.on_failure = [this, report = of_kit.on_failure](const Pid& actor, const Error& error) {
       if (is_up()) report(actor, error);
     };
-    ClusterPorts ports =
-        node::cluster_ports({.is_cluster = true, .registry = config::Registry::etcd}, kinds_);
+    ClusterPorts ports = node::cluster_ports(
+        {.is_cluster = true, .registry = config::Registry::etcd, .arbiter = config::Arbiter::etcd},
+        kinds_);
     GOAKT_TRY(auto system, RemoteAccess::create_system(settings_.get(config::kSystemName),
                                                        std::move(of_kit), std::move(ports)));
     services_ = std::make_unique<node::ClusterServices>(

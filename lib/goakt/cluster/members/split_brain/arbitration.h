@@ -17,7 +17,6 @@ class GOAKT_INTERNAL_API Arbitration {
   virtual ~Arbitration() = default;
 
   // Adds to the digest of the options, because members that use different leases could both win.
-  // win.
   virtual std::uint64_t digest() const { return 0; }
 
   // Returns until when this node holds the lease.

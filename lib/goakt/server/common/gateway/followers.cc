@@ -69,13 +69,16 @@ void Followers::on_changed(std::uint64_t number, ReadQueue::Class of) {
 }
 
 void Followers::on_recorded(const std::string& id, std::optional<std::int64_t> number) {
-  // The feed is background work.
-  const auto of = id.empty() ? ReadQueue::Class::catch_up : ReadQueue::Class::live;
   for (auto group = groups_.lower_bound(Place{.id = id});
        group != groups_.end() && group->first.id == id; ++group)
     if (group->second.state == Group::State::current &&
         (!number || *number > group->first.after->position))
-      enqueue(group, of);
+      enqueue_current(group);
+}
+
+// The feed is background work.
+void Followers::enqueue_current(Groups::iterator group) {
+  enqueue(group, group->first.id.empty() ? ReadQueue::Class::catch_up : ReadQueue::Class::live);
 }
 
 void Followers::enqueue(Groups::iterator group, ReadQueue::Class of) {
@@ -170,7 +173,7 @@ void Followers::on_feed_end(const Result<storage::EventCursor>& end) {
                                });
   if (std::exchange(polled_, *end) != *end)
     for (auto group = groups_.begin(); group != groups_.end(); ++group)
-      if (group->second.state == Group::State::current) enqueue(group, ReadQueue::Class::catch_up);
+      if (group->second.state == Group::State::current) enqueue_current(group);
   finish_poll(storage::Client::kPollInterval);
 }
 

@@ -87,6 +87,7 @@ class Followers {
   // The grain, or the feed, may have events. If their last `number` is known, it spares a read.
   void on_recorded(const std::string& id, std::optional<std::int64_t> number = {});
   void enqueue(Groups::iterator group, ReadQueue::Class of);
+  void enqueue_current(Groups::iterator group);
   std::optional<ReadQueue::Read> next_read(const Place& place);
   void on_read(const Place& place, const OrProblem<PrintedPage>& page);
   void deliver(Groups::iterator group, const PrintedPage& page);
