@@ -46,7 +46,7 @@ struct FailureRecord {
 };
 
 // The members that have failed and that operators should still see
-// (docs/design/055-failed-members.md). An entry ends when its member returns, is replaced or is
+// (docs/design/012-membership.md). An entry ends when its member returns, is replaced or is
 // forgotten, and after kRetention. Not thread-safe.
 //
 // Each member has a copy, and copies that are merged in any order become equal. An entry that has

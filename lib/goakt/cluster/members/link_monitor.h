@@ -61,7 +61,7 @@ struct LinkMonitorOptions {
 
 // The distributed map needs links between all members, but gossip and the split-brain resolver
 // tolerate broken ones. This class turns such a partial failure into a complete one, which they
-// handle (docs/design/021-partial-failures.md):
+// handle (docs/design/012-membership.md):
 //
 // - A node joins another only after both have connected to all ports of each other, and likewise
 //   with the members of that node.

@@ -30,7 +30,7 @@ struct SplitBrainOptions {
   std::uint64_t digest() const;
 };
 
-// Lets at most one side of a split cluster run actors (docs/design/012-split-brain.md).
+// Lets at most one side of a split cluster run actors (docs/design/012-membership.md).
 //
 // A node is active while all members, or a side that wins, respond to its heartbeats. Otherwise it
 // pauses, and continues only when all members respond again. A member that gossip has lost is
