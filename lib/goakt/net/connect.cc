@@ -65,8 +65,9 @@ class Dial final : public LoopResource, public std::enable_shared_from_this<Dial
     // socket is then connected to itself, and keeps a restarted server from binding its port.
     if (local_endpoint(socket_.number()) == remote_endpoint(socket_.number()))
       return end(unexpected(system_error(ECONNREFUSED, "connect to", to_)));
-    const auto left = deadline_ - SystemClock::instance().now();
-    if (left <= Duration::zero()) return end(unexpected(timed_out()));
+    const auto left = deadline_ + options_.handshake_grace - SystemClock::instance().now();
+    // Without TLS, nothing remains to be done: a busy loop has only noticed the connection late.
+    if (options_.tls && left <= Duration::zero()) return end(unexpected(timed_out()));
     ConnectionOptions options = options_.connection;
     options.handshake_timeout = left;
     Descriptor connected = socket_.release();

@@ -18,7 +18,9 @@ class Dial;
 
 struct ConnectOptions {
   Duration timeout = std::chrono::seconds(5);  // including the TLS handshake
-  std::shared_ptr<TlsContext> tls = nullptr;   // null: no encryption
+  // Additional time for the handshake, once the peer's kernel has accepted the connection.
+  Duration handshake_grace = Duration::zero();
+  std::shared_ptr<TlsContext> tls = nullptr;  // null: no encryption
   ConnectionOptions connection = {};
 };
 

@@ -23,7 +23,8 @@ using internal::Dates;
 using internal::TlsPtr;
 using internal::TlsState;
 
-constexpr std::size_t kMaxSessions = 32;  // like GoAkt's client
+// Of a client, which has one for each of the three ports of each member, and of a server.
+constexpr std::size_t kMaxSessions = 1024;
 
 std::chrono::sys_seconds to_time(const ASN1_TIME* time) {
   tm date{};
@@ -176,8 +177,6 @@ std::string take_tls_error() {
 namespace {
 
 using Source = TlsProblem::Source;
-
-constexpr long kMaxServerSessions = 1024;
 
 // Stores the session of a client connection. The context refers to its TlsState, and the connection
 // to the name of its peer.
@@ -348,7 +347,7 @@ class TlsLoader {
     // decode the client's certificate several times, which costs more than all else.
     SSL_CTX_set_options(context_, SSL_OP_NO_TICKET);
     SSL_CTX_set_num_tickets(context_, 1);
-    SSL_CTX_sess_set_cache_size(context_, kMaxServerSessions);
+    SSL_CTX_sess_set_cache_size(context_, static_cast<long>(kMaxSessions));
     if (options_.authorities.empty()) return;
     load_authorities(Source::authorities, options_.authorities);
     if (!options_.guest_authorities.empty())

@@ -48,7 +48,7 @@ struct TlsProblem {
 };
 
 // The certificates and settings of TLS connections of a server or client. TLS 1.2 is the minimum
-// version. Supports session resumption; a client keeps the latest sessions of 32 peers.
+// version. Supports session resumption; a client keeps the latest sessions of 1,024 peers.
 //
 // A peer's certificate is checked after every handshake, including a resumed one, and again before
 // the first read or write after a reload. The connection of a guest also ends when its certificate

@@ -541,6 +541,19 @@ TEST_CASE("connect reports errors and timeouts, and can be cancelled") {
   CHECK(held.use_count() == 1);
 }
 
+TEST_CASE("a TLS handshake may outlast the timeout of connect by its grace period") {
+  LoopThread loop;
+  const RawSocket silent = RawSocket::listening();
+  const auto tls = must(TlsContext::client({.verify = false}));
+  std::atomic<bool> has_ended = false;
+  auto patient =
+      connect(loop, silent.endpoint(), {.timeout = 50ms, .handshake_grace = 1h, .tls = tls},
+              [&has_ended](const Result<Connection>&) { has_ended = true; });
+  CHECK(!dial(loop, silent.endpoint(), {.timeout = 100ms, .tls = tls}));
+  CHECK(!has_ended);
+  loop.stop();
+}
+
 TEST_CASE("stopping a loop fails pending connects") {
   const RawSocket silent = RawSocket::listening();
   auto loop = std::make_unique<LoopThread>();

@@ -15,6 +15,9 @@ namespace {
 // A connection is given up if it takes longer to open, or to deliver a packet. TCP doubles the
 // delay between its retransmissions, so after a partition it would stay silent for as long again.
 constexpr Duration kLinkTimeout = std::chrono::seconds(2);
+// A member that joins has to answer the handshakes of all others. If they gave up and began again,
+// they would add to that work.
+constexpr Duration kHandshakeGrace = std::chrono::seconds(8);
 // Packets are dropped while so many bytes wait for a member.
 constexpr std::size_t kMaxLinkBacklog = 1u << 20;
 
@@ -71,6 +74,7 @@ class PacketLinks::Link final : public net::ConnectionHandler,
 PacketLinks::PacketLinks(const net::Loop& loop, net::ConnectOptions options)
     : loop_(loop), options_(std::move(options)) {
   options_.timeout = kLinkTimeout;
+  options_.handshake_grace = kHandshakeGrace;
   options_.connection.delivery_timeout = kLinkTimeout;
   // This side receives nothing. The other one closes connections that are not used.
   options_.connection.idle_timeout = Duration::zero();
