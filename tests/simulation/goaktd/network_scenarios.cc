@@ -56,7 +56,8 @@ void long_timeout(Deployment& cluster) {
   within(30s, "a new node serves", [&] { return cluster.unserved({&successor}); });
 }
 
-// An idle node opens at most three connections a second, whatever the size of the cluster.
+// Whatever the size of the cluster, an idle node opens only the connections of its link monitor,
+// three in two seconds, and those of push/pull.
 void few_new_connections(Deployment& cluster) {
   constexpr int kSeconds = 20;
   cluster.clients.stop();
@@ -66,7 +67,7 @@ void few_new_connections(Deployment& cluster) {
   for (const Node* const node : cluster.nodes()) {
     const std::string count =
         node->name() + " has opened " + std::to_string(node->host().connects) + " connections";
-    if (node->host().connects > 3 * kSeconds) violation(count);
+    if (node->host().connects > 2 * kSeconds) violation(count);
     note(count);
   }
 }

@@ -61,6 +61,10 @@ std::map<std::string, std::string> LinkMonitor::isolated_nodes() const {
   });
 }
 
+std::optional<BrokenLinks> LinkMonitor::broken_links() const {
+  return strand_->access([&] { return is_probing() ? std::optional(broken_) : std::nullopt; });
+}
+
 coro::Task<> LinkMonitor::run() {
   for (;;) {
     strand_->start(probe_members());
@@ -229,14 +233,18 @@ bool LinkMonitor::is_recent(const Heard& heard) const {
 
 // -- As a member
 
+bool LinkMonitor::is_probing() const {
+  return isolation_.empty() && options_.view().checks_links;
+}
+
 coro::Task<> LinkMonitor::probe_members() {
   std::vector<LinkNode> nodes;
-  if (isolation_.empty() && options_.view().checks_links) nodes = peers();
+  if (is_probing()) nodes = peers();
   const std::set<std::string> working = co_await find_working(nodes);
   // A request that waits for its connection would deliver an outdated report later.
-  std::vector<std::string> reached;
+  std::vector<LinkNode> reached;
   for (const LinkNode& node : nodes)
-    if (working.contains(node.id)) reached.push_back(node.gossip_address());
+    if (working.contains(node.id)) reached.push_back(node);
   std::erase_if(nodes, [&](const LinkNode& node) { return working.contains(node.id); });
   std::vector<coro::Pending<Probe>> probes;
   for (const LinkNode& node : nodes)
@@ -246,14 +254,17 @@ coro::Task<> LinkMonitor::probe_members() {
     auto& pending = probes[i];
     const Probe probed = co_await pending;
     append(broken, probed.broken);
-    if (probed.is_reached) reached.push_back(nodes[i].gossip_address());
+    if (probed.is_reached) reached.push_back(nodes[i]);
   }
   ++round_;
   broken_ = std::move(broken);
-  // A member that nobody can reach notices only that its heartbeats get no responses.
-  if (!known_broken().empty() || !options_.view().silent.empty())
-    for (std::string& address : reached)
-      strand_->start(tell(std::move(address), LinkMessage::Kind::reports));
+  // A member that others cannot reach notices only that they do not respond to its heartbeats, and
+  // learns the reason from their reports. The rest have nothing to say about a member that hangs.
+  const bool has_broken_links = !known_broken().empty();
+  const std::vector<std::string> silent = options_.view().silent;
+  for (const LinkNode& node : reached)
+    if (has_broken_links || std::ranges::count(silent, node.id) != 0)
+      strand_->start(tell(node.gossip_address(), LinkMessage::Kind::reports));
 }
 
 coro::Task<std::set<std::string>> LinkMonitor::find_working(const std::vector<LinkNode>& nodes) {

@@ -71,7 +71,7 @@ struct LinkMonitorOptions {
 //
 // It does neither beside GoAkt (Go) members. Its messages also tell which server of PostgreSQL a
 // node uses, and nodes join each other only if the ServerCheck agrees. Thread-safe; only
-// isolated_nodes() and close() may block.
+// isolated_nodes(), broken_links() and close() may block.
 class GOAKT_INTERNAL_API LinkMonitor {
  public:
   using Done = std::function<void(Status)>;
@@ -110,6 +110,9 @@ class GOAKT_INTERNAL_API LinkMonitor {
   // Returns the reasons of the other nodes that have isolated themselves and keep calling this one,
   // by their ids.
   std::map<std::string, std::string> isolated_nodes() const;
+  // Returns the ports that this node has not reached in its latest round of probes, or nothing
+  // while it does not probe.
+  std::optional<BrokenLinks> broken_links() const;
 
   void close();
 
@@ -153,6 +156,7 @@ class GOAKT_INTERNAL_API LinkMonitor {
   void compare_servers_in_doubt();
 
   // -- As a member.
+  bool is_probing() const;
   coro::Task<> probe_members();
   // Returns the ids of the nodes whose links need no probe in this round.
   coro::Task<std::set<std::string>> find_working(const std::vector<LinkNode>& nodes);

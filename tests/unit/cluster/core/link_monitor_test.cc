@@ -59,6 +59,8 @@ class Network {
       if (!network.reaches(name(), address[0], kGossip))
         return network.post(timeout, [done] { done(fail(ErrorCode::unreachable, "i/o timeout")); });
       Node& other = network[address[0]];
+      if (other.is_frozen)
+        return network.post(timeout, [done] { done(fail(ErrorCode::unreachable, "i/o timeout")); });
       if (other.is_go) return done(std::nullopt);
       other.monitor->on_request(std::move(bytes), [done](std::string text) { done(text); });
     }
@@ -82,6 +84,10 @@ class Network {
         if (&other == this || !is_member || !other.is_member) continue;
         result.checks_links &= !other.is_go;
         if (!other.is_go && !other.is_muted && !is_muted) result.members.push_back(other.self);
+        if (other.is_frozen) {
+          result.silent.push_back(other.self.id);
+          continue;
+        }
         if (is_muted || (!other.is_muted && (!network.reaches(name(), other.name(), kGossip) ||
                                              !network.reaches(other.name(), name(), kGossip))))
           result.silent.push_back(other.self.id);
@@ -97,6 +103,8 @@ class Network {
     Network& network;
     const LinkNode self;
     bool is_member = true, is_go = false, is_muted = false, was_isolated = false;
+    // Only its kernel responds.
+    bool is_frozen = false;
     LinkStatus status;
     std::optional<LinkMonitor> monitor;
   };
@@ -210,6 +218,26 @@ TEST_CASE("the connections that a member opens do not grow with the number of me
     // Each member probes the three ports of one other in each round.
     CHECK(network.connections == 2 * 3 * size);
   }
+}
+
+TEST_CASE("a member that hangs costs each other one a single request in each round") {
+  Network network(10, {}, 1, 10ms);
+  network['c'].is_frozen = true;
+  network.run_for(kLinkInterval);
+  network.requests = 0;
+  network.run_for(2 * kLinkInterval);
+  CHECK(network.requests == 2 * 9);
+}
+
+TEST_CASE("a member lists the ports that it cannot reach, unless it does not probe") {
+  Network network(3);
+  network.close("a", "c", {kMap});
+  network.run_for(3 * kLinkInterval);
+  CHECK(describe(network['a'].monitor->broken_links().value(), unnamed) ==
+        "a cannot reach port 2 (map) of c");
+  CHECK(network['b'].monitor->broken_links().value().empty());
+  network['c'].is_go = true;
+  CHECK_FALSE(network['a'].monitor->broken_links().has_value());
 }
 
 TEST_CASE("a port that refuses only new connections is found") {

@@ -277,7 +277,7 @@ void MemberlistService::Impl::observe(const std::vector<MemberInfo>& members) {
   for (const auto& member : members) {
     const auto address = options_.observed_at(member);
     if (!address) continue;
-    addresses[member.name] = {*address};
+    addresses[member.name] = {*address, options_.observer_greeting};
     names.push_back(member.name);
   }
   std::map<std::string, ConnectionWatch::Target> observed;

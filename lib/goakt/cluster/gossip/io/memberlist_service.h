@@ -34,6 +34,8 @@ struct MemberlistServiceOptions {
   // tolerates idle ones. Members keep such connections to notice at once if a process has ended.
   // Nothing: the failure of this member is noticed by pings only.
   std::function<std::optional<net::Endpoint>(const MemberInfo&)> observed_at = {};
+  // Is sent on each of these connections, so that the other member leaves it open.
+  std::string observer_greeting = {};
   // Called for each change of the member list, in order, on the service's thread. Must not block.
   std::function<void(const MemberEvent&)> on_event = {};
   // Called with all known members after an input has changed any of them, also in ways that cause

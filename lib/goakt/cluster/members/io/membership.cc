@@ -13,6 +13,7 @@
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 #include "goakt/cluster/members/io/internal/seed_search.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/remote/idle_connection.h"
 
 #include <algorithm>
 #include <map>
@@ -142,6 +143,10 @@ class Membership::Impl {
     return nodes;
   }
 
+  std::optional<BrokenLinks> broken_links() const {
+    return links_ ? links_->monitor().broken_links() : std::nullopt;
+  }
+
  private:
   Status start_service();
   bool probes_links() const;
@@ -222,6 +227,7 @@ Status Membership::Impl::start_service() {
     const auto remoting = net::Endpoint::parse(member.address().text());
     return remoting ? std::optional(*remoting) : std::nullopt;
   };
+  service.observer_greeting = remote::kIdleGreeting;
   service.on_event = [this](const gossip::MemberEvent& event) { on_event(event); };
   service.on_table = [this](const auto& table) { on_table(table); };
   service.on_rejected = [this](const gossip::StreamRejected& stream) {
@@ -609,6 +615,10 @@ std::string Membership::isolation() const {
 
 std::map<MemberId, std::string> Membership::isolated_nodes() const {
   return impl_->isolated_nodes();
+}
+
+std::optional<BrokenLinks> Membership::broken_links() const {
+  return impl_->broken_links();
 }
 
 gossip::GossipStats Membership::gossip_stats() const {

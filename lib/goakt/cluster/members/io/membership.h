@@ -8,6 +8,7 @@
 #include "goakt/cluster/gossip/config.h"
 #include "goakt/cluster/gossip/io/gossip_stats.h"
 #include "goakt/cluster/members/cluster_view.h"
+#include "goakt/cluster/members/links.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/net/tls.h"
 
@@ -141,6 +142,8 @@ class GOAKT_INTERNAL_API Membership {
   std::string isolation() const;
   // Returns the same for the other nodes that have told this one.
   std::map<MemberId, std::string> isolated_nodes() const;
+  // See LinkMonitor::broken_links.
+  std::optional<BrokenLinks> broken_links() const;
 
   // Blocks until the gossip thread responds.
   gossip::GossipStats gossip_stats() const;

@@ -16,8 +16,8 @@ class Remoting;
 
 namespace goakt::admin {
 
-// A periodic check opens new connections only to a few members in turn, and to the ports that were
-// closed at the last check. So their number does not grow with the cluster.
+// A periodic check probes a few members in turn, and the ports that the last check or the link
+// monitor has found closed. While the link monitor probes, it opens no connection to other ports.
 struct PeriodicCheck {
   std::size_t round = 0;
   Findings previous;

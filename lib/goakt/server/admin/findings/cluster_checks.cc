@@ -44,8 +44,7 @@ using cluster::kProbeTimeout;
 // A node that has written nothing to a server for this time, but says that it works, uses another.
 constexpr Duration kLastingSilence = std::chrono::seconds(15);
 
-// At each periodic check. With those of the link monitor, a node opens fewer than three connections
-// a second.
+// At each periodic check, so that its cost does not grow with the cluster.
 constexpr std::size_t kMembersProbedInTurn = 4;
 
 std::string describe_redundancy(const MemberInspection& in) {
@@ -118,10 +117,12 @@ std::vector<const cluster::Member*> members_in_probing_order(const MemberInspect
 // Gossip also works through third members, and without the other two ports.
 void inspect_ports(MemberInspection& in) {
   const auto others = members_in_probing_order(in);
+  const std::optional<cluster::BrokenLinks> monitored = in.node.cluster()->gossip.broken_links();
   for (std::size_t i = 0; i < others.size(); ++i) {
     const cluster::Member& member = *others[i];
     const cluster::NodeMeta& meta = member.node;
-    const auto probe_port = [&](const char* use, std::uint16_t port, bool is_pooled,
+    const bool has_turn = i < kMembersProbedInTurn;
+    const auto probe_port = [&](const char* use, std::uint16_t port, bool is_due,
                                 const auto& start) {
       Finding finding = member_finding(
           FindingKind::port, member.name,
@@ -130,22 +131,25 @@ void inspect_ports(MemberInspection& in) {
       const auto is_same = [&](const Finding& old) {
         return old.kind == finding.kind && old.subject == finding.subject;
       };
-      if (!in.periodic || is_pooled || i < kMembersProbedInTurn ||
-          std::ranges::any_of(in.periodic->previous, is_same))
+      const auto is_this_port = [&](const cluster::BrokenLink& link) {
+        return link.to == member.id && link.port == port;
+      };
+      if (!in.periodic || is_due || std::ranges::any_of(in.periodic->previous, is_same) ||
+          (monitored && std::ranges::any_of(*monitored, is_this_port)))
         in.probe(std::move(finding), start);
     };
     const auto connect_to = [&](const char* use, std::uint16_t port) {
-      probe_port(use, port, /*is_pooled=*/false,
+      probe_port(use, port, has_turn && !monitored,
                  [&](auto done) { in.remoting.try_connect(meta.host, port, kProbeTimeout, done); });
     };
     connect_to("gossip", meta.discovery_port);
     if (need_map(in.node)) connect_to("map", meta.peers_port);
     if (meta.remoting_port == 0) continue;
+    // Unlike the probes of the link monitor, a request also shows that the member responds.
     const auto client = in.remoting.probe_client(member.abilities.keeps_connections);
-    probe_port("remoting", meta.remoting_port, /*is_pooled=*/member.abilities.keeps_connections,
-               [&](auto done) {
-                 client->call(meta.remoting_address(), wire::GetKinds(), kProbeTimeout).then(done);
-               });
+    probe_port("remoting", meta.remoting_port, has_turn, [&](auto done) {
+      client->call(meta.remoting_address(), wire::GetKinds(), kProbeTimeout).then(done);
+    });
   }
 }
 
