@@ -41,14 +41,14 @@ class Machine(Node):
 
 
 class AnchoredCluster(contextlib.ExitStack):
-    """It begins with an empty database and no node. Requires root."""
+    """It begins with an empty database and no node. `settings` are those of PostgreSQL. Requires root."""
 
-    def __init__(self, folder, *flags):
+    def __init__(self, folder, *flags, settings=()):
         super().__init__()
         self.folder, self.flags, self.history = folder, flags, folder / "history"
         self.history.touch()
         self.network = self.enter_context(Network(1))
-        self.database = self.enter_context(Postgres(folder, host=self.network.hosts[0]))
+        self.database = self.enter_context(Postgres(folder, *settings, host=self.network.hosts[0]))
         self.url = self.database.url
         # All nodes that were ever started.
         self.nodes = []
