@@ -161,7 +161,7 @@ inline constexpr Duration kIdleRelocatorInterval = std::chrono::seconds(5);
 // coordinator that is able to work has begun.
 inline constexpr Duration kStandbyDelay = std::chrono::seconds(10);
 static_assert(kStandbyDelay > kIdleRelocatorInterval);
-// How often the relocator asks the split-brain resolver while that holds up the relocation.
+// How often the relocator reads the view while that holds up the relocation.
 inline constexpr Duration kUnsettledRelocatorInterval = std::chrono::milliseconds(50);
 
 // The records are read after each change of the sessions or members, and then at intervals that

@@ -23,7 +23,8 @@ struct Abilities {
   bool serves_admin = true;
   // Idle connections to it may stay open, because it does not wait for their end when it stops.
   bool keeps_connections = true;
-  // It probes its links to other members, and isolates itself if they are broken.
+  // It answers heartbeats, probes its links to other members, and isolates itself if they are
+  // broken.
   bool checks_links = true;
   // It takes part in the replication of data.
   bool replicates = true;

@@ -132,7 +132,7 @@ void inspect_ports(MemberInspection& in) {
         return old.kind == finding.kind && old.subject == finding.subject;
       };
       const auto is_this_port = [&](const cluster::BrokenLink& link) {
-        return link.to == member.id && link.port == port;
+        return link.to == member.id.text() && link.port == port;
       };
       if (!in.periodic || is_due || std::ranges::any_of(in.periodic->previous, is_same) ||
           (monitored && std::ranges::any_of(*monitored, is_this_port)))

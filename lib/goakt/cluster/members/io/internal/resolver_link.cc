@@ -1,6 +1,7 @@
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 
 #include "goakt/cluster/dmap/member_record.h"
+#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/gossip/io/addresses.h"
 #include "goakt/cluster/gossip/stream_sessions.h"
 #include "goakt/cluster/members/node_meta.h"
@@ -93,7 +94,7 @@ void ResolverLink::on_event(const gossip::MemberEvent& event) {
                             : member.state == gossip::State::left ? Presence::left
                                                                   : Presence::failed;
   resolver_->on_member({record->birthdate, member.name, address->to_string()}, presence,
-                       node && node->goaktd);
+                       node && abilities_of(*node).checks_links);
 }
 
 }  // namespace goakt::cluster
