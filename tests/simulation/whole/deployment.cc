@@ -35,9 +35,8 @@ goakt::TestClusterOptions options_of_nodes(Machine big_node, std::ostream* histo
 
 // Runs the checks of goaktd that need neither gossip nor sockets.
 std::string check_workload(Process& process) {
-  const goakt::cluster::NodeNames names;
-  const goakt::operations::LocalNode node(process.kit().system(), process.kinds(), "", names, {},
-                                          nullptr);
+  const goakt::operations::LocalNode node(process.kit().system(), process.kinds(),
+                                          *process.services().view(), {}, nullptr);
   const goakt::operations::Lifecycle lifecycle;
   const goakt::operations::Health health(node, lifecycle, process.application());
   for (const goakt::admin::Finding& finding : goakt::admin::run_standalone_checks(node, health))
