@@ -157,7 +157,12 @@ Voter* FailureDetector::sender_of(const Heartbeat& message) {
 }
 
 bool FailureDetector::take_state(Voter& voter, const Heartbeat& message) {
-  if (message.sent < voter.latest.sent) return false;
+  // The messages of the input that activates a node have the same time, and the network can reorder
+  // them. No process returns to `joining`.
+  const auto order_of = [](const Heartbeat& heartbeat) {
+    return std::pair(heartbeat.sent, heartbeat.state != ResolverState::joining);
+  };
+  if (order_of(message) < order_of(voter.latest)) return false;
   if (!voter.is_member() && message.term > voter.latest.term) voter.readmit(node_.now);
   voter.latest = message;
   if (message.state == ResolverState::left) voter.standing = Voter::Standing::gone;
