@@ -9,8 +9,8 @@
 namespace goakt::cluster {
 
 // Identifies a member: HOST:PORT of its peers port, which is also its name in gossip. A node keeps
-// its id when it restarts. Code compares ids and prints names (NodeNames), and calls a member at its
-// NodeAddress. Plain value; the text is not checked.
+// its id when it restarts. Code compares ids and prints names (NodeNames), and calls a member at
+// its NodeAddress. Plain value; the text is not checked.
 class MemberId {
  public:
   MemberId() = default;

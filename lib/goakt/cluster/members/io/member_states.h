@@ -19,8 +19,8 @@ class Client;
 
 namespace goakt::cluster {
 
-// Keeps the status of this node, and exchanges it with the other members. All statuses appear in the
-// view, where other code reads them. Two members exchange theirs when they meet and after each
+// Keeps the status of this node, and exchanges it with the other members. All statuses appear in
+// the view, where other code reads them. Two members exchange theirs when they meet and after each
 // change, so a cluster at rest sends nothing. The list of failed members travels with them.
 // Thread-safe.
 class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<MemberStates> {
