@@ -152,9 +152,8 @@ void SocketPeers::call(const std::string& address, std::string request, Duration
   const Group group = group_of(request);
   std::shared_ptr<MemberLink>& link = links_[address][group];
   if (!link) {
-    // These can take long, and a member written in Go handles one after the other. Transfers
-    // are short, and come in bursts when a member joins, where each connection costs a handshake.
-    const bool are_slow = group == tables || group == locks;
+    // These can take long, and a member written in Go handles one after the other.
+    const bool are_slow = group == tables || group == transfers || group == locks;
     link = std::make_shared<MemberLink>(*this, address, link_options(are_slow));
   }
   link->submit(
