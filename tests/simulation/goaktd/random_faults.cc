@@ -175,6 +175,7 @@ std::vector<Scenario> random_faults() {
   return {{"one-url", {.topology = Topology::one_url}, run_rounds},
           {"majority", {.topology = Topology::majority}, run_rounds},
           {"etcd", {.topology = Topology::etcd}, run_rounds},
+          {"one-url-of-nine", {.nodes = 9}, run_rounds},
           {"datacenters", {.topology = Topology::datacenters, .nodes = 2}, run_rounds}};
 }
 

@@ -71,7 +71,7 @@ coro::Task<> LinkMonitor::run() {
     co_await strand_->sleep(kLinkInterval);
     std::erase_if(heard_, [this](const auto& item) { return !is_recent(item.second); });
 
-    const BrokenLinks reasons = reasons_to_isolate();
+    const BrokenLinks reasons = ask_authority();
     rounds_chosen_ = reasons.empty() ? 0 : rounds_chosen_ + 1;
     if (rounds_chosen_ >= kRoundsToIsolate) isolate(reasons, peers());
     review_isolation();
@@ -304,31 +304,15 @@ BrokenLinks LinkMonitor::known_broken() const {
   return links;
 }
 
-BrokenLinks LinkMonitor::reasons_to_isolate() const {
+BrokenLinks LinkMonitor::ask_authority() const {
   const LinkView view = options_.view();
-  if (!isolation_.empty() || !view.checks_links || view.is_arbiter) return {};
-  std::set<std::string> arbiters;
+  if (!isolation_.empty() || !view.checks_links) return {};
+  LinkEvidence evidence{options_.self.id, peers(), reporters(), known_broken(), {}};
+  evidence.nodes.push_back(options_.self);
+  if (view.is_arbiter) evidence.arbiters.insert(options_.self.id);
   for (const auto& [id, heard] : heard_)
-    if (heard.is_arbiter) arbiters.insert(id);
-  // A member that nobody hears of has failed or is cut off, which the resolver handles.
-  const std::vector<LinkNode> alive = reporters();
-  BrokenLinks links = known_broken();
-  const std::vector<std::string> chosen = choose_isolated(alive, links, arbiters);
-  const std::string& self = options_.self.id;
-  if (std::ranges::count(chosen, self) == 0) return {};
-
-  std::vector<LinkNode> all = peers();
-  all.push_back(options_.self);
-  const LinkNode oldest = std::ranges::min(
-      all, {}, [](const LinkNode& node) { return std::tie(node.birthdate, node.id); });
-  const Side rest{.members = alive.size() - chosen.size(),
-                  .total = all.size(),
-                  .has_oldest = has_id(alive, oldest.id) && !std::ranges::count(chosen, oldest.id),
-                  .has_lease = true};
-  if (rest.members < options_.quorum || !options_.strategy.wins(rest)) return {};
-  std::erase_if(links,
-                [&](const BrokenLink& link) { return link.from != self && link.to != self; });
-  return links;
+    if (heard.is_arbiter) evidence.arbiters.insert(id);
+  return options_.judge(evidence);
 }
 
 void LinkMonitor::isolate(const BrokenLinks& reasons, const std::vector<LinkNode>& contacts) {

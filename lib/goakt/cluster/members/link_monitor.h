@@ -6,7 +6,6 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/links.h"
-#include "goakt/cluster/members/split_brain/split_brain_strategy.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -49,9 +48,8 @@ struct LinkStatus {
 
 struct LinkMonitorOptions {
   LinkNode self = {};
-  // Members isolate themselves only if the others then win the split and have this quorum.
-  SplitBrainStrategy strategy = {};
-  std::size_t quorum = 1;
+  // See Authority::judge_links. Must not call the monitor.
+  std::function<BrokenLinks(const LinkEvidence&)> judge = {};
   // Must not call the monitor.
   std::function<LinkView()> view = {};
   NameOf name_of = unnamed;
@@ -65,9 +63,9 @@ struct LinkMonitorOptions {
 //
 // - A node joins another only after both have connected to all ports of each other, and likewise
 //   with the members of that node.
-// - Members probe each other's ports, unless these have recent traffic. Those that
-//   choose_isolated() names for several rounds stop gossiping, until they pass that check again.
-//   The arbiter of a split is never among them.
+// - Members probe each other's ports, unless these have recent traffic, and pass on what they find.
+//   The Authority judges that evidence. If it decides for several rounds that this node must go,
+//   the monitor mutes its gossip and its heartbeats, until it passes the check of a join again.
 //
 // It does neither beside GoAkt (Go) members. Its messages also tell which server of PostgreSQL a
 // node uses, and nodes join each other only if the ServerCheck agrees. Thread-safe; only
@@ -167,8 +165,8 @@ class GOAKT_INTERNAL_API LinkMonitor {
   // Returns the members and the reporters, without this node.
   std::vector<LinkNode> peers() const;
   BrokenLinks known_broken() const;
-  // Returns the broken links of this node if it is one of those that should isolate themselves.
-  BrokenLinks reasons_to_isolate() const;
+  // Returns the broken links of this node if the authority wants it to isolate itself.
+  BrokenLinks ask_authority() const;
   void isolate(const BrokenLinks& reasons, const std::vector<LinkNode>& contacts);
   void end_isolation();
 

@@ -50,6 +50,18 @@ GOAKT_INTERNAL_API std::vector<std::string> choose_isolated(
     const std::vector<LinkNode>& nodes, const BrokenLinks& links,
     const std::set<std::string>& arbiters = {});
 
+// What the link monitor of a node knows after a round of probes.
+struct LinkEvidence {
+  // The id of that node.
+  std::string self;
+  // All members, and those of them that have reported recently. Both include that node.
+  std::vector<LinkNode> nodes;
+  std::vector<LinkNode> reporters;
+  BrokenLinks broken;
+  // The ids of those that hold the lease which decides a split.
+  std::set<std::string> arbiters;
+};
+
 // What a member has found in its latest round of probes.
 struct LinkReport {
   LinkNode node = {};

@@ -1,6 +1,7 @@
 #include "goakt/cluster/members/link_monitor.h"
 
 #include "goakt/base/random.h"
+#include "goakt/cluster/members/split_brain/isolation.h"
 #include "goakt/cluster/timing.h"
 
 #include <doctest/doctest.h>
@@ -114,9 +115,11 @@ class Network {
     for (int i = 0; i < size; ++i) {
       const std::string id(1, static_cast<char>('a' + i));
       Node& node = nodes.emplace_back(*this, LinkNode{id, i, id, kGossip, kMap, kRemoting});
-      node.monitor.emplace(
-          clock_, std::bind_front(&Network::post, this), node,
-          LinkMonitorOptions{node.self, strategy, quorum, [&node] { return node.view(); }});
+      const auto judge = [strategy, quorum](const LinkEvidence& evidence) {
+        return reasons_to_isolate(evidence, strategy, quorum);
+      };
+      node.monitor.emplace(clock_, std::bind_front(&Network::post, this), node,
+                           LinkMonitorOptions{node.self, judge, [&node] { return node.view(); }});
       run_for(stagger);  // The rounds of the nodes do not coincide.
     }
   }

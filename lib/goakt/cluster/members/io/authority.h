@@ -4,6 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/current_view.h"
+#include "goakt/cluster/members/links.h"
 #include "goakt/cluster/members/split_brain/split_brain_status.h"
 
 #include <cstddef>
@@ -52,6 +53,10 @@ class GOAKT_INTERNAL_API Authority {
                                            std::size_t /*remaining*/) {
     return {};
   }
+
+  // Returns the broken links for which this node must isolate itself, or none. That causes a split,
+  // so the rules that decide splits apply.
+  virtual BrokenLinks judge_links(const LinkEvidence& /*evidence*/) const { return {}; }
 
   // -- This node
 

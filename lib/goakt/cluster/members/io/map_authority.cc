@@ -2,6 +2,7 @@
 
 #include "goakt/cluster/lease/store_lease.h"
 #include "goakt/cluster/members/split_brain/deleted_members.h"
+#include "goakt/cluster/members/split_brain/isolation.h"
 #include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 #include "goakt/cluster/names/registry.h"
 
@@ -42,6 +43,10 @@ bool MapAuthority::judge(std::vector<Member>& members) const {
 std::vector<MemberId> MapAuthority::on_deleted(const std::vector<std::string>& addresses,
                                                std::size_t remaining) {
   return as_member_ids(down_deleted(*resolver_, addresses, remaining));
+}
+
+BrokenLinks MapAuthority::judge_links(const LinkEvidence& evidence) const {
+  return reasons_to_isolate(evidence, resolver_->options().strategy, quorum());
 }
 
 void MapAuthority::start(ControlledActors actors) {

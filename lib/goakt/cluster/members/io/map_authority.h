@@ -24,6 +24,7 @@ class GOAKT_INTERNAL_API MapAuthority final : public Authority {
 
   std::vector<MemberId> on_deleted(const std::vector<std::string>& addresses,
                                    std::size_t remaining) override;
+  BrokenLinks judge_links(const LinkEvidence& evidence) const override;
   void start(ControlledActors actors) override;
   Status check() override;
   void start_lease(StoreLease& lease, std::function<bool()> has_joined) override;

@@ -255,11 +255,10 @@ bool Membership::Impl::probes_links() const {
 
 void Membership::Impl::start_link_monitor() {
   LinkMonitorOptions options{.self = link_node(options_.node, options_.birthdate),
-                             .quorum = authority_.quorum(),
+                             .judge = std::bind_front(&Authority::judge_links, &authority_),
                              .view = [this] { return link_view(); },
                              .name_of = std::bind_front(&NodeNames::of, &view_.names()),
                              .servers = options_.servers};
-  if (resolver_) options.strategy = resolver_->options().strategy;
   MutexLock lock(mutex_);
   links_ = std::make_unique<LinkService>(*service_, options_.control, std::move(options),
                                          [this](const auto& status) { on_link_status(status); });

@@ -35,7 +35,7 @@ struct SplitBrainOptions {
 // A node is active while all members, or a side that wins, respond to its heartbeats. Otherwise it
 // pauses, and continues only when all members respond again. A member that gossip has lost is
 // fenced when a side that wins has not responded to it for longer than the timeout: it has paused
-// then, and stops its actors when it learns of the fence. Only then are its names free. A member
+// then, and stops its actors when it learns of the fence. The fence frees its names. A member
 // that has left, or whose machine refuses connections, needs no fence.
 //
 // A firewall can refuse connections too, and both sides continue then. When they meet again, only a
