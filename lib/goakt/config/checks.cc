@@ -1,9 +1,11 @@
 #include "goakt/config/checks.h"
 
+#include "goakt/base/formats/safe_text.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/log.h"
 #include "goakt/base/text.h"
 #include "goakt/config/auto_values.h"
+#include "goakt/config/documents.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
@@ -264,6 +266,10 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
       checks.report(kLogLevels, "\"" + level + "\" of " + name +
                                     " must be one of debug|info|warn|error|fatal|panic");
   }
+  for (const Key& key : settings.keys())
+    if (settings.text(key) == kHiddenSecret ||
+        settings.text(key).find(kMasked) != std::string::npos)
+      checks.report(key, "has the placeholder that config show prints; enter the real value");
   checks.together(kAdminTlsCert, kAdminTlsKey);
   checks.requires_value(kAdminTlsClientCa, kAdminTlsCert);
   check_issuers(settings, checks);

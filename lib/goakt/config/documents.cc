@@ -14,8 +14,6 @@ namespace goakt::config {
 
 namespace {
 
-constexpr std::string_view kHidden = "<secret>";
-
 constexpr std::string_view kActorExample =
     "#   Instead, each actor can have a section of its own, at the end of this file:\n"
     "#     [[actors]]\n"
@@ -309,7 +307,7 @@ std::string settings_as_toml(const Settings& settings, const ShowOptions& option
         if (options.has_demo_kinds && KeyRef(key) == kDemoKinds) text = "true";
         if (!has_remoting && implies_remoting(key) && settings.is_default(key)) out += "# ";
         out += std::string(without_section(key.name)) + " = " +
-               (key.secret && !text.empty() ? in_quotes(kHidden)
+               (key.secret && !text.empty() ? in_quotes(kHiddenSecret)
                                             : mask_credentials(toml_value(key, text)));
         if (options.origin) {
           const std::string& place = settings.location(key);
@@ -328,7 +326,8 @@ std::string settings_as_json(const Settings& settings) {
   for (const Key& key : settings.keys()) {
     const std::string& text = settings.text(key);
     auto& one = all[key.name];
-    one["value"] = key.secret && !text.empty() ? std::string(kHidden) : mask_credentials(text);
+    one["value"] =
+        key.secret && !text.empty() ? std::string(kHiddenSecret) : mask_credentials(text);
     one["origin"] = to_string(settings.origin(key));
     if (!settings.location(key).empty()) one["place"] = settings.location(key);
   }

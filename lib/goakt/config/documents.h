@@ -8,6 +8,9 @@
 // Documents that are generated from the key table, and settings printed as text.
 namespace goakt::config {
 
+// Takes the place of a secret in the output. It is refused as the value of a setting.
+inline constexpr std::string_view kHiddenSecret = "<secret>";
+
 // A configuration file with every key, its description and its default, all commented out.
 GOAKT_INTERNAL_API std::string defaults_as_toml(const KeyTable& table = {});
 
@@ -18,7 +21,7 @@ struct ShowOptions {
   bool has_demo_kinds = false;
 };
 
-// The settings as a configuration file. Secrets are replaced by "<secret>".
+// The settings as a configuration file. Secrets are replaced by kHiddenSecret.
 GOAKT_INTERNAL_API std::string settings_as_toml(const Settings& settings,
                                                 const ShowOptions& options = {});
 // A JSON object with a member for each key, which holds value, origin and place, and one for the
