@@ -105,6 +105,7 @@ class Members(contextlib.ExitStack):
         with fault:
             self.wait_until_reported(node, broken)
             self.wait_until_all_work_on(others)
+            assert_names_one(broken, check_says(node, {"port": "has isolated itself"})["port"]["detail"])
             assert status_of(node, "/readyz") == 503 and not node.lines(RETURNED), "the isolation lasts as long as the fault"
         node.said(RETURNED)
         self.wait_until_whole()

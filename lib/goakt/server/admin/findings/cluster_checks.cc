@@ -56,16 +56,21 @@ std::string describe_redundancy(const MemberInspection& in) {
 
 void inspect_members(MemberInspection& in) {
   if (in.view.leader() == nullptr) in.add(FindingKind::leader, {}, "there is no leader");
-  const auto isolated = in.node.cluster()->gossip.isolated_nodes();
+  auto isolated = in.node.cluster()->gossip.isolated_nodes();
+  const std::string own_links = in.node.cluster()->gossip.isolation();
+  if (!own_links.empty()) isolated[in.node.id()] = own_links;
   for (const auto& [id, links] : isolated)
     in.add(member_finding(FindingKind::port, in.node.name_of(id), "has isolated itself: " + links));
   for (const cluster::Member& member : in.members) {
     if (member.gossip.liveness == cluster::Liveness::suspect)
       in.add(member_finding(FindingKind::responds, member.name, "does not respond"));
-    if (member.has_failed() && !isolated.contains(member.id))
-      in.add(member_finding(
-          FindingKind::failed, member.name,
-          "failed at " + time_text(member.gossip.since) + "; " + describe_redundancy(in)));
+    if (!member.has_failed() || isolated.contains(member.id)) continue;
+    Finding failed = member_finding(
+        FindingKind::failed, member.name,
+        "failed at " + time_text(member.gossip.since) + "; " + describe_redundancy(in));
+    // To a node that has muted its gossip, all others seem to fail.
+    if (!own_links.empty()) failed.caused_by(FindingKind::port, in.node.name());
+    in.add(std::move(failed));
   }
   if (std::ranges::none_of(in.members, [&](const cluster::Member& member) {
         const std::string_view state = member_state(member, in.node);
