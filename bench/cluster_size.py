@@ -115,6 +115,7 @@ def measure_check(stack, options):
     for number in range(DUPLICATES):
         plant_duplicate(cluster, f"{million_grains.KIND}/idle-0-{grains // len(NODES) // 2 + number}")
 
+    cluster.nodes[0].environment["GOAKTCTL_TIMEOUT"] = "1m"  # A miss is a figure, too.
     begin = time.monotonic()
     found = sum(finding["check"] == "duplicate" for finding in findings(cluster.nodes[0]))
     yield figure("check.time", time.monotonic() - begin, "s", CHECK_TIMEOUT)
