@@ -175,8 +175,9 @@ std::vector<Scenario> random_faults() {
   return {{"one-url", {.topology = Topology::one_url}, run_rounds},
           {"majority", {.topology = Topology::majority}, run_rounds},
           {"etcd", {.topology = Topology::etcd}, run_rounds},
-          {"one-url-of-nine", {.nodes = 9}, run_rounds},
-          {"datacenters", {.topology = Topology::datacenters, .nodes = 2}, run_rounds}};
+          {"datacenters", {.topology = Topology::datacenters, .nodes = 2}, run_rounds},
+          // Members of this size read only samples of the table of nodes until something fails.
+          {"one-url-of-nine", {.nodes = 9}, run_rounds}};
 }
 
 }  // namespace sim::goaktd
