@@ -113,7 +113,9 @@ goakt_planted_fault(loser-renews ${policy}
 
 # The arbiter of a split.
 goakt_planted_fault(no-head-start cluster/members/split_brain/arbitration.cc
-  "node_.voters.wins({}, false, is_punctual)" "true" --larger-side-wins)
+  "node_.voters.wins({}, false, is_on_side)" "true" --larger-side-wins)
+goakt_planted_fault(other-side-counted cluster/members/split_brain/arbitration.cc
+  "v.contact > cut" "true" --split-during-heartbeats)
 goakt_planted_fault(two-arbiters ${policy}
   "arbiter == self_ && now_ >= facts_.arbiter_until" "now_ >= facts_.arbiter_until" --larger-side-wins)
 goakt_planted_fault(founded-without-store ${database}

@@ -185,6 +185,16 @@ void larger_side_wins(Deployment& cluster) {
   expect_never_logged(winners, kPauses);
 }
 
+// The node that is cut off misses one member a round of heartbeats before the other.
+void split_during_heartbeats(Deployment& cluster) {
+  const auto [loser, winners] = choose_sides(cluster, 1);
+  separate(loser, {winners[0]});
+  os::sleep(1s);
+  separate(loser, {winners[1]});
+  expect_logged(10s, loser, kStopsActors);
+  expect_never_logged(winners, kStopsActors);
+}
+
 void smaller_side_has_database(Deployment& cluster) {
   const auto [winners, losers] = choose_sides(cluster, 2);
   separate(losers, winners);
@@ -334,6 +344,7 @@ std::vector<Scenario> lease_scenarios() {
           {"second-cluster", {.nodes = 1}, second_cluster},
           {"lost-session", {.topology = Topology::etcd, .nodes = 2}, lost_session},
           {"larger-side-wins", {}, larger_side_wins},
+          {"split-during-heartbeats", {}, split_during_heartbeats},
           {"smaller-side-has-database", {.nodes = 5}, smaller_side_has_database},
           {"lost-arbiter", {}, lost_arbiter},
           {"split-without-database", {}, split_without_database},

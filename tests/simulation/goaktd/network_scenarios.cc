@@ -142,6 +142,8 @@ std::vector<Scenario> network_scenarios() {
   return {{"broken-link", {}, broken_link},
           {"broken-link-of-five", {.nodes = 5}, broken_link},
           {"lone-survivor", {.nodes = 5}, lone_survivor},
+          // Members of this size read only samples of the table of nodes until something fails.
+          {"lone-survivor-of-nine", {.nodes = 9}, lone_survivor},
           {"first-calls-while-partitions-move",
            {.flags = {"--admin.rate=0"}},
            first_calls_while_partitions_move},

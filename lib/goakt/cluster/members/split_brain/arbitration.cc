@@ -60,7 +60,14 @@ const Voter* Arbitration::arbiter_to_ask() const {
 ClusterReport::Bid Arbitration::bid_of_side(Duration margin) const {
   const auto is_punctual = node_.responded_within(2 * node_.interval);
   if (node_.voters.all_members(is_punctual)) return Bid::none;
-  if (node_.voters.wins({}, false, is_punctual))
+  // A cut during a round of heartbeats leaves the last contacts with the other side an interval
+  // apart, plus the delay of a tick. Only a later response proves that a member is on this side.
+  TimePoint cut = Voter::kNever;
+  for (const Voter& voter : node_.voters)
+    if (voter.is_member() && !is_punctual(voter))
+      cut = std::max(cut, voter.contact + node_.interval * 9 / 8);
+  const auto is_on_side = [&](const Voter& v) { return is_punctual(v) && v.contact > cut; };
+  if (node_.voters.wins({}, false, is_on_side))
     return misses_member_for(2 * node_.interval) ? Bid::larger_side : Bid::none;
   // The last contacts of the sides can be an interval apart.
   return misses_member_for(3 * node_.interval + margin) ? Bid::smaller_side : Bid::none;
