@@ -41,6 +41,11 @@ void CurrentView::publish(std::vector<Member> members, std::size_t quorum, bool 
   invalidate();
 }
 
+std::vector<Member> CurrentView::published() const {
+  MutexLock lock(mutex_);
+  return members_;
+}
+
 void CurrentView::notify() const {
   MutexLock lock(mutex_);
   const auto listeners = listeners_;

@@ -49,6 +49,8 @@ class GOAKT_INTERNAL_API CurrentView {
 
   // `members` begin with the oldest and include this node. Their names and statuses are set here.
   void publish(std::vector<Member> members, std::size_t quorum, bool is_settled);
+  // Returns those members, without the statuses that they have reported.
+  std::vector<Member> published() const;
   // Calls the listeners.
   void notify() const;
 

@@ -24,9 +24,9 @@ CallDone wait_for_result(const std::function<void(MemberlistService::Done)>& cal
 
 TestMember::TestMember(const std::string& name, Config config, MemberlistServiceOptions options) {
   config.name = name;
-  options.on_event = [this](const MemberEvent& event) {
+  options.on_change = [this](const auto&, const std::vector<MemberEvent>& events) {
     MutexLock lock(mutex_);
-    events_.push_back(event);
+    events_.insert(events_.end(), events.begin(), events.end());
     changed_.notify_all();
   };
   options.on_data = [this](const std::string& bytes) {

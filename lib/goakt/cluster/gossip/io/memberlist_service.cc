@@ -79,7 +79,7 @@ class MemberlistService::Impl {
 
   void execute(CloseStream& close) { transport_.execute(close); }
 
-  void execute(const MemberEvent& event);
+  void report_change(const std::vector<MemberEvent>& events);
   // Keeps connections to the members that this one observes.
   void observe(const std::vector<MemberInfo>& members);
   // Chooses the connections for packets over TCP, and the timings of probes that these allow.
@@ -107,6 +107,8 @@ class MemberlistService::Impl {
 
   void execute(const PingCompleted&) {}
 
+  void execute(const MemberEvent&) {}  // See report_change().
+
   const MemberlistServiceOptions options_;
   // As it was at the start.
   Config config_;
@@ -115,9 +117,7 @@ class MemberlistService::Impl {
   std::map<CallId, Done> calls_;
   // The deadline for which the timer is set.
   std::optional<TimePoint> armed_;
-  // members_ is up to date for the outputs that are being executed.
-  bool members_updated_ = false;
-  std::uint64_t revision_ = 0;  // of the table that on_table has got
+  std::uint64_t revision_ = 0;  // of the table that on_change has got
   mutable Mutex mutex_;
   std::vector<MemberInfo> members_ GOAKT_GUARDED_BY(mutex_);
   std::atomic<bool> stopped_ = false;
@@ -226,14 +226,16 @@ void MemberlistService::Impl::keep_alive(std::map<net::Endpoint, std::string> gr
 
 void MemberlistService::Impl::execute_outputs() {
   // Executing an output may give the memberlist an input, which may produce more outputs.
-  for (auto outputs = memberlist_->take_outputs(); !outputs.empty();
-       outputs = memberlist_->take_outputs()) {
-    members_updated_ = false;
+  for (;;) {
+    auto outputs = memberlist_->take_outputs();
+    std::vector<MemberEvent> events;
+    for (auto& output : outputs)
+      if (auto* const event = std::get_if<MemberEvent>(&output))
+        events.push_back(std::move(*event));
+    report_change(events);
+    if (outputs.empty()) break;
     for (auto& output : outputs) std::visit([this](auto& one) { execute(one); }, output);
   }
-  const MemberTable& table = memberlist_->membership().table();
-  if (std::exchange(revision_, table.revision()) != table.revision() && options_.on_table)
-    options_.on_table(statuses_of(table));
   arm_timer();
 }
 
@@ -259,16 +261,18 @@ void MemberlistService::Impl::on_timer() {
   });
 }
 
-void MemberlistService::Impl::execute(const MemberEvent& event) {
-  // Copies the list once for all events of an input, because a push/pull can cause thousands.
-  if (!std::exchange(members_updated_, true)) {
+void MemberlistService::Impl::report_change(const std::vector<MemberEvent>& events) {
+  if (!events.empty()) {
     auto present = memberlist_->members();
     if (connections_) observe(present);
     if (options_.packets_over_tcp && options_.keeps_connections) adapt_transport();
     MutexLock lock(mutex_);
     members_.swap(present);
   }
-  if (options_.on_event) options_.on_event(event);
+  const MemberTable& table = memberlist_->membership().table();
+  const bool has_changed = std::exchange(revision_, table.revision()) != table.revision();
+  if ((has_changed || !events.empty()) && options_.on_change)
+    options_.on_change(statuses_of(table), events);
 }
 
 void MemberlistService::Impl::observe(const std::vector<MemberInfo>& members) {

@@ -36,12 +36,12 @@ struct MemberlistServiceOptions {
   std::function<std::optional<net::Endpoint>(const MemberInfo&)> observed_at = {};
   // Is sent on each of these connections, so that the other member leaves it open.
   std::string observer_greeting = {};
-  // Called for each change of the member list, in order, on the service's thread. Must not block.
-  std::function<void(const MemberEvent&)> on_event = {};
-  // Called with all known members after an input has changed any of them, also in ways that cause
-  // no event: a suspicion, its refutation, or the removal of a dead member. Under the same
-  // conditions.
-  std::function<void(const std::vector<MemberStatus>&)> on_table = {};
+  // Called once for each input that changes a member, with all known members and the events in
+  // their order. A suspicion, its refutation and the removal of a dead member cause no event. It
+  // precedes the other effects of the input, such as the end of a join, and must not block the
+  // service's thread.
+  std::function<void(const std::vector<MemberStatus>&, const std::vector<MemberEvent>&)> on_change =
+      {};
   // Called for each message that another member sent with send(), on the service's thread. Must not
   // block.
   std::function<void(const std::string&)> on_data = {};

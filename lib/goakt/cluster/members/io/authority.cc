@@ -8,33 +8,30 @@
 namespace goakt::cluster {
 
 Authority::Authority(std::shared_ptr<CurrentView> view, std::size_t quorum)
-    : view_(std::move(view)), quorum_(quorum) {
-  const ClusterView alone = view_->get();
-  members_ = alone.members();
-}
+    : view_(std::move(view)), quorum_(quorum) {}
 
-void Authority::observe(std::vector<Member> members) {
-  {
-    MutexLock lock(mutex_);
-    members_ = std::move(members);
-    expects_change_ = false;
-  }
-  publish();
-}
-
-void Authority::expect_change() {
+void Authority::observe(std::vector<Member> members, const std::function<void()>& inform) {
   MutexLock lock(mutex_);
-  expects_change_ = true;
+  is_observing_ = true;
+  lock.unlock();
+  inform();
+  lock.lock();
+  is_observing_ = false;
+  judge_and_publish(std::move(members));
 }
 
 void Authority::publish() {
   MutexLock lock(mutex_);
-  std::vector<Member> members = members_;
+  if (!is_observing_) judge_and_publish(view_->published());
+}
+
+void Authority::judge_and_publish(std::vector<Member> members) {
   for (Member& member : members) {
     const bool is_present = is_live(member.gossip.liveness) && member.has_metadata();
     member.standing = is_present ? Standing::working : Standing::gone;
+    member.is_leader = false;
   }
-  const bool is_settled = judge(members) && !expects_change_;
+  const bool is_settled = judge(members);
   // A split has no say, because the map and GoAkt (Go) members must find the same leader.
   const auto leader = std::ranges::find_if(members, [](const Member& member) {
     return member.is_working() || member.standing == Standing::split_off;

@@ -37,11 +37,11 @@ class GOAKT_INTERNAL_API Authority {
   // -- Evidence
 
   // Takes all members that gossip knows, the oldest first, and publishes them with their standing.
-  void observe(std::vector<Member> members);
-
-  // Call it before a failure detector learns of a change. No view is settled from then until the
-  // next observe(), because it would combine a new verdict with the old members.
-  void expect_change();
+  // `inform` first tells the failure detectors of the change. What they conclude is published only
+  // together with `members`, because a new verdict could settle a view of the old members. Calls
+  // must not overlap.
+  void observe(
+      std::vector<Member> members, const std::function<void()>& inform = [] {});
 
   // This node has got a session in the registry with that identity, or has lost it if that is
   // empty.
@@ -109,6 +109,8 @@ class GOAKT_INTERNAL_API Authority {
 
   virtual std::shared_ptr<SplitBrainResolver> resolver() const { return nullptr; }
 
+  void judge_and_publish(std::vector<Member> members) GOAKT_REQUIRES(mutex_);
+
   // Lowers the standing of the present members that may not run actors. Returns
   // ClusterView::is_settled.
   virtual bool judge(std::vector<Member>& members) const = 0;
@@ -121,8 +123,7 @@ class GOAKT_INTERNAL_API Authority {
 
   // Keeps the views in their order.
   Mutex mutex_;
-  std::vector<Member> members_ GOAKT_GUARDED_BY(mutex_);
-  bool expects_change_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool is_observing_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace goakt::cluster

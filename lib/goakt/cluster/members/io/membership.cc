@@ -18,12 +18,199 @@
 #include <algorithm>
 #include <map>
 #include <string_view>
-#include <tuple>
 #include <utility>
 
 namespace goakt::cluster {
 
 using namespace std::chrono_literals;
+
+// Returns the text of an address by which JoinPolicy recognises it. An IPv4-mapped address equals
+// the IPv4 address that members advertise.
+std::string text_of(const gossip::Endpoint& address);
+
+// An entry of gossip whose metadata is decoded.
+struct GossipEntry {
+  explicit GossipEntry(const gossip::MemberInfo& info);
+
+  // Where its gossip listens; see text_of().
+  std::string address;
+  // Empty if the metadata is invalid.
+  std::optional<dmap::MemberRecord> record;
+  Member member;
+};
+
+// Turns what gossip reports into members, for the resolver, the map and the authority, and into
+// membership events. Only the gossip thread may use it.
+class GossipMembers {
+ public:
+  struct Change {
+    gossip::MemberEvent::Kind kind;
+    GossipEntry entry;
+  };
+
+  // `options` must outlive it.
+  explicit GossipMembers(const MembershipOptions& options) : options_(options) {}
+
+  // Takes the result of one input of gossip, and publishes one view. `resolver` may be null.
+  std::vector<Change> update(const std::vector<gossip::MemberStatus>& table,
+                             const std::vector<gossip::MemberEvent>& events,
+                             ResolverLink* resolver);
+  // Tells the log and the listeners of the changes, and of a new leader if `reports_leader` is set.
+  void report(const std::vector<Change>& changes, bool reports_leader);
+
+ private:
+  Change apply(const gossip::MemberEvent& event);
+  void check_store(const Member& member) const;
+  // Takes what changes without an event.
+  void apply(const std::vector<gossip::MemberStatus>& table);
+  void report_member(const Member& member) const;
+  void publish(const MembershipEvent& event) const;
+
+  const MembershipOptions& options_;
+  CurrentView& view_ = *options_.authority->view();
+  std::map<MemberId, GossipEntry> entries_;
+  MemberId leader_;
+};
+
+namespace {
+
+Liveness liveness_of(gossip::State state) {
+  if (state == gossip::State::alive) return Liveness::alive;
+  if (state == gossip::State::suspect) return Liveness::suspect;
+  return state == gossip::State::dead ? Liveness::failed : Liveness::left;
+}
+
+}  // namespace
+
+std::string text_of(const gossip::Endpoint& address) {
+  const auto endpoint = gossip::to_net(address);
+  return endpoint ? endpoint->to_string() : std::string();
+}
+
+GossipEntry::GossipEntry(const gossip::MemberInfo& info) : address(text_of(info.endpoint)) {
+  if (auto decoded = dmap::MemberRecord::decode(info.meta.bytes)) record = *std::move(decoded);
+  const auto node = record ? NodeMeta::parse(record->meta) : std::nullopt;
+  const WallTime birthdate{std::chrono::nanoseconds(record ? record->birthdate : 0)};
+  member = node ? member_of(*node, birthdate)
+                : Member{.birthdate = birthdate, .abilities = Abilities::none()};
+  member.id = member.status.id = MemberId(info.name);
+  member.gossip = {.liveness = liveness_of(info.state),
+                   .address = parse_host_port(address).value_or(HostPort()),
+                   .incarnation = info.incarnation};
+}
+
+std::vector<GossipMembers::Change> GossipMembers::update(
+    const std::vector<gossip::MemberStatus>& table, const std::vector<gossip::MemberEvent>& events,
+    ResolverLink* resolver) {
+  std::vector<Change> changes;
+  for (const gossip::MemberEvent& event : events) {
+    if (event.kind != gossip::MemberEvent::Kind::conflict)
+      changes.push_back(apply(event));
+    else
+      options_.log.warn("two members have the same id", {{"node", event.member.name},
+                                                         {"gossip", text_of(event.member.endpoint)},
+                                                         {"other", text_of(event.other.endpoint)}});
+  }
+  apply(table);
+
+  std::vector<Member> members;
+  for (const auto& [id, entry] : entries_) members.push_back(entry.member);
+  std::ranges::stable_sort(members, {}, &Member::birthdate);
+  std::vector<dmap::MemberRecord> records;
+  for (const Member& member : members)
+    if (const auto& record = entries_.at(member.id).record;
+        record && is_live(member.gossip.liveness) && !member.is_self)
+      records.push_back(*record);
+
+  options_.authority->observe(std::move(members), [&] {
+    // Before the view, which must not show a member as gone and still be settled.
+    for (const auto& [kind, entry] : changes)
+      if (resolver != nullptr && !entry.member.is_self && entry.record && !entry.address.empty())
+        resolver->on_member(entry.member, entry.address);
+    // The view can end the first search, and a map that starts without the others would begin a
+    // cluster of its own.
+    if (options_.map && !changes.empty()) options_.map->set_members(std::move(records));
+  });
+  return changes;
+}
+
+GossipMembers::Change GossipMembers::apply(const gossip::MemberEvent& event) {
+  GossipEntry entry(event.member);
+  Member& member = entry.member;
+  member.is_self = member.id == view_.self_id();
+  if (event.kind == gossip::MemberEvent::Kind::leave) {
+    view_.names().set_departed(member.id.text());
+  } else {
+    view_.names().add({member.id.text(), member.address().text(), member.node.name});
+    if (!entry.record)
+      options_.log.warn("invalid metadata of a member",
+                        {{"node", member.id.text()}, {"gossip", entry.address}});
+    if (!member.is_self) check_store(member);
+  }
+  entries_.insert_or_assign(member.id, entry);
+  return {event.kind, std::move(entry)};
+}
+
+void GossipMembers::check_store(const Member& member) const {
+  const auto store_of = [this](const MemberId& id) -> std::string_view {
+    const auto found = entries_.find(id);
+    if (found == entries_.end() || !is_live(found->second.member.gossip.liveness)) return {};
+    return found->second.member.node.store();
+  };
+  const std::string_view store = member.node.store();
+  const std::string_view own = store_of(view_.self_id());
+  if (!store.empty() && !own.empty() && store != own && store != store_of(member.id))
+    options_.log.error("a member uses another actor registry, so an actor can run twice",
+                       {{"node", view_.name_of(member.id)}});
+}
+
+void GossipMembers::apply(const std::vector<gossip::MemberStatus>& table) {
+  auto former = std::exchange(entries_, {});
+  for (const gossip::MemberStatus& status : table) {
+    auto entry = former.extract(MemberId(status.name));
+    if (!entry) continue;
+    Member::Gossip& state = entry.mapped().member.gossip;
+    state.liveness = liveness_of(status.state);
+    state.since = status.since;
+    state.incarnation = status.incarnation;
+    entries_.insert(std::move(entry));
+  }
+}
+
+void GossipMembers::report(const std::vector<Change>& changes, bool reports_leader) {
+  const ClusterView view = view_.get();
+  if (options_.on_peers) options_.on_peers(view);
+  for (const auto& [kind, entry] : changes)
+    if (!entry.member.is_self && kind != gossip::MemberEvent::Kind::update)
+      report_member(entry.member);
+
+  const MemberId before =
+      std::exchange(leader_, view.leader() != nullptr ? view.leader()->id : MemberId());
+  if (!reports_leader || leader_ == before) return;
+  const std::string name = view_.name_of(leader_);
+  options_.log.info("leader changed", {{"node", name}, {"before", view_.name_of(before)}});
+  publish({MembershipEvent::Kind::leader_changed, leader_, {}, name});
+}
+
+void GossipMembers::report_member(const Member& member) const {
+  using Kind = MembershipEvent::Kind;
+  const std::string name = view_.name_of(member.id);
+  const auto tell = [&](Kind kind, LogLevel level, const char* text) {
+    options_.log.log(level, text, {{"node", name}, {"id", member.id.text()}});
+    publish({kind, member.id, member.address(), name});
+  };
+  if (is_live(member.gossip.liveness))
+    tell(Kind::joined, LogLevel::info, "member joined");
+  else if (member.has_failed())
+    tell(Kind::failed, LogLevel::warn, "member failed");
+  else
+    tell(Kind::left, LogLevel::info, "member left");
+}
+
+void GossipMembers::publish(const MembershipEvent& event) const {
+  if (options_.on_event) options_.on_event(event);
+  view_.notify();
+}
 
 namespace {
 
@@ -38,13 +225,6 @@ constexpr auto kCancelPollInterval = 100ms;
 // of store, are rejected. The one without a store is GoAkt's.
 std::string label_of(const std::string& system, const std::string& store_kind) {
   return (store_kind.empty() ? "prefix" : store_kind) + "-" + lower_case(system);
-}
-
-// Returns the text of an address by which JoinPolicy recognises it. An IPv4-mapped address equals
-// the IPv4 address that members advertise.
-std::string text_of(const gossip::Endpoint& address) {
-  const auto endpoint = gossip::to_net(address);
-  return endpoint ? endpoint->to_string() : std::string();
 }
 
 std::vector<std::string> texts_of(const std::vector<net::Endpoint>& addresses) {
@@ -65,26 +245,6 @@ Result<std::string> encode_record(const std::string& id, std::int64_t birthdate,
                 std::to_string(bytes.size()) + " bytes, the maximum is " +
                 std::to_string(gossip::kMaxMeta))
           .with_hint("use fewer or shorter roles, or a shorter node.name"));
-}
-
-Liveness liveness_of(gossip::State state) {
-  if (state == gossip::State::alive) return Liveness::alive;
-  if (state == gossip::State::suspect) return Liveness::suspect;
-  return state == gossip::State::dead ? Liveness::failed : Liveness::left;
-}
-
-// Returns what gossip knows of the member, except for when it has entered its state.
-Member member_in_gossip(const gossip::MemberInfo& entry) {
-  const auto record = dmap::MemberRecord::decode(entry.meta.bytes);
-  const auto node = record ? NodeMeta::parse(record->meta) : std::nullopt;
-  const WallTime birthdate{std::chrono::nanoseconds(record ? record->birthdate : 0)};
-  Member member = node ? member_of(*node, birthdate)
-                       : Member{.birthdate = birthdate, .abilities = Abilities::none()};
-  member.id = member.status.id = MemberId(entry.name);
-  member.gossip = {.liveness = liveness_of(entry.state),
-                   .address = parse_host_port(text_of(entry.endpoint)).value_or(HostPort()),
-                   .incarnation = entry.incarnation};
-  return member;
 }
 
 std::int64_t nanoseconds(WallTime time) {
@@ -163,13 +323,8 @@ class Membership::Impl {
   void on_request(const gossip::UserRequest& request);
 
   // Called on the gossip thread.
-  void on_event(const gossip::MemberEvent& event);
-  void on_table(const std::vector<gossip::MemberStatus>& table);
-  void update_member(Member member, const gossip::MemberInfo& entry) GOAKT_REQUIRES(mutex_);
-  void report_event(const Member& member) const;
-  void report_leader();
-  void log_conflict(const gossip::MemberEvent& event) const;
-  void publish(const MembershipEvent& event) const;
+  void on_change(const std::vector<gossip::MemberStatus>& table,
+                 const std::vector<gossip::MemberEvent>& events);
 
   void update_search() GOAKT_REQUIRES(mutex_);
   void end_first_search() GOAKT_REQUIRES(mutex_);
@@ -184,6 +339,7 @@ class Membership::Impl {
   const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
   // Before the services, which call it until they have stopped.
   SeedSearch search_;
+  GossipMembers members_{options_};
   std::unique_ptr<gossip::MemberlistService> service_;
   std::optional<ResolverLink> resolver_link_;
   // Constant after open(). Null if links are not probed, and the node has no store lease.
@@ -191,14 +347,7 @@ class Membership::Impl {
 
   mutable Mutex mutex_;
   CondVar changed_;
-  // What announce_store() was called with.
-  std::string store_ GOAKT_GUARDED_BY(mutex_);
-  // All that gossip knows, the oldest first, as evidence for the authority.
-  std::vector<Member> members_ GOAKT_GUARDED_BY(mutex_);
-  // Those of the other members that are present, for the map.
-  std::map<MemberId, dmap::MemberRecord> records_ GOAKT_GUARDED_BY(mutex_);
   LinkStatus link_status_ GOAKT_GUARDED_BY(mutex_);
-  MemberId leader_ GOAKT_GUARDED_BY(mutex_);
   bool may_start_ GOAKT_GUARDED_BY(mutex_) = !options_.needs_permission;
   bool has_searched_ GOAKT_GUARDED_BY(mutex_) = false;
   bool started_ GOAKT_GUARDED_BY(mutex_) = false;
@@ -219,17 +368,16 @@ Status Membership::Impl::start_service() {
   service.server_tls = options_.server_tls;
   service.client_tls = options_.client_tls;
   service.keeps_connections = [](const gossip::MemberInfo& entry) {
-    return member_in_gossip(entry).abilities.keeps_connections;
+    return GossipEntry(entry).member.abilities.keeps_connections;
   };
   service.observed_at = [](const gossip::MemberInfo& entry) -> std::optional<net::Endpoint> {
-    const Member member = member_in_gossip(entry);
+    const Member member = GossipEntry(entry).member;
     if (!member.abilities.keeps_connections) return std::nullopt;
     const auto remoting = net::Endpoint::parse(member.address().text());
     return remoting ? std::optional(*remoting) : std::nullopt;
   };
   service.observer_greeting = remote::kIdleGreeting;
-  service.on_event = [this](const gossip::MemberEvent& event) { on_event(event); };
-  service.on_table = [this](const auto& table) { on_table(table); };
+  service.on_change = std::bind_front(&Impl::on_change, this);
   service.on_rejected = [this](const gossip::StreamRejected& stream) {
     options_.log.warn("gossip of another node rejected",
                       {{"from", text_of(stream.from)}, {"error", stream.reason}});
@@ -394,115 +542,21 @@ Status Membership::Impl::join(Duration timeout) {
   return {};
 }
 
-void Membership::Impl::log_conflict(const gossip::MemberEvent& event) const {
-  options_.log.warn("two members have the same id", {{"node", event.member.name},
-                                                     {"gossip", text_of(event.member.endpoint)},
-                                                     {"other", text_of(event.other.endpoint)}});
-}
-
-void Membership::Impl::on_event(const gossip::MemberEvent& event) {
+void Membership::Impl::on_change(const std::vector<gossip::MemberStatus>& table,
+                                 const std::vector<gossip::MemberEvent>& events) {
   using Kind = gossip::MemberEvent::Kind;
-  if (event.kind == Kind::conflict) return log_conflict(event);
-  authority_.expect_change();
-  // Before the view, which must not show a member as gone and still be settled.
-  if (resolver_link_) resolver_link_->on_event(event);
-  const Member member = member_in_gossip(event.member);
-  if (event.kind == Kind::leave)
-    view_.names().set_departed(member.id.text());
-  else
-    view_.names().add({member.id.text(), member.address().text(), member.node.name});
-  {
-    MutexLock lock(mutex_);
-    update_member(member, event.member);
-    update_search();
-    const std::string address = text_of(event.member.endpoint);
-    if (event.kind == Kind::join) search_.member_joined(address);
-    if (event.kind == Kind::leave) search_.member_left(address, member.has_failed());
-  }
-  changed_.notify_all();
-  if (options_.on_peers) options_.on_peers(view_.get());
-  if (member.id != view_.self_id() && event.kind != Kind::update) report_event(member);
-  report_leader();
-}
-
-void Membership::Impl::update_member(Member member, const gossip::MemberInfo& entry) {
-  member.is_self = member.id == view_.self_id();
-  member.gossip.since = SystemClock::instance().wall();
-  const auto former = std::ranges::find(members_, member.id, &Member::id);
-  const std::string_view store = member.node.store();
-  const bool has_new_store = former == members_.end() || !is_live(former->gossip.liveness) ||
-                             former->node.store() != store;
-  if (entry.is_present() && !member.is_self && has_new_store && !store.empty() && !store_.empty() &&
-      store != store_)
-    options_.log.error("a member uses another actor registry, so an actor can run twice",
-                       {{"node", view_.name_of(member.id)}});
-  if (former != members_.end()) members_.erase(former);
-
-  records_.erase(member.id);
-  const auto record = dmap::MemberRecord::decode(entry.meta.bytes);
-  if (entry.is_present() && record && !member.is_self) records_.emplace(member.id, *record);
-  if (entry.is_present() && !record)
-    options_.log.warn("invalid metadata of a member",
-                      {{"node", entry.name}, {"gossip", text_of(entry.endpoint)}});
-
-  const auto seniority = [](const Member& one) { return std::tie(one.birthdate, one.id); };
-  members_.insert(std::ranges::upper_bound(members_, seniority(member), {}, seniority), member);
-  authority_.observe(members_);
-  // Before the search ends: a map that starts without the others would begin a cluster of its own.
-  if (options_.map) {
-    std::vector<dmap::MemberRecord> records;
-    for (const Member& one : members_)
-      if (const auto found = records_.find(one.id); found != records_.end())
-        records.push_back(found->second);
-    options_.map->set_members(std::move(records));
-  }
-}
-
-void Membership::Impl::on_table(const std::vector<gossip::MemberStatus>& table) {
-  std::map<std::string_view, const gossip::MemberStatus*> entries;
-  for (const gossip::MemberStatus& entry : table) entries[entry.name] = &entry;
+  const auto changes = members_.update(table, events, resolver_link_ ? &*resolver_link_ : nullptr);
+  if (changes.empty()) return;
   MutexLock lock(mutex_);
-  std::erase_if(members_, [&](const Member& one) { return !entries.contains(one.id.text()); });
-  for (Member& member : members_) {
-    const gossip::MemberStatus& entry = *entries.at(member.id.text());
-    if (entry.is_present() != is_live(member.gossip.liveness)) continue;  // That is an event.
-    member.gossip.liveness = liveness_of(entry.state);
-    member.gossip.since = entry.since;
-    member.gossip.incarnation = entry.incarnation;
+  update_search();
+  for (const auto& [kind, entry] : changes) {
+    if (kind == Kind::join) search_.member_joined(entry.address);
+    if (kind == Kind::leave) search_.member_left(entry.address, entry.member.has_failed());
   }
-  authority_.observe(members_);
-}
-
-void Membership::Impl::report_event(const Member& member) const {
-  using Kind = MembershipEvent::Kind;
-  const std::string name = view_.name_of(member.id);
-  const auto report = [&](Kind kind, LogLevel level, const char* text) {
-    options_.log.log(level, text, {{"node", name}, {"id", member.id.text()}});
-    publish({kind, member.id, member.address(), name});
-  };
-  if (is_live(member.gossip.liveness))
-    report(Kind::joined, LogLevel::info, "member joined");
-  else if (member.has_failed())
-    report(Kind::failed, LogLevel::warn, "member failed");
-  else
-    report(Kind::left, LogLevel::info, "member left");
-}
-
-void Membership::Impl::report_leader() {
-  const ClusterView view = view_.get();
-  const MemberId leader = view.leader() != nullptr ? view.leader()->id : MemberId();
-  MutexLock lock(mutex_);
-  const MemberId before = std::exchange(leader_, leader);
-  if (!started_ || stopping_ || leader == before) return;
+  const bool is_running = started_ && !stopping_;
   lock.unlock();
-  const std::string name = view_.name_of(leader);
-  options_.log.info("leader changed", {{"node", name}, {"before", view_.name_of(before)}});
-  publish({MembershipEvent::Kind::leader_changed, leader, {}, name});
-}
-
-void Membership::Impl::publish(const MembershipEvent& event) const {
-  if (options_.on_event) options_.on_event(event);
-  view_.notify();
+  changed_.notify_all();
+  members_.report(changes, is_running);
 }
 
 void Membership::Impl::update_search() {
@@ -560,10 +614,6 @@ void Membership::Impl::stop() {
 
 void Membership::Impl::announce_store(std::string store) {
   GOAKT_ASSERT(!options_.map);
-  {
-    MutexLock lock(mutex_);
-    store_ = store;
-  }
   auto meta = encode_record(id_, birthdate_, options_.node.with_store(std::move(store)));
   if (meta) service_->update(*std::move(meta), kUpdateTimeout);
 }

@@ -86,8 +86,8 @@ struct MembershipOptions {
   std::function<bool(std::string awaited)> keep_waiting = {};
   // Called for each event, in order, on the gossip thread. Must not block.
   std::function<void(const MembershipEvent&)> on_event = {};
-  // Called whenever the members that are present or their metadata change. Before on_event, and
-  // under the same conditions.
+  // Called when the members that are present or their metadata have changed, once for all changes
+  // of one input of gossip. Before on_event, and under the same conditions.
   std::function<void(const ClusterView&)> on_peers = {};
 };
 

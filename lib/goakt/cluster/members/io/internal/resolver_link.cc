@@ -1,10 +1,6 @@
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 
-#include "goakt/cluster/dmap/member_record.h"
-#include "goakt/cluster/go/adapter.h"
-#include "goakt/cluster/gossip/io/addresses.h"
 #include "goakt/cluster/gossip/stream_sessions.h"
-#include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/net/connect.h"
 
@@ -15,7 +11,7 @@ namespace goakt::cluster {
 
 ResolverLink::ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberProcess self,
                            bool has_tls)
-    : resolver_(std::move(resolver)), id_(self.id) {
+    : resolver_(std::move(resolver)) {
   SplitBrainResolver::Transport transport;
   transport.send_packet = [this](const std::string& address, std::string bytes) {
     with_service(address, [&](auto& service, const auto& to) {
@@ -84,17 +80,12 @@ void ResolverLink::stop() {
   service_ = nullptr;
 }
 
-void ResolverLink::on_event(const gossip::MemberEvent& event) {
-  const gossip::MemberInfo& member = event.member;
-  const auto record = dmap::MemberRecord::decode(member.meta.bytes);
-  const auto address = gossip::to_net(member.endpoint);
-  if (member.name == id_ || !record || !address) return;
-  const auto node = NodeMeta::parse(record->meta);
-  const Presence presence = member.is_present()                   ? Presence::present
-                            : member.state == gossip::State::left ? Presence::left
-                                                                  : Presence::failed;
-  resolver_->on_member({record->birthdate, member.name, address->to_string()}, presence,
-                       node && abilities_of(*node).checks_links);
+void ResolverLink::on_member(const Member& member, const std::string& address) {
+  const Presence presence = is_live(member.gossip.liveness) ? Presence::present
+                            : member.has_failed()           ? Presence::failed
+                                                            : Presence::left;
+  resolver_->on_member({member.birthdate.time_since_epoch().count(), member.id.text(), address},
+                       presence, member.abilities.checks_links);
 }
 
 }  // namespace goakt::cluster

@@ -3,7 +3,7 @@
 #include "goakt/base/async/executor.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/gossip/io/memberlist_service.h"
-#include "goakt/cluster/gossip/outputs.h"
+#include "goakt/cluster/members/member.h"
 #include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 
 #include <functional>
@@ -28,7 +28,8 @@ class ResolverLink {
   // Closes the resolver.
   void stop();
 
-  void on_event(const gossip::MemberEvent& event);
+  // Another member, whose gossip listens at `address`, has joined, changed, left or failed.
+  void on_member(const Member& member, const std::string& address);
 
  private:
   using Send = std::function<void(gossip::MemberlistService&, const net::Endpoint&)>;
@@ -37,7 +38,6 @@ class ResolverLink {
   void probe(const std::string& address, std::function<void()> on_refused);
 
   const std::shared_ptr<SplitBrainResolver> resolver_;
-  const std::string id_;
   Mutex mutex_;
   gossip::MemberlistService* service_ GOAKT_GUARDED_BY(mutex_) = nullptr;
 };
