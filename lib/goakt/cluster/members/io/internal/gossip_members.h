@@ -1,0 +1,66 @@
+#pragma once
+
+#include "goakt/cluster/dmap/member_record.h"
+#include "goakt/cluster/gossip/io/gossip_stats.h"
+#include "goakt/cluster/gossip/outputs.h"
+#include "goakt/cluster/members/io/authority.h"
+#include "goakt/cluster/members/io/membership.h"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+class ResolverLink;
+
+// Returns the text of an address by which JoinPolicy recognises it. An IPv4-mapped address equals
+// the IPv4 address that members advertise.
+std::string text_of(const gossip::Endpoint& address);
+
+// An entry of gossip whose metadata is decoded.
+struct GossipEntry {
+  explicit GossipEntry(const gossip::MemberInfo& info);
+
+  // Where its gossip listens; see text_of().
+  std::string address;
+  // Empty if the metadata is invalid.
+  std::optional<dmap::MemberRecord> record;
+  Member member;
+};
+
+// Turns what gossip reports into members, for the resolver, the map and the authority, and into
+// membership events. Only the gossip thread may use it.
+class GossipMembers {
+ public:
+  struct Change {
+    gossip::MemberEvent::Kind kind;
+    GossipEntry entry;
+  };
+
+  // `options` must outlive it.
+  explicit GossipMembers(const MembershipOptions& options) : options_(options) {}
+
+  // Takes the result of one input of gossip, and publishes one view. `resolver` may be null.
+  std::vector<Change> update(const std::vector<gossip::MemberStatus>& table,
+                             const std::vector<gossip::MemberEvent>& events,
+                             ResolverLink* resolver);
+  // Tells the log and the listeners of the changes, and of a new leader if `reports_leader` is set.
+  void report(const std::vector<Change>& changes, bool reports_leader);
+
+ private:
+  Change apply(const gossip::MemberEvent& event);
+  void check_store(const Member& member) const;
+  // Takes what changes without an event.
+  void apply(const std::vector<gossip::MemberStatus>& table);
+  void report_member(const Member& member) const;
+  void publish(const MembershipEvent& event) const;
+
+  const MembershipOptions& options_;
+  CurrentView& view_ = *options_.authority->view();
+  std::map<MemberId, GossipEntry> entries_;
+  MemberId leader_;
+};
+
+}  // namespace goakt::cluster
