@@ -11,7 +11,6 @@
 #include "goakt/cluster/crdt/io/replication.h"
 #include "goakt/cluster/datacenter/grain_router.h"
 #include "goakt/cluster/events/event_relay.h"
-#include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/io/go_successors.h"
@@ -102,15 +101,6 @@ void fail_calls_to(ActorSystem& system, const NodeAddress& member, const std::st
 NodeMeta describe_system(ActorSystem& system, const config::Settings& settings) {
   const SystemOptions& options = RemoteAccess(system).options();
   return describe_node(settings, options.host, static_cast<std::uint16_t>(options.port));
-}
-
-// A standalone node has no peers port, and leads itself.
-cluster::Member own_member(const NodeMeta& node, WallTime birthdate, bool is_standalone) {
-  cluster::Member self = cluster::member_of(node, birthdate);
-  if (is_standalone) self.id = self.status.id = cluster::MemberId(self.address().text());
-  self.name = node.name.empty() ? self.id.text() : node.name;
-  self.is_leader = is_standalone;
-  return self;
 }
 
 std::shared_ptr<cluster::ActorPlacer> make_placer(ActorSystem& system, const Kinds& kinds) {
@@ -354,6 +344,7 @@ void ClusterServices::create_registry() {
   if (has_partitions())
     options.on_singleton =
         std::bind_front(&cluster::KnownSingletons::set_own, placement_->singletons());
+  options.trusts_gossip = environment_.authority->trusts_gossip();
   environment_.authority->govern(options);
   registry_ = cluster::Registry::create(*environment_.store, clock_, environment_.control,
                                         environment_.bulk, std::move(options));

@@ -26,15 +26,15 @@ namespace {
 
 // It applies to each round trip of an exchange. During a login, the hosts of the URL share it.
 constexpr Duration kMinExchangeTimeout = std::chrono::seconds(4);
-// The default of cluster.split-brain.timeout.
-constexpr Duration kMaxTimeoutWithoutSplits = std::chrono::seconds(4);
 
-// Unless the lease decides splits, a long one would only delay the restart of a crashed cluster.
+// Unless the lease decides splits, one that is longer than the default would only delay the restart
+// of a crashed cluster.
 Duration lease_timeout(const config::Settings& settings) {
   const Duration timeout = settings.get(config::kClusterSplitBrainTimeout);
   return config::topology_of(settings).arbiter == config::Arbiter::database
              ? timeout
-             : std::min(timeout, kMaxTimeoutWithoutSplits);
+             : std::min<Duration>(timeout,
+                                  config::Settings().get(config::kClusterSplitBrainTimeout));
 }
 
 std::string datacenter_of_lease(const config::Settings& settings) {

@@ -187,10 +187,8 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   std::ranges::copy(application->extensions(), std::back_inserter(system_options.extensions));
   const cluster::NodeMeta self =
       describe_node(settings, system_options.host, static_cast<std::uint16_t>(system_options.port));
-  const std::string id =
-      topology.is_cluster ? self.peers_address() : self.remoting_address().text();
-  GOAKT_TRY(const auto exporter, make_trace_exporter(settings, self.name.empty() ? id : self.name,
-                                                     options.log.named("tracing")));
+  const std::string name = own_member(self, {}, !topology.is_cluster).name;
+  GOAKT_TRY(const auto exporter, make_trace_exporter(settings, name, options.log.named("tracing")));
   system_options.tracer = exporter;
   GOAKT_TRY(system_options.extensions.emplace_back(), make_http_client(settings));
   GOAKT_TRY(auto system, RemoteAccess::create_system(settings.get(config::kSystemName),

@@ -79,6 +79,14 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
   return meta;
 }
 
+cluster::Member own_member(const cluster::NodeMeta& node, WallTime birthdate, bool is_standalone) {
+  cluster::Member self = cluster::member_of(node, birthdate);
+  if (is_standalone) self.id = self.status.id = cluster::MemberId(self.address().text());
+  self.name = node.name.empty() ? self.id.text() : node.name;
+  self.is_leader = is_standalone;
+  return self;
+}
+
 Result<std::unique_ptr<cluster::Membership>> open_gossip(const config::Settings& settings,
                                                          Remoting& remoting, ActorSystem& system,
                                                          const SharedStore& store,

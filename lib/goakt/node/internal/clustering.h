@@ -22,6 +22,9 @@ class LeaseKeeper;
 cluster::NodeMeta describe_node(const config::Settings& settings, std::string host,
                                 std::uint16_t remoting_port);
 
+// Returns this node as a member. A standalone node has no peers port, and leads itself.
+cluster::Member own_member(const cluster::NodeMeta& node, WallTime birthdate, bool is_standalone);
+
 // Completes the options from the settings and the other arguments, and starts gossip. Changes of
 // the membership are published on the event stream of `system`, whose topic relay must be a
 // cluster::RemoteTopics. `lease` may be null. Errors: those of cluster::Membership::open.

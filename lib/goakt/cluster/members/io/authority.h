@@ -54,6 +54,9 @@ class GOAKT_INTERNAL_API Authority {
     return {};
   }
 
+  // Returns false if this node never isolates itself, so that its links need not be probed.
+  virtual bool judges_links() const { return false; }
+
   // Returns the broken links for which this node must isolate itself, or none. That causes a split,
   // so the rules that decide splits apply.
   virtual BrokenLinks judge_links(const LinkEvidence& /*evidence*/) const { return {}; }

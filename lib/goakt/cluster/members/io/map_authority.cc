@@ -66,7 +66,6 @@ void MapAuthority::govern(RegistryOptions& options) {
   if (!is_off()) options.admit = std::bind_front(&SplitBrainResolver::admit, resolver_.get());
   options.admits_at_once = std::bind_front(&SplitBrainResolver::admits_at_once, resolver_.get());
   options.are_members_complete = std::bind_front(&SplitBrainResolver::is_settled, resolver_.get());
-  options.trusts_gossip = true;
 }
 
 bool MapAuthority::admits_at_once() const {

@@ -24,6 +24,10 @@ class GOAKT_INTERNAL_API MapAuthority final : public Authority {
 
   std::vector<MemberId> on_deleted(const std::vector<std::string>& addresses,
                                    std::size_t remaining) override;
+
+  // An isolated node relies on the resolver to stop its actors.
+  bool judges_links() const override { return !is_off(); }
+
   BrokenLinks judge_links(const LinkEvidence& evidence) const override;
   void start(ControlledActors actors) override;
   Status check() override;

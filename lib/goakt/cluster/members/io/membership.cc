@@ -120,7 +120,6 @@ class Membership::Impl {
 
  private:
   Status start_service();
-  bool probes_links() const;
   void start_link_monitor();
   LinkView link_view() const;
 
@@ -146,6 +145,8 @@ class Membership::Impl {
   Authority& authority_ = *options_.authority;
   CurrentView& view_ = *authority_.view();
   const std::shared_ptr<SplitBrainResolver> resolver_ = authority_.resolver();
+  const bool probes_links_ =
+      authority_.judges_links() && options_.node.goaktd && options_.node.remoting_port != 0;
   const std::string id_;
   const std::int64_t birthdate_ = nanoseconds(options_.birthdate);
   // Before the services, which call it until they have stopped.
@@ -198,18 +199,12 @@ Status Membership::Impl::start_service() {
                            service.packets_over_tcp);
     service.on_data = [this](const std::string& bytes) { resolver_->on_message(bytes); };
   }
-  const bool has_link_monitor = probes_links() || options_.servers != nullptr;
+  const bool has_link_monitor = probes_links_ || options_.servers != nullptr;
   if (has_link_monitor) service.on_request = [this](const auto& request) { on_request(request); };
   GOAKT_TRY(service_, gossip::MemberlistService::start(std::move(config), std::move(service)));
   if (resolver_link_) resolver_link_->start(*service_, options_.control);
   if (has_link_monitor) start_link_monitor();
   return {};
-}
-
-// An isolated node relies on the resolver to stop its actors.
-bool Membership::Impl::probes_links() const {
-  return options_.map && resolver_ && options_.node.goaktd && options_.node.remoting_port != 0 &&
-         resolver_->options().strategy.kind != SplitBrainStrategy::Kind::off;
 }
 
 void Membership::Impl::start_link_monitor() {
@@ -234,8 +229,8 @@ void Membership::Impl::on_request(const gossip::UserRequest& request) {
 }
 
 LinkView Membership::Impl::link_view() const {
-  LinkView view{.checks_links = probes_links()};
-  if (probes_links()) {
+  LinkView view{.checks_links = probes_links_};
+  if (probes_links_) {
     view.silent = resolver_->status().unreachable;
     view.responders = resolver_->responders(kLinkInterval);
     view.is_arbiter = resolver_->is_arbiter();
