@@ -72,6 +72,11 @@ RelocatorStatus Relocator::status(std::size_t examples) const {
     for (const StoreEntry& session : sessions_)
       if (const NodeAddress node(session.value); std::ranges::count(present, node) == 0)
         status.absent.push_back(name_of(node));
+    // A restart that is too quick to be taken for a failure causes no step, so `view_` may lack it.
+    const ClusterView view = options_.view();
+    for (const StoreEntry& session : find_ended_sessions(sessions_, view))
+      if (const Member* const member = view.find(NodeAddress(session.value)))
+        status.restarted.push_back(member->name);
   });
   for (const MissingGrains::Grain& grain : options_.missing_grains->list()) {
     if (grain.failures == 0) continue;
@@ -121,8 +126,9 @@ coro::Task<Duration> Relocator::step() {
   if (!looked) co_return kBusyRelocatorInterval;
   co_await start_missing();
   report();
-  const bool is_busy = (is_coordinator() && relocation_.is_busy()) || relocation_.is_due() ||
-                       relocation_.has_backlog();
+  const bool awaits_expiry = !find_ended_sessions(sessions_, view_).empty();
+  const bool is_busy = (is_coordinator() && (relocation_.is_busy() || awaits_expiry)) ||
+                       relocation_.is_due() || relocation_.has_backlog();
   const TimePoint now = strand_->now();
   co_return std::min(now + (is_busy ? kBusyRelocatorInterval : kIdleRelocatorInterval),
                      std::max(next_look(), next_read())) -

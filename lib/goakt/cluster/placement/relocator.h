@@ -34,6 +34,8 @@ struct RelocatorStatus {
   // The names of the nodes that have a session but are not present. Their actors can neither be
   // reached nor relocated.
   std::vector<std::string> absent = {};
+  // The same for nodes that are present again, while their previous process still has a session.
+  std::vector<std::string> restarted = {};
   // Why the last read of the store has failed; empty if it has not.
   std::string error = {};
 };

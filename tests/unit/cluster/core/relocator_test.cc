@@ -384,6 +384,29 @@ TEST_CASE("a released grain stays on its node if that has returned") {
   CHECK(leader.activated == std::multiset<std::string>{"k/a on gone:1", "k/b on gone:1"});
 }
 
+TEST_CASE(
+    "the session of a process that was replaced is reported, and its end is noticed at once") {
+  Leader leader;
+  const NodeSession previous{"b:1", 5};
+  leader.members[1].birthdate = WallTime(Duration(previous.birthdate));
+  leader.put(session_key(previous), "b:1");
+  const ActorRecord record{*Address::parse("goakt://sys@b:1/orphan"), "kind", previous, true};
+  leader.put(actor_key("orphan"), record.encode());
+  leader.run_for(1s);
+  CHECK(leader.relocator->status(1).restarted.empty());
+
+  leader.members[1].birthdate += 1s;
+  CHECK(leader.relocator->status(1).restarted == std::vector<std::string>{"b:1"});
+  leader.relocator->wake();
+  leader.run_for(21s);
+  CHECK(leader.requests.empty());
+
+  const std::string key = session_key(previous);
+  leader.store.remove(key, leader.get(key).version, [](const auto&) {});
+  leader.run_for(2 * kBusyRelocatorInterval);
+  CHECK(leader.relocator->status(1).restarted.empty());
+}
+
 TEST_CASE("an actor that runs on a Go node gets its name back from a goaktd") {
   Leader leader;
   leader.add_go_nodes({"g:1", "h:1"});

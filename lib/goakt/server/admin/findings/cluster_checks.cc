@@ -282,6 +282,10 @@ void inspect_relocation(MemberInspection& in, const operations::Registry& regist
   for (const std::string& name : status.absent)
     in.add(member_finding(FindingKind::responds, name,
                           "is not a member, but still holds the names of its actors"));
+  for (const std::string& name : status.restarted)
+    in.add(member_finding(
+        FindingKind::responds, name,
+        "has restarted, but its previous process still holds the names of its actors"));
   if (const WallTime lost_at = registry.relocator.last_loss();
       SystemClock::instance().wall() < lost_at + cluster::kLossReportTime)
     in.add(FindingKind::partitions, {},
