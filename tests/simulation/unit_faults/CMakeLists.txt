@@ -15,6 +15,10 @@ goakt_planted_fault(tombstone-ignored cluster/lease/lease_policy.cc
 # It takes a pooler.
 goakt_planted_fault(former-server-not-fenced cluster/lease/lease_policy.cc
   "record_.epoch.number <= former_epoch_" "false")
+# Each takes a member of a large cluster that loses only the database.
+goakt_planted_fault(sample-hides-silent-member cluster/lease/lease_policy.cc
+  "std::ranges::all_of(stored_.rows, is_well)" "true")
+goakt_planted_fault(sample-never-rotates cluster/lease/table_sample.cc "turn % (size - 2)" "std::size_t{0}")
 
 # Each takes a failure at one particular step of a move.
 set(locator cluster/names/actor_locator.cc)
