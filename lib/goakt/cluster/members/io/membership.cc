@@ -40,7 +40,7 @@ std::string label_of(const std::string& system, const std::string& store_kind) {
 
 std::vector<std::string> texts_of(const std::vector<net::Endpoint>& addresses) {
   std::vector<std::string> texts;
-  for (const auto& address : addresses) texts.push_back(text_of(gossip::from_net(address)));
+  for (const auto& address : addresses) texts.push_back(address_text(gossip::from_net(address)));
   return texts;
 }
 
@@ -192,7 +192,7 @@ Status Membership::Impl::start_service() {
   service.on_change = std::bind_front(&Impl::on_change, this);
   service.on_rejected = [this](const gossip::StreamRejected& stream) {
     options_.log.warn("gossip of another node rejected",
-                      {{"from", text_of(stream.from)}, {"error", stream.reason}});
+                      {{"from", address_text(stream.from)}, {"error", stream.reason}});
   };
   if (resolver_) {
     resolver_link_.emplace(resolver_, MemberProcess{birthdate_, id_, service.bind.to_string()},

@@ -21,12 +21,12 @@ Liveness liveness_of(gossip::State state) {
 
 }  // namespace
 
-std::string text_of(const gossip::Endpoint& address) {
+std::string address_text(const gossip::Endpoint& address) {
   const auto endpoint = gossip::to_net(address);
   return endpoint ? endpoint->to_string() : std::string();
 }
 
-GossipEntry::GossipEntry(const gossip::MemberInfo& info) : address(text_of(info.endpoint)) {
+GossipEntry::GossipEntry(const gossip::MemberInfo& info) : address(address_text(info.endpoint)) {
   if (auto decoded = dmap::MemberRecord::decode(info.meta.bytes)) record = *std::move(decoded);
   const auto node = record ? NodeMeta::parse(record->meta) : std::nullopt;
   const WallTime birthdate{std::chrono::nanoseconds(record ? record->birthdate : 0)};
@@ -46,9 +46,10 @@ std::vector<GossipMembers::Change> GossipMembers::update(
     if (event.kind != gossip::MemberEvent::Kind::conflict)
       changes.push_back(apply(event));
     else
-      options_.log.warn("two members have the same id", {{"node", event.member.name},
-                                                         {"gossip", text_of(event.member.endpoint)},
-                                                         {"other", text_of(event.other.endpoint)}});
+      options_.log.warn("two members have the same id",
+                        {{"node", event.member.name},
+                         {"gossip", address_text(event.member.endpoint)},
+                         {"other", address_text(event.other.endpoint)}});
   }
   apply(table);
 

@@ -17,13 +17,13 @@ class ResolverLink;
 
 // Returns the text of an address by which JoinPolicy recognises it. An IPv4-mapped address equals
 // the IPv4 address that members advertise.
-std::string text_of(const gossip::Endpoint& address);
+std::string address_text(const gossip::Endpoint& address);
 
 // An entry of gossip whose metadata is decoded.
 struct GossipEntry {
   explicit GossipEntry(const gossip::MemberInfo& info);
 
-  // Where its gossip listens; see text_of().
+  // Where its gossip listens; see address_text().
   std::string address;
   // Empty if the metadata is invalid.
   std::optional<dmap::MemberRecord> record;
