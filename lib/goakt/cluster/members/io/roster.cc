@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <utility>
 
 namespace goakt::cluster {
@@ -43,9 +44,8 @@ std::vector<Member> Roster::members() {
     failures = list.failed();
   });
   // The entries take their place, because those are the same on all members.
-  members = view.members();
-  std::erase_if(members,
-                [](const Member& member) { return member.has_failed() && member.has_metadata(); });
+  std::erase_if(members, std::mem_fn(&Member::has_failed));
+  std::ranges::remove_copy_if(view.members(), std::back_inserter(members), &Member::has_metadata);
   for (const FailureRecord& record : failures)
     if (std::ranges::count(members, MemberId(record.node.peers_address()), &Member::id) == 0)
       members.push_back(failed_member(record, view));
