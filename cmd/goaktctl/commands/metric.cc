@@ -1,6 +1,6 @@
 #include "command.h"
-#include "commands/metric_text.h"
 #include "exit_codes.h"
+#include "requests/metric_text.h"
 #include "requests/watch.h"
 #include "session.h"
 

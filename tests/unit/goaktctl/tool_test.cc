@@ -1,8 +1,8 @@
-#include "commands/metric_text.h"
 #include "commands/secrets.h"
 #include "contexts.h"
 #include "output/jq.h"
 #include "output/schema.h"
+#include "requests/metric_text.h"
 #include "requests/query.h"
 #include "settings.h"
 

@@ -1,4 +1,4 @@
-#include "commands/metric_text.h"
+#include "requests/metric_text.h"
 
 #include "goakt/base/text.h"
 
