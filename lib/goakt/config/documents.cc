@@ -434,7 +434,8 @@ To change a setting, use a file, an environment variable or a flag. For the key
 | variable | `GOAKTD_ADMIN_LISTEN=127.0.0.1:4300`, or `GOAKTD_ADMIN_LISTEN_FILE` with the path of a file that contains the value |
 | flag | `--admin.listen 127.0.0.1:4300` |
 
-Flags take precedence over variables, variables over files, and files over defaults.
+Flags take precedence over variables, variables over files, and files over defaults. A short flag, such as
+`--cluster`, must not contradict the flag that it stands for.
 
 The configuration file is the one given with `-c`, otherwise `$GOAKTD_CONFIG`, otherwise `/etc/goaktd/goaktd.toml` if it
 exists. Files in `conf.d` beside it (`*.toml`, `*.json`) are read afterwards in alphabetical order; later files override

@@ -138,6 +138,19 @@ std::string describe_extra_arguments(const std::vector<std::string>& words,
   return text;
 }
 
+// Adds the value of a short flag for a setting that has a single value. CLI11 has handled the
+// setting's own flag by now, wherever it is on the command line, so neither can count as the later
+// one. The error omits the values, because a URL may contain a password.
+void add_short_flag(CommandLine& line, const std::string& flag, const std::string& key,
+                    const std::string& value) {
+  const auto own = std::find_if(line.flags.rbegin(), line.flags.rend(),
+                                [&key](const auto& given) { return given.first == key; });
+  if (own != line.flags.rend() && own->second != value)
+    throw CLI::ValidationError(flag + " contradicts --" + key +
+                               ", for which it is short; use only one of them");
+  line.flags.emplace_back(key, value);
+}
+
 void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& keys) {
   for (const config::Key& key : keys) {
     std::string help(key.doc);
@@ -152,13 +165,22 @@ void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& key
         ->allow_extra_args(false)
         ->group(config::section_of(key.name));
   }
-  app.add_flag_callback(
-         "--cluster", [&line] { line.flags.emplace_back("cluster.enabled", "true"); },
+  // A switch, whose callback also gets the value of --cluster=false.
+  app.add_option_function<bool>(
+         "--cluster",
+         [&line](bool on) {
+           add_short_flag(line, "--cluster", "cluster.enabled", on ? "true" : "false");
+         },
          "short for --cluster.enabled true")
+      ->take_last()
+      ->expected(0)
+      ->type_name("")
       ->group("cluster");
   app.add_option_function<std::string>(
          "--database",
-         [&line](const std::string& url) { line.flags.emplace_back("state.postgres.url", url); },
+         [&line](const std::string& url) {
+           add_short_flag(line, "--database", "state.postgres.url", url);
+         },
          "short for --state.postgres.url")
       ->type_name("URL")
       ->group("state");
@@ -182,7 +204,8 @@ void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& key
       ->allow_extra_args(false)
       ->group("plugins");
   app.add_option_function<std::string>(
-         "--tls", [&line](const std::string& value) { line.flags.emplace_back("tls.dir", value); },
+         "--tls",
+         [&line](const std::string& value) { add_short_flag(line, "--tls", "tls.dir", value); },
          "short for --tls.dir")
       ->type_name("DIR")
       ->group("tls");

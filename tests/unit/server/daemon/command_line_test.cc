@@ -33,6 +33,24 @@ TEST_CASE("a value may follow a space or an equals sign, and may be empty in bot
   CHECK(parse({"--plugin="}).flags == KeyValues{{"plugins.load", ""}});
 }
 
+TEST_CASE("a short flag must not contradict the flag that it stands for") {
+  CHECK(parse({"--cluster", "--cluster.enabled", "false"}).exit == 64);
+  CHECK(parse({"--cluster.enabled=false", "config", "show", "--cluster"}).exit == 64);
+  CHECK(parse({"--cluster=false", "--cluster.enabled=true"}).exit == 64);
+  CHECK(parse({"--database=host=a", "--state.postgres.url=host=b"}).exit == 64);
+  CHECK(parse({"--tls=a", "--tls.dir="}).exit == 64);
+
+  CHECK_FALSE(parse({"--cluster", "--cluster.enabled=true", "--tls=a", "--tls.dir=a"}).exit);
+  CHECK_FALSE(parse({"--cluster.enabled=false", "--cluster.enabled=true", "--cluster"}).exit);
+  CHECK(parse({"--plugin=a", "--plugins.load=b"}).flags ==
+        KeyValues{{"plugins.load", "b"}, {"plugins.load", "a"}});
+}
+
+TEST_CASE("--cluster=false is a value, which overrides variables and files") {
+  CHECK(parse({"--cluster=false"}).flags == KeyValues{{"cluster.enabled", "false"}});
+  CHECK(parse({"--cluster=false", "--cluster"}).flags == KeyValues{{"cluster.enabled", "true"}});
+}
+
 TEST_CASE("a dry run of the start checks the configuration") {
   CHECK(parse({"--dry-run", "--system.name=x"}).command == "config check");
   CHECK(parse({"kinds", "--dry-run"}).exit == 64);
