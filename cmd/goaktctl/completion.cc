@@ -4,7 +4,9 @@
 #include "exit_codes.h"
 #include "flag_rules.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/grain_id.h"
 #include "output/text.h"
+#include "requests/node_responses.h"
 #include "requests/query.h"
 #include "session.h"
 
@@ -23,8 +25,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Leaves 50 ms of the 300 ms for everything else.
+// The endpoint waits for other members for a part of this time, and then responds without them.
 constexpr std::chrono::milliseconds kNodeTimeout{250};
+// For all requests of one completion.
+constexpr std::chrono::milliseconds kFetchTime{500};
+constexpr std::size_t kMaxCandidatesOfCluster = 500;
 constexpr std::chrono::seconds kCacheTime{5};
 
 struct Candidate {
@@ -42,12 +47,13 @@ struct Candidates {
 struct Source {
   const char* name;  // as in Flag::completes; without "@", the noun of the schema
   const char* target;
-  const char* description;  // path of the description
+  const char* description;   // path of the description
+  bool is_per_node = false;  // the list of the cluster is the union of those of its members
 };
 
 constexpr Source kSources[] = {
-    {"@actor", "/v1/actors?limit=50&fields=name,parent,actorKind", "actorKind"},
-    {"@grain", "/v1/grains?limit=50&fields=id,state", "state"},
+    {"@actor", "/v1/actors?limit=50", "actorKind", true},
+    {"@grain", "/v1/grains?limit=50", "state", true},
     {"@kind", "/v1/kinds", "from"},
     {"@type", "/v1/types?limit=200", "from"},
     {"@node", "/v1/nodes", "state"},
@@ -92,22 +98,64 @@ class CandidateFetcher {
     if (name == "@actor" || name == "@grain" || name == "@type" || name == "@state" ||
         name == "@data")
       query.add("prefix", prefix);
+    const bool asks_all = source.is_per_node && session_.node().empty();
+    if (asks_all) query.add("nodes", "all");
     const fs::path cache = cache_file(query.target());
     if (auto cached = read_cache(cache)) return *cached;
-    auto client = session_.new_client(kNodeTimeout);
-    const auto answer = client.get(query.target());
-    if (!answer) return {};
+    auto document = get(query.target());
+    if (!document) return {};
+    if (asks_all) {
+      std::vector<Json> items = NodeResponses::of(*document).items();
+      items.resize(std::min(items.size(), kMaxCandidatesOfCluster));
+      document->set("items", std::move(items));
+    }
     std::vector<Candidate> list;
-    const Json document = Json::parse(answer->body).value_or(Json());
     const Schema& schema = schema_of(name.substr(1));
-    for (const Json& item : document.items("items"))
+    for (const Json& item : document->items("items"))
       if (item.find(schema.key))
         list.push_back({candidate_word(schema, item), item.text(source.description)});
     write_cache(cache, list);
     return list;
   }
 
+  // Returns the message types that an actor or grain handles. Returns nothing if it takes any
+  // type, or if its kind is unknown.
+  std::optional<std::vector<Candidate>> fetch_handled_types(const std::string& receiver) {
+    const auto kind = ready_ ? kind_of(from_name_word("@receiver", receiver)) : std::nullopt;
+    if (!kind || kind->items("accepts").empty()) return std::nullopt;
+    std::vector<Candidate> list;
+    for (const Json& type : kind->items("accepts")) {
+      const std::string name = type.text();
+      if (name == "goakt::UnknownMessage") return std::nullopt;
+      // The command line cannot send a C++ type.
+      if (name.find("::") == std::string::npos) list.push_back({name, kind->text("name")});
+    }
+    return list;
+  }
+
  private:
+  std::optional<Json> get(const std::string& target) {
+    const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(
+        deadline_ - std::chrono::steady_clock::now());
+    if (left.count() <= 0) return std::nullopt;
+    auto client = session_.new_client(std::min(left, kNodeTimeout));
+    auto document = Session::parse(client.get(target));
+    if (!document) return std::nullopt;
+    return *std::move(document);
+  }
+
+  // As for commands, A/B is a grain if A is a kind of grains.
+  std::optional<Json> kind_of(const std::string& name) {
+    const goakt::GrainId grain(plain_grain_id(name));
+    if (plain_name(name) == name && !is_actor_address(name) && grain.validate()) {
+      auto kind = get(item_target("/v1/kinds", grain.kind()));
+      if (is_grain_text(name) || (kind && kind->text("type") == "grain")) return kind;
+    }
+    const auto actor = get(session_.with_node(actor_target(name)));
+    if (!actor || actor->text("actorKind").empty()) return std::nullopt;
+    return get(item_target("/v1/kinds", actor->text("actorKind")));
+  }
+
   static GivenFlags with_quiet(GivenFlags given) {
     given["quiet"] = {"true"};
     given["retries"] = {"0"};
@@ -147,6 +195,8 @@ class CandidateFetcher {
 
   Session session_;
   bool ready_ = false;
+  const std::chrono::steady_clock::time_point deadline_ =
+      std::chrono::steady_clock::now() + kFetchTime;
 };
 
 class Completer {
@@ -180,7 +230,7 @@ class Completer {
   }
 
  private:
-  // Parses the complete words: finds the command, counts its arguments and finds out whether the
+  // Parses the complete words: finds the command, collects its arguments and finds out whether the
   // last word is the value of a flag.
   void parse_words() {
     for (const std::string& word : words_) {
@@ -201,7 +251,7 @@ class Completer {
       } else if (!command_) {
         take_word(word);
       } else {
-        ++arguments_;
+        arguments_.push_back(word);
       }
     }
   }
@@ -280,12 +330,20 @@ class Completer {
     for (const Flag& flag : command_->flags) {
       if (!flag.is_argument()) continue;
       const bool many = std::holds_alternative<std::vector<std::string>*>(flag.target);
-      if (at == arguments_ || (many && at < arguments_)) {
+      if (at == arguments_.size() || (many && at < arguments_.size())) {
         if (!flag.completes.empty()) offer(std::string(flag.completes), last_);
         return;
       }
       ++at;
     }
+  }
+
+  // Returns the actor or grain that the first argument names, or null if there is none.
+  const std::string* receiver() const {
+    if (arguments_.empty()) return nullptr;
+    const auto first = std::ranges::find_if(command_->flags, &Flag::is_argument);
+    const bool is_receiver = first != command_->flags.end() && first->completes == "@receiver";
+    return is_receiver ? &arguments_.front() : nullptr;
   }
 
   // "a|b" or "@actor".
@@ -312,10 +370,16 @@ class Completer {
       offer_receiver(begun);
       return;
     }
-    CandidateFetcher fetcher(given_);
+    CandidateFetcher& fetcher = fetcher_ ? *fetcher_ : fetcher_.emplace(given_);
     if (what == "@context") {
       for (const Context& context : fetcher.contexts().contexts) add(context.name);
       return;
+    }
+    if (const std::string* const to = what == "@type" ? receiver() : nullptr) {
+      if (auto types = fetcher.fetch_handled_types(*to)) {
+        out_.list = *std::move(types);
+        return;
+      }
     }
     // An id begins with a kind, whether or not that has active grains.
     const bool begins_id = what == "@grain" && begun.find('/') == std::string::npos;
@@ -361,11 +425,12 @@ class Completer {
   std::string last_;
   std::string noun_;
   const Command* command_ = nullptr;
-  std::size_t arguments_ = 0;
+  std::vector<std::string> arguments_;
   bool after_dashes_ = false;
   std::string pending_;      // the candidates of the flag whose value is being completed
   std::string pending_key_;  // its key if it is a global flag, which may select another node
   GivenFlags given_;
+  std::optional<CandidateFetcher> fetcher_;  // created when it is first needed
   Candidates out_;
 };
 
