@@ -9,16 +9,40 @@ namespace goaktctl {
 
 std::vector<Command> all_commands() {
   std::vector<Command> all;
-  for (const auto& list :
-       {actor_commands,      activation_commands, tree_commands,       top_commands,
-        message_commands,    trace_commands,      kind_commands,       event_commands,
-        log_commands,        metric_commands,     node_commands,       drain_commands,
-        cluster_commands,    health_commands,     placement_commands,  placement_document_commands,
-        state_commands,      projection_commands, data_commands,       schedule_commands,
-        deadletter_commands, topic_commands,      quarantine_commands, datacenter_commands,
-        operation_commands,  config_commands,     debug_commands,      context_commands,
-        wait_commands,       api_commands,        version_commands,    completion_commands,
-        help_commands}) {
+  for (const auto& list : {actor_commands,
+                           activation_commands,
+                           tree_commands,
+                           top_commands,
+                           message_commands,
+                           trace_commands,
+                           kind_commands,
+                           event_commands,
+                           log_commands,
+                           metric_commands,
+                           node_commands,
+                           cordon_commands,
+                           drain_commands,
+                           cluster_commands,
+                           health_commands,
+                           placement_commands,
+                           placement_document_commands,
+                           state_commands,
+                           projection_commands,
+                           data_commands,
+                           schedule_commands,
+                           deadletter_commands,
+                           topic_commands,
+                           quarantine_commands,
+                           datacenter_commands,
+                           operation_commands,
+                           config_commands,
+                           debug_commands,
+                           context_commands,
+                           wait_commands,
+                           api_commands,
+                           version_commands,
+                           completion_commands,
+                           help_commands}) {
     for (Command& command : list()) all.push_back(std::move(command));
   }
   return all;

@@ -90,6 +90,7 @@ std::vector<Command> cluster_commands();
 std::vector<Command> completion_commands();
 std::vector<Command> config_commands();
 std::vector<Command> context_commands();
+std::vector<Command> cordon_commands();
 std::vector<Command> data_commands();
 std::vector<Command> deadletter_commands();
 std::vector<Command> debug_commands();

@@ -139,7 +139,9 @@ def goaktctl(page, schemas):
             yield f"goaktctl {first.split(',')[-1]} has the default {others[1]}" if others[1] else ""
     for section in commands:
         command = "goaktctl " + section.partition("\n")[0]
-        yield from (usage.removesuffix(" [flags]") for usage in re.findall(r"^    (goaktctl .*)", section, re.M)[:1])
+        for usage in re.findall(r"^    (goaktctl .*)", section, re.M)[:1]:
+            # An argument that becomes repeatable still accepts a single value.
+            yield from {usage.removesuffix(" [flags]"), usage.removesuffix(" [flags]").replace("...", "")}
         yield from (f"{command} may exit with {code}" for codes in re.findall(r"Exit codes: (.*)\.", section) for code in codes.split(", "))
         for flags, description in (row for row in rows(section) if row[0].startswith("-")):
             yield from (f"{command} {flag.strip()}" for flag in flags.split(","))

@@ -143,10 +143,11 @@ class TestHttpApi:
 
 def test_commands_have_flags_defaults_and_exit_codes():
     page = ("| `-y,--yes` | `GOAKTCTL_YES` |  | text |\n| 3 | not-found | text |\n"
-            "### top\n\n    goaktctl top [KIND] [flags]\n\nExit codes: 0, 3.\n\n| `-l, --limit N` | rows (default: 20) |\n")
+            "### top\n\n    goaktctl top [KIND...] [flags]\n\nExit codes: 0, 3.\n\n| `-l, --limit N` | rows (default: 20) |\n")
     assert set(compatibility.goaktctl(page, '      {"Actor",\n       {{"KIND", "actorKind", text, 80}}},')) - {""} == {
         "goaktctl -y", "goaktctl --yes", "goaktctl --yes has the variable GOAKTCTL_YES", "exit code 3: not-found",
-        "goaktctl top [KIND]", "goaktctl top may exit with 0", "goaktctl top may exit with 3", "goaktctl top -l",
+        "goaktctl top [KIND...]", "goaktctl top [KIND]",
+        "goaktctl top may exit with 0", "goaktctl top may exit with 3", "goaktctl top -l",
         "goaktctl top --limit N", "goaktctl top --limit N has the default 20", "json Actor.actorKind"}
 
 

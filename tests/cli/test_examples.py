@@ -61,6 +61,7 @@ NEEDS = {
 NAMES = {
     r"op-3f2a-01J9ZK4T7": "$(goaktctl op list -o name | head -1 | sed s,op/,,)",
     r"replay 17 18": "replay $(goaktctl deadletter list -o name | sed s,deadletter/,, | tail -2)",
+    r"cordon n2 n3": "cordon self self",
     r"\bn2\b": "self",
     r"\bonline\b": "set-online",
     r"/tmp/": "./",

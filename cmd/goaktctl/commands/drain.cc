@@ -66,24 +66,6 @@ void add_cancel_flag(Command& drain) {
 std::vector<Command> drain_commands() {
   std::vector<Command> commands = make_commands({
       {
-          .noun = "cordon",
-          .summary = "Cordon a node: place no new actors on it",
-          .method = "POST",
-          .path = "/v1/nodes/{node}/cordon",
-          .example = "goaktctl cordon n2",
-          .parts = {kNodeArgument, kReason},
-          .prints = "node",
-      },
-      {
-          .noun = "uncordon",
-          .summary = "Uncordon a node: allow new actors on it again",
-          .method = "POST",
-          .path = "/v1/nodes/{node}/uncordon",
-          .example = "goaktctl uncordon n2",
-          .parts = {kNodeArgument, kReason},
-          .prints = "node",
-      },
-      {
           .noun = "drain",
           .summary = "Drain a node: move its actors to other nodes",
           .method = "POST",

@@ -31,8 +31,12 @@ class TargetResults {
       objects_.push_back(std::move(object));
   }
 
-  void add_failure(const std::string& target, const CallFailure& failure) {
+  void add_failure(const std::string& target, CallFailure failure) {
     ++failed_;
+    if (command_.on_node && is_list_ && !failure.detail.empty()) {
+      const std::string node = command_.on_node(target).text("node", target);
+      if (failure.detail.find(node) == std::string::npos) failure.detail.insert(0, node + ": ");
+    }
     const int exit = worse(exit_, failure.exit);
     if (exit != exit_) code_ = failure.code;
     exit_ = exit;

@@ -22,7 +22,8 @@ struct EachTarget {
                                     const goakt::admin::CallFailure& failure)>
       accept = {};
   // For targets on different nodes: returns the members that identify a failed one in JSON. A node
-  // that is unreachable or refuses the request then does not end the command.
+  // that is unreachable or refuses the request then does not end the command, and its error names
+  // the node: the member "node", or else the target.
   std::function<Json(const std::string& target)> on_node = {};
 };
 
