@@ -67,6 +67,11 @@ def test_a_failed_member_outlasts_its_witnesses_until_it_is_forgotten(folder, st
         eventually(lambda: check_commands_name_the_failed_member(first, "n2"))
         assert [one["node"] for one in rows(first, "version", "--nodes", "all", code=10)[0] if "problem" in one] == ["n2"]
         assert f"failed at {since}" in first.ctl("members")
+        failed = json.loads(first.ctl("members", "n2", "-o", "json"))
+        assert "kinds" not in failed and f"failed at {since}" in failed["unavailable"]["kinds"]
+        eventually("the event of the failure", lambda: "node.failed" in first.ctl("members", "n2"))
+        if store != "none":
+            assert "1 of 2 nodes failed" in first.ctl("uncordon", "n2", "self", "--dry-run", code=10)
         assert "2 active, 1 failed" in first.ctl("cluster", "status")
 
         # A rolling update replaces the members that have left, and not the one that has failed.

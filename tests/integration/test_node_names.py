@@ -38,6 +38,26 @@ def check_accepted(cluster, first):
     assert '"from": "n2"' in moved and '"to": "n3"' in moved, moved
 
 
+def check_described(first):
+    """Requires that the actor sum runs on n3."""
+    assert "no node was changed" in first.ctl("cordon", "n2", "n9", code=3)
+    assert first.ctl("members", "n2", "--jq", ".state") == "active\n"
+    changed = json.loads(first.ctl("cordon", "n2", "n3", "node/n2", "--reason", "new rack", "-o", "json"))["items"]
+    assert [(one["name"], one["state"]) for one in changed] == [("n2", "cordoned"), ("n3", "cordoned")]
+    third = json.loads(first.ctl("members", "n3", "-o", "json"))
+    assert (third["kinds"], third["singletons"]) == ([{"name": "demo.counter", "type": "actor", "count": 1}], [])
+    assert ("n3", "node.state", "cordoned") in [(one["node"], one["type"], one.get("reason")) for one in third["events"]]
+    eventually("the reason", lambda: "new rack (by " in first.ctl("members", "n3"))
+    assert json.loads(first.ctl("uncordon", "n2", "-o", "json"))["state"] == "active", "one node is no list"
+    first.ctl("uncordon", "n2", "n3")
+
+    first.ctl("spawn", "clock", "--kind", "demo.echo", "--singleton")
+    assert json.loads(first.ctl("members", "n1", "-o", "json"))["singletons"] == [{"name": "clock", "actorKind": "demo.echo"}]
+    first.ctl("stop", "clock", "-y")
+    # A busy machine can miss the deadline of a completion.
+    eventually("the actor of another member", lambda: "sum\tdemo.counter" in first.ctl("__complete", "get", "su"))
+
+
 def check_shared_name(cluster, first):
     with cluster.start(3, "--node.name=n3") as twin:
         ids = [cluster.id(number) for number in range(4)]
@@ -62,6 +82,7 @@ def test_members_are_shown_and_found_by_their_names(folder):
         first.ctl("spawn", "sum", "--kind", "demo.counter", "--node", "n2")
         check_shown(cluster, first)
         check_accepted(cluster, first)
+        check_described(first)
         check_shared_name(cluster, first)
         second.stop()
         eventually("the event of the leave", lambda: "n2" in events(first, "node.left"))

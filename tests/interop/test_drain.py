@@ -62,6 +62,7 @@ def test_a_goaktd_is_drained_to_a_go_node(folder):
 
         theirs = json.loads(node.ctl("members", "--impl", "go", "-o", "json"))["items"][0]["id"]
         assert "peer-unsupported" in node.ctl("drain", theirs, "-y", code=13), "drain of a Go node"
+        assert "Running: unknown: GoAkt (Go) does not report this" in node.ctl("members", theirs)
         node.ctl("uncordon", "self")
         assert "--allow-stop-start" in node.ctl("move", "a0", code=13), "live move"
         node.ctl("move", "a0", "--allow-stop-start")

@@ -1,6 +1,8 @@
 #include "command.h"
+#include "commands/node_description.h"
 #include "exit_codes.h"
 #include "output/text.h"
+#include "requests/node_details.h"
 #include "requests/object.h"
 #include "requests/paging.h"
 #include "requests/query.h"
@@ -19,6 +21,32 @@ std::string node_target(const std::string& id, std::string_view rest = {}) {
   return item_target("/v1/nodes", id.empty() ? "self" : id, rest);
 }
 
+// Other tables than the default one have a single row, as in the list of all members.
+int print_node(Session& session, const std::string& id, const Paging& paging) {
+  Printer& out = session.out();
+  const Schema& schema = schema_of("node");
+  const std::string target = node_target(id);
+  const DrawText describe = [&](int& exit) -> std::optional<std::string> {
+    const auto node = get_node_details(session, target, exit);
+    if (!node) return std::nullopt;
+    return describe_node(*node, out);
+  };
+  const bool describes =
+      out.format() == Format::table && out.is_plain_table() && out.options().headers;
+  if (paging.watch)
+    return describes ? watch_text(session, id, paging.interval, describe)
+                     : watch_object(session, schema, paging.interval, target);
+  int exit = Exit::ok;
+  if (describes) {
+    if (const auto text = describe(exit)) out.raw(*text);
+  } else if (out.is_table() || out.format() == Format::name) {
+    exit = get_object(session, schema, target);
+  } else if (const auto node = get_node_details(session, target, exit)) {
+    out.object(schema, *node);
+  }
+  return exit;
+}
+
 Command node_list_command() {
   struct Options {
     std::string id, role, state, impl;
@@ -28,13 +56,13 @@ Command node_list_command() {
   auto o = std::make_shared<Options>();
   return {
       .noun = "members",
-      .summary = "List the members of the cluster, or show one",
+      .summary = "List the members of the cluster, or describe one: its state, work and events",
       .http = "GET /v1/nodes, GET /v1/nodes/{node}",
       .examples = {"goaktctl members", "goaktctl members --state active -o name",
-                   "goaktctl members -w", "goaktctl members -o wide",
+                   "goaktctl members -w", "goaktctl members -o wide", "goaktctl members n2",
                    "goaktctl members self -o yaml"},
       .flags = with_list_flags(
-          {{"NODE", &o->id, "the member to show, or self", false, "@node", true},
+          {{"NODE", &o->id, "the member to describe, or self", false, "@node", true},
            {"--role", &o->role, "only nodes with this role"},
            {"--state", &o->state,
             "only nodes in this state; nodes that have left are listed only with it", false,
@@ -43,12 +71,7 @@ Command node_list_command() {
           o->paging),
       .alternatives = {{"NODE"}, {"--role", "--state", "--impl", "--limit", "--all", "--page"}},
       .run = [o](Session& session) -> int {
-        if (!o->id.empty()) {
-          const std::string target = node_target(o->id);
-          return o->paging.watch
-                     ? watch_object(session, schema_of("node"), o->paging.interval, target)
-                     : get_object(session, schema_of("node"), target);
-        }
+        if (!o->id.empty()) return print_node(session, o->id, o->paging);
         Query query("/v1/nodes");
         query.add("role", o->role).add("state", o->state).add("impl", o->impl);
         query.add_switch("details", true);
