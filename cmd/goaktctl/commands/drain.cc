@@ -1,3 +1,5 @@
+#include "commands/drain.h"
+
 #include "command.h"
 #include "exit_codes.h"
 #include "output/text.h"
@@ -61,7 +63,28 @@ void add_cancel_flag(Command& drain) {
   };
 }
 
+std::vector<RequestPart> drain_parts() {
+  std::vector<RequestPart> parts = {kNodeArgument, kReason};
+  for (const RequestPart& option : drain_options()) parts.push_back(option);
+  parts.insert(
+      parts.end(),
+      {{"--to", "to", As::list, "target nodes (default: all others); repeatable", "@node"},
+       {"--leave", "leave", As::on, "leave the cluster and stop the node afterwards"},
+       {"--keep-cordoned", "keepCordoned", As::unless, "keep the node cordoned if the drain fails"},
+       {"--force", "force", As::on,
+        "skip the checks, override pins and policies, and leave even if actors remain"}});
+  return parts;
+}
+
 }  // namespace
+
+std::vector<RequestPart> drain_options() {
+  return {{"--deadline", "deadlineMs", As::time, "timeout of the whole drain"},
+          {"--actor-grace", "actorGraceMs", As::time,
+           "time for an actor to finish its current message"},
+          {"--concurrency", "concurrency", As::number,
+           "maximum number of actors that move at the same time"}};
+}
 
 std::vector<Command> drain_commands() {
   std::vector<Command> commands = make_commands({
@@ -71,20 +94,7 @@ std::vector<Command> drain_commands() {
           .method = "POST",
           .path = "/v1/nodes/{node}/drain",
           .example = "goaktctl drain n2 --deadline 5m --leave",
-          .parts =
-              {kNodeArgument,
-               kReason,
-               {"--deadline", "deadlineMs", As::time, "timeout of the whole drain"},
-               {"--actor-grace", "actorGraceMs", As::time,
-                "time for an actor to finish its current message"},
-               {"--concurrency", "concurrency", As::number,
-                "maximum number of actors that move at the same time"},
-               {"--to", "to", As::list, "target nodes (default: all others); repeatable", "@node"},
-               {"--leave", "leave", As::on, "leave the cluster and stop the node afterwards"},
-               {"--keep-cordoned", "keepCordoned", As::unless,
-                "keep the node cordoned if the drain fails"},
-               {"--force", "force", As::on,
-                "skip the checks, override pins and policies, and leave even if actors remain"}},
+          .parts = drain_parts(),
           .confirms = true,
           .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
                     Exit::partial},

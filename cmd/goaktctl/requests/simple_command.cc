@@ -47,6 +47,10 @@ Flag::Target target_of(As as, PartValue& value) {
   }
 }
 
+Flag flag_of_part(const RequestPart& part, PartValue& value) {
+  return {part.flag, target_of(part.as, value), part.help, part.flag[0] != '-', part.completes};
+}
+
 // Removes the prefix that `-o name` prints: "node/n2".
 std::string plain(const std::string& text, const char* key) {
   for (const char* noun : {key, "actor", "dc"})
@@ -142,8 +146,7 @@ Command make_command(SimpleCommand simple) {
   arguments->http = std::string(command.method) + " " + command.path;
   std::vector<Flag> flags;
   for (const RequestPart& part : command.parts)
-    flags.push_back({part.flag, target_of(part.as, arguments->values.emplace_back()), part.help,
-                     part.flag[0] != '-', part.completes});
+    flags.push_back(flag_of_part(part, arguments->values.emplace_back()));
   std::vector<int> exits = command.exits;
   exits.push_back(Exit::unsupported);
   return {
@@ -166,6 +169,17 @@ std::vector<Command> make_commands(std::vector<SimpleCommand> simple) {
   std::vector<Command> commands;
   for (SimpleCommand& each : simple) commands.push_back(make_command(std::move(each)));
   return commands;
+}
+
+std::function<Json()> add_body_flags(const std::vector<RequestPart>& parts,
+                                     std::vector<Flag>& flags) {
+  auto values = std::make_shared<std::deque<PartValue>>();
+  for (const RequestPart& part : parts) flags.push_back(flag_of_part(part, values->emplace_back()));
+  return [parts, values] {
+    Json body = Json::object();
+    for (std::size_t i = 0; i < parts.size(); ++i) add_member(body, parts[i], (*values)[i]);
+    return body;
+  };
 }
 
 }  // namespace goaktctl

@@ -1,7 +1,9 @@
 #pragma once
 
 #include "command.h"
+#include "goakt/base/formats/json.h"
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -49,5 +51,10 @@ struct SimpleCommand {
 // Adds exit code 13 to each command, because simple commands need features that a node may not
 // have. They refuse --node: their arguments name the node, or they apply to the whole cluster.
 std::vector<Command> make_commands(std::vector<SimpleCommand> simple);
+
+// For a command that sends the same body among other requests: adds the parts to `flags`, and
+// returns a function that makes the body from their parsed values. The flags point into it.
+std::function<goakt::Json()> add_body_flags(const std::vector<RequestPart>& parts,
+                                            std::vector<Flag>& flags);
 
 }  // namespace goaktctl
