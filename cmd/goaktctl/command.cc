@@ -23,6 +23,7 @@ std::vector<Command> all_commands() {
                            cordon_commands,
                            drain_commands,
                            cluster_commands,
+                           roll_commands,
                            health_commands,
                            placement_commands,
                            placement_document_commands,
@@ -94,7 +95,7 @@ Uses Command::uses() const {
           .makes_changes = writes || writes_file,
           .confirms = confirms,
           .waits = waits,
-          .detaches = writes && waits,
+          .detaches = writes && waits && !drives_steps,
           .reads_contexts = noun == "context"};
 }
 
@@ -116,7 +117,7 @@ std::string_view about_noun(std::string_view noun) {
   };
 
   constexpr NounSummary kSummaries[] = {
-      {"cluster", "Inspect the cluster"},
+      {"cluster", "Inspect the cluster, and restart its nodes"},
       {"config", "Inspect, validate and reload the configuration of a node"},
       {"context", "Manage contexts: named sets of connection settings"},
       {"data", "Inspect and delete replicated data"},

@@ -74,6 +74,7 @@ struct Command {
   std::function<void(Uses&)> adjust = {};
   std::string_view usage_hint = {};  // for a refused flag, instead of the reference to the help
   bool only_observes = false;        // changes no node, although it sends a POST or writes a file
+  bool drives_steps = false;         // its change ends with goaktctl, so that --detach cannot apply
 
   std::string path() const;  // "schedule list"
   // What the command may do, as its other members declare it.
@@ -109,6 +110,7 @@ std::vector<Command> placement_commands();
 std::vector<Command> placement_document_commands();
 std::vector<Command> quarantine_commands();
 std::vector<Command> projection_commands();
+std::vector<Command> roll_commands();
 std::vector<Command> schedule_commands();
 std::vector<Command> state_commands();
 std::vector<Command> top_commands();

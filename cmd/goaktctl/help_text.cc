@@ -37,7 +37,7 @@ constexpr TaskLine kTasks[] = {
     {"state, reminder, projection", "Inspect and repair states, messages and events"},
     {"data", "Show and delete replicated values"},
     {"", "Cluster"},
-    {"members, cluster, dc", "Show the members, check the cluster, manage datacenters"},
+    {"members, cluster, dc", "Show the members, check or roll the cluster, manage datacenters"},
     {"cordon, uncordon, drain", "Take a node out of service, and back"},
     {"move, placement", "Move actors, rebalance, set placement rules"},
     {"node, config, op", "Manage a node, its settings and long-running operations"},

@@ -38,6 +38,7 @@ NOT_SHOWN = {
     "quarantine list": {"table"},
     "quarantine release": {10, "json", "table"},  # needs a crash: integration/test_crashing_actors.py
     "cluster check": {13},         # needs a node that has not joined its cluster yet
+    "cluster roll": {4, 8, 9, 10, 11},  # needs a cluster: integration/test_roll.py
     "activate": {4},               # no member of a cluster may run it
     **{f"context {verb}": {"json", "table"}  # without a format, they print a message to stderr only
        for verb in ("use", "set", "rename", "remove")},

@@ -36,6 +36,9 @@ UNOBSERVED = {
     "spawn": {"--relocatable"}, "drain": {"--keep-cordoned"}, "health": {"--ready"}, "wait": {"--tolerate-unreachable"}, "top": {"--once"},
     # These need a missing actor, a missing file or a hierarchy.
     "stop": {"--if-exists"}, "passivate": {"--if-exists"}, "config check": {"--elsewhere"}, "tree": {"--descendants"},
+    # These need members that restart; see integration/test_roll.py.
+    "cluster roll": {"--exec-timeout", "--stable", "--ignore", "--take-over", "--deadline", "--actor-grace", "--concurrency", "--force",
+                     "--dry-run", "--wait-timeout", "--yes", "--jq"},
 }
 # For commands whose first example does not suit.
 LINES = {"reinstate": "reinstate a", "completion": "completion bash", "debug bundle": "debug bundle -f goaktd.toml",
@@ -53,6 +56,7 @@ class AnyNode(http.server.BaseHTTPRequestHandler):
         self.server.requests.append((self.command, self.path, body, chosen))
         polls = sum("/operations/" in path for _, path, *_ in self.server.requests)
         item = {"id": self.server.name, "name": self.server.name, "state": "succeeded" if polls > 2 else "running"}
+        item.update(self.server.fields)
         if self.server.has_operations:
             item["kind"] = "Operation"
         status, document = 200, {**item, "items": [item]}
@@ -73,7 +77,7 @@ class AnyNode(http.server.BaseHTTPRequestHandler):
 @pytest.fixture(name="server", scope="module")
 def any_node():
     with http.server.HTTPServer(("127.0.0.1", 0), AnyNode) as server:
-        server.has_operations, server.name = False, "a"
+        server.has_operations, server.name, server.fields = False, "a", {}
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield server
         server.shutdown()
@@ -192,6 +196,14 @@ def test_each_command_prints_names_as_safe_words_or_refuses(folder, server, monk
         outputs[path] = observe(folder, server, [*words, "--output=name"])[1]
     assert outputs["ls"]
     assert {path: out for path, out in outputs.items() if not re.fullmatch(r"([a-z]+%?/[\w./:@+,=%-]+\n)*", out, re.A)} == {}
+
+
+@pytest.mark.parametrize("field, value", [("name", "a;reboot"), ("name", "-oProxyCommand"), ("host", "$(reboot)")])
+def test_a_roll_puts_no_hostile_name_into_its_command(folder, server, monkeypatch, field, value):
+    monkeypatch.setattr(server, "fields", {"impl": "cpp", "host": "h", field: value})
+    code, _, error, requests = observe(folder, server, ["cluster", "roll", "--exec", "echo {node} {host}"])
+    assert code == 4 and "not safe in a shell" in error, error
+    assert {method for method, *_ in requests} == {"GET"}
 
 
 def test_context_set_says_how_to_store_an_endpoint(folder, server):

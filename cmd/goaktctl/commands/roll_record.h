@@ -1,0 +1,60 @@
+#pragma once
+
+#include "session.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goaktctl {
+
+// A value, or why a roll does not have it.
+template <class T = void>
+using OrFailure = tl::expected<T, goakt::admin::CallFailure>;
+
+// A failure that goaktctl has detected, in the form of those that nodes report.
+tl::unexpected<goakt::admin::CallFailure> roll_failure(int exit, std::string_view code,
+                                                       std::string_view detail);
+
+// How far a roll has come. It restarts the processes from the youngest to the oldest, so those that
+// are older than this one remain.
+struct RollPosition {
+  // The only node that the roll may have taken out of service.
+  std::string node;
+  // When the process that is to be replaced has started.
+  std::string birthdate;
+  // Identifies the run of goaktctl that may take the next step.
+  std::string run = {};
+  // Until then, a command may restart the node. In the cluster's milliseconds since 1970, or 0.
+  std::int64_t command_deadline = 0;
+
+  bool operator==(const RollPosition&) const = default;
+};
+
+// The position of the cluster's unfinished roll, which only a compare-and-set changes.
+//
+// It is stored in the placement rules, as the cordon of a name that no node can have. Nodes of
+// release 3.0 keep such a cordon, but would refuse a new section of the rules.
+class RollRecord {
+ public:
+  explicit RollRecord(Session& session) : session_(session) {}
+
+  // What this run has last loaded or stored; nothing if there is no roll.
+  const std::optional<RollPosition>& position() const { return position_; }
+
+  [[nodiscard]] OrFailure<> load();
+  // Fails with Exit::conflict if the cluster no longer has position().
+  [[nodiscard]] OrFailure<> verify();
+  // Replaces position(), under the same condition. It may be repeated after any other failure.
+  [[nodiscard]] OrFailure<> store(const std::optional<RollPosition>& next);
+
+ private:
+  OrFailure<Json> read_rules();
+
+  Session& session_;
+  std::optional<RollPosition> position_;
+  std::uint64_t revision_ = 0;  // the highest that the rules are known to have had
+};
+
+}  // namespace goaktctl
