@@ -1,0 +1,190 @@
+"""Tests `goaktctl cluster roll`."""
+import concurrent.futures
+import itertools
+import json
+import signal
+import threading
+import time
+
+import pytest
+
+from support import build
+from support.actors import spawn_busy
+from support.admin import NO_RESPONSE, NOT_SENT, create_actor, request
+from support.cluster import rows
+from support.rolls import RolledCluster, result_of
+from support.waiting import DEADLINE, eventually, invariant
+
+
+def cordons(node):
+    return request(node, "GET", "/v1/placement-rules")[1]["cordons"]
+
+
+def states(node):
+    return {one["name"]: one["state"] for one in rows(node, "members")[0]}
+
+
+def test_a_roll_restarts_each_node_and_keeps_snapshots_and_cordons(folder):
+    """The only endpoint is restarted too."""
+    with RolledCluster(folder, 3) as cluster:
+        cluster.launch_all()
+        nodes = cluster.started
+        create_actor(nodes[2], {"name": "sum", "kind": "demo.counter"})
+        nodes[0].ctl("ask", "sum", "--int", "42")
+        nodes[0].ctl("cordon", "n1", "--reason", "new disk")
+        before = cordons(nodes[0])
+
+        plan = json.loads(nodes[0].ctl("cluster", "roll", "--exec", "touch {node}@{host}", "--dry-run", "-o", "json"))["detail"]["nodes"]
+        assert [step["command"] for step in plan] == [f"touch n{number}@127.0.0.1" for number in (2, 1, 0)]
+        assert "would move 1 actor" in plan[0]["drain"]
+        assert (cordons(nodes[0]), states(nodes[2])["n2"]) == (before, "active"), "a dry run changes nothing"
+
+        roll = cluster.roll()
+        cluster.restart_when_asked(roll, (2, 1, 0))
+        assert result_of(roll) == {"n0": "restarted", "n1": "restarted", "n2": "restarted"}
+        assert cordons(nodes[0]) == before
+        assert states(nodes[0]) == {"n0": "active", "n1": "cordoned", "n2": "active"}
+        assert nodes[0].ctl("ask", "sum", "--int", "0") == '"42"\n'
+
+
+@pytest.mark.slow
+def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
+    with RolledCluster(folder, 3) as cluster:
+        cluster.launch_all()
+        nodes = cluster.started
+        at_first = {"n2": "unfinished", "n1": "pending", "n0": "pending"}
+
+        def refused(roll, code, text, result=None):
+            assert result_of(roll, code) == result and text in roll.errors(), roll.errors()
+
+        nodes[0].ctl("drain", "n1", "-y")
+        refused(cluster.roll(), 11, "n1 is drained")
+        assert cordons(nodes[0]) == {}
+        nodes[0].ctl("uncordon", "n1")
+        cluster.settled()
+
+        spawn_busy(nodes[2], "busy")
+        refused(cluster.roll("--actor-grace=50ms"), 9, "drain-failed", at_first)
+        nodes[0].ctl("stop", "busy", "-y")
+        cluster.settled()
+        nodes[0].ctl("cluster", "roll", "--cancel")
+        assert cordons(nodes[0]) == {}
+
+        refused(cluster.roll(command="echo {node} is down; exit 3"), 1, "has exited with 3", at_first)
+        refused(cluster.roll("--exec-timeout=2s", command="true {node}"), 9, "has not restarted n2", at_first)
+        refused(cluster.roll("--exec-timeout=2s", command="flock {node}.lock sleep 600 & wait"), 8, "was killed", at_first)
+        assert result_of(cluster.roll(command="flock {node}.lock false"), 1) == at_first, "the timeout has ended all its processes"
+
+        # Of two rolls, the one whose command runs continues.
+        first = cluster.roll()
+        cluster.await_command(first, 2)
+        second = cluster.roll()
+        eventually("the second roll waits", lambda: "--take-over" in second.errors())
+        cluster.replace(2)
+        cluster.end_command()
+        refused(second, 4, "roll-conflict")
+
+        # The command outlasts goaktctl, so the next run waits for it.
+        cluster.await_command(first, 1)
+        first.send_signal(signal.SIGINT)
+        refused(first, 130, "the roll has stopped at n1")
+        at_second = {"n2": "restarted", "n1": "unfinished", "n0": "pending"}
+        refused(cluster.roll("--wait-timeout=100ms"), 8, "the timeout of that command", at_second)
+        nodes[1].stop()
+        cluster.end_command()
+        eventually("n1 has left", lambda: "n1" not in states(nodes[0]))
+        refused(cluster.roll("--take-over", "--wait-timeout=1s"), 8, "start n1", at_second)
+
+        # Between commands, the later roll continues.
+        first = cluster.roll()
+        eventually("the first roll waits", lambda: "waiting for a new process" in first.errors())
+        cluster.endpoints = [2]
+        second = cluster.roll()
+        refused(first, 4, "roll-conflict")
+        cluster.launch(1)
+        cluster.restart_when_asked(second, [0])
+        assert set(result_of(second).values()) == {"restarted"}
+        assert cluster.asked() == ["n2", "n1", "n0"]
+        assert cordons(nodes[0]) == {} and set(states(nodes[0]).values()) == {"active"}
+
+
+@pytest.mark.long
+def test_a_cluster_of_one_is_rolled_only_by_force(folder):
+    with RolledCluster(folder, 1) as cluster:
+        cluster.launch_all()
+        create_actor(cluster.started[0], {"name": "sum", "kind": "demo.counter"})
+        refused = cluster.roll()
+        assert result_of(refused, 4) is None and "no other member is active" in refused.errors()
+        roll = cluster.roll("--force")
+        eventually("the command", cluster.asked)
+        cluster.replace(0)
+        cluster.end_command()
+        assert result_of(roll) == {"n0": "restarted"}
+        assert cordons(cluster.started[0]) == {}
+
+
+@pytest.mark.mixed_releases
+def test_a_roll_updates_a_cluster_of_release_3_0(folder, pytestconfig):
+    with RolledCluster(folder, 3) as cluster:
+        cluster.launch_all(program=pytestconfig.getoption("old_build").absolute() / "bin/goaktd")
+        create_actor(cluster.started[2], {"name": "sum", "kind": "demo.counter"})
+        cluster.started[0].ctl("ask", "sum", "--int", "42")
+        roll = cluster.roll()
+        cluster.restart_when_asked(roll, (2, 1, 0))
+        assert set(result_of(roll).values()) == {"restarted"}
+        assert cluster.started[0].ctl("ask", "sum", "--int", "0") == '"42"\n'
+
+
+def add_with_retries(cluster, grain, key):
+    """Retries with the same key and at another node, as docs/applications/http-api.md says. Returns the new sum."""
+    body = {"type": "durable.Add", "message": {"amount": 1}}
+    numbers = itertools.count(key)
+
+    def attempt():
+        node = cluster.started[next(numbers) % len(cluster.started)]
+        status, reply = request(node, "POST", f"/v1/grains/durable.counter/{grain}/ask", body, headers={"Idempotency-Key": str(key)})
+        invariant(status in (200, 429, 502, 503, 504, NOT_SENT, NO_RESPONSE), f"{status}: {reply}")
+        return status == 200 and reply["message"]["value"]
+    return eventually(f"call {key} of {grain}", attempt)
+
+
+@pytest.mark.long(minutes=0.5)
+def test_a_roll_of_five_nodes_under_load_loses_nothing(folder):
+    with RolledCluster(folder, 5, f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db",
+                       "--admin.rate=0") as cluster:
+        cluster.launch_all()
+        cluster.endpoints = range(5)
+        names = []
+        for number, node in cluster.started.items():
+            tree = f"tree-{number}"
+            node.ctl("spawn", tree, "--kind", "demo.counter")
+            node.ctl("spawn", "child", "--kind", "demo.counter", "--parent", tree)
+            node.ctl("spawn", "grandchild", "--kind", "demo.counter", "--parent", f"{tree}/child")
+            node.ctl("spawn", f"single-{number}", "--kind", "demo.counter", "--singleton")
+            names += [tree, f"{tree}/child", f"{tree}/child/grandchild", f"single-{number}"]
+        sums = {name: f'"{number}"\n' for number, name in enumerate(names, 1)}
+        assert {name: cluster.started[0].ctl("ask", name, "--int", str(number)) for number, name in enumerate(names, 1)} == sums
+        is_done = threading.Event()
+
+        def client(grains):
+            """Returns the duration of each call. Each sum shows that all earlier calls were applied once."""
+            seconds = []
+            for key in itertools.count(1):
+                for grain in grains:
+                    begin = time.monotonic()
+                    assert add_with_retries(cluster, grain, key) == key, grain
+                    seconds.append(time.monotonic() - begin)
+                if is_done.wait(0.02):
+                    return seconds
+
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            clients = [pool.submit(client, [f"{each}-{number}" for number in range(5)]) for each in "abcd"]
+            try:
+                roll = cluster.roll()
+                cluster.restart_when_asked(roll, (4, 3, 2, 1, 0), "--cluster.app-version=2")
+                assert set(result_of(roll).values()) == {"restarted"}
+            finally:
+                is_done.set()
+            seconds = [one for each in clients for one in each.result(DEADLINE)]
+        print(f"{len(seconds)} keyed calls, none failed; the slowest took {max(seconds):.2f} s")
+        assert {name: cluster.started[0].try_ctl("ask", name, "--int", "0").stdout for name in names} == sums, "the snapshots"
