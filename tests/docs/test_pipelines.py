@@ -20,7 +20,6 @@ from support.waiting import DEADLINE, becomes
 KIND = "durable.counter"
 # test_documents.py runs these in a cluster.
 WITHOUT_FREE_NAMES = {
-    r"^for node in \$\(goaktctl cluster upgrade-order ": "nodes refuse names that need quotes; see integration/test_node_names.py",
     r"^counted=": "passes on numbers",
 }
 SCENARIOS = {}

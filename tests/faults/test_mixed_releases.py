@@ -58,7 +58,7 @@ class MixedCluster(Cluster):
         check_says_healthy(*self.started.values())
 
     def replace(self, slot):
-        """Follows docs/operations/rolling-update.md."""
+        """Takes the steps of `goaktctl cluster roll` for one node."""
         self.started[slot].ctl("drain", "self", "-y")
         self.started[slot].stop()
         self.join(slot, self.other[self.releases[slot]])
