@@ -29,9 +29,8 @@ RULES = [
          ("base/async/timer_queue.h",)),
 
     # Waiting
-    Rule(r"\bkHandOverTimeout\)\s*\.", "move grains in batches with cluster::transfer_grains", ("cluster/placement/grain_plan.cc",)),
-    Rule(r"\b(?:drain_endpoints|evacuate_some_grains)\(", "drain a node with operations::Drainer, which also runs on virtual time",
-         ("node/operations/drainer.cc", "cluster/placement/io/placement_service.", "remote/stream_refs/")),
+    Rule(r"\bdrain_endpoints\(", "drain a node with operations::Drainer, which also runs on virtual time",
+         ("node/operations/drainer.cc", "remote/stream_refs/")),
     Rule(r"#include <future>|\bstd::(?:(?:shared_)?future|promise|packaged_task)\b",
          "write a coroutine, or wait for a Completion of base/async/completion.h"),
     Rule(r"\b(?:struct|using) promise_type\b", "use Task in actors, and coro::Task elsewhere",
@@ -78,6 +77,17 @@ RULES = [
           "node/internal/shared_store.cc", "node/lease_keeper.", "testkit/cluster/")),
     Rule(r"(?:\.|->)goaktd\b(?!\.renew)", "ask for one of the member's Abilities",
          ("cluster/go/adapter.cc", "cluster/members/", "node/internal/clustering.cc")),
+
+    # Moves (docs/design/011-one-planner.md)
+    Rule(r"\.is_live_move = ", "state a wish, and let cluster::plan choose the targets",
+         ("cluster/placement/planner.cc",
+          # A node that stops offers its remaining singletons.
+          "cluster/placement/io/relocation_service.cc")),
+    Rule(r"(?:\.|->)evacuate_some\(|\bplacement(?:_|\(\))?(?:\.|->)(?:move|transfer)\(|&ActorMover::begin_move|\bkHandOverTimeout\)\s*\.",
+         "let cluster::execute carry out the steps of a plan",
+         ("cluster/placement/io/plan_executor.cc",
+          # These send its batches.
+          "cluster/placement/io/placement_service.cc", "cluster/placement/io/grain_hand_over.cc")),
 
     # Settings
     Rule(r"\bkCluster(?:Store|SplitBrainStrategy|Enabled)\b|\bkDatacenterEnabled\b", "ask the config::Topology", ("config/",)),

@@ -287,9 +287,12 @@ def test_a_drain_that_meets_obstacles_names_every_actor(folder):
 
         second.ctl(*slowly, "--actor-grace", "3s", "--to", ids[1], "--detach")
         eventually("the drain", lambda: state(third, ids[0]) == "draining")
-        for path in (f"nodes/{ids[0]}/drain", f"nodes/{ids[0]}/uncordon", "placement/rebalance"):
+        for path in (f"nodes/{ids[0]}/drain", f"nodes/{ids[0]}/uncordon"):
             assert post(third, f"/v1/{path}", {})[1]["code"] == "drain-in-progress", path
         assert "is being drained" in third.ctl("cluster", "check", "--no-drains", code=11)
+        # A rebalance can run meanwhile, and the draining member takes no part in it.
+        rebalance = document(third, "placement", "rebalance", "-y", *ANY_AGE)
+        assert rebalance["state"] == "succeeded" and "busy" not in outcomes(rebalance)
         cancelled = document(third, "drain", ids[0], "--cancel")
         third.ctl("uncordon", ids[0])
         assert (cancelled["state"], set(outcomes(cancelled))) == ("cancelled", names | {"busy"})

@@ -145,9 +145,8 @@ inline constexpr Duration kHandOverTime = std::chrono::seconds(10);
 // For the response to a request that hands grains over.
 inline constexpr Duration kHandOverTimeout = std::chrono::seconds(20);
 static_assert(kHandOverTime + kGrainWait + kRemoteActivationTimeout < kHandOverTimeout);
-// Between two plans that spread grains, and between two steps of an evacuation.
+// Between two plans that spread grains.
 inline constexpr Duration kGrainPlanInterval = std::chrono::seconds(1);
-inline constexpr Duration kEvacuationInterval = std::chrono::milliseconds(50);
 
 // -- Relocation
 

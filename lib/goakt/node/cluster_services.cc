@@ -23,11 +23,10 @@
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
-#include "goakt/cluster/placement/io/evacuator.h"
-#include "goakt/cluster/placement/io/grain_balancer.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/grain_placer.h"
 #include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/reconciler.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
@@ -280,8 +279,7 @@ Status ClusterServices::start_moves(Stages& stages) {
   if (directory_)
     GOAKT_CHECK(stages.start({
         {"relocator", [this] { start_relocator(); }, [this] { relocator_->stop(); }},
-        {"balancer", [this] { start_balancer(); }, [this] { balancer_->close(); }},
-        {"evacuator", [this] { start_evacuator(); }, [this] { evacuator_->close(); }},
+        {"reconciler", [this] { start_reconciler(); }, [this] { reconciler_->close(); }},
     }));
   return stages.start({{"reports", [this] { start_reports(); }}});
 }
@@ -500,17 +498,12 @@ void ClusterServices::start_relocator() {
   view_->on_change([this] { relocator_->wake(); });
 }
 
-void ClusterServices::start_balancer() {
-  balancer_ = std::make_unique<cluster::GrainBalancer>(
-      placement_dependencies(), environment_.bulk,
-      cluster::GrainBalancer::Options{
-          .rate = static_cast<std::uint64_t>(settings_.get(config::kClusterGrainRebalanceRate)),
-          .delay = settings_.get(config::kClusterGrainRebalanceDelay)});
-}
-
-void ClusterServices::start_evacuator() {
-  evacuator_ =
-      std::make_unique<cluster::Evacuator>(placement_dependencies(), *mover_, environment_.bulk);
+void ClusterServices::start_reconciler() {
+  reconciler_ = std::make_unique<cluster::Reconciler>(
+      placement_dependencies(), *placement_, environment_.bulk,
+      cluster::Reconciler::Options{
+          static_cast<std::uint64_t>(settings_.get(config::kClusterGrainRebalanceRate)),
+          settings_.get(config::kClusterGrainRebalanceDelay)});
 }
 
 void ClusterServices::start_reports() {
@@ -563,10 +556,11 @@ void ClusterServices::report_status() {
   update_status();
   states_->begin_announcing(*environment_.client);
   watch_->publish(system_);
-  if (!balancer_) return;
-  const cluster::ClusterView view = view_->get();
-  evacuator_->observe(view);
-  balancer_->observe(view);
+  reconcile();
+}
+
+void ClusterServices::reconcile() {
+  if (reconciler_) reconciler_->reconcile();
 }
 
 // -- Stop

@@ -30,14 +30,13 @@ class ActorMover;
 class ActorPlacer;
 class Authority;
 class ClusterWatch;
-class Evacuator;
-class GrainBalancer;
 class GrainHandOver;
 class GrainPlacer;
 struct LeaseStatus;
 struct MembershipEvent;
 class MemberStates;
 class PlacementService;
+class Reconciler;
 class RelocationService;
 }  // namespace goakt::cluster
 
@@ -123,6 +122,8 @@ class GOAKT_INTERNAL_API ClusterServices {
   // From now on, it also moves grains, starts the actors of departed nodes, and reports its status.
   [[nodiscard]] Status start_moves(Stages& stages);
 
+  // See cluster::Reconciler::reconcile. Call it only after start_moves().
+  void reconcile();
   // Passes on what others must know or run before the actors stop. Requires a registry, whose moves
   // have stopped. Blocks, and must not be called on a seeded system.
   void hand_over();
@@ -144,10 +145,6 @@ class GOAKT_INTERNAL_API ClusterServices {
 
   // Requires a topology with a registry.
   cluster::PlacementService& placement() const { return *placement_; }
-
-  const std::shared_ptr<cluster::GrainHandOver>& grain_hand_over() const {
-    return grain_hand_over_;
-  }
 
   // These require a registry, and that open() has succeeded.
   cluster::ActorDirectory& directory() const { return *directory_; }
@@ -174,8 +171,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   void close_registry();
   void relay_events();
   void start_relocator();
-  void start_balancer();
-  void start_evacuator();
+  void start_reconciler();
   void start_reports();
   cluster::PlacementDependencies placement_dependencies() const;
   void announce_store();
@@ -183,7 +179,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   bool has_partitions() const;
   // Updates the fields of this node's MemberStatus that no operator sets.
   void update_status();
-  // Updates and announces the status, and shows the members to the application and the balancer.
+  // Updates and announces the status, and shows the members to the application and the reconciler.
   void report_status();
   // Calls `check` until it returns true or fails, and reports `reason` meanwhile.
   Status await(const std::string& what,
@@ -217,8 +213,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   std::shared_ptr<cluster::SharedRules> rules_;
   std::unique_ptr<cluster::ActorMover> mover_;
   std::unique_ptr<cluster::RelocationService> relocator_;
-  std::unique_ptr<cluster::GrainBalancer> balancer_;
-  std::unique_ptr<cluster::Evacuator> evacuator_;
+  std::unique_ptr<cluster::Reconciler> reconciler_;
 };
 
 }  // namespace goakt::node

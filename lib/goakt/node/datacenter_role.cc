@@ -1,14 +1,12 @@
 #include "goakt/node/datacenter_role.h"
 
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/cluster/members/io/member_states.h"
-#include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/known_store.h"
@@ -26,7 +24,7 @@ namespace {
 using cluster::LeaseStatus;
 using cluster::StoreRole;
 
-// Between the rounds of deactivations, and between the looks at a transfer.
+// Between the looks at grains that are being deactivated, or at a transfer.
 constexpr Duration kRoleBusyInterval = std::chrono::milliseconds(20);
 constexpr Duration kStoreHandOverTimeout = std::chrono::seconds(15);
 // A grain that does not end must not keep the store from its new owner. The lease fences it.
@@ -252,7 +250,8 @@ Duration DatacenterRole::step() {
     deps_.datacenters->members_changed();
 
   const Duration pause = router_->refresh(known);
-  const std::vector<std::string> remaining = evacuate_grains();
+  deps_.reconcile();
+  const std::vector<std::string> remaining = remaining_kinds();
   const bool had_released =
       std::exchange(facts_.has_released, has_released(routing.role, remaining));
   return remaining.empty() && had_released == facts_.has_released ? pause : kRoleBusyInterval;
@@ -295,24 +294,21 @@ void DatacenterRole::report(const datacenter::GrainRouting& before,
   if (now.role != StoreRole::none) deps_.add_event("dc.role", name_, role);
 }
 
-std::vector<std::string> DatacenterRole::evacuate_grains() const {
+std::vector<std::string> DatacenterRole::remaining_kinds() const {
   std::vector<std::string> kinds;
   if (!deps_.system.is_running()) return kinds;
-  const Duration grace = RemoteAccess(deps_.system).options().ask_timeout;
-  for (GrainKindMetric& kind : GrainAccess(deps_.system).metrics()) {
-    // All grains of a kind belong to the same datacenter.
-    if (kind.active == 0 || router_->is_local(GrainId(kind.kind, "0"))) continue;
-    deps_.hand_over->evacuate_some(kind.kind, grace);
-    kinds.push_back(std::move(kind.kind));
-  }
+  const std::vector<std::string> foreign = router_->foreign_kinds();
+  for (GrainKindMetric& kind : GrainAccess(deps_.system).metrics())
+    if (kind.active != 0 && std::ranges::count(foreign, kind.kind) != 0)
+      kinds.push_back(std::move(kind.kind));
   return kinds;
 }
 
-bool DatacenterRole::has_released(StoreRole role, const std::vector<std::string>& remaining_kinds) {
+bool DatacenterRole::has_released(StoreRole role, const std::vector<std::string>& remaining) {
   // A node that stops releases the lease when its actors have ended.
   if (role != StoreRole::handing_over || !deps_.system.is_running()) return false;
   const auto is_durable = std::bind_front(&GrainAccess::is_durable, GrainAccess(deps_.system));
-  return std::ranges::none_of(remaining_kinds, is_durable) ||
+  return std::ranges::none_of(remaining, is_durable) ||
          SystemClock::instance().now() - role_since_ >= kMaxReleaseTime;
 }
 

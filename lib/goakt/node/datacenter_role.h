@@ -28,7 +28,6 @@ class ActorSystem;
 
 namespace goakt::cluster {
 class CurrentView;
-class GrainHandOver;
 class MemberStates;
 }  // namespace goakt::cluster
 
@@ -68,8 +67,8 @@ class GOAKT_INTERNAL_API DatacenterRole {
     std::shared_ptr<remote::Client> client;
     std::shared_ptr<const cluster::CurrentView> view;
     std::shared_ptr<cluster::MemberStates> states;
-    std::shared_ptr<cluster::GrainHandOver> hand_over;
-    LeaseKeeper* lease;  // null unless the state database is PostgreSQL
+    std::function<void()> reconcile;  // see cluster::Reconciler
+    LeaseKeeper* lease;               // null unless the state database is PostgreSQL
     std::shared_ptr<const KnownStore> store;
     // The settings datacenter.*. With a `failover_after` of zero, only an operator promotes.
     Duration request_timeout;
@@ -123,9 +122,9 @@ class GOAKT_INTERNAL_API DatacenterRole {
   bool awaits_others(const cluster::LeaseStatus& lease, const datacenter::Snapshot& known);
   bool is_in_transit(const cluster::LeaseStatus& lease, const datacenter::GrainRouting& before);
   void report(const datacenter::GrainRouting& before, const datacenter::GrainRouting& now) const;
-  // Begins to deactivate the grains that belong to another datacenter, and returns their kinds.
-  std::vector<std::string> evacuate_grains() const;
-  bool has_released(cluster::StoreRole role, const std::vector<std::string>& remaining_kinds);
+  // Returns the kinds of the active grains that belong to another datacenter.
+  std::vector<std::string> remaining_kinds() const;
+  bool has_released(cluster::StoreRole role, const std::vector<std::string>& remaining);
   std::optional<cluster::StoreTransfer> automatic_failover(const datacenter::Snapshot& known);
 
   const Dependencies deps_;

@@ -266,7 +266,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
         .client = remoting_->shared_client(),
         .view = services_->view(),
         .states = services_->states(),
-        .hand_over = services_->grain_hand_over(),
+        .reconcile = [this] { services_->reconcile(); },
         .lease = lease_.get(),
         .store = std::move(dependencies.known_store),
         .request_timeout = settings.get(config::kDatacenterRequestTimeout),

@@ -12,7 +12,7 @@ goakt_sweep(sim.whole.messages whole 100 --messages)
 # Each rule finds these by itself.
 goakt_planted_fault(flow-without-keys remote/reliable/consumer_endpoint.cc
   "key_of(delivery().peer, current_->received.id)" "std::string()" --safety)
-goakt_planted_fault(outbox-stays-without-database cluster/placement/io/evacuator.cc
+goakt_planted_fault(outbox-stays-without-database cluster/placement/io/reconciler.cc
   "flow.needs_database" "false" --recovery)
 goakt_planted_fault(flow-stalls-silently remote/reliable/consumer_endpoint.cc
   "now() + delay" "TimePoint::max()" --honesty)

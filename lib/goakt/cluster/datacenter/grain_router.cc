@@ -61,6 +61,14 @@ GrainId GrainRouter::resolve(const GrainId& id) const {
   return datacenters && datacenters->is_self(id.datacenter()) ? id.without_datacenter() : id;
 }
 
+std::vector<std::string> GrainRouter::foreign_kinds() const {
+  std::vector<std::string> kinds;
+  // All grains of a kind belong to the same datacenter.
+  for (GrainKindMetric& kind : grains_.metrics())
+    if (!is_local(GrainId(kind.kind, "0"))) kinds.push_back(std::move(kind.kind));
+  return kinds;
+}
+
 bool GrainRouter::is_durable(const GrainId& id) const {
   const std::string kind = id.kind();
   if (grains_.options_of(kind) != nullptr) return grains_.is_durable(kind);

@@ -16,6 +16,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace goakt::cluster {
 class CurrentView;
@@ -77,6 +78,9 @@ class GOAKT_INTERNAL_API GrainRouter {
   bool is_local(const GrainId& id) const {
     return !id.has_datacenter() && (!forwards_ || stays(id));
   }
+
+  // Returns the kinds of this node whose grains run in another datacenter.
+  std::vector<std::string> foreign_kinds() const;
 
   // Returns where to send the messages of a grain that is not local. Nothing means that no gateway
   // has responded yet, and hastens the search for one.

@@ -19,7 +19,7 @@ struct GOAKT_INTERNAL_API Host : Member {
   std::uint64_t actors = 0;
   // False if it has not answered a query, or cannot register names.
   bool responds = true;
-  // Set only by query_grain_loads().
+  // Set only by PlacementService::query_grain_loads().
   std::vector<wire::GrainLoad> grain_loads = {};
 
   // An empty role is no condition.
@@ -53,6 +53,18 @@ inline bool is_cordoned(const Member& member) {
 // Returns false if it is draining, drained or leaving.
 inline bool is_in_service(const Member& member) {
   return is_active(member) || is_cordoned(member);
+}
+
+// Returns true for a member that takes part when grains are spread.
+inline bool shares_grains(const Member& member) {
+  return member.is_working() && member.abilities.reports_status && is_active(member) &&
+         member.status.has_reported();
+}
+
+// Returns true for a member that can take over from one that has lost the database.
+inline bool takes_durable_work(const Member& member) {
+  return member.is_working() && is_in_service(member) && member.status.has_reported() &&
+         !member.status.is_impaired(/*for_durable=*/true);
 }
 
 // Returns true if a rule that names `node` means this member. Unlike Member::name, its node.name

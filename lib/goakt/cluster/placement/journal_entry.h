@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/cluster/placement/move_plan.h"
+#include "goakt/cluster/placement/plan.h"
 
 #include <optional>
 #include <string>

@@ -70,7 +70,7 @@ MoveProgress::Entry* MoveProgress::admit(const PlannedMove& move, TimePoint now)
   return nullptr;
 }
 
-void MoveProgress::set_plan(const MovePlan& plan, TimePoint now) {
+void MoveProgress::set_plan(const Plan& plan, TimePoint now) {
   batches_.clear();
   plan_at_.reset();
   for (auto& [name, entry] : entries_) {

@@ -5,7 +5,8 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/member_id.h"
-#include "goakt/cluster/placement/move_plan.h"
+#include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/placement/plan.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -58,7 +59,7 @@ GOAKT_INTERNAL_API std::string_view to_string(MoveOutcome::Kind kind);
 GOAKT_INTERNAL_API Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit,
                                       const std::function<std::string(const MemberId&)>& name_of);
 
-// The course of a drain, a rebalance or a move: divides plans into batches, repeats failed moves,
+// The course of the moves by name in execute(): divides plans into batches, repeats failed moves,
 // and asks for new plans until one has nothing left to do. It always ends, because attempts and
 // rounds are limited.
 //
@@ -89,10 +90,10 @@ class GOAKT_INTERNAL_API MoveProgress {
       : batch_size_(batch_size), name_of_(std::move(name_of)) {}
 
   Step next(TimePoint now);
-  // Prepares actors for plan_evacuation(): removes those that need no further attempt, and sets
-  // `failed_targets` of the others.
+  // Prepares actors for the inventory of a Vacate: removes those that need no further attempt, and
+  // sets `failed_targets` of the others.
   std::vector<PlacedActor> remaining(std::vector<PlacedActor> actors) const;
-  void set_plan(const MovePlan& plan, TimePoint now);
+  void set_plan(const Plan& plan, TimePoint now);
   // `results` has one element for each name of the batch. request_canceled, which the caller may
   // report only if it stops, is no attempt.
   void finish(const MoveBatch& batch, const std::vector<Status>& results, TimePoint now);

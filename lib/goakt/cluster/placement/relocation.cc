@@ -1,5 +1,6 @@
 #include "goakt/cluster/placement/relocation.h"
 
+#include "goakt/cluster/placement/planner.h"
 #include "goakt/cluster/store/owner_label.h"
 #include "goakt/cluster/timing.h"
 
@@ -81,26 +82,26 @@ std::vector<Relocation::Batch> Relocation::next(std::vector<Host> targets,
     std::size_t bytes = 0;
   };
 
+  Inventory inventory{std::move(targets)};
+  for (const std::string& name : std::exchange(due_, {}))
+    inventory.actors.push_back(missing_.at(name).placed);
+  const Plan planned = plan({}, rules, inventory);
+  for (const PlannedMove& start : planned.blocked)
+    fail(start.name, missing_.at(start.name), start.reason, now);
+
   // By target and node that has left.
-  std::map<std::pair<std::size_t, NodeAddress>, Filling> filling;
-  for (const std::string& name : std::exchange(due_, {})) {
+  std::map<std::pair<const Host*, NodeAddress>, Filling> filling;
+  for (const PlannedMove& start : planned.starts) {
+    const std::string& name = start.name;
     Missing& actor = missing_.at(name);
     PlacedActor& placed = actor.placed;
-    const NodeChoice choice = choose_node(placed, targets, rules, {UseExcluded::if_others_fail});
-    if (choice.eligible.empty()) {
-      const std::string role = placed.role.empty() ? "" : " and the role " + placed.role;
-      const std::string none =
-          placed.needs_go ? "it uses a queue of GoAkt, and no Go node" : "no other node";
-      fail(name, actor, none + " has the kind " + placed.kind + role, now);
-      continue;
-    }
-    ++targets[choice.best].actors;
-    const NodeAddress& node = targets[choice.best].address();
-    actor.target_id = targets[choice.best].id;
-    actor.target_name = targets[choice.best].name;
+    const Host& target = *std::ranges::find(inventory.hosts, start.to, &Host::id);
+    const NodeAddress& node = target.address();
+    actor.target_id = target.id;
+    actor.target_name = target.name;
     // All eligible members have failed, so each of them gets another attempt.
     if (placed.failed_targets.contains(actor.target_id)) placed.failed_targets.clear();
-    auto& [batch, bytes] = filling[{choice.best, actor.departed}];
+    auto& [batch, bytes] = filling[{&target, actor.departed}];
     bytes += actor.value.size();
     if (batch == nullptr || batch->names.size() == kMaxBatch || bytes > max_bytes_) {
       batch = &backlog_[node].emplace_back(Batch{++last_batch_, node, actor.departed, {}, {}});

@@ -105,7 +105,7 @@ class GOAKT_INTERNAL_API Relocation {
   // Returns true if requests wait until their members have answered earlier ones.
   bool has_backlog() const { return !backlog_.empty(); }
 
-  // Chooses the members for the actors that are due with choose_node(), and returns next(now).
+  // Chooses the members for the actors that are due with plan(), and returns next(now).
   // `targets` begin with the oldest member.
   std::vector<Batch> next(std::vector<Host> targets, const PlacementRules& rules, TimePoint now);
   // Returns the requests to send now.

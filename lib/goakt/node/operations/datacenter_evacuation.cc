@@ -107,38 +107,27 @@ coro::Task<std::set<std::string>> query_taken_names(const LocalNode& node,
   co_return std::move(taken);
 }
 
-// Chooses one of the `members` of the successor for each actor, or says why it stays. Does not
-// fail.
-coro::Task<Result<cluster::MovePlan>> assign_emigrants(const LocalNode& node,
-                                                       const std::string& successor,
-                                                       std::vector<cluster::PlacedActor> actors,
-                                                       std::vector<Host> members) {
-  if (actors.empty()) co_return cluster::MovePlan();
-  const std::set<std::string> taken = co_await query_taken_names(node, members);
-  std::vector<cluster::PlacedActor> leaving;
-  std::vector<cluster::PlannedMove> staying;
-  std::vector<cluster::PlannedMove> doubled;
-  for (cluster::PlacedActor& actor : actors) {
-    if (taken.contains(actor.name) && !actor.failed_targets.empty())
-      doubled.push_back(
-          {actor.name,
-           actor.node,
-           {},
-           "its move has failed, but " + successor +
-               " has an actor of that name now, which may be a copy; stop one of them",
-           Problem::already_exists});
-    else if (taken.contains(actor.name))
-      staying.push_back({actor.name, actor.node, {}, "the name also exists in " + successor});
-    else if (actor.is_singleton)
-      staying.push_back({actor.name, actor.node, {}, "a singleton stays in its cluster"});
-    else
-      leaving.push_back(std::move(actor));
+// The successor is asked for its `members` unless they are known.
+coro::Task<Result<cluster::Inventory>> list_emigrants(const LocalNode& node,
+                                                      const controlplane::Record& successor,
+                                                      std::vector<Host> members,
+                                                      const cluster::MoveProgress& progress) {
+  GOAKT_CO_TRY(auto actors, co_await placement_of(node).find_actors());
+  cluster::Inventory inventory{std::move(members), progress.remaining(std::move(actors))};
+  if (inventory.actors.empty()) co_return std::move(inventory);
+  if (inventory.hosts.empty()) {
+    GOAKT_CO_TRY(inventory.hosts, co_await query_foreign_hosts(node, successor));
   }
-  // The rules of this cluster name its own members, and those of the other one are unknown.
-  cluster::MovePlan plan = cluster::plan_evacuation(leaving, std::move(members), {}, {});
-  plan.staying.insert(plan.staying.end(), staying.begin(), staying.end());
-  plan.blocked.insert(plan.blocked.end(), doubled.begin(), doubled.end());
-  co_return std::move(plan);
+  inventory.taken = co_await query_taken_names(node, inventory.hosts);
+  co_return std::move(inventory);
+}
+
+cluster::MoveJob emigration_job(const LocalNode& node, const controlplane::Record& successor,
+                                std::vector<Host> members = {}) {
+  return {
+      {cluster::Vacate{.successor = successor.datacenter.name}},
+      std::bind_front(list_emigrants, std::cref(node), std::cref(successor), std::move(members)),
+      {.concurrency = kEmigrantsPerBatch}};
 }
 
 // -- The plan
@@ -299,17 +288,6 @@ Status check_successor(const LocalNode& node, const controlplane::Record& record
               "the store belongs to " + successor + ", but none of its members serves it");
 }
 
-coro::Task<Result<cluster::MovePlan>> plan_emigration(const LocalNode& node,
-                                                      const controlplane::Record& successor,
-                                                      const cluster::MoveProgress& progress) {
-  GOAKT_CO_TRY(auto actors, co_await placement_of(node).find_actors());
-  actors = progress.remaining(std::move(actors));
-  if (actors.empty()) co_return cluster::MovePlan();
-  GOAKT_CO_TRY(auto members, co_await query_foreign_hosts(node, successor));
-  co_return co_await assign_emigrants(node, successor.datacenter.name, std::move(actors),
-                                      std::move(members));
-}
-
 }  // namespace
 
 OrProblem<EvacuationPlan> plan_datacenter_evacuation(const LocalNode& node,
@@ -338,10 +316,11 @@ OrProblem<EvacuationPlan> plan_datacenter_evacuation(const LocalNode& node,
   const auto grains = coro::block_on([&] { return count_active_grains(node); });
   if (!grains) return problem(Problem::wrong_state, grains.error().message());
   plan.grains = *grains;
-  const auto actors = coro::block_on([&] { return placement_of(node).find_actors(); });
+  auto actors = coro::block_on([&] {
+    return cluster::make_plan(placement_of(node), emigration_job(node, *record, *theirs));
+  });
   if (!actors) return problem(actors.error());
-  plan.actors =
-      *coro::block_on([&] { return assign_emigrants(node, successor, *actors, *theirs); });
+  plan.actors = *std::move(actors);
   if (!plan.actors.blocked.empty()) {
     const cluster::PlannedMove& first = plan.actors.blocked.front();
     return problem(
@@ -373,9 +352,9 @@ Status evacuate_datacenter(Operation& operation, const LocalNode& node, const Ev
   if (!plan.store.empty()) operation.add_result({{"store", plan.store}});
 
   // Only now, because actors may need the store when they start.
-  const MoveWork work{std::bind_front(plan_emigration, std::cref(node), std::cref(plan.successor)),
-                      {.concurrency = kEmigrantsPerBatch}};
-  return coro::block_on([&] { return run_moves(operation, placement_of(node), work); });
+  return coro::block_on([&] {
+    return run_moves(operation, placement_of(node), emigration_job(node, plan.successor), {});
+  });
 }
 
 }  // namespace goakt::operations

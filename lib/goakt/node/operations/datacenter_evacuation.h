@@ -3,7 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/problem/problem_details.h"
 #include "goakt/cluster/datacenter/controlplane/record.h"
-#include "goakt/cluster/placement/move_plan.h"
+#include "goakt/cluster/placement/plan.h"
 #include "goakt/node/operations/operations.h"
 
 #include <cstdint>
@@ -27,7 +27,7 @@ struct EvacuationPlan {
   bool hands_over = false;
   // The active grains of all members. They are deactivated, and calls activate them there.
   std::uint64_t grains = 0;
-  cluster::MovePlan actors = {};
+  cluster::Plan actors = {};
   std::vector<std::string> warnings = {};
 };
 

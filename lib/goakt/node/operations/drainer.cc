@@ -16,6 +16,7 @@
 #include "goakt/config/node_keys.h"
 #include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/internal/waiting_tells.h"
+#include "goakt/node/operations/move_operation.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/remote/stream_refs/drain.h"
 
@@ -34,31 +35,6 @@ namespace {
 
 // The interval at which a drain looks at counters that cannot notify it.
 constexpr std::chrono::milliseconds kDrainPollInterval{5};
-
-// Grains need no plan: their next message activates them on another node. One that does not end
-// must not keep the actors from moving.
-coro::Task<> deactivate_grains(Operation& operation, const Dependencies& deps,
-                               const MoveLimits& limits) {
-  // For post_stop and the last commit.
-  constexpr std::chrono::seconds kStopTimeout{10};
-  const GrainAccess grains(deps.system);
-  coro::Strand& strand = coro::Strand::current();
-  const TimePoint deadline = strand.now() + limits.deadline;
-  operation.set_phase("deactivating-grains");
-  TimePoint last_progress;
-  for (std::size_t fewest = SIZE_MAX; !operation.is_cancelled();) {
-    const std::size_t active = grains.count();
-    const TimePoint now = strand.now();
-    if (active < fewest) {
-      fewest = active;
-      last_progress = now;
-    }
-    if (active == 0 || now >= std::min(deadline, last_progress + limits.grace + kStopTimeout))
-      co_return;
-    deps.placement.evacuate_some_grains(limits.grace);
-    co_await strand.sleep(kDrainPollInterval);
-  }
-}
 
 // Waits until the eager grains run on other members. The node keeps trying afterwards, and so does
 // the coordinator when it has left.
@@ -267,13 +243,19 @@ std::size_t Drainer::count_movable_actors() const {
       }));
 }
 
-coro::Task<Result<cluster::MovePlan>> Drainer::plan_for(std::vector<cluster::PlacedActor> actors,
-                                                        const DrainRequest& request) const {
-  const cluster::EvacuationOptions options{.to = request.to,
-                                           .moves_pinned = request.is_forced,
-                                           .moves_singletons = request.leaves,
-                                           .may_break_rules = request.is_forced};
-  return plan_moves(deps_.placement, deps_.rules, {std::move(actors), options});
+cluster::MoveJob Drainer::job_for(const DrainRequest& request) const {
+  cluster::Vacate wish{.member = deps_.view.self_id(),
+                       .reason = "their node is drained",
+                       .to = request.to,
+                       .moves_pinned = request.is_forced,
+                       .moves_singletons = request.leaves,
+                       .may_break_rules = request.is_forced};
+  if (request.to.empty())
+    for (const auto& load : deps_.placement.own_grains()) wish.grain_kinds.push_back(load.kind);
+  const auto take_inventory = [this, request](const cluster::MoveProgress& progress) {
+    return deps_.placement.take_inventory(progress.remaining(moving_by_name(request)));
+  };
+  return {{std::move(wish)}, take_inventory, request.limits};
 }
 
 std::vector<cluster::PlacedActor> Drainer::moving_by_name(const DrainRequest& request) const {
@@ -300,14 +282,14 @@ OrProblem<void> Drainer::check_grains(const cluster::PlacementRules& rules) cons
   return cluster::check_drain_of_grains(view.self().id, cluster::hosts_of(view), rules);
 }
 
-OrProblem<cluster::MovePlan> Drainer::plan(const DrainRequest& request) {
+OrProblem<cluster::Plan> Drainer::plan(const DrainRequest& request) {
   if (auto idle = check_idle(); !idle) return tl::unexpected(idle.error());
-  if (!request.moves_actors) return cluster::MovePlan();
-  const auto planning = [&] { return plan_for(moving_by_name(request), request); };
+  if (!request.moves_actors) return cluster::Plan();
+  const auto planning = [&] { return cluster::make_plan(deps_.placement, job_for(request)); };
   if (request.is_forced) return *coro::block_on(planning);
   if (auto enough = check_survivors(); !enough) return tl::unexpected(enough.error());
   if (const auto rules = deps_.rules.read(); !rules) return problem(rules.error());
-  cluster::MovePlan plan = *coro::block_on(planning);
+  cluster::Plan plan = *coro::block_on(planning);
   for (const cluster::PlannedMove& actor : plan.blocked)
     if (actor.reason != cluster::NodeChoice::kNoTarget)
       return problem(
@@ -348,14 +330,8 @@ coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& requ
     co_await strand.sleep(kDrainPollInterval);
   const GrainAccess grains(deps_.system);
   const std::size_t active_grains = request.to.empty() ? grains.count() : 0;
-  MoveLimits limits = request.limits;
-  if (active_grains != 0) {
-    co_await deactivate_grains(operation, deps_, limits);
-    limits.deadline -= strand.now() - began;
-  }
-  const auto make_plan = [&](const cluster::MoveProgress& progress) {
-    return plan_for(progress.remaining(moving_by_name(request)), request);
-  };
+  cluster::MoveJob job = job_for(request);
+  job.limits.deadline -= strand.now() - began;
   const auto has_left = [this](const std::string& name) {
     if (const auto id = GrainId::from_text(name)) return !GrainAccess(deps_.system).find(*id);
     return !LocalActors(deps_.system).find({}, name);
@@ -364,8 +340,8 @@ coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& requ
   const auto finish = [&] {
     return deliver_tells(operation, deps_, time_after(began, request.limits.deadline), tells);
   };
-  const MoveWork work{.plan = make_plan, .limits = limits, .has_left = has_left, .finish = finish};
-  Status ended = co_await run_moves(operation, deps_.placement, work);
+  auto moving = run_moves(operation, deps_.placement, std::move(job), {has_left, finish});
+  Status ended = co_await moving;
   const unsigned attempts = request.is_forced ? 1 : cluster::MoveProgress::kAttempts;
   co_await await_eager_grains(operation, deps_, attempts,
                               time_after(began, request.limits.deadline));
@@ -441,14 +417,14 @@ coro::Task<> Drainer::drain_for_shutdown(const Cause& cause) {
                      {{"remaining", count_movable_actors()}});
     co_return;
   }
-  const MoveLimits limits{.grace = settings.get(config::kShutdownActorGrace),
-                          .deadline = settings.get(config::kShutdownDrainTimeout)};
+  const cluster::MoveLimits limits{.grace = settings.get(config::kShutdownActorGrace),
+                                   .deadline = settings.get(config::kShutdownDrainTimeout)};
   const bool has_succeeded = co_await run_forced_drain(cause, limits);
   // If all other members stop too, there was no place for the actors.
   is_drain_incomplete_ = !has_succeeded && is_another_in_service() && count_movable_actors() != 0;
 }
 
-coro::Task<bool> Drainer::run_forced_drain(const Cause& cause, const MoveLimits& limits) {
+coro::Task<bool> Drainer::run_forced_drain(const Cause& cause, const cluster::MoveLimits& limits) {
   if (skipped_.stop_requested()) co_return false;
   const auto started = begin({.cause = cause, .limits = limits, .leaves = true, .is_forced = true});
   if (!started) {

@@ -3,9 +3,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/problem/problem_details.h"
-#include "goakt/cluster/placement/move_plan.h"
+#include "goakt/cluster/placement/io/plan_executor.h"
 #include "goakt/node/operations/dependencies.h"
-#include "goakt/node/operations/move_operation.h"
 #include "goakt/node/operations/operation_runner.h"
 #include "goakt/node/operations/operations.h"
 
@@ -27,7 +26,7 @@ struct Cause {
 
 struct DrainRequest {
   Cause cause = {};
-  MoveLimits limits = {.deadline = std::chrono::minutes(5)};
+  cluster::MoveLimits limits = {.deadline = std::chrono::minutes(5)};
   // The possible targets. Empty: all members.
   std::vector<cluster::MemberId> to = {};
   // False for a node that leaves without a drain.
@@ -64,7 +63,7 @@ class GOAKT_INTERNAL_API Drainer {
 
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
   // kind_not_registered, and wrong_state for a pin.
-  [[nodiscard]] OrProblem<cluster::MovePlan> plan(const DrainRequest& request);
+  [[nodiscard]] OrProblem<cluster::Plan> plan(const DrainRequest& request);
   // Starts the operation "node.drain", or "node.leave" if no actors move.
   [[nodiscard]] OrProblem<OperationPtr> start(DrainRequest request);
 
@@ -96,8 +95,7 @@ class GOAKT_INTERNAL_API Drainer {
   std::vector<cluster::PlacedActor> local_actors() const;
   // Singletons are not counted, because they are handed over afterwards.
   std::size_t count_movable_actors() const;
-  coro::Task<Result<cluster::MovePlan>> plan_for(std::vector<cluster::PlacedActor> actors,
-                                                 const DrainRequest& request) const;
+  cluster::MoveJob job_for(const DrainRequest& request) const;
   void log_end(const Operation& operation, const Status& ended, std::uint64_t tells) const;
 
   // -- On the strand.
@@ -112,7 +110,7 @@ class GOAKT_INTERNAL_API Drainer {
   coro::Task<Status> drain(Operation& operation, const DrainRequest& request);
   coro::Task<> drain_for_shutdown(const Cause& cause);
   // Returns true if the drain has succeeded before its deadline.
-  coro::Task<bool> run_forced_drain(const Cause& cause, const MoveLimits& limits);
+  coro::Task<bool> run_forced_drain(const Cause& cause, const cluster::MoveLimits& limits);
 
   const Dependencies& deps_;
   OperationRunner& runner_;

@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/block_on.h"
 #include "goakt/cluster/members/current_view.h"
+#include "goakt/node/operations/move_operation.h"
 
 #include <algorithm>
 #include <chrono>
@@ -70,15 +71,9 @@ OrProblem<void> Maintenance::set_weight(int weight) {
   return stored;
 }
 
-OrProblem<OperationPtr> Maintenance::start_moves(OperationRequest request, Evacuation evacuation,
-                                                 MoveLimits limits) {
-  const auto plan = [this,
-                     evacuation = std::move(evacuation)](const cluster::MoveProgress& progress) {
-    return plan_moves(placement(), rules(),
-                      {progress.remaining(evacuation.actors), evacuation.options});
-  };
-  const auto work = [this, moves = MoveWork{plan, limits}](Operation& operation) {
-    return run_moves(operation, placement(), moves);
+OrProblem<OperationPtr> Maintenance::start_moves(OperationRequest request, cluster::MoveJob job) {
+  const auto work = [this, job = std::move(job)](Operation& operation) {
+    return run_moves(operation, placement(), job, {});
   };
   return runner_.strand().access([&] { return runner_.queue_move(std::move(request), work); });
 }

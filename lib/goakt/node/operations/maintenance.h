@@ -41,9 +41,8 @@ class GOAKT_INTERNAL_API Maintenance {
   // to two seconds. Blocks until the other members know them, for a second at most.
   void follow_rules();
 
-  // Starts an operation that moves the actors as cluster::plan_evacuation() says.
-  [[nodiscard]] OrProblem<OperationPtr> start_moves(OperationRequest request, Evacuation evacuation,
-                                                    MoveLimits limits);
+  // Starts an operation that executes the job.
+  [[nodiscard]] OrProblem<OperationPtr> start_moves(OperationRequest request, cluster::MoveJob job);
   // Takes over a drain, a rebalance or a move whose process has failed: see report_interrupted().
   // Returns null if there is no such operation. Blocks. Errors: those of the store.
   [[nodiscard]] OrProblem<OperationPtr> recover_moves(const std::string& id);

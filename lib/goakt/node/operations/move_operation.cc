@@ -4,7 +4,6 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/placement/io/move_journal.h"
 #include "goakt/cluster/placement/io/placement_service.h"
-#include "goakt/cluster/placement/io/shared_rules.h"
 
 #include <algorithm>
 #include <functional>
@@ -18,10 +17,7 @@ namespace {
 using cluster::MemberId;
 using cluster::MoveJournal;
 using cluster::MoveOutcome;
-using cluster::MoveProgress;
 
-constexpr std::chrono::seconds kPlanTimeout{30};
-constexpr std::chrono::milliseconds kPlanRetryInterval{200};
 // A longer list is attached as a file.
 constexpr std::size_t kOutcomesInResult = 1'000;
 constexpr std::chrono::seconds kFailureDetectionTimeout{10};
@@ -30,48 +26,41 @@ constexpr std::chrono::seconds kRelocationTimeout{60};
 constexpr std::chrono::seconds kMissingRecordTimeout{10};
 constexpr std::chrono::milliseconds kLocateInterval{500};
 
-coro::Task<Status> take_steps(Operation& operation, cluster::PlacementService& placement,
-                              const MoveWork& work, MoveProgress& progress, MoveJournal& journal) {
-  using Kind = MoveProgress::Step::Kind;
-  const coro::Strand& strand = coro::Strand::current();
-  const TimePoint deadline = strand.now() + work.limits.deadline;
-  TimePoint last_step = strand.now();
-  while (!operation.is_cancelled()) {
-    const TimePoint now = strand.now();
-    const MoveProgress::Step step = progress.next(now);
-    if (step.kind == Kind::done) break;
-    if (step.kind == Kind::plan) {
-      auto plan = co_await work.plan(progress);
-      if (!plan) {
-        if (strand.now() >= std::min(deadline, last_step + kPlanTimeout))
-          co_return unexpected(std::move(plan).error().while_doing("planning"));
-        co_await coro::sleep_unless_stopped(operation.stop_token(), kPlanRetryInterval);
-        continue;
-      }
-      progress.set_plan(*plan, strand.now());
-      co_await journal.add_plan(*plan);
-      operation.set_total(progress.total());
-      operation.set_phase("moving-actors");
-    } else if (now >= deadline) {
-      co_return fail(ErrorCode::request_timeout,
-                     "the deadline has passed before all actors have moved");
-    } else if (step.kind == Kind::wait) {
-      const Duration pause = std::min(step.until, deadline) - now;
-      co_await coro::sleep_unless_stopped(operation.stop_token(), pause);
-    } else {
-      const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline - now);
-      const Duration grace = std::min(work.limits.grace, left);
-      if (work.may_move) GOAKT_CO_CHECK(co_await work.may_move(progress, step.batch));
-      const std::size_t before = progress.moved();
-      const auto results = co_await placement.move(step.batch, grace, operation.stop_token());
-      progress.finish(step.batch, results, strand.now());
-      co_await journal.add_moves(step.batch, results);
-      operation.item_done(progress.moved() - before);
-    }
-    last_step = strand.now();
+// Shows an execution as the progress of an operation, and keeps its journal.
+class OperationObserver final : public cluster::PlanObserver {
+ public:
+  OperationObserver(Operation& operation, MoveJournal& journal)
+      : operation_(operation), journal_(journal) {}
+
+  void on_deactivations(const cluster::Plan&) override {
+    operation_.set_phase("deactivating-grains");
   }
-  co_return Status();
-}
+
+  coro::Task<> on_moves(const cluster::Plan& plan, std::size_t actors) override {
+    co_await journal_.add_plan(plan);
+    operation_.set_total(actors);
+    operation_.set_phase("moving-actors");
+  }
+
+  void on_transfers(const cluster::Plan& plan) override {
+    operation_.set_total(operation_.status().total + count_grains(plan.transfers) +
+                         count_grains(plan.staying_grains));
+    operation_.set_phase("moving-grains");
+  }
+
+  coro::Task<> on_moved(const cluster::MoveBatch& batch,
+                        const std::vector<Status>& results) override {
+    co_await journal_.add_moves(batch, results);
+    operation_.item_done(
+        static_cast<std::uint64_t>(std::ranges::count_if(results, &Status::has_value)));
+  }
+
+  void on_transferred(std::uint64_t grains) override { operation_.item_done(grains); }
+
+ private:
+  Operation& operation_;
+  MoveJournal& journal_;
+};
 
 std::set<MemberId> present_member_ids(const cluster::PlacementService& placement) {
   std::set<MemberId> ids{placement.states()->own().id};
@@ -172,18 +161,25 @@ void report_outcomes(Operation& operation, const cluster::PlacementService& plac
   operation.set_phase("");
 }
 
-}  // namespace
-
-coro::Task<Result<cluster::MovePlan>> plan_moves(const cluster::PlacementService& placement,
-                                                 const cluster::SharedRules& rules,
-                                                 Evacuation evacuation) {
-  if (evacuation.actors.empty()) co_return cluster::MovePlan();
-  std::vector<cluster::Host> hosts = co_await placement.query_targets();
-  for (cluster::Host& other : cluster::hosts_of(placement.view()))
-    if (std::ranges::count(hosts, other.id, &cluster::Host::id) == 0)
-      hosts.emplace_back(std::move(other)).responds = false;
-  co_return cluster::plan_evacuation(evacuation.actors, hosts, *rules.cached(), evacuation.options);
+void report_transfers(Operation& operation, const cluster::PlacementService& placement,
+                      const std::vector<cluster::TransferOutcome>& outcomes) {
+  if (outcomes.empty()) return;
+  std::uint64_t all_moved = 0;
+  Json transfers = Json::array();
+  for (const auto& [transfer, moved, failure] : outcomes) {
+    const auto& [from, request, reason] = transfer;
+    all_moved += moved;
+    if (failure) operation.item_failed({request.kind, "grain", *failure, reason});
+    operation.item_skipped(request.count - moved - (failure ? 1 : 0));
+    Json json;
+    json.set("kind", request.kind).set("from", placement.name_of(from.id));
+    json.set("to", placement.name_of(MemberId(request.target))).set("planned", request.count);
+    transfers.push_back(std::move(json.set("moved", moved).set("reason", reason)));
+  }
+  operation.add_result({{"grains", all_moved}, {"grainMoves", std::move(transfers)}});
 }
+
+}  // namespace
 
 coro::Task<Status> report_interrupted(Operation& operation,
                                       const cluster::PlacementService& placement,
@@ -204,23 +200,23 @@ coro::Task<Status> report_interrupted(Operation& operation,
 }
 
 coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& placement,
-                             const MoveWork& work) {
+                             cluster::MoveJob job, MoveEnding ending) {
   operation.set_phase("planning");
-  MoveProgress progress(std::min(work.limits.concurrency, remote::MoveRequest::kMaxNames),
-                        std::bind_front(&cluster::PlacementService::name_of, &placement));
   const OperationStatus status = operation.status();
   MoveJournal journal(
       placement, status.id,
       {placement.states()->own().id, status.type, status.target, status.by, status.request_id});
-  Status ended = co_await take_steps(operation, placement, work, progress, journal);
-
-  std::vector<MoveOutcome> outcomes = progress.outcomes();
+  OperationObserver observer(operation, journal);
+  cluster::Execution execution =
+      co_await cluster::execute(placement, job, observer, operation.stop_token());
+  Status ended = std::move(execution.status);
+  std::vector<MoveOutcome> outcomes = std::move(execution.actors);
   // An actor that was too slow for its move may have ended since, or its move may have completed.
   for (auto& [kind, move] : outcomes) {
     const bool may_have_left =
         move.problem == problem_of(ErrorCode::request_timeout) || GrainId::from_text(move.name);
-    if (kind != MoveOutcome::Kind::failed || !may_have_left || !work.has_left ||
-        !work.has_left(move.name))
+    if (kind != MoveOutcome::Kind::failed || !may_have_left || !ending.has_left ||
+        !ending.has_left(move.name))
       continue;
     kind = MoveOutcome::Kind::gone;
     move.reason = "it no longer runs on that node; before, " + move.reason;
@@ -234,7 +230,8 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
       orphans.push_back(&outcome);
   if (ended) ended = co_await await_relocation(operation, placement, std::move(orphans), survivors);
   report_outcomes(operation, placement, std::move(outcomes));
-  if (ended && work.finish && operation.status().failed == 0) ended = co_await work.finish();
+  report_transfers(operation, placement, execution.grains);
+  if (ended && ending.finish && operation.status().failed == 0) ended = co_await ending.finish();
   co_await journal.remove();
   co_return std::move(ended);
 }

@@ -1,6 +1,5 @@
 #include "goakt/node/operations/rebalancer.h"
 
-#include "goakt/base/formats/json.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/members/current_view.h"
@@ -12,9 +11,9 @@
 #include "goakt/cluster/timing.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/node/operations/move_operation.h"
-#include "goakt/remote/peer_client.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,7 +30,8 @@ namespace {
 constexpr std::chrono::minutes kJoinRebalanceTimeout{2};
 // A GoAkt (Go) leader reports partitions as moving for up to a minute after they have moved.
 constexpr std::chrono::seconds kMapSettleTimeout{10};
-// Grains are planned only once, so a member that stands still for a moment must not miss its share.
+// Grains are transferred only once, so a member that stands still for a moment must not miss its
+// share.
 constexpr int kGrainLoadQueries = 5;
 // An actor with more waiting messages is too busy to be paused for a move.
 constexpr std::uint64_t kBusyMailboxDepth = 1'000;
@@ -46,13 +46,61 @@ Status check_map_settled(const dmap::MapService* map) {
   return {};
 }
 
-Json transfer_json(const cluster::GrainTransfer& transfer, std::uint64_t moved,
-                   const cluster::CurrentView& view) {
-  Json json;
-  json.set("kind", transfer.request.kind).set("from", view.name_of(transfer.from.id));
-  json.set("to", view.names().of(transfer.request.target)).set("planned", transfer.request.count);
-  json.set("moved", moved).set("reason", transfer.reason);
-  return json;
+// Adds the loads of grains to the hosts. The members are asked up to `queries` times, until all
+// have responded.
+coro::Task<> add_grain_loads(const Dependencies& deps, std::vector<cluster::Host>& hosts,
+                             int queries, std::stop_token stop) {
+  std::vector<cluster::Host> counted;
+  for (bool is_complete = false; !is_complete && queries-- != 0 && !stop.stop_requested();) {
+    const std::size_t expected = cluster::hosts_of(deps.view.get(), cluster::shares_grains).size();
+    counted = co_await deps.placement.query_grain_loads();
+    is_complete = counted.size() >= expected;
+  }
+  for (cluster::Host& member : counted) {
+    const auto known = std::ranges::find(hosts, member.id, &cluster::Host::id);
+    if (known == hosts.end())
+      hosts.push_back(std::move(member));
+    else
+      known->grain_loads = std::move(member.grain_loads);
+  }
+}
+
+// Until `settled_by`, it fails while partitions of the map are moving. A dry run passes nothing,
+// and does not wait for slow members either.
+coro::Task<Result<cluster::Inventory>> take_cluster_inventory(const Dependencies& deps,
+                                                              cluster::Wishes wishes,
+                                                              std::optional<TimePoint> settled_by,
+                                                              std::stop_token stop) {
+  if (settled_by && deps.clock.now() < *settled_by) GOAKT_CO_CHECK(check_map_settled(deps.map));
+  GOAKT_CO_TRY(const PlacementRules rules, co_await deps.rules.fetch());
+  cluster::Inventory inventory;
+  auto finding = deps.placement.find_actors();
+  GOAKT_CO_TRY(inventory.actors, co_await finding);
+  for (const auto& pin : rules.pins) {
+    if (!GrainId::from_text(pin.first)) continue;
+    auto lookup = deps.placement.find_actors(pin.first);
+    GOAKT_CO_TRY(const auto active, co_await lookup);
+    inventory.actors.insert(inventory.actors.end(), active.begin(), active.end());
+  }
+  inventory.hosts = co_await deps.placement.query_targets();
+  // This sends all names to their members, which is worthwhile only if some would move.
+  const bool moves_actors = !cluster::plan(wishes, rules, inventory).moves.empty();
+  if (moves_actors) {
+    auto asking = deps.placement.find_exempt(
+        inventory.actors, inventory.hosts, {wishes.balance->options.min_age_ms, kBusyMailboxDepth});
+    GOAKT_CO_TRY(inventory.exempt, co_await asking);
+  }
+  co_await add_grain_loads(deps, inventory.hosts, settled_by ? kGrainLoadQueries : 1, stop);
+  co_return std::move(inventory);
+}
+
+cluster::MoveJob balance_job(const Dependencies& deps, const RebalanceOptions& options,
+                             std::optional<TimePoint> settled_by = {}, std::stop_token stop = {}) {
+  const cluster::Wishes wishes{.balance = cluster::Balance{options}};
+  const auto take_inventory = [&deps, wishes, settled_by, stop](const cluster::MoveProgress&) {
+    return take_cluster_inventory(deps, wishes, settled_by, stop);
+  };
+  return {wishes, take_inventory, {.concurrency = options.concurrency}};
 }
 
 }  // namespace
@@ -63,50 +111,8 @@ Rebalancer::Rebalancer(const Dependencies& deps, OperationRunner& runner)
       is_joining_(deps.settings().get(config::kClusterRebalanceOnJoin)),
       join_deadline_(deps_.clock.now() + kJoinRebalanceTimeout) {}
 
-coro::Task<Result<cluster::MovePlan>> Rebalancer::plan(RebalanceOptions options) const {
-  GOAKT_CO_TRY(const PlacementRules rules, co_await deps_.rules.fetch());
-  auto finding = deps_.placement.find_actors();
-  GOAKT_CO_TRY(auto actors, co_await finding);
-  // Pinned grains move by name, like actors. All others move by number, in spread_grains().
-  for (const auto& pin : rules.pins) {
-    if (!GrainId::from_text(pin.first)) continue;
-    auto lookup = deps_.placement.find_actors(pin.first);
-    GOAKT_CO_TRY(const auto active, co_await lookup);
-    actors.insert(actors.end(), active.begin(), active.end());
-  }
-  const std::vector<cluster::Host> hosts = co_await deps_.placement.query_targets();
-  cluster::MovePlan ideal = cluster::plan_rebalance(actors, hosts, rules, options);
-  if (ideal.moves.empty()) co_return std::move(ideal);
-
-  auto asking = deps_.placement.find_exempt(actors, hosts, {options.min_age_ms, kBusyMailboxDepth});
-  GOAKT_CO_TRY(const auto exempt, co_await asking);
-  for (cluster::PlacedActor& actor : actors)
-    if (exempt.contains(actor.name)) actor.is_relocatable = false;
-  cluster::MovePlan plan = cluster::plan_rebalance(actors, hosts, rules, options);
-  for (const cluster::PlannedMove& move : ideal.moves)
-    if (exempt.contains(move.name) && plan.moves.size() + plan.staying.size() < ideal.moves.size())
-      plan.staying.push_back({move.name, move.from, {}, "it is younger than --min-age, or busy"});
-  co_return std::move(plan);
-}
-
-coro::Task<Result<cluster::MovePlan>> Rebalancer::plan_if_settled(RebalanceOptions options,
-                                                                  TimePoint deadline) const {
-  if (deps_.clock.now() < deadline) GOAKT_CO_CHECK(check_map_settled(deps_.map));
-  auto planning = plan(std::move(options));
-  co_return co_await planning;
-}
-
-coro::Task<Result<cluster::GrainPlan>> Rebalancer::plan_grains(RebalanceOptions options,
-                                                               std::uint64_t actors, int queries,
-                                                               std::stop_token stop) const {
-  options.max_moves -= std::min(actors, options.max_moves);
-  for (;;) {
-    const cluster::ClusterView view = deps_.view.get();
-    const auto expected = std::ranges::count_if(view.members(), cluster::shares_grains);
-    const std::vector<cluster::Host> hosts = co_await deps_.placement.query_grain_loads();
-    if (std::ssize(hosts) >= expected || --queries == 0 || stop.stop_requested())
-      co_return cluster::plan_grains(hosts, *deps_.rules.cached(), options);
-  }
+coro::Task<Result<cluster::Plan>> Rebalancer::plan(const RebalanceOptions& options) const {
+  return cluster::make_plan(deps_.placement, balance_job(deps_, options));
 }
 
 bool Rebalancer::is_own(const RebalanceClaim& claim) const {
@@ -148,14 +154,6 @@ coro::Task<bool> Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
   co_return delay.has_value() && now >= abandoned_at_ + *delay;
 }
 
-std::optional<std::string> Rebalancer::find_draining() const {
-  const cluster::ClusterView view = deps_.view.get();
-  for (const cluster::Member& peer : view.peers())
-    if (peer.status.state == cluster::NodeState::draining) return peer.name;
-  if (view.self().status.state == cluster::NodeState::draining) return view.self().name;
-  return std::nullopt;
-}
-
 OrProblem<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const std::string& by,
                                           const std::string& request_id) {
   return runner_.block_on(start_if_idle({.by = by, .options = options}, request_id));
@@ -175,9 +173,6 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::start_if_idle(RebalanceClaim wan
 coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim wanted, bool resumes,
                                                                 std::string request_id) {
   if (!deps_.view.get().has_quorum()) co_return problem(Error(ErrorCode::cluster_quorum));
-  if (const auto name = find_draining())
-    co_return problem(Problem::drain_in_progress, *name + " is being drained",
-                      "try again afterwards");
   const RebalanceClaim known = deps_.rules.cached()->rebalance;
   Result<OwnerState> owner = OwnerState::gone;
   if (!resumes && !known.owner.empty()) owner = co_await state_of_owner(known);
@@ -206,9 +201,6 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
 }
 
 coro::Task<Status> Rebalancer::renew_claim(std::uint64_t remaining_moves) {
-  if (const auto name = find_draining())
-    co_return fail(ErrorCode::request_canceled,
-                   "the drain of " + *name + " has ended the rebalance");
   auto renewal = deps_.rules.apply([&](PlacementRules& rules) {
     rules.rebalance.options.max_moves = remaining_moves;
     return is_own(rules.rebalance);
@@ -224,79 +216,15 @@ cluster::SharedRules::Change Rebalancer::release_of_claim() const {
 }
 
 coro::Task<Status> Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
-  const TimePoint settle_deadline = deps_.clock.now() + kMapSettleTimeout;
-  MoveWork work;
-  work.limits.concurrency = options.concurrency;
-  work.plan = [&](const cluster::MoveProgress& progress) {
-    RebalanceOptions rest = options;
-    rest.max_moves -= progress.moved();
-    return plan_if_settled(rest, settle_deadline);
-  };
-  work.may_move = [&](const cluster::MoveProgress& progress, const cluster::MoveBatch& batch) {
-    return renew_claim(options.max_moves - progress.moved() - batch.names.size());
-  };
-  Status ended = co_await run_moves(operation, deps_.placement, work);
-  if (ended && !operation.is_cancelled()) ended = co_await spread_grains(operation, options);
+  cluster::MoveJob job =
+      balance_job(deps_, options, deps_.clock.now() + kMapSettleTimeout, operation.stop_token());
+  job.may_move = [&](std::uint64_t moves) { return renew_claim(options.max_moves - moves); };
+  auto moving = run_moves(operation, deps_.placement, std::move(job), {});
+  Status ended = co_await moving;
   // After a failure, tick() tries again.
   auto releasing = deps_.rules.apply(release_of_claim());
   static_cast<void>(co_await releasing);
   is_joining_ = false;
-  co_return std::move(ended);
-}
-
-coro::Task<Status> Rebalancer::spread_grains(Operation& operation,
-                                             const RebalanceOptions& options) {
-  const OperationStatus of_actors = operation.status();
-  auto planning = plan_grains(options, of_actors.done, kGrainLoadQueries, operation.stop_token());
-  GOAKT_CO_TRY(cluster::GrainPlan plan, co_await planning);
-  if (plan.moves.empty() && plan.staying.empty()) co_return Status();
-  operation.set_phase("moving-grains");
-  std::uint64_t total = of_actors.total + plan.total();
-  Json transfers = Json::array();
-  for (const cluster::GrainTransfer& transfer : plan.staying) {
-    operation.set_total(total += transfer.request.count);
-    operation.item_skipped(transfer.request.count);
-    transfers.push_back(transfer_json(transfer, 0, deps_.view));
-  }
-  operation.set_total(total);
-
-  std::uint64_t all_moved = 0;
-  const auto may_move = [&](std::uint64_t count) {
-    return renew_claim(options.max_moves - of_actors.done - all_moved - count);
-  };
-  const auto on_moved = [&](std::uint64_t count) {
-    all_moved += count;
-    operation.item_done(count);
-  };
-  const cluster::GrainBatches batches{.size = options.concurrency,
-                                      .attempts = cluster::MoveProgress::kAttempts,
-                                      .may_move = may_move,
-                                      .on_moved = on_moved,
-                                      .stop = operation.stop_token()};
-  Status ended;
-  for (cluster::GrainTransfer& transfer : plan.moves) {
-    const std::uint64_t before = all_moved;
-    Status sent;
-    if (ended) sent = co_await cluster::transfer_grains(deps_.client, transfer, batches);
-    std::uint64_t skipped = transfer.request.count - (all_moved - before);
-    if (!sent && sent.error().is(ErrorCode::request_canceled)) {
-      ended = std::move(sent);
-    } else if (!sent) {
-      transfer.reason =
-          "moving from " + deps_.view.name_of(transfer.from.id) + ": " + sent.error().message();
-      operation.item_failed(
-          {transfer.request.kind, "grain", problem_of(sent.error().code()), transfer.reason});
-      --skipped;
-    } else if (ended && skipped != 0) {
-      transfer.reason =
-          "the remaining grains are busy, have timers or other pending work, or are no longer "
-          "active";
-    }
-    operation.item_skipped(skipped);
-    transfers.push_back(transfer_json(transfer, all_moved - before, deps_.view));
-  }
-  operation.add_result({{"grains", all_moved}, {"grainMoves", std::move(transfers)}});
-  operation.set_phase("");
   co_return std::move(ended);
 }
 

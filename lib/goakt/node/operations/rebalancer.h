@@ -5,39 +5,31 @@
 #include "goakt/base/export.h"
 #include "goakt/base/problem/problem_details.h"
 #include "goakt/cluster/names/owners.h"
-#include "goakt/cluster/placement/grain_plan.h"
+#include "goakt/cluster/placement/io/plan_executor.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
-#include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/operation_runner.h"
 #include "goakt/node/operations/operations.h"
 
 #include <atomic>
 #include <cstdint>
-#include <optional>
 #include <string>
 
 namespace goakt::operations {
 
 // Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
 // runs one fails or stops working, another one continues with a new operation
-// (cluster::standby_delay). A drain of any member ends it. Thread-safe, except that tick() and
+// (cluster::standby_delay). Thread-safe, except that tick() and
 // stop() belong to the runner's strand.
 class GOAKT_INTERNAL_API Rebalancer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.
   Rebalancer(const Dependencies& deps, OperationRunner& runner);
 
-  // Returns what a rebalance would move now. Young and busy actors are exempt, and are listed as
-  // staying if no others move in their place. Errors: those of the store and of remoting.
-  coro::Task<Result<cluster::MovePlan>> plan(cluster::RebalanceOptions options) const;
-  // The same for grains, which follow the moves of `actors` actors. The members are asked for their
-  // loads up to `queries` times, until all have responded. Does not fail.
-  coro::Task<Result<cluster::GrainPlan>> plan_grains(cluster::RebalanceOptions options,
-                                                     std::uint64_t actors, int queries = 1,
-                                                     std::stop_token stop = {}) const;
+  // Returns what a rebalance would move now. Errors: those of the store and of remoting.
+  coro::Task<Result<cluster::Plan>> plan(const cluster::RebalanceOptions& options) const;
   // Starts the operation "placement.rebalance". Refusals: wrong_state if another one is running,
-  // drain_in_progress, errors of the store, for which it blocks.
+  // errors of the store, for which it blocks.
   [[nodiscard]] OrProblem<OperationPtr> start(const cluster::RebalanceOptions& options,
                                               const std::string& by, const std::string& request_id);
 
@@ -53,8 +45,6 @@ class GOAKT_INTERNAL_API Rebalancer {
 
  private:
   bool is_own(const cluster::RebalanceClaim& claim) const;
-  // Returns the name of a member that is being drained.
-  std::optional<std::string> find_draining() const;
   // Returns the change of the rules that removes a claim of this node.
   cluster::SharedRules::Change release_of_claim() const;
 
@@ -69,11 +59,6 @@ class GOAKT_INTERNAL_API Rebalancer {
   coro::Task<OrProblem<OperationPtr>> claim_and_start(cluster::RebalanceClaim wanted, bool resumes,
                                                       std::string request_id);
   coro::Task<Status> run(Operation& operation, const cluster::RebalanceOptions& options);
-  // As plan(), but until the deadline, it fails while partitions of the map are moving.
-  coro::Task<Result<cluster::MovePlan>> plan_if_settled(cluster::RebalanceOptions options,
-                                                        TimePoint deadline) const;
-  // The second half of run(). It adds to the progress and the result of the actors' moves.
-  coro::Task<Status> spread_grains(Operation& operation, const cluster::RebalanceOptions& options);
   // Checks that the rebalance may continue, and records how many moves a successor may make.
   // Error: request_canceled.
   coro::Task<Status> renew_claim(std::uint64_t remaining_moves);

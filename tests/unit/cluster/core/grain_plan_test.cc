@@ -1,4 +1,4 @@
-#include "goakt/cluster/placement/grain_plan.h"
+#include "goakt/cluster/placement/planner.h"
 
 #include <doctest/doctest.h>
 
@@ -29,11 +29,15 @@ struct Fleet {
 
   MemberStatus& status(std::size_t member) { return hosts[member].status; }
 
+  Plan balance(const RebalanceOptions& options = {}, std::uint64_t min_moves = 1) const {
+    return plan({.balance = Balance{options, min_moves}}, rules, {hosts});
+  }
+
   // Returns the numbers of grains after the moves of a plan.
   Counts after(const RebalanceOptions& options = {}, std::uint64_t min_moves = 1) const {
     Counts counts;
     for (const Host& host : hosts) counts.push_back(host.grain_loads[0].active);
-    for (const GrainTransfer& move : plan_grains(hosts, rules, options, min_moves).moves) {
+    for (const GrainTransfer& move : balance(options, min_moves).transfers) {
       std::uint64_t& source = counts[std::stoul(move.from.id.text())];
       source -= move.request.count;
       counts[std::stoul(move.request.target)] += move.request.count;
@@ -54,7 +58,7 @@ TEST_CASE_FIXTURE(Fleet, "one plan gives each member its share of the grains, fo
   for (std::uint64_t code = 0; code < 1'000; ++code) {
     set({code % 10, code / 10 % 10, code / 100});
     set(after({.tolerance = 0}));
-    CHECK(plan_grains(hosts, rules, {.tolerance = 0}).moves.empty());
+    CHECK(balance({.tolerance = 0}).transfers.empty());
   }
 }
 
@@ -68,13 +72,13 @@ TEST_CASE_FIXTURE(Fleet, "a small imbalance of grains is left as it is") {
 
 TEST_CASE_FIXTURE(Fleet, "many small kinds of grains add up to a plan") {
   set({0, 0, 6});
-  CHECK(plan_grains(hosts, rules, {}, 8).total() == 0);
+  CHECK(count_grains(balance({}, 8).transfers) == 0);
   for (Host& host : hosts) {
     host.status.grain_kinds.emplace_back("list");
     host.grain_loads.push_back(
         {.kind = "list", .active = host.grain_loads[0].active, .is_durable = true});
   }
-  CHECK(plan_grains(hosts, rules, {}, 8).total() == 8);
+  CHECK(count_grains(balance({}, 8).transfers) == 8);
 }
 
 TEST_CASE_FIXTURE(Fleet, "the shares of grains follow weights, rules and the states of members") {
@@ -118,7 +122,7 @@ TEST_CASE_FIXTURE(Fleet, "grains that would lose their state move only if their 
   set({0, 10});
   hosts[1].grain_loads[0].needs_consent = true;
   CHECK(after() == Counts{0, 10});
-  CHECK(plan_grains(hosts, rules, {}).staying.size() == 1);
+  CHECK(balance().staying_grains.size() == 1);
   CHECK(after({.kind = "other"}) == Counts{0, 10});
   CHECK(after({.kind = "Cart"}) == Counts{5, 5});
   hosts[1].grain_loads[0].is_movable = false;

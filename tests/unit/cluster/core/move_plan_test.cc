@@ -1,6 +1,5 @@
-#include "goakt/cluster/placement/move_plan.h"
-
 #include "goakt/cluster/placement/move_progress.h"
+#include "goakt/cluster/placement/planner.h"
 #include "goakt/cluster/timing.h"
 
 #include <doctest/doctest.h>
@@ -29,7 +28,7 @@ struct Fleet {
   }
 
   // Returns the numbers of moves by target: "b=2 c=1".
-  static std::string targets(const MovePlan& plan) {
+  static std::string targets(const Plan& plan) {
     std::map<std::string, int> counts;
     for (const PlannedMove& move : plan.moves) ++counts[move.to.text()];
     std::string text;
@@ -38,12 +37,13 @@ struct Fleet {
     return text;
   }
 
-  MovePlan evacuation(const EvacuationOptions& options = {}) const {
-    return plan_evacuation(actors, hosts, rules, options);
+  Plan evacuation(Vacate wish = {}) const {
+    wish.member = "a";
+    return plan({wish}, rules, {hosts, actors});
   }
 
-  MovePlan rebalance(const RebalanceOptions& options = {}) const {
-    return plan_rebalance(actors, hosts, rules, options);
+  Plan rebalance(const RebalanceOptions& options = {}) const {
+    return plan({.balance = Balance{options}}, rules, {hosts, actors});
   }
 
   // Evacuates all actors in batches of two, for at most `steps` steps.
@@ -57,7 +57,7 @@ struct Fleet {
       if (step.kind == Kind::done) break;
       if (step.kind == Kind::wait) now = step.until;
       if (step.kind == Kind::plan)
-        progress.set_plan(plan_evacuation(progress.remaining(actors), hosts, rules, {}), now);
+        progress.set_plan(plan({Vacate{"a"}}, rules, {hosts, progress.remaining(actors)}), now);
       if (step.kind != Kind::move) continue;
       CHECK(step.batch.names.size() <= 2);
       std::vector<Status> results;
@@ -127,7 +127,7 @@ TEST_CASE_FIXTURE(Fleet, "an evacuation says why actors do not move") {
   rules.pins["n2"] = "a";
   actors[3].is_relocatable = false;
   actors[4].is_singleton = true;
-  const MovePlan plan = evacuation();
+  const Plan plan = evacuation();
   REQUIRE(plan.blocked.size() == 3);
   CHECK(plan.blocked[0].reason == "no target has the kind till");
   CHECK(plan.blocked[1].reason == "no target has the kind cart and the role gpu");
@@ -145,7 +145,7 @@ TEST_CASE_FIXTURE(Fleet, "a rebalance makes the fewest moves that reach the tole
   CHECK(targets(rebalance({.tolerance = 0})) == "c=100");
   CHECK(targets(rebalance({.max_moves = 7})) == "c=7");
   CHECK(targets(rebalance({.kind = "till"})).empty());
-  const MovePlan plan = rebalance();
+  const Plan plan = rebalance();
   CHECK(targets(plan) == "c=94");  // 103, 103 and 94
   for (const PlannedMove& move : plan.moves) actors[std::stoul(move.name.substr(1))].node = move.to;
   CHECK(rebalance().moves.empty());

@@ -59,7 +59,7 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
   // The eager grains that have not arrived yet.
   const std::shared_ptr<MissingGrains>& missing() const { return missing_; }
 
-  // Begins to deactivate some grains of the kind, or of each kind if it is empty, unless the store
+  // Begins to deactivate some grains of the kind, unless the store
   // of names is behind. Their running handlers have `grace` to end. Call it until none is left.
   // Requires that placement avoids this node.
   void evacuate_some(std::string_view kind, Duration grace) const;

@@ -24,7 +24,7 @@ MoveJournal::MoveJournal(const PlacementService& placement, std::string operatio
                          JournalHeader header)
     : placement_(placement), operation_id_(std::move(operation_id)), header_(std::move(header)) {}
 
-coro::Task<> MoveJournal::add_plan(const MovePlan& plan) {
+coro::Task<> MoveJournal::add_plan(const Plan& plan) {
   for (const auto* list : {&plan.moves, &plan.blocked, &plan.staying})
     for (const PlannedMove& move : *list)
       if (planned_.insert(move.name).second) unwritten_.push_back({move.name, move.from, {}, {}});

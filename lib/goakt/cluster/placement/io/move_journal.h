@@ -32,7 +32,7 @@ class GOAKT_INTERNAL_API MoveJournal {
   // `placement` must outlive this object.
   MoveJournal(const PlacementService& placement, std::string operation_id, JournalHeader header);
 
-  coro::Task<> add_plan(const MovePlan& plan);
+  coro::Task<> add_plan(const Plan& plan);
   // `results` has one element for each name of the batch.
   coro::Task<> add_moves(const MoveBatch& batch, const std::vector<Status>& results);
   // Removes the entries. Call it last.

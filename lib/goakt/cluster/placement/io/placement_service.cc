@@ -223,6 +223,32 @@ std::string PlacementService::name_of(const MemberId& id) const {
   return open ? open->view.name_of(id) : id.text();
 }
 
+std::shared_ptr<const PlacementRules> PlacementService::rules() const {
+  const auto open = cluster();
+  return open ? open->rules.cached() : std::make_shared<const PlacementRules>();
+}
+
+coro::Task<Result<Inventory>> PlacementService::take_inventory(
+    std::vector<PlacedActor> actors) const {
+  std::vector<Host> hosts;
+  if (!actors.empty()) hosts = co_await query_targets();
+  for (Host& other : hosts_of(view()))
+    if (std::ranges::count(hosts, other.id, &Host::id) == 0)
+      hosts.emplace_back(std::move(other)).responds = actors.empty();
+  Inventory inventory{std::move(hosts), std::move(actors), own_grains()};
+  co_return std::move(inventory);
+}
+
+std::vector<wire::GrainLoad> PlacementService::own_grains() const {
+  std::vector<wire::GrainLoad> loads;
+  const auto open = cluster();
+  if (!open) return loads;
+  const GrainAccess grains(open->client.runtime().system());
+  for (const GrainKindMetric& kind : grains.metrics())
+    loads.push_back({kind.kind, kind.active, grains.is_durable(kind.kind)});
+  return loads;
+}
+
 coro::Task<std::vector<Host>> PlacementService::query_targets() const {
   const auto open = cluster();
   if (!open) co_return std::vector<Host>();
@@ -242,13 +268,38 @@ coro::Task<Result<std::vector<Host>>> PlacementService::query_members() const {
 coro::Task<std::vector<Host>> PlacementService::query_grain_loads() const {
   const auto open = cluster();
   if (!open) co_return std::vector<Host>();
-  auto query = goakt::cluster::query_grain_loads(open->client, open->view.get());
-  auto hosts = co_await query;
-  co_return std::move(*hosts);
+  std::vector<Host> members = hosts_of(open->view.get(), shares_grains);
+  std::vector<coro::Pending<Result<std::vector<wire::GrainLoad>>>> responses;
+  for (const Member& member : members)
+    responses.push_back(
+        open->client.call(member.address(), wire::GetGrainLoads(), kLoadQueryTimeout)
+            .on(coro::Strand::current()));
+  std::vector<Host> hosts;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    auto& response = responses[i];
+    auto loads = co_await response;
+    if (loads) hosts.emplace_back(std::move(members[i])).grain_loads = *std::move(loads);
+  }
+  co_return std::move(hosts);
 }
 
-void PlacementService::evacuate_some_grains(Duration grace) const {
-  if (const auto open = cluster()) open->hand_over.evacuate_some({}, grace);
+coro::Task<Result<std::uint64_t>> PlacementService::transfer(const GrainTransfer& batch,
+                                                             std::stop_token stop) const {
+  const auto open = cluster();
+  if (!open) co_return fail(ErrorCode::system_shutting_down);
+  auto response = coro::unless_stopped(
+      stop, open->client.call(batch.from.remoting, batch.request, kHandOverTimeout)
+                .on(coro::Strand::current()));
+  Result<std::uint64_t> moved = co_await response;
+  if (moved) co_return std::min(*moved, batch.request.count);
+  // Only the caller cancels.
+  if (moved.error().is(ErrorCode::request_canceled) && !stop.stop_requested())
+    co_return fail(ErrorCode::system_shutting_down);
+  co_return std::move(moved);
+}
+
+void PlacementService::evacuate_some(std::string_view kind, Duration grace) const {
+  if (const auto open = cluster()) open->hand_over.evacuate_some(kind, grace);
 }
 
 bool PlacementService::is_handing_over_grains(unsigned attempts) const {

@@ -4,9 +4,9 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/io/member_states.h"
-#include "goakt/cluster/placement/grain_plan.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/move_progress.h"
+#include "goakt/cluster/placement/planner.h"
 #include "goakt/remote/placement_handler.h"
 
 #include <atomic>
@@ -35,7 +35,7 @@ class GrainHandOver;
 class SharedRules;
 class Store;
 
-// Connects the plans of move_plan.h to the cluster: collects their inputs, executes their
+// Connects the planner and the executor to the cluster: collects their inputs, sends their
 // batches, and answers other members that do the same.
 //
 // Remoting needs it before the node has joined. Until open() and after close(), there are no
@@ -75,7 +75,14 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   ClusterView view() const;
   // As CurrentView::name_of(), but also for a ForeignMember.
   std::string name_of(const MemberId& id) const;
+  // Returns SharedRules::cached(), or no rules unless the service is open.
+  std::shared_ptr<const PlacementRules> rules() const;
 
+  // Returns the inventory for a Vacate of these actors, or of the grains of this node. The members
+  // are asked only if there are actors. Does not fail.
+  coro::Task<Result<Inventory>> take_inventory(std::vector<PlacedActor> actors) const;
+  // Returns each kind of grain of this node, with `active` and `is_durable`.
+  std::vector<wire::GrainLoad> own_grains() const;
   // Asks the members in service for their kinds and loads, and returns those that respond, the
   // oldest first. Takes two seconds at most.
   coro::Task<std::vector<Host>> query_targets() const;
@@ -102,10 +109,15 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   coro::Task<std::vector<Status>> move(const MoveBatch& batch, Duration grace,
                                        std::stop_token stop);
 
-  // As cluster::query_grain_loads(). Takes two seconds at most.
+  // Asks the members that share grains for their Host::grain_loads, and returns those that respond
+  // within two seconds.
   coro::Task<std::vector<Host>> query_grain_loads() const;
+  // Asks the source to hand the grains over, and returns how many have moved. Errors: those of
+  // remoting; request_canceled after a stop.
+  coro::Task<Result<std::uint64_t>> transfer(const GrainTransfer& batch,
+                                             std::stop_token stop) const;
   // See GrainHandOver::evacuate_some.
-  void evacuate_some_grains(Duration grace) const;
+  void evacuate_some(std::string_view kind, Duration grace) const;
   // See MissingGrains::is_handing_over.
   bool is_handing_over_grains(unsigned attempts) const;
   // Returns the eager grains that have left this node and have not been seen on another one, each

@@ -50,23 +50,25 @@ tl::expected<cluster::MemberId, ProblemDetails> present_member_id(
                      .with_hint("goaktctl members"));
 }
 
-void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& node,
-                   PlannedChange& change, const cluster::GrainPlan& grains) {
+void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
+                   PlannedChange& change) {
   const auto is_grain = [](const cluster::PlannedMove& move) {
     return GrainId::from_text(move.name).has_value();
   };
   const auto named_grains = static_cast<std::size_t>(std::ranges::count_if(plan.moves, is_grain));
   const std::size_t moving = plan.moves.size() - named_grains;
-  const std::uint64_t moving_grains = named_grains + grains.total();
+  const std::uint64_t moving_grains = named_grains + count_grains(plan.transfers);
   change.summary = "would move " + std::to_string(moving) + (moving == 1 ? " actor" : " actors");
   if (moving_grains != 0) change.summary += " and " + grains_text(moving_grains);
   if (!plan.blocked.empty())
     change.summary += "; " + std::to_string(plan.blocked.size()) + " cannot move";
   if (!plan.staying.empty())
     change.summary += "; " + std::to_string(plan.staying.size()) + " would stay";
-  std::uint64_t staying = 0;
-  for (const cluster::GrainTransfer& transfer : grains.staying) staying += transfer.request.count;
+  const std::uint64_t staying = count_grains(plan.staying_grains);
   if (staying != 0) change.summary += "; " + grains_text(staying) + " would stay";
+  std::uint64_t deactivated = 0;
+  for (const cluster::Deactivation& kind : plan.deactivations) deactivated += kind.count;
+  if (deactivated != 0) change.summary += "; would deactivate " + grains_text(deactivated);
 
   const cluster::PlacementService& placement = node.registry()->maintenance.placement();
   Json actors = Json::array();
@@ -80,20 +82,20 @@ void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& n
       actors.push_back(std::move(actor.set("reason", move.reason)));
     }
   }
-  for (const auto* list : {&grains.staying, &grains.moves}) {
+  for (const auto* list : {&plan.staying_grains, &plan.transfers}) {
     for (const auto& [from, request, reason] : *list) {
       if (++total > kMaxPlannedActors) continue;
       Json some;
       some.set("name", std::string(GrainId::kTextPrefix) + request.kind + "/*");
       some.set("from", node.name_of(from.id));
-      if (list == &grains.moves) some.set("to", node.name_of(request.target));
+      if (list == &plan.transfers) some.set("to", node.name_of(request.target));
       some.set("reason", grains_text(request.count) + ": " + reason);
       actors.push_back(std::move(some.set("count", request.count)));
     }
   }
   const std::size_t truncated = total - actors.items().size();
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
-  if (moving_grains != 0) change.detail->set("grains", moving_grains);
+  if (moving_grains + deactivated != 0) change.detail->set("grains", moving_grains + deactivated);
 }
 
 HandlerResult operation_response(const OrProblem<operations::OperationPtr>& started) {

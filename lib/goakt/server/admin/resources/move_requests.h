@@ -1,7 +1,6 @@
 #pragma once
 
-#include "goakt/cluster/placement/grain_plan.h"
-#include "goakt/cluster/placement/move_plan.h"
+#include "goakt/cluster/placement/plan.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/operations.h"
 #include "goakt/server/admin/rest.h"
@@ -29,8 +28,8 @@ tl::expected<cluster::MemberId, ProblemDetails> present_member_id(
     std::string_view text, const operations::LocalNode& node);
 
 // Describes the plan in the summary and the detail of the change. Requires a registry.
-void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& node,
-                   PlannedChange& change, const cluster::GrainPlan& grains = {});
+void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
+                   PlannedChange& change);
 
 // The response to a request that starts an operation.
 HandlerResult operation_response(const OrProblem<operations::OperationPtr>& started);

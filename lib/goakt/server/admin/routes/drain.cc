@@ -1,4 +1,3 @@
-#include "goakt/actor/grains/grain_access.h"
 #include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
@@ -63,12 +62,6 @@ Prepared prepare_drain(const char* action, operations::DrainRequest drain,
                          return operation_response(drainer.start(drain));
                        }};
   describe_plan(*plan, node, change);
-  if (const std::size_t grains = GrainAccess(node.system()).count();
-      grains != 0 && drain.moves_actors && drain.to.empty()) {
-    change.summary +=
-        "; would deactivate " + std::to_string(grains) + (grains == 1 ? " grain" : " grains");
-    change.detail->set("grains", grains);
-  }
   if (const auto ending = operations::describe_ending_schedules(node.system(), *change.detail))
     change.summary += "; " + std::to_string(ending) + (ending == 1 ? " schedule" : " schedules") +
                       " would end with the node";

@@ -29,7 +29,7 @@ struct ChosenMove {
   operations::OperationRequest operation;
   std::optional<std::string> to;
   bool allows_stop_start = false;
-  operations::MoveLimits limits = {};
+  cluster::MoveLimits limits = {};
   std::vector<cluster::PlacedActor> actors = {};
 };
 
@@ -52,29 +52,31 @@ Prepared prepare_move(ChosenMove move, const cluster::MemberId& from,
         ProblemDetails(Problem::peer_unsupported,
                        node.name_of(from) + " runs GoAkt (Go), which cannot move running actors")
             .with_hint("--allow-stop-start moves them without state and waiting messages"));
-  cluster::EvacuationOptions options;
+  cluster::Vacate wish{.member = from};
   if (move.to) {
     const auto id = present_member_id(*move.to, node);
     if (!id) return problem(id.error());
     if (*id == from)
       return problem(Problem::wrong_state,
                      node.name_of(from) + " is both the source and the target");
-    options = {.to = {*id}, .may_break_rules = true};
+    wish = {.member = from, .to = {*id}, .may_break_rules = true};
   }
 
-  const operations::Evacuation evacuation{std::move(move.actors), options};
-  const cluster::MovePlan plan = *coro::block_on([&] {
-    return operations::plan_moves(maintenance.placement(), maintenance.rules(), evacuation);
-  });
+  const cluster::PlacementService& placement = maintenance.placement();
+  const auto take_inventory =
+      [&placement, actors = std::move(move.actors)](const cluster::MoveProgress& progress) {
+        return placement.take_inventory(progress.remaining(actors));
+      };
+  const cluster::MoveJob job{{std::move(wish)}, take_inventory, move.limits};
+  const cluster::Plan plan = *coro::block_on([&] { return cluster::make_plan(placement, job); });
   for (const auto* obstacles : {&plan.blocked, &plan.staying}) {
     if (!plan.moves.empty() || obstacles->empty()) continue;
     const cluster::PlannedMove& first = obstacles->front();
     return problem(first.problem, first.name + " cannot move: " + first.reason);
   }
 
-  const auto start = [&maintenance, description = move.operation, evacuation,
-                      limits = move.limits] {
-    return operation_response(maintenance.start_moves(description, evacuation, limits));
+  const auto start = [&maintenance, description = move.operation, job] {
+    return operation_response(maintenance.start_moves(description, job));
   };
   PlannedChange change{move.operation.type, move.operation.target, {}, start};
   describe_plan(plan, node, change);
@@ -230,9 +232,7 @@ Prepared rebalance(const operations::LocalNode& node, const Request& request, Fi
   if (request.dry_run) {
     const auto plan = coro::block_on([&] { return rebalancer.plan(options); });
     if (!plan) return problem(plan.error());
-    const auto grains =
-        coro::block_on([&] { return rebalancer.plan_grains(options, plan->moves.size()); });
-    describe_plan(*plan, node, change, *grains);
+    describe_plan(*plan, node, change);
   }
   return change;
 }

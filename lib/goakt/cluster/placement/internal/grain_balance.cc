@@ -1,9 +1,5 @@
-#include "goakt/cluster/placement/grain_plan.h"
-
-#include "goakt/base/async/cancellation.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/placement/choose_node.h"
-#include "goakt/cluster/timing.h"
+#include "goakt/cluster/placement/internal/balance.h"
 
 #include <algorithm>
 #include <map>
@@ -31,7 +27,7 @@ std::vector<GrainShare> find_shares(const std::string& kind, const std::vector<H
   std::vector<Host> candidates;
   for (const Host& host : hosts) {
     const auto load = std::ranges::find(host.grain_loads, kind, &wire::GrainLoad::kind);
-    if (load == host.grain_loads.end() || !is_active(host) || !host.status.has_grain_kind(kind) ||
+    if (load == host.grain_loads.end() || !host.status.has_grain_kind(kind) ||
         host.status.is_impaired(load->is_durable))
       continue;
     shares.push_back({&host, &*load, load->active});
@@ -102,21 +98,16 @@ const char* why_grains_stay(const wire::GrainLoad& load, bool is_kind_named) {
   return nullptr;
 }
 
-std::uint64_t GrainPlan::total() const {
-  std::uint64_t count = 0;
-  for (const GrainTransfer& transfer : moves) count += transfer.request.count;
-  return count;
-}
-
-GrainPlan plan_grains(const std::vector<Host>& hosts, const PlacementRules& rules,
-                      const RebalanceOptions& options, std::uint64_t min_moves) {
+void balance_grains(const Balance& wish, const PlacementRules& rules,
+                    const std::vector<Host>& hosts, Plan& plan) {
+  const RebalanceOptions& options = wish.options;
   std::set<std::string> kinds;
   for (const Host& host : hosts)
     for (const wire::GrainLoad& load : host.grain_loads)
       if (options.kind.empty() || equal_ignoring_case(load.kind, options.kind))
         kinds.insert(load.kind);
-  GrainPlan plan;
-  std::uint64_t allowed = options.max_moves;
+  std::uint64_t allowed =
+      options.max_moves - std::min<std::uint64_t>(plan.moves.size(), options.max_moves);
   bool restores_preference = false;
   for (const std::string& kind : kinds) {
     std::vector<GrainShare> shares = find_shares(kind, hosts, rules);
@@ -127,7 +118,7 @@ GrainPlan plan_grains(const std::vector<Host>& hosts, const PlacementRules& rule
       GrainTransfer transfer{from.host->status, {kind, to.host->id.text(), count, from.low}};
       if (const char* const obstacle = why_grains_stay(*from.load, !options.kind.empty())) {
         transfer.reason = obstacle;
-        plan.staying.push_back(std::move(transfer));
+        plan.staying_grains.push_back(std::move(transfer));
       } else if (allowed != 0) {
         transfer.request.count = std::min(count, allowed);
         allowed -= transfer.request.count;
@@ -135,62 +126,12 @@ GrainPlan plan_grains(const std::vector<Host>& hosts, const PlacementRules& rule
         transfer.reason = !from.is_allowed ? "its weight or the policy excludes their node"
                                            : "their node has " + std::to_string(from.load->active) +
                                                  ", the target " + std::to_string(to.load->active);
-        plan.moves.push_back(std::move(transfer));
+        plan.transfers.push_back(std::move(transfer));
       }
     }
   }
-  if (plan.total() < min_moves && !restores_preference) plan.moves.clear();
-  return plan;
-}
-
-bool shares_grains(const Member& member) {
-  return member.is_working() && member.abilities.reports_status && is_active(member) &&
-         member.status.has_reported();
-}
-
-coro::Task<Result<std::vector<Host>>> query_grain_loads(wire::RpcClient& peers, ClusterView view) {
-  std::vector<Host> members = hosts_of(view, shares_grains);
-  std::vector<coro::Pending<Result<std::vector<wire::GrainLoad>>>> responses;
-  for (const Member& member : members)
-    responses.push_back(peers.call(member.address(), wire::GetGrainLoads(), kLoadQueryTimeout)
-                            .on(coro::Strand::current()));
-  std::vector<Host> hosts;
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    auto& response = responses[i];
-    auto loads = co_await response;
-    if (loads) hosts.emplace_back(std::move(members[i])).grain_loads = *std::move(loads);
-  }
-  co_return std::move(hosts);
-}
-
-coro::Task<Status> transfer_grains(wire::RpcClient& peers, const GrainTransfer& transfer,
-                                   const GrainBatches& batches) {
-  constexpr std::chrono::milliseconds kBusyGrainsDelay{100};
-  coro::Strand& strand = coro::Strand::current();
-  std::uint64_t open = transfer.request.count;
-  for (int fruitless = 0; open != 0 && fruitless < batches.attempts;) {
-    if (fruitless != 0) co_await strand.sleep(fruitless * kBusyGrainsDelay);
-    if (batches.stop.stop_requested()) co_return fail(ErrorCode::request_canceled);
-    wire::HandOverGrains batch = transfer.request;
-    batch.count = std::min(open, batches.size);
-    GOAKT_CO_CHECK(co_await batches.may_move(batch.count));
-    const TimePoint next =
-        strand.now() + batches.time_per_grain * static_cast<Duration::rep>(batch.count);
-    auto response = coro::unless_stopped(
-        batches.stop, peers.call(transfer.from.remoting, batch, kHandOverTimeout).on(strand));
-    Result<std::uint64_t> reported = co_await response;
-    if (strand.now() < next) co_await strand.sleep(next - strand.now());
-    // Callers take request_canceled for their own cancellation, which ends all transfers.
-    if (!reported && reported.error().is(ErrorCode::request_canceled) &&
-        !batches.stop.stop_requested())
-      co_return fail(ErrorCode::system_shutting_down);
-    if (!reported) co_return unexpected(std::move(reported).error());
-    const std::uint64_t moved = std::min(*reported, batch.count);
-    batches.on_moved(moved);
-    open -= moved;
-    fruitless = moved == 0 ? fruitless + 1 : 0;
-  }
-  co_return Status();
+  if (count_grains(plan.transfers) < wish.min_grains && !restores_preference)
+    plan.transfers.clear();
 }
 
 }  // namespace goakt::cluster

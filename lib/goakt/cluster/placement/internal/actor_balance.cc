@@ -1,8 +1,8 @@
-#include "goakt/cluster/placement/move_plan.h"
-
 #include "goakt/base/formats/type_names.h"
+#include "goakt/cluster/placement/internal/balance.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -120,55 +120,39 @@ class GroupBalancer {
   std::vector<PlannedMove> moves_;
 };
 
-}  // namespace
-
-MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
-                         const PlacementRules& rules, const EvacuationOptions& options) {
-  // The others stay in the list, because a pin may name one of them.
-  for (Host& host : hosts)
-    if (!options.to.empty() && std::ranges::count(options.to, host.id) == 0) host.responds = false;
-  ChoiceOptions how{.is_live_move = true, .moves_pinned = options.moves_pinned};
-  if (options.may_break_rules)
-    how.use_excluded = options.to.empty() ? UseExcluded::if_no_other : UseExcluded::like_any_other;
-  MovePlan plan;
-  for (const PlacedActor& actor : actors) {
-    if (actor.is_singleton && !options.moves_singletons) {
-      const char* const reason = "a singleton moves when its node leaves";
-      plan.staying.push_back({actor.name, actor.node, {}, reason, Problem::singleton_not_movable});
-    } else if (!actor.is_relocatable) {
-      plan.staying.push_back({actor.name, actor.node, {}, std::string(actor.stays_because)});
-    } else if (const auto choice = choose_node(actor, hosts, rules, how); choice.eligible.empty()) {
-      // The leader, which may be a GoAkt node, starts a singleton that remains after the leave.
-      auto& list = actor.is_singleton ? plan.staying : plan.blocked;
-      list.push_back({actor.name, actor.node, {}, choice.reason, choice.problem});
-    } else {
-      Host& target = hosts[choice.best];
-      ++target.actors;
-      plan.moves.push_back({.name = actor.name,
-                            .from = actor.node,
-                            .to = target.id,
-                            .reason = choice.reason,
-                            .overrides_cordon = is_cordoned(target)});
-    }
-  }
-  return plan;
-}
-
-MovePlan plan_rebalance(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
-                        const PlacementRules& rules, const RebalanceOptions& options) {
-  std::erase_if(hosts,
-                [](const Host& host) { return !is_active(host) || !host.abilities.moves_actors; });
+std::vector<PlannedMove> level_groups(const std::vector<PlacedActor>& actors,
+                                      const std::vector<Host>& hosts, const PlacementRules& rules,
+                                      const RebalanceOptions& options) {
   std::map<std::pair<std::string, std::string>, GroupBalancer> groups;
   for (const PlacedActor& actor : actors) {
     if (!options.kind.empty() && !names::is_same_type(actor.kind, options.kind)) continue;
     const std::pair key(names::normalize_type(actor.kind), actor.role);
     groups.try_emplace(key, actor, hosts, rules).first->second.add(actor);
   }
-  MovePlan plan;
+  std::vector<PlannedMove> moves;
   for (auto& [key, group] : groups)
     for (PlannedMove& move : group.finish(options.tolerance))
-      if (plan.moves.size() < options.max_moves) plan.moves.push_back(std::move(move));
-  return plan;
+      if (moves.size() < options.max_moves) moves.push_back(std::move(move));
+  return moves;
+}
+
+}  // namespace
+
+void balance_actors(const RebalanceOptions& options, const PlacementRules& rules,
+                    const Inventory& inventory, std::vector<Host> hosts, Plan& plan) {
+  std::erase_if(hosts, [](const Host& host) { return !host.abilities.moves_actors; });
+  std::vector<PlannedMove> moves = level_groups(inventory.actors, hosts, rules, options);
+  if (!inventory.exempt.empty()) {
+    std::vector<PlacedActor> actors = inventory.actors;
+    for (PlacedActor& actor : actors)
+      if (inventory.exempt.contains(actor.name)) actor.is_relocatable = false;
+    const auto ideal = std::exchange(moves, level_groups(actors, hosts, rules, options));
+    std::size_t listed = moves.size();
+    for (const PlannedMove& move : ideal)
+      if (inventory.exempt.contains(move.name) && listed++ < ideal.size())
+        plan.staying.push_back({move.name, move.from, {}, "it is younger than --min-age, or busy"});
+  }
+  std::ranges::move(moves, std::back_inserter(plan.moves));
 }
 
 }  // namespace goakt::cluster

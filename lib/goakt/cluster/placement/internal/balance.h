@@ -1,0 +1,20 @@
+#pragma once
+
+#include "goakt/cluster/placement/planner.h"
+
+#include <vector>
+
+// The steps of plan() for a Balance. They add to the plan. All `hosts` are active.
+
+namespace goakt::cluster {
+
+// Exempt actors are listed as staying if no others move in their place.
+void balance_actors(const RebalanceOptions& options, const PlacementRules& rules,
+                    const Inventory& inventory, std::vector<Host> hosts, Plan& plan);
+
+// Gives each member its share of each kind whose loads are beyond the tolerance. Impaired members
+// take no part. The moves that the plan has already count towards the limit.
+void balance_grains(const Balance& wish, const PlacementRules& rules,
+                    const std::vector<Host>& hosts, Plan& plan);
+
+}  // namespace goakt::cluster

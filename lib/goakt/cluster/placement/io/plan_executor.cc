@@ -1,0 +1,203 @@
+#include "goakt/cluster/placement/io/plan_executor.h"
+
+#include "goakt/base/async/cancellation.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+constexpr std::chrono::seconds kPlanTimeout{30};
+constexpr std::chrono::milliseconds kPlanRetryInterval{200};
+// Between the rounds of deactivations. The number of active grains cannot notify anyone.
+constexpr std::chrono::milliseconds kDeactivationInterval{5};
+// For a grain's post_stop and its last commit.
+constexpr std::chrono::seconds kGrainStopTimeout{10};
+constexpr std::chrono::milliseconds kBusyGrainsDelay{100};
+
+class PlanExecutor {
+ public:
+  PlanExecutor(PlacementService& placement, const MoveJob& job, PlanObserver& observer,
+               std::stop_token stop)
+      : placement_(placement), job_(job), observer_(observer), stop_(std::move(stop)) {}
+
+  coro::Task<Execution> run() {
+    Execution execution;
+    execution.status = co_await follow_plans();
+    // Only the last plan has counted the grains after all moves by name.
+    if (execution.status && !stop_.stop_requested())
+      execution.status = co_await transfer_all(execution.grains);
+    execution.actors = progress_.outcomes();
+    co_return std::move(execution);
+  }
+
+ private:
+  coro::Task<Status> follow_plans() {
+    using Kind = MoveProgress::Step::Kind;
+    while (!stop_.stop_requested()) {
+      const TimePoint now = strand_.now();
+      const MoveProgress::Step step = progress_.next(now);
+      if (step.kind == Kind::done) break;
+      if (step.kind == Kind::plan) {
+        GOAKT_CO_CHECK(co_await plan_again());
+      } else if (now >= deadline_) {
+        co_return fail(ErrorCode::request_timeout,
+                       "the deadline has passed before all actors have moved");
+      } else if (step.kind == Kind::wait) {
+        co_await coro::sleep_unless_stopped(stop_, std::min(step.until, deadline_) - now);
+      } else {
+        GOAKT_CO_CHECK(co_await move(step.batch));
+      }
+    }
+    co_return Status();
+  }
+
+  coro::Task<Status> plan_again() {
+    const TimePoint limit = std::min(deadline_, strand_.now() + kPlanTimeout);
+    while (!stop_.stop_requested()) {
+      auto planning = make_plan(placement_, job_, &progress_);
+      Result<Plan> planned = co_await planning;
+      if (!planned) {
+        if (strand_.now() >= limit)
+          co_return unexpected(std::move(planned).error().while_doing("planning"));
+        co_await coro::sleep_unless_stopped(stop_, kPlanRetryInterval);
+        continue;
+      }
+      plan_ = *std::move(planned);
+      const bool has_deactivated = co_await deactivate();
+      // That takes time, so another plan must follow. After moves, one does anyway.
+      if (has_deactivated && plan_.moves.empty()) continue;
+      progress_.set_plan(plan_, strand_.now());
+      co_await observer_.on_moves(plan_, progress_.total());
+      break;
+    }
+    co_return Status();
+  }
+
+  // Each kind has one turn, because a grain that does not end must not keep the actors from moving.
+  // Returns false if there is no new kind.
+  coro::Task<bool> deactivate() {
+    std::set<std::string> kinds;
+    for (const Deactivation& step : plan_.deactivations)
+      if (deactivated_.insert(step.kind).second) kinds.insert(step.kind);
+    if (kinds.empty()) co_return false;
+    observer_.on_deactivations(plan_);
+    TimePoint limit = deadline_;
+    for (std::uint64_t fewest = UINT64_MAX; !stop_.stop_requested();) {
+      std::uint64_t active = 0;
+      for (const wire::GrainLoad& load : placement_.own_grains())
+        if (kinds.contains(load.kind)) active += load.active;
+      if (active < fewest) {
+        fewest = active;
+        limit = std::min(deadline_, strand_.now() + job_.limits.grace + kGrainStopTimeout);
+      }
+      if (active == 0 || strand_.now() >= limit) break;
+      for (const std::string& kind : kinds) placement_.evacuate_some(kind, job_.limits.grace);
+      co_await strand_.sleep(kDeactivationInterval);
+    }
+    co_return true;
+  }
+
+  // Waits until the rate and the job allow a batch of that size.
+  coro::Task<Status> admit(std::uint64_t count) {
+    if (strand_.now() < next_batch_at_)
+      co_await coro::sleep_unless_stopped(stop_, next_batch_at_ - strand_.now());
+    if (stop_.stop_requested()) co_return fail(ErrorCode::request_canceled);
+    if (const auto rate = static_cast<Duration::rep>(job_.limits.rate); rate != 0)
+      next_batch_at_ = strand_.now() +
+                       Duration(std::chrono::seconds(1)) * static_cast<Duration::rep>(count) / rate;
+    if (!job_.may_move) co_return Status();
+    co_return co_await job_.may_move(progress_.moved() + transferred_ + count);
+  }
+
+  coro::Task<Status> move(const MoveBatch& batch) {
+    const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - strand_.now());
+    GOAKT_CO_CHECK(co_await admit(batch.names.size()));
+    const auto results = co_await placement_.move(batch, std::min(job_.limits.grace, left), stop_);
+    progress_.finish(batch, results, strand_.now());
+    co_await observer_.on_moved(batch, results);
+    co_return Status();
+  }
+
+  coro::Task<Status> transfer_all(std::vector<TransferOutcome>& outcomes) {
+    if (plan_.transfers.empty() && plan_.staying_grains.empty()) co_return Status();
+    observer_.on_transfers(plan_);
+    for (const GrainTransfer& staying : plan_.staying_grains) outcomes.push_back({staying});
+    Status ended;
+    for (const GrainTransfer& planned : plan_.transfers) {
+      outcomes.push_back({planned});
+      if (ended) ended = co_await transfer(outcomes.back());
+    }
+    co_return std::move(ended);
+  }
+
+  // Fails only if the whole job ends.
+  coro::Task<Status> transfer(TransferOutcome& outcome) {
+    GrainTransfer& planned = outcome.transfer;
+    for (int fruitless = 0; outcome.moved < planned.request.count;) {
+      if (fruitless == MoveProgress::kAttempts) {
+        planned.reason =
+            "the remaining grains are busy, have timers or other pending work, or are no longer "
+            "active";
+        break;
+      }
+      if (fruitless != 0) co_await strand_.sleep(fruitless * kBusyGrainsDelay);
+      GrainTransfer batch = planned;
+      batch.request.count =
+          std::min<std::uint64_t>(planned.request.count - outcome.moved, job_.limits.concurrency);
+      GOAKT_CO_CHECK(co_await admit(batch.request.count));
+      const Result<std::uint64_t> moved = co_await placement_.transfer(batch, stop_);
+      if (!moved && stop_.stop_requested()) co_return fail(ErrorCode::request_canceled);
+      if (!moved) {
+        outcome.failure = problem_of(moved.error().code());
+        planned.reason =
+            "moving from " + placement_.name_of(planned.from.id) + ": " + moved.error().message();
+        break;
+      }
+      outcome.moved += *moved;
+      transferred_ += *moved;
+      observer_.on_transferred(*moved);
+      fruitless = *moved == 0 ? fruitless + 1 : 0;
+    }
+    co_return Status();
+  }
+
+  PlacementService& placement_;
+  const MoveJob& job_;
+  PlanObserver& observer_;
+  const std::stop_token stop_;
+  coro::Strand& strand_ = coro::Strand::current();
+  const TimePoint deadline_ = strand_.now() + job_.limits.deadline;
+
+  Plan plan_;  // the latest
+  MoveProgress progress_{std::min(job_.limits.concurrency, remote::MoveRequest::kMaxNames),
+                         std::bind_front(&PlacementService::name_of, &placement_)};
+  std::set<std::string> deactivated_;  // kinds
+  std::uint64_t transferred_ = 0;
+  TimePoint next_batch_at_ = TimePoint::min();
+};
+
+}  // namespace
+
+coro::Task<Result<Plan>> make_plan(const PlacementService& placement, MoveJob job,
+                                   const MoveProgress* progress) {
+  const MoveProgress none(1);
+  if (progress == nullptr) progress = &none;
+  GOAKT_CO_TRY(const Inventory inventory, co_await job.take_inventory(*progress));
+  if (job.wishes.balance) job.wishes.balance->options.max_moves -= progress->moved();
+  co_return plan(job.wishes, *placement.rules(), inventory);
+}
+
+coro::Task<Execution> execute(PlacementService& placement, const MoveJob& job,
+                              PlanObserver& observer, std::stop_token stop) {
+  PlanExecutor executor(placement, job, observer, std::move(stop));
+  co_return co_await executor.run();
+}
+
+}  // namespace goakt::cluster

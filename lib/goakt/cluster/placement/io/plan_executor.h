@@ -1,0 +1,90 @@
+#pragma once
+
+#include "goakt/base/async/task.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/placement/move_progress.h"
+#include "goakt/cluster/placement/planner.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <stop_token>
+#include <vector>
+
+// Carries out plans, whatever their cause (docs/design/011-one-planner.md).
+
+namespace goakt::cluster {
+
+class PlacementService;
+
+struct MoveLimits {
+  // The number of actors or grains that move, and therefore pause, at the same time.
+  std::size_t concurrency = 32;
+  // How long an actor may take to finish its message.
+  Duration grace = std::chrono::seconds(10);
+  // No actor begins to move after this time.
+  Duration deadline = std::chrono::hours(24);
+  // In moves per second; 0 is no limit.
+  std::uint64_t rate = 0;
+};
+
+// All that distinguishes one cause of moves from another.
+struct MoveJob {
+  Wishes wishes;
+  // For a Vacate, it lists only the MoveProgress::remaining() actors. After an error, it is called
+  // again for up to 30 seconds.
+  std::function<coro::Task<Result<Inventory>>(const MoveProgress&)> take_inventory;
+  MoveLimits limits = {};
+  // Called before each batch, with the number of all moves that will have been made if it succeeds.
+  // An error ends the job.
+  std::function<coro::Task<Status>(std::uint64_t moves)> may_move = {};
+};
+
+// Follows an execution, which waits for its coroutines.
+class PlanObserver {
+ public:
+  virtual ~PlanObserver() = default;
+
+  // These steps of the plan begin. All plans so far have named `actors` actors.
+  virtual void on_deactivations(const Plan&) {}
+
+  virtual coro::Task<> on_moves(const Plan&, std::size_t /*actors*/) { co_return; }
+
+  virtual void on_transfers(const Plan&) {}
+
+  // A batch has ended.
+  virtual coro::Task<> on_moved(const MoveBatch&, const std::vector<Status>&) { co_return; }
+
+  virtual void on_transferred(std::uint64_t /*grains*/) {}
+};
+
+// What has become of a transfer. If grains have stayed, its reason says why.
+struct TransferOutcome {
+  GrainTransfer transfer;
+  std::uint64_t moved = 0;
+  std::optional<Problem> failure = {};
+};
+
+struct Execution {
+  // Errors: request_timeout at the deadline, request_canceled, and those of the job's functions.
+  Status status = {};
+  // In every case, these have all that was planned for.
+  std::vector<MoveOutcome> actors = {};
+  std::vector<TransferOutcome> grains = {};
+};
+
+// Takes inventory, and returns the plan that execute() would carry out next. A dry run prints it.
+// Errors: those of MoveJob::take_inventory.
+GOAKT_INTERNAL_API coro::Task<Result<Plan>> make_plan(const PlacementService& placement,
+                                                      MoveJob job,
+                                                      const MoveProgress* progress = nullptr);
+
+// Carries out plans until one has nothing left to try, or a stop is requested. It always ends. The
+// arguments must exist until then.
+coro::Task<Execution> execute(PlacementService& placement, const MoveJob& job,
+                              PlanObserver& observer, std::stop_token stop);
+
+}  // namespace goakt::cluster

@@ -1,0 +1,213 @@
+#include "goakt/cluster/placement/io/reconciler.h"
+
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/ports/local_actors.h"
+#include "goakt/actor/system.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/cluster/datacenter/grain_router.h"
+#include "goakt/cluster/members/current_view.h"
+#include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/load_query.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/durable/storage/storage_client.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/remote/peer_client.h"
+#include "goakt/remote/reliable/flows.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// A smaller imbalance is not worth a deactivation that no operator has asked for.
+constexpr std::uint64_t kMinUnaskedMoves = 8;
+// Later runs make up for grains that were busy. Their number is limited, because `local` placement
+// can cause a new imbalance as fast as the old one is removed.
+constexpr int kSpreadsPerChange = 3;
+constexpr std::uint64_t kBatchesPerSecond = 5;
+
+// Reports work that has no operation.
+class LoggedRun final : public PlanObserver {
+ public:
+  LoggedRun(Logger log, const Wishes& wishes)
+      : log_(std::move(log)), has_lost_database_(wishes.vacate && wishes.vacate->needs_database) {}
+
+  void on_deactivations(const Plan&) override {
+    if (has_lost_database_)
+      log_.warn("this node hands its durable grains over, because it has lost the database");
+  }
+
+  coro::Task<> on_moved(const MoveBatch& batch, const std::vector<Status>& results) override {
+    log_.warn("this node moves its outboxes, because it has lost the database");
+    for (std::size_t i = 0; i < results.size(); ++i)
+      if (!results[i])
+        log_.log(LogLevel::warn, "an outbox could not be moved", results[i].error(),
+                 {{"actor", batch.names[i]}});
+    co_return;
+  }
+
+  void on_transfers(const Plan& plan) override {
+    planned_ = count_grains(plan.transfers);
+    if (planned_ != 0) log_.info("spreading grains over the members", {{"grains", planned_}});
+  }
+
+  void on_transferred(std::uint64_t grains) override { moved_ += grains; }
+
+  // Returns true if grains were to be spread.
+  bool finish() const {
+    if (planned_ != 0) log_.info("grains were spread", {{"moved", moved_}, {"planned", planned_}});
+    return planned_ != 0;
+  }
+
+ private:
+  const Logger log_;
+  const bool has_lost_database_;
+  std::uint64_t planned_ = 0;
+  std::uint64_t moved_ = 0;
+};
+
+std::vector<PlacedActor> list_outboxes(ActorSystem& system, const MemberId& self) {
+  std::vector<PlacedActor> outboxes;
+  for (const reliable::FlowStatus& flow : reliable::Flows::of(system).status()) {
+    const Pid actor = flow.needs_database ? LocalActors(system).find({}, flow.endpoint) : Pid();
+    if (actor && actor.is_relocatable())
+      outboxes.push_back({.name = flow.endpoint,
+                          .kind = actor.kind(),
+                          .node = self,
+                          .role = LocalActors::options_of(actor).actor.role,
+                          .is_durable = true});
+  }
+  return outboxes;
+}
+
+}  // namespace
+
+Reconciler::Reconciler(PlacementDependencies cluster, PlacementService& placement,
+                       Executor executor, Options options)
+    : cluster_(std::move(cluster)),
+      system_(cluster_.client->runtime().system()),
+      placement_(placement),
+      options_(options),
+      strand_(std::make_shared<coro::Strand>(cluster_.client->runtime().clock(),
+                                             std::move(executor))) {}
+
+void Reconciler::reconcile() {
+  strand_->run([this] {
+    const ClusterView view = cluster_.view->get();
+    const bool has_lost_database = is_stranded(view);
+    pursue(foreign_grains_, cluster_.router != nullptr, &Reconciler::leave_datacenter);
+    pursue(durable_grains_, has_lost_database, &Reconciler::evacuate_grains);
+    pursue(outboxes_, has_lost_database, &Reconciler::evacuate_outboxes);
+    pursue(spread_, is_spread_due(view), &Reconciler::spread_grains);
+  });
+}
+
+// -- The causes
+
+bool Reconciler::is_stranded(const ClusterView& view) {
+  storage::Client* const database = state_client(system_);
+  if (database == nullptr) return false;
+  const bool can_write = database->write_health().has_value();
+  // If the cause is a common one, such as a full disk, an idle node must not seem to be healthy.
+  if (can_write && view.any_peer(&MemberStatus::lacks_database)) database->suspect_writes();
+  if (can_write || std::ranges::none_of(view.peers(), takes_durable_work)) {
+    stranded_since_.reset();
+    return false;
+  }
+  if (!stranded_since_) stranded_since_ = strand_->now();
+  // Members notice a common outage within one timeout of each other. To notice that writes fail,
+  // they may need one more for each of two trials.
+  const int timeouts = database->is_available() ? 3 : 1;
+  return (strand_->now() - *stranded_since_) / timeouts >= database->options().timeout;
+}
+
+bool Reconciler::is_spread_due(const ClusterView& view) {
+  std::vector<Participant> current;
+  for (const Member& member : view.members())
+    if (shares_grains(member))
+      current.emplace_back(member.id, member.birthdate, member.status.lacks_database);
+  if (std::exchange(participants_, current) != current) {
+    spread_.stop.request_stop();
+    spread_at_ = time_after(strand_->now(), options_.spread_delay);
+    spreads_left_ = kSpreadsPerChange;
+  }
+  if (strand_->now() < spread_at_) return false;
+  if (options_.spread_rate == 0 || current.size() < 2 || standby_delay(view) != Duration::zero())
+    spreads_left_ = 0;
+  return spreads_left_ != 0;
+}
+
+// -- Their wishes
+
+MoveJob Reconciler::deactivation(Vacate wish) const {
+  wish.member = cluster_.view->self_id();
+  return {{std::move(wish)},
+          [this](const MoveProgress&) { return placement_.take_inventory({}); },
+          {.grace = cluster_.client->runtime().options().ask_timeout}};
+}
+
+MoveJob Reconciler::leave_datacenter() const {
+  return deactivation({.grain_kinds = cluster_.router->foreign_kinds(),
+                       .reason = "they belong to another datacenter"});
+}
+
+MoveJob Reconciler::evacuate_grains() const {
+  Vacate wish{.reason = "their node has lost the database", .needs_database = true};
+  for (const wire::GrainLoad& load : placement_.own_grains())
+    if (load.is_durable) wish.grain_kinds.push_back(load.kind);
+  return deactivation(std::move(wish));
+}
+
+MoveJob Reconciler::evacuate_outboxes() const {
+  const MemberId self = cluster_.view->self_id();
+  return {
+      {Vacate{
+          .member = self, .needs_database = true, .moves_pinned = true, .may_break_rules = true}},
+      [this, self](const MoveProgress& progress) {
+        return placement_.take_inventory(progress.remaining(list_outboxes(system_, self)));
+      }};
+}
+
+MoveJob Reconciler::spread_grains() const {
+  const std::uint64_t rate = options_.spread_rate;
+  return {{.balance = Balance{.min_grains = kMinUnaskedMoves}},
+          [this](const MoveProgress&) { return count_all_grains(); },
+          {.concurrency = std::clamp<std::size_t>(rate / kBatchesPerSecond, 1,
+                                                  wire::HandOverGrains::kMaxCount),
+           .rate = rate}};
+}
+
+coro::Task<Result<Inventory>> Reconciler::count_all_grains() const {
+  Inventory inventory;
+  inventory.hosts = co_await placement_.query_grain_loads();
+  if (inventory.hosts.size() != participants_.size()) co_return fail(ErrorCode::unreachable);
+  co_return std::move(inventory);
+}
+
+// -- Their runs
+
+void Reconciler::pursue(Run& run, bool is_wanted, MoveJob (Reconciler::*make_job)() const) {
+  if (is_wanted && !run.wishes) return strand_->start(fulfil(run, (this->*make_job)()));
+  if (!is_wanted || run.wishes != (this->*make_job)().wishes) run.stop.request_stop();
+}
+
+coro::Task<> Reconciler::fulfil(Run& run, MoveJob job) {
+  run = {job.wishes, {}};
+  LoggedRun log(cluster_.log, job.wishes);
+  const Execution execution = co_await execute(placement_, job, log, run.stop.get_token());
+  const bool has_spread = log.finish();
+  if (job.wishes.balance && !run.stop.stop_requested()) {
+    // An execution fails if a member does not respond, and that one must not miss its share.
+    spread_at_ =
+        time_after(strand_->now(), execution.status ? kGrainPlanInterval : options_.spread_delay);
+    if (execution.status) spreads_left_ = has_spread ? spreads_left_ - 1 : 0;
+  }
+  // Outboxes that have stayed are tried again after this pause.
+  if (!execution.actors.empty()) co_await strand_->sleep(state_client(system_)->options().timeout);
+  run.wishes.reset();
+}
+
+}  // namespace goakt::cluster

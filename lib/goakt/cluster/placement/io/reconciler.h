@@ -1,0 +1,93 @@
+#pragma once
+
+#include "goakt/base/async/executor.h"
+#include "goakt/base/async/strand.h"
+#include "goakt/base/clock.h"
+#include "goakt/cluster/placement/io/placement_dependencies.h"
+#include "goakt/cluster/placement/io/plan_executor.h"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <stop_token>
+#include <tuple>
+#include <vector>
+
+namespace goakt {
+class ActorSystem;
+}
+
+namespace goakt::cluster {
+
+// States the wishes that no operator states, and has them executed
+// (docs/design/011-one-planner.md):
+//
+//   - Grains that belong to another datacenter leave this node.
+//   - Durable grains and outboxes leave it if it has lost the database and another member has not.
+//   - When the members have changed, and then stayed the same for a while, the coordinator spreads
+//     the grains of the whole cluster. It does nothing afterwards.
+//
+// Thread-safe.
+class Reconciler {
+ public:
+  struct Options {
+    // In grains per second. With 0, grains are not spread.
+    std::uint64_t spread_rate = 0;
+    // For how long the members must have stayed the same.
+    Duration spread_delay{};
+  };
+
+  // `placement` must exist, and `executor` must run, until close().
+  Reconciler(PlacementDependencies cluster, PlacementService& placement, Executor executor,
+             Options options);
+
+  ~Reconciler() { close(); }
+
+  // Derives the wishes anew. Call it periodically, and after a change that must not wait.
+  void reconcile();
+
+  // Later calls of reconcile() have no effect.
+  void close() { strand_->close(); }
+
+ private:
+  // The execution for one cause. Each cause has its own, so that none waits for another.
+  struct Run {
+    std::optional<Wishes> wishes;  // set while it is running
+    std::stop_source stop;
+  };
+
+  // The id, the birthdate, and whether it lacks its database. The end of an overload is no change,
+  // because refilling the member would cause the next one.
+  using Participant = std::tuple<MemberId, WallTime, bool>;
+
+  // -- On the strand.
+  // These return true while the cause exists.
+  bool is_stranded(const ClusterView& view);
+  bool is_spread_due(const ClusterView& view);
+
+  MoveJob deactivation(Vacate wish) const;
+  MoveJob leave_datacenter() const;
+  MoveJob evacuate_grains() const;
+  MoveJob evacuate_outboxes() const;
+  MoveJob spread_grains() const;
+  coro::Task<Result<Inventory>> count_all_grains() const;
+
+  // Begins the job if it is wanted, and stops a run whose wishes no longer hold.
+  void pursue(Run& run, bool is_wanted, MoveJob (Reconciler::*make_job)() const);
+  coro::Task<> fulfil(Run& run, MoveJob job);
+
+  const PlacementDependencies cluster_;
+  ActorSystem& system_;
+  PlacementService& placement_;
+  const Options options_;
+  const std::shared_ptr<coro::Strand> strand_;
+
+  // The rest belongs to the strand.
+  Run foreign_grains_, durable_grains_, outboxes_, spread_;
+  std::optional<TimePoint> stranded_since_;
+  std::vector<Participant> participants_;
+  TimePoint spread_at_{};
+  int spreads_left_ = 0;
+};
+
+}  // namespace goakt::cluster

@@ -1,0 +1,66 @@
+#pragma once
+
+#include "goakt/base/problem/problem.h"
+#include "goakt/cluster/members/member_status.h"
+#include "goakt/remote/wire/member_requests.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace goakt::cluster {
+
+// An actor or a grain that is planned for by its name.
+struct PlannedMove {
+  std::string name;
+  // Empty if the actor does not run.
+  MemberId from;
+  // Empty if the actor does not move.
+  MemberId to;
+  // Why it moves, or why not; for people.
+  std::string reason;
+  // The same for programs, if it does not move.
+  Problem problem = Problem::wrong_state;
+  // The target was chosen despite its cordon. One that is cordoned later refuses the move.
+  bool overrides_cordon = false;
+};
+
+// A number of grains of one kind that go to another member. Their source chooses which.
+struct GrainTransfer {
+  MemberStatus from;
+  // Its `keep` is the source's share, so a request that is outdated or sent twice does no harm.
+  wire::HandOverGrains request;
+  // Why they move, or why not; for people.
+  std::string reason = {};
+};
+
+// All grains of one kind on this node. They need no target, because their next message finds one.
+struct Deactivation {
+  std::string kind;
+  std::uint64_t count = 0;
+  std::string reason = {};
+};
+
+// The result of plan(). Plain value.
+struct Plan {
+  // -- The steps, in the order in which they are taken.
+  std::vector<PlannedMove> starts = {};
+  std::vector<Deactivation> deactivations = {};
+  std::vector<PlannedMove> moves = {};
+  std::vector<GrainTransfer> transfers = {};
+
+  // Actors that should move or start, but cannot.
+  std::vector<PlannedMove> blocked = {};
+  // Actors that are not meant to move, such as those that are not relocatable.
+  std::vector<PlannedMove> staying = {};
+  // What an even spread would need, but the options of the kind forbid.
+  std::vector<GrainTransfer> staying_grains = {};
+};
+
+inline std::uint64_t count_grains(const std::vector<GrainTransfer>& transfers) {
+  std::uint64_t count = 0;
+  for (const GrainTransfer& transfer : transfers) count += transfer.request.count;
+  return count;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,124 @@
+#include "goakt/cluster/placement/planner.h"
+
+#include "goakt/cluster/placement/internal/balance.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// Plans a step to the chosen host, whose load then counts for the next choice.
+PlannedMove assign(const PlacedActor& actor, NodeChoice choice, std::vector<Host>& hosts) {
+  Host& target = hosts[choice.best];
+  ++target.actors;
+  return {.name = actor.name,
+          .from = actor.node,
+          .to = target.id,
+          .reason = std::move(choice.reason),
+          .overrides_cordon = is_cordoned(target)};
+}
+
+PlannedMove leave_in_place(const PlacedActor& actor, std::string reason,
+                           Problem problem = Problem::wrong_state) {
+  return {actor.name, actor.node, {}, std::move(reason), problem};
+}
+
+void plan_start(const PlacedActor& actor, const PlacementRules& rules, std::vector<Host>& hosts,
+                Plan& plan) {
+  NodeChoice choice = choose_node(actor, hosts, rules, {UseExcluded::if_others_fail});
+  if (!choice.eligible.empty())
+    return plan.starts.push_back(assign(actor, std::move(choice), hosts));
+  const std::string role = actor.role.empty() ? "" : " and the role " + actor.role;
+  const std::string none =
+      actor.needs_go ? "it uses a queue of GoAkt, and no Go node" : "no other node";
+  plan.blocked.push_back(
+      leave_in_place(actor, none + " has the kind " + actor.kind + role, choice.problem));
+}
+
+void plan_deactivations(const Vacate& wish, const PlacementRules& rules, const Inventory& inventory,
+                        const std::vector<Host>& hosts, Plan& plan) {
+  for (const wire::GrainLoad& load : inventory.own_grains) {
+    if (load.active == 0 || std::ranges::count(wish.grain_kinds, load.kind) == 0) continue;
+    const PlacedActor grain{
+        .kind = load.kind, .node = wish.member, .is_grain = true, .is_durable = true};
+    if (!wish.needs_database ||
+        !choose_node(grain, hosts, rules, {UseExcluded::if_no_other}).eligible.empty())
+      plan.deactivations.push_back({load.kind, load.active, wish.reason});
+  }
+}
+
+void plan_move(const PlacedActor& actor, const Vacate& wish, const PlacementRules& rules,
+               std::vector<Host>& hosts, Plan& plan) {
+  ChoiceOptions how{.is_live_move = true, .moves_pinned = wish.moves_pinned};
+  if (wish.may_break_rules)
+    how.use_excluded = wish.to.empty() ? UseExcluded::if_no_other : UseExcluded::like_any_other;
+  if (actor.is_singleton && !wish.moves_singletons) {
+    plan.staying.push_back(leave_in_place(actor, "a singleton moves when its node leaves",
+                                          Problem::singleton_not_movable));
+  } else if (!actor.is_relocatable) {
+    plan.staying.push_back(leave_in_place(actor, std::string(actor.stays_because)));
+  } else if (auto choice = choose_node(actor, hosts, rules, how); choice.eligible.empty()) {
+    // The leader, which may be a GoAkt node, starts a singleton that remains after the leave.
+    auto& list = actor.is_singleton ? plan.staying : plan.blocked;
+    list.push_back(leave_in_place(actor, choice.reason, choice.problem));
+  } else {
+    plan.moves.push_back(assign(actor, std::move(choice), hosts));
+  }
+}
+
+void plan_emigration(const PlacedActor& actor, const Vacate& wish, bool is_name_taken,
+                     std::vector<Host>& hosts, Plan& plan) {
+  // The rules of this cluster name its own members, and those of the other one are unknown.
+  static const PlacementRules kNoRules;
+  if (is_name_taken && !actor.failed_targets.empty())
+    plan.blocked.push_back(
+        leave_in_place(actor,
+                       "its move has failed, but " + wish.successor +
+                           " has an actor of that name now, which may be a copy; stop one of them",
+                       Problem::already_exists));
+  else if (is_name_taken)
+    plan.staying.push_back(leave_in_place(actor, "the name also exists in " + wish.successor));
+  else if (actor.is_singleton)
+    plan.staying.push_back(leave_in_place(actor, "a singleton stays in its cluster"));
+  else
+    plan_move(actor, wish, kNoRules, hosts, plan);
+}
+
+void plan_vacating(const Vacate& wish, const PlacementRules& rules, const Inventory& inventory,
+                   std::vector<Host> hosts, Plan& plan) {
+  // The others stay in the list, because a pin may name one of them.
+  for (Host& host : hosts)
+    if ((!wish.to.empty() && std::ranges::count(wish.to, host.id) == 0) ||
+        (wish.needs_database && !takes_durable_work(host)))
+      host.responds = false;
+  plan_deactivations(wish, rules, inventory, hosts, plan);
+  for (const PlacedActor& actor : inventory.actors) {
+    if (actor.node.empty()) continue;
+    if (!wish.successor.empty())
+      plan_emigration(actor, wish, inventory.taken.contains(actor.name), hosts, plan);
+    else if (actor.node == wish.member)
+      plan_move(actor, wish, rules, hosts, plan);
+  }
+}
+
+}  // namespace
+
+Plan plan(const Wishes& wishes, const PlacementRules& rules, const Inventory& inventory) {
+  Plan result;
+  std::vector<Host> hosts = inventory.hosts;
+  for (const PlacedActor& actor : inventory.actors)
+    if (actor.node.empty()) plan_start(actor, rules, hosts, result);
+  if (wishes.vacate) plan_vacating(*wishes.vacate, rules, inventory, hosts, result);
+  if (wishes.balance) {
+    std::erase_if(hosts, [&](const Host& host) {
+      return !is_active(host) || (wishes.vacate && host.id == wishes.vacate->member);
+    });
+    balance_actors(wishes.balance->options, rules, inventory, hosts, result);
+    balance_grains(*wishes.balance, rules, hosts, result);
+  }
+  return result;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,83 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/cluster/placement/plan.h"
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+// Decides what moves, starts or is deactivated, whatever the cause
+// (docs/design/011-one-planner.md).
+
+namespace goakt::cluster {
+
+// The wish that work leaves a member: its actors in the inventory, and some kinds of its grains.
+struct Vacate {
+  MemberId member = {};
+  // Set instead of `member`: the actors of all members leave for the datacenter with this name, to
+  // which the hosts of the inventory belong.
+  std::string successor = {};
+  // The kinds whose grains are deactivated, and why.
+  std::vector<std::string> grain_kinds = {};
+  std::string reason = {};
+  // The only possible targets.
+  std::vector<MemberId> to = {};
+  // Work leaves only if a member that has the database can run it.
+  bool needs_database = false;
+  bool moves_pinned = false;
+  // For a node that leaves. Singletons move to the oldest member that can take them over.
+  bool moves_singletons = false;
+  // For a forced drain, or a move to a named node. Policies and weights then exclude none of `to`;
+  // without `to`, they and cordons are broken only if they exclude all targets.
+  bool may_break_rules = false;
+
+  bool operator==(const Vacate&) const = default;
+};
+
+// The wish that the actors and grains of the inventory obey the rules, and that each kind is spread
+// according to the weights, with the fewest moves. Only active members take part, and nothing moves
+// to an older version unless it is pinned there.
+struct Balance {
+  RebalanceOptions options = {};
+  // Fewer grains move only if some run against a preference.
+  std::uint64_t min_grains = 1;
+
+  bool operator==(const Balance&) const = default;
+};
+
+// What a cause, such as a drain, asks for. Actors without a node are started without a wish.
+struct Wishes {
+  std::optional<Vacate> vacate = {};
+  std::optional<Balance> balance = {};
+
+  bool operator==(const Wishes&) const = default;
+};
+
+// What runs where, as far as the wishes concern it. Grains are counted. They are among the actors
+// only if they are pinned, or are sent to named targets.
+struct Inventory {
+  // They begin with the oldest, and include the sources.
+  std::vector<Host> hosts = {};
+  std::vector<PlacedActor> actors = {};
+  // Those of the member that plans. No other member can deactivate them.
+  std::vector<wire::GrainLoad> own_grains = {};
+  // The actors that are too young or too busy for a Balance.
+  std::set<std::string> exempt = {};
+  // The names of the actors that run in the Vacate::successor.
+  std::set<std::string> taken = {};
+};
+
+// Returns the steps that fulfil the wishes, with targets from choose_node(). Pure, so work that was
+// interrupted continues with a new plan, on any member.
+GOAKT_INTERNAL_API Plan plan(const Wishes& wishes, const PlacementRules& rules,
+                             const Inventory& inventory);
+
+// Returns why these grains move only if an operator names each of them, or null.
+GOAKT_INTERNAL_API const char* why_grains_stay(const wire::GrainLoad& load, bool is_kind_named);
+
+}  // namespace goakt::cluster

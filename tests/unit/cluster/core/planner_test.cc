@@ -1,0 +1,195 @@
+#include "goakt/cluster/placement/planner.h"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <random>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace planner_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+
+constexpr unsigned kClusters = 200;
+
+// A random cluster with actors of the kinds "cart" and "till", and durable grains of the kind
+// "list". The member "0" plans.
+struct RandomCluster {
+  explicit RandomCluster(unsigned seed) : random(seed) {
+    for (unsigned count = 2 + below(4); count != 0; --count) add_host();
+    for (unsigned count = below(30); count != 0; --count) add_actor();
+    if (one_in(3)) rules.policies["cart"].exclude = {any_host().text()};
+    if (one_in(3)) rules.policies["list"].exclude = {any_host().text()};
+    inventory.own_grains = {{"list", below(3), true}};
+    if (one_in(2)) {
+      wishes.balance = Balance{{.tolerance = 10 * below(3)}};
+      return;
+    }
+    wishes.vacate = Vacate{.member = "0", .grain_kinds = {"list"}, .needs_database = one_in(3)};
+    wishes.vacate->moves_pinned = wishes.vacate->may_break_rules = one_in(2);
+    if (one_in(4)) wishes.vacate->to = {any_host()};
+  }
+
+  unsigned below(std::size_t limit) { return static_cast<unsigned>(random() % limit); }
+
+  bool one_in(unsigned count) { return below(count) == 0; }
+
+  MemberId any_host() { return inventory.hosts[below(inventory.hosts.size())].id; }
+
+  void add_host() {
+    Host host;
+    host.id = MemberId(std::to_string(inventory.hosts.size()));
+    host.status = {.id = host.id, .sequence = 1, .grain_kinds = {"list"}};
+    if (one_in(4)) host.status.state = one_in(2) ? NodeState::cordoned : NodeState::draining;
+    host.status.weight = one_in(3) ? 100 * static_cast<int>(below(4)) : 100;
+    host.status.app_version = one_in(4) ? "2" : "1";
+    host.status.lacks_database = one_in(5);
+    host.kinds = {"cart"};
+    if (one_in(2)) host.kinds.emplace_back("till");
+    if (one_in(2)) host.node.roles = {"gpu"};
+    host.grain_loads = {{"list", below(100), true}};
+    inventory.hosts.push_back(host);
+  }
+
+  void add_actor() {
+    PlacedActor actor{"n" + std::to_string(inventory.actors.size()), one_in(3) ? "till" : "cart"};
+    if (!one_in(8)) actor.node = any_host();
+    if (one_in(5)) actor.role = "gpu";
+    actor.is_relocatable = actor.node.empty() || !one_in(8);
+    if (one_in(8)) rules.pins[actor.name] = any_host().text();
+    if (one_in(8)) inventory.exempt.insert(actor.name);
+    inventory.actors.push_back(actor);
+  }
+
+  Host& host(const MemberId& id) { return inventory.hosts.at(std::stoul(id.text())); }
+
+  PlacedActor& actor(const std::string& name) {
+    return inventory.actors.at(std::stoul(name.substr(1)));
+  }
+
+  Plan make_plan() const { return plan(wishes, rules, inventory); }
+
+  void apply(const Plan& steps) {
+    for (const auto* list : {&steps.starts, &steps.moves})
+      for (const PlannedMove& move : *list) actor(move.name).node = move.to;
+    for (const GrainTransfer& transfer : steps.transfers) {
+      host(transfer.from.id).grain_loads[0].active -= transfer.request.count;
+      host(MemberId(transfer.request.target)).grain_loads[0].active += transfer.request.count;
+    }
+    if (!steps.deactivations.empty()) inventory.own_grains[0].active = 0;
+  }
+
+  std::mt19937 random;
+  Wishes wishes;
+  PlacementRules rules;
+  Inventory inventory;
+};
+
+std::size_t count_steps(const Plan& steps) {
+  return steps.starts.size() + steps.deactivations.size() + steps.moves.size() +
+         steps.transfers.size();
+}
+
+TEST_CASE("a plan breaks no constraint") {
+  std::size_t steps = 0;
+  for (unsigned seed = 0; seed < kClusters; ++seed) {
+    CAPTURE(seed);
+    RandomCluster fleet(seed);
+    const Plan planned = fleet.make_plan();
+    const auto& vacate = fleet.wishes.vacate;
+    steps += count_steps(planned);
+    std::set<std::string> names;
+    for (const auto* list : {&planned.starts, &planned.moves, &planned.blocked, &planned.staying})
+      for (const PlannedMove& move : *list) {
+        CHECK(names.insert(move.name).second);
+        CHECK(!move.reason.empty());
+        const PlacedActor& actor = fleet.actor(move.name);
+        CHECK(move.from == actor.node);
+        if (list == &planned.blocked || list == &planned.staying) continue;
+        CHECK(fleet.host(move.to).can_run(actor.kind, actor.role));
+        CHECK(is_in_service(fleet.host(move.to)));
+      }
+    for (const PlacedActor& actor : fleet.inventory.actors)
+      if (actor.node.empty() || (vacate && actor.node == vacate->member))
+        CHECK(names.contains(actor.name));
+
+    for (const PlannedMove& move : planned.moves) {
+      const Host& target = fleet.host(move.to);
+      CHECK(move.to != move.from);
+      CHECK(fleet.actor(move.name).is_relocatable);
+      if (!vacate || !vacate->may_break_rules) {
+        CHECK(is_active(target));
+        CHECK(fleet.rules.pin_of(move.name) != move.from.text());
+        CHECK((target.status.weight != 0 || fleet.rules.pin_of(move.name) == move.to.text()));
+      }
+      if (!vacate) {
+        CHECK(is_active(fleet.host(move.from)));
+        CHECK(!fleet.inventory.exempt.contains(move.name));
+        continue;
+      }
+      CHECK(move.from == vacate->member);
+      CHECK((vacate->to.empty() || move.to == vacate->to[0]));
+      CHECK(!(vacate->needs_database && target.status.lacks_database));
+    }
+    for (const GrainTransfer& transfer : planned.transfers) {
+      const Host& target = fleet.host(MemberId(transfer.request.target));
+      CHECK((is_active(target) && is_active(fleet.host(transfer.from.id))));
+      CHECK((target.status.weight != 0 && !target.status.lacks_database));
+      CHECK(objection_to(target, fleet.rules.policy_of("list")).empty());
+      CHECK(!target.status.is_outdated_by(transfer.from));
+    }
+  }
+  CHECK(steps > kClusters);
+}
+
+TEST_CASE("a second plan has no steps") {
+  for (unsigned seed = 0; seed < kClusters; ++seed) {
+    CAPTURE(seed);
+    RandomCluster fleet(seed);
+    // Missing actors are started first, because a wish concerns only those that run.
+    fleet.apply(plan({}, fleet.rules, fleet.inventory));
+    fleet.apply(fleet.make_plan());
+    CHECK(count_steps(fleet.make_plan()) == 0);
+  }
+}
+
+// No loop over these grains would end.
+TEST_CASE("the size and the cost of a plan do not depend on the number of grains") {
+  constexpr std::uint64_t kMany = 1'000'000'000'000'000;
+  for (unsigned seed = 0; seed < kClusters; ++seed) {
+    CAPTURE(seed);
+    RandomCluster fleet(seed);
+    fleet.inventory.own_grains[0].active += kMany;
+    for (Host& host : fleet.inventory.hosts) host.grain_loads[0].active += kMany;
+    const Plan planned = fleet.make_plan();
+    const std::size_t hosts = fleet.inventory.hosts.size();
+    CHECK(planned.transfers.size() < hosts * hosts);
+    CHECK(planned.deactivations.size() <= 1);
+  }
+}
+
+TEST_CASE("grains leave a member without its database only if another one can run them") {
+  RandomCluster fleet(1);
+  fleet.inventory.own_grains = {{"list", 7, true}, {"note", 1, false}};
+  fleet.wishes = {Vacate{.member = "0", .grain_kinds = {"list"}, .needs_database = true}};
+  for (Host& host : fleet.inventory.hosts) host.status.lacks_database = true;
+  CHECK(fleet.make_plan().deactivations.empty());
+
+  MemberStatus& other = fleet.host("1").status;
+  other.lacks_database = false;
+  other.state = NodeState::cordoned;
+  const Plan planned = fleet.make_plan();
+  REQUIRE(planned.deactivations.size() == 1);
+  CHECK(planned.deactivations[0].count == 7);
+
+  other.grain_kinds.clear();
+  CHECK(fleet.make_plan().deactivations.empty());
+  fleet.wishes.vacate->needs_database = false;
+  CHECK(fleet.make_plan().deactivations.size() == 1);
+}
+
+}  // namespace planner_test
