@@ -90,7 +90,8 @@ coro::Task<Result<cluster::Inventory>> take_cluster_inventory(const Dependencies
         inventory.actors, inventory.hosts, {wishes.balance->options.min_age_ms, kBusyMailboxDepth});
     GOAKT_CO_TRY(inventory.exempt, co_await asking);
   }
-  co_await add_grain_loads(deps, inventory.hosts, settled_by ? kGrainLoadQueries : 1, stop);
+  const int queries = settled_by ? kGrainLoadQueries : 1;
+  co_await add_grain_loads(deps, inventory.hosts, queries, stop);
   co_return std::move(inventory);
 }
 
