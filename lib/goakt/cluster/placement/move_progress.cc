@@ -28,16 +28,6 @@ void MoveProgress::Entry::fail(std::string reason, Problem problem, TimePoint no
   if (!planned.to.empty()) failed_targets.insert(planned.to);
 }
 
-MoveProgress::Step MoveProgress::next(TimePoint now) {
-  if (!batches_.empty()) {
-    Step step{Step::Kind::move, std::move(batches_.front())};
-    batches_.pop_front();
-    return step;
-  }
-  if (!plan_at_) return {Step::Kind::done};
-  return {.kind = now < *plan_at_ ? Step::Kind::wait : Step::Kind::plan, .until = *plan_at_};
-}
-
 std::vector<PlacedActor> MoveProgress::remaining(std::vector<PlacedActor> actors) const {
   std::vector<PlacedActor> open;
   for (PlacedActor& actor : actors) {
@@ -51,7 +41,7 @@ std::vector<PlacedActor> MoveProgress::remaining(std::vector<PlacedActor> actors
 }
 
 void MoveProgress::await_retry(const Entry& entry) {
-  if (!entry.is_final()) plan_at_ = std::min(plan_at_.value_or(TimePoint::max()), entry.retry_at);
+  if (!entry.is_final()) retry_at_ = std::min(retry_at_.value_or(TimePoint::max()), entry.retry_at);
 }
 
 MoveProgress::Entry* MoveProgress::admit(const PlannedMove& move, TimePoint now) {
@@ -70,9 +60,8 @@ MoveProgress::Entry* MoveProgress::admit(const PlannedMove& move, TimePoint now)
   return nullptr;
 }
 
-void MoveProgress::set_plan(const Plan& plan, TimePoint now) {
-  batches_.clear();
-  plan_at_.reset();
+std::vector<MoveBatch> MoveProgress::set_plan(const Plan& plan, TimePoint now) {
+  retry_at_.reset();
   for (auto& [name, entry] : entries_) {
     if (entry.outcome.kind != MoveOutcome::Kind::unattempted) continue;
     // This remains true unless the new plan has the actor.
@@ -90,19 +79,23 @@ void MoveProgress::set_plan(const Plan& plan, TimePoint now) {
       await_retry(*entry);
     }
   }
-  std::map<std::tuple<std::string_view, std::string_view, bool>, MoveBatch*> filling;
+  std::vector<MoveBatch> batches;
+  std::map<std::tuple<std::string_view, std::string_view, bool>, std::size_t> filling;
   for (const PlannedMove& move : plan.moves) {
     if (admit(move, now) == nullptr) continue;
-    MoveBatch*& batch =
-        filling[{move.from.text(), move.to.text(), GrainId::from_text(move.name).has_value()}];
-    if (batch == nullptr || batch->names.size() >= batch_size_)
-      batch = &batches_.emplace_back(MoveBatch{move.from, move.to, {}, move.overrides_cordon});
-    batch->names.push_back(move.name);
+    const bool is_grain = GrainId::from_text(move.name).has_value();
+    const auto [batch, is_new] = filling.try_emplace({move.from.text(), move.to.text(), is_grain});
+    if (is_new || batches[batch->second].names.size() >= batch_size_) {
+      batch->second = batches.size();
+      batches.push_back({move.from, move.to, {}, move.overrides_cordon});
+    }
+    batches[batch->second].names.push_back(move.name);
   }
   if (entries_.size() > known) ++rounds_;
+  return batches;
 }
 
-void MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& results,
+bool MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& results,
                           TimePoint now) {
   std::size_t failures = 0;
   for (std::size_t i = 0; i < batch.names.size(); ++i) {
@@ -124,9 +117,7 @@ void MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& res
       ++failures;
     }
   }
-  // One of the two members may have failed. Further batches would pause their actors in vain.
-  if (failures == batch.names.size()) batches_.clear();
-  plan_at_ = now;
+  return failures != batch.names.size();
 }
 
 std::vector<MoveOutcome> MoveProgress::outcomes() const {

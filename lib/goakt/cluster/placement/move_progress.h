@@ -10,7 +10,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -59,11 +58,9 @@ GOAKT_INTERNAL_API std::string_view to_string(MoveOutcome::Kind kind);
 GOAKT_INTERNAL_API Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit,
                                       const std::function<std::string(const MemberId&)>& name_of);
 
-// The course of the moves by name in execute(): divides plans into batches, repeats failed moves,
-// and asks for new plans until one has nothing left to do. It always ends, because attempts and
-// rounds are limited.
-//
-// Pure: the caller does what next() returns, and may stop after any step. Not thread-safe.
+// The retry policy of execute(): divides plans into batches, and remembers the attempts of each
+// actor. Repeated plans always come to an end, because attempts and rounds are limited. Pure, and
+// not thread-safe.
 class GOAKT_INTERNAL_API MoveProgress {
  public:
   // For each actor. Attempt n + 1 follows attempt n after n times kMoveRetryDelay.
@@ -71,32 +68,24 @@ class GOAKT_INTERNAL_API MoveProgress {
   // The number of plans that may add actors, such as those that were spawned meanwhile.
   static constexpr int kRounds = 10;
 
-  struct Step {
-    enum class Kind : std::uint8_t {
-      plan,  // Make a plan from the current state of the cluster, and call set_plan().
-      move,  // Move `batch`, and call finish().
-      wait,  // Call next() again at `until`.
-      done,
-    };
-
-    Kind kind = Kind::done;
-    MoveBatch batch = {};
-    TimePoint until = {};
-  };
-
   using NameOfMember = std::function<std::string(const MemberId&)>;
 
   explicit MoveProgress(std::size_t batch_size, NameOfMember name_of = &MemberId::text)
       : batch_size_(batch_size), name_of_(std::move(name_of)) {}
 
-  Step next(TimePoint now);
   // Prepares actors for the inventory of a Vacate: removes those that need no further attempt, and
   // sets `failed_targets` of the others.
   std::vector<PlacedActor> remaining(std::vector<PlacedActor> actors) const;
-  void set_plan(const Plan& plan, TimePoint now);
+  // Returns the moves of the plan that are due. After them, make another plan.
+  std::vector<MoveBatch> set_plan(const Plan& plan, TimePoint now);
+
+  // Returns when to make another plan if the last one had no batch, or nothing if all is done.
+  std::optional<TimePoint> retry_at() const { return retry_at_; }
+
   // `results` has one element for each name of the batch. request_canceled, which the caller may
-  // report only if it stops, is no attempt.
-  void finish(const MoveBatch& batch, const std::vector<Status>& results, TimePoint now);
+  // report only if it stops, is no attempt. Returns false if all moves have failed: one of the two
+  // members may have failed, so further batches of the plan would pause their actors in vain.
+  bool finish(const MoveBatch& batch, const std::vector<Status>& results, TimePoint now);
 
   // The number of actors in outcomes().
   std::size_t total() const { return entries_.size(); }
@@ -126,9 +115,7 @@ class GOAKT_INTERNAL_API MoveProgress {
   const std::size_t batch_size_;
   const NameOfMember name_of_;
   std::map<std::string, Entry> entries_;
-  std::deque<MoveBatch> batches_;
-  // When the next plan is needed, once `batches_` is empty. Not set if none is.
-  std::optional<TimePoint> plan_at_ = TimePoint::min();
+  std::optional<TimePoint> retry_at_;
   int rounds_ = 0;
   std::size_t moved_ = 0;
 };

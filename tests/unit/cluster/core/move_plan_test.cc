@@ -50,19 +50,19 @@ struct Fleet {
   std::vector<MoveOutcome> run(
       const std::function<Status(const std::string& name, const MemberId& to)>& move,
       int steps = 1'000) {
-    using Kind = MoveProgress::Step::Kind;
     MoveProgress progress(2);
-    for (; steps > 0; --steps) {
-      const auto step = progress.next(now);
-      if (step.kind == Kind::done) break;
-      if (step.kind == Kind::wait) now = step.until;
-      if (step.kind == Kind::plan)
-        progress.set_plan(plan({Vacate{"a"}}, rules, {hosts, progress.remaining(actors)}), now);
-      if (step.kind != Kind::move) continue;
-      CHECK(step.batch.names.size() <= 2);
-      std::vector<Status> results;
-      for (const std::string& name : step.batch.names) results.push_back(move(name, step.batch.to));
-      progress.finish(step.batch, results, now);
+    while (steps-- > 0) {
+      const auto batches =
+          progress.set_plan(plan({Vacate{"a"}}, rules, {hosts, progress.remaining(actors)}), now);
+      if (batches.empty() && !progress.retry_at()) break;
+      if (batches.empty()) now = *progress.retry_at();
+      for (const MoveBatch& batch : batches) {
+        if (steps-- <= 0) break;
+        CHECK(batch.names.size() <= 2);
+        std::vector<Status> results;
+        for (const std::string& name : batch.names) results.push_back(move(name, batch.to));
+        if (!progress.finish(batch, results, now)) break;
+      }
     }
     return progress.outcomes();
   }

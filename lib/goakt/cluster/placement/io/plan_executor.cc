@@ -39,32 +39,11 @@ class PlanExecutor {
 
  private:
   coro::Task<Status> follow_plans() {
-    using Kind = MoveProgress::Step::Kind;
-    while (!stop_.stop_requested()) {
-      const TimePoint now = strand_.now();
-      const MoveProgress::Step step = progress_.next(now);
-      if (step.kind == Kind::done) break;
-      if (step.kind == Kind::plan) {
-        GOAKT_CO_CHECK(co_await plan_again());
-      } else if (now >= deadline_) {
-        co_return fail(ErrorCode::request_timeout,
-                       "the deadline has passed before all actors have moved");
-      } else if (step.kind == Kind::wait) {
-        co_await coro::sleep_unless_stopped(stop_, std::min(step.until, deadline_) - now);
-      } else {
-        GOAKT_CO_CHECK(co_await move(step.batch));
-      }
-    }
-    co_return Status();
-  }
-
-  coro::Task<Status> plan_again() {
-    const TimePoint limit = std::min(deadline_, strand_.now() + kPlanTimeout);
-    while (!stop_.stop_requested()) {
+    for (TimePoint last_step = strand_.now(); !stop_.stop_requested();) {
       auto planning = make_plan(placement_, job_, &progress_);
       Result<Plan> planned = co_await planning;
       if (!planned) {
-        if (strand_.now() >= limit)
+        if (strand_.now() >= std::min(deadline_, last_step + kPlanTimeout))
           co_return unexpected(std::move(planned).error().while_doing("planning"));
         co_await coro::sleep_unless_stopped(stop_, kPlanRetryInterval);
         continue;
@@ -73,11 +52,23 @@ class PlanExecutor {
       const bool has_deactivated = co_await deactivate();
       // That takes time, so another plan must follow. After moves, one does anyway.
       if (has_deactivated && plan_.moves.empty()) continue;
-      progress_.set_plan(plan_, strand_.now());
+      const std::vector<MoveBatch> batches = progress_.set_plan(plan_, strand_.now());
       co_await observer_.on_moves(plan_, progress_.total());
-      break;
+      if (batches.empty() && !progress_.retry_at()) break;
+      if (batches.empty() && !stop_.stop_requested()) {
+        GOAKT_CO_CHECK(check_deadline());
+        const Duration pause = std::min(*progress_.retry_at(), deadline_) - strand_.now();
+        if (pause > Duration::zero()) co_await coro::sleep_unless_stopped(stop_, pause);
+      }
+      GOAKT_CO_CHECK(co_await move_all(batches));
+      last_step = strand_.now();
     }
     co_return Status();
+  }
+
+  Status check_deadline() const {
+    if (strand_.now() < deadline_) return {};
+    return fail(ErrorCode::request_timeout, "the deadline has passed before all actors have moved");
   }
 
   // Each kind has one turn, because a grain that does not end must not keep the actors from moving.
@@ -116,12 +107,18 @@ class PlanExecutor {
     co_return co_await job_.may_move(progress_.moved() + transferred_ + count);
   }
 
-  coro::Task<Status> move(const MoveBatch& batch) {
-    const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - strand_.now());
-    GOAKT_CO_CHECK(co_await admit(batch.names.size()));
-    const auto results = co_await placement_.move(batch, std::min(job_.limits.grace, left), stop_);
-    progress_.finish(batch, results, strand_.now());
-    co_await observer_.on_moved(batch, results);
+  coro::Task<Status> move_all(const std::vector<MoveBatch>& batches) {
+    for (const MoveBatch& batch : batches) {
+      if (stop_.stop_requested()) break;
+      GOAKT_CO_CHECK(check_deadline());
+      const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - strand_.now());
+      GOAKT_CO_CHECK(co_await admit(batch.names.size()));
+      const auto results =
+          co_await placement_.move(batch, std::min(job_.limits.grace, left), stop_);
+      const bool is_plan_valid = progress_.finish(batch, results, strand_.now());
+      co_await observer_.on_moved(batch, results);
+      if (!is_plan_valid) break;
+    }
     co_return Status();
   }
 
