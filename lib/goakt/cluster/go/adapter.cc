@@ -3,7 +3,8 @@
 namespace goakt::cluster {
 
 Abilities abilities_of(const NodeMeta& node) {
-  if (node.goaktd) return {.replicates = node.goaktd->has_replicator};
+  if (node.goaktd)
+    return {.moves_trees = node.goaktd->version >= 2, .replicates = node.goaktd->has_replicator};
   Abilities go = Abilities::none();
   go.replicates = true;  // Its metadata does not say, so the replicator has to ask.
   go.runs_go_records = true;

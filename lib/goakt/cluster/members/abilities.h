@@ -16,6 +16,8 @@ struct Abilities {
   bool claims_names = true;
   // Running actors and grains can move to it and from it, with their mailboxes and their state.
   bool moves_actors = true;
+  // The descendants of an actor move with it. Release 3.0 takes only the actor itself.
+  bool moves_trees = true;
   // It accepts the notices of other members: of committed events, crashes, singletons and outdated
   // names.
   bool takes_notices = true;
@@ -38,7 +40,7 @@ struct Abilities {
 
   // Returns those of a member about which nothing is known.
   static constexpr Abilities none() {
-    return {false, false, false, false, false, false, false, false, false, false, false};
+    return {false, false, false, false, false, false, false, false, false, false, false, false};
   }
 
   bool operator==(const Abilities&) const = default;

@@ -17,7 +17,8 @@ namespace goakt::cluster {
 struct GOAKT_INTERNAL_API NodeMeta {
   // Marks a goaktd. GoAkt's nodes ignore this additional field.
   struct Mark {
-    std::uint16_t version = 1;
+    // Release 3.0 has 1. It accepts all later values.
+    std::uint16_t version = 2;
     // Port of the admin API, or 0 if it does not listen on TCP.
     std::uint16_t admin_port = 0;
     // Identifies the store in which the node registers the names of its actors. Empty while it

@@ -74,8 +74,9 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
   meta.roles = settings.get(config::kClusterRoles);
   std::sort(meta.roles.begin(), meta.roles.end());
   meta.roles.erase(std::unique(meta.roles.begin(), meta.roles.end()), meta.roles.end());
-  meta.goaktd = cluster::NodeMeta::Mark{
-      1, admin_port(settings), {}, settings.get(config::kReplicationEnabled)};
+  meta.goaktd =
+      cluster::NodeMeta::Mark{.admin_port = admin_port(settings),
+                              .has_replicator = settings.get(config::kReplicationEnabled)};
   return meta;
 }
 
