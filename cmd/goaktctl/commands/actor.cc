@@ -388,7 +388,7 @@ Command actor_stop_command() {
         if (!names) return exit;
         if (!names->empty()) {
           const std::string first(plain_name(names->front()));
-          const std::string what = names->size() == 1 ? first + " and its children"
+          const std::string what = names->size() == 1 ? first + " and its descendants"
                                                       : with_thousands(names->size()) + " actors";
           if (const auto exit_code = session.confirm("Stop " + what, first)) return *exit_code;
         }

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/remote/internal/typed_handlers.h"
+#include "goakt/remote/wire/losses.h"
 
 #include <internal/placement.pb.h>
 #include <memory>
@@ -68,19 +69,26 @@ void serve_hand_over(const HandlerContext& node, const Request& request, Respond
       });
 }
 
-MoveActorsResponse write_outcomes(const std::vector<Status>& results) {
+MoveActorsResponse write_outcomes(const std::vector<MoveResult>& results) {
   MoveActorsResponse response;
-  for (const Status& result : results) {
+  for (const MoveResult& result : results) {
     MoveActorsResponse::Outcome& outcome = *response.add_outcomes();
-    if (result) continue;
+    if (result) {
+      for (const Loss& loss : *result) wire::write_loss(loss, *outcome.add_losses());
+      continue;
+    }
     outcome.set_error(std::string(error_name(result.error().code())));
     outcome.set_message(result.error().message());
   }
   return response;
 }
 
-Status read_outcome(const MoveActorsResponse::Outcome& outcome) {
-  if (outcome.error().empty()) return {};
+MoveResult read_outcome(const MoveActorsResponse::Outcome& outcome) {
+  if (outcome.error().empty()) {
+    std::vector<Loss> losses;
+    for (const auto& loss : outcome.losses()) losses.push_back(wire::read_loss(loss));
+    return shorten(std::move(losses));
+  }
   for (std::size_t i = 0; i < kErrorCodes; ++i)
     if (const auto code = static_cast<ErrorCode>(i); error_name(code) == outcome.error())
       return fail(code, outcome.message());
@@ -89,10 +97,11 @@ Status read_outcome(const MoveActorsResponse::Outcome& outcome) {
 
 }  // namespace
 
-wire::Encoded<std::vector<Status>> MoveRequest::encode(const HostPort&) const {
+wire::Encoded<std::vector<MoveResult>> MoveRequest::encode(const HostPort&) const {
   MoveActorsRequest query;
   for (const std::string& name : names) query.add_names(name);
   query.set_target(target);
+  query.set_requires_lossless(requires_lossless);
   query.set_grace_ms(static_cast<std::uint32_t>(grace / std::chrono::milliseconds(1)));
   return wire::expect<Response, MoveActorsResponse>(
       std::move(query), [this](const MoveActorsResponse& answer) -> Result<Response> {
@@ -147,7 +156,8 @@ void add_placement_requests(Handlers& handlers, HandlerContext& node) {
         if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
         const MoveRequest request{{query.names().begin(), query.names().end()},
                                   query.target(),
-                                  std::chrono::milliseconds(query.grace_ms())};
+                                  std::chrono::milliseconds(query.grace_ms()),
+                                  query.requires_lossless()};
         if (request.names.size() > MoveRequest::kMaxNames || request.grace > MoveRequest::kMaxGrace)
           return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_argument));
         return Work([&node, request] {

@@ -23,7 +23,7 @@ namespace goakt::remote {
 // Calls PlacementHandler::move_away of another goaktd. After an error of the call, it is unknown
 // whether the actors have moved.
 struct GOAKT_INTERNAL_API MoveRequest {
-  using Response = std::vector<Status>;
+  using Response = std::vector<MoveResult>;
 
   static constexpr std::size_t kMaxNames = 500;
   static constexpr std::chrono::milliseconds kMaxGrace = std::chrono::minutes(10);
@@ -32,6 +32,8 @@ struct GOAKT_INTERNAL_API MoveRequest {
   std::string target;  // the id of a member
   // How long an actor may take to finish its message.
   Duration grace{};
+  // See cluster::MoveOptions. Release 3.0 ignores it, and reports no losses.
+  bool requires_lossless = false;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
@@ -99,7 +101,7 @@ class PlacementHandler {
   virtual void take_singletons(const std::string& /*report*/) {}
 
   // Moves actors of this node, and returns a result for each. Blocks.
-  virtual std::vector<Status> move_away(const MoveRequest& request) = 0;
+  virtual std::vector<MoveResult> move_away(const MoveRequest& request) = 0;
 
   // Calls `done` once, on any thread, with the number of grains that have moved. Does not block.
   virtual void hand_over_grains(const wire::HandOverGrains&,

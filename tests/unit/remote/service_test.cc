@@ -398,7 +398,7 @@ TEST_CASE("a cordoned node refuses a relocation as a whole") {
       return std::nullopt;
     }
 
-    std::vector<Status> move_away(const MoveRequest&) override { return {}; }
+    std::vector<MoveResult> move_away(const MoveRequest&) override { return {}; }
   };
 
   ServiceOptions options;

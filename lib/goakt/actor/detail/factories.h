@@ -122,14 +122,19 @@ struct ActorSpec {
   const std::type_info* type = nullptr;
   std::string_view class_name;
   std::string_view kind;  // by default, the one of which the class is registered, else the class
-  ActorFactoryPtr factory{};  // null if a restart cannot or must not create the object again
-  bool starts_async = false;  // the class overrides pre_start_async
+  ActorFactoryPtr factory{};       // null if a restart cannot or must not create the object again
+  bool starts_async = false;       // the class overrides pre_start_async
+  bool may_save_snapshot = false;  // the class overrides save_snapshot
   std::optional<DurableKind> durable{};  // only of a grain
   const Exposure* exposure = nullptr;
   // Set by the cluster: for a singleton, and for an actor that moves here from another node.
   std::optional<Singleton> singleton{};
   std::shared_ptr<const Arrival> arrival{};
 };
+
+template <class A>
+concept InheritsSaveSnapshot =
+    std::same_as<decltype(&A::save_snapshot), decltype(&Actor::save_snapshot)>;
 
 // Returns a spec without the object and its factory. The return type is deduced so that the
 // assertion is checked at the call: after an error in the caller, GCC 16 would not get to it.
@@ -143,6 +148,7 @@ auto spec_of_class() {
   spec.type = &typeid(A);
   spec.class_name = kName;
   spec.starts_async = overrides_pre_start_async<A>();
+  spec.may_save_snapshot = !InheritsSaveSnapshot<A>;
   spec.durable = durable_kind_of<A>();
   spec.exposure = exposure_of_class<A>();
   return spec;

@@ -302,6 +302,20 @@ class MoveHooks : public Feature {
   virtual const std::string& new_address(const Cell& cell) const = 0;
   // Gives the new object what the former one has saved. May throw.
   virtual Status restore(Cell& cell, const Arrival& arrival) = 0;
+
+  // Returns what a child that is about to start has brought along, or null. Costs one load unless
+  // descendants of an actor that has moved are waiting.
+  std::shared_ptr<const Arrival> arrival_for(const Cell& child) const {
+    return has_trees_.load(std::memory_order_acquire) ? find_arrival(child) : nullptr;
+  }
+
+  // An actor with an arrival has started. It handles no message before this returns.
+  virtual void on_arrived(Cell& cell, const Arrival& arrival) = 0;
+
+ protected:
+  virtual std::shared_ptr<const Arrival> find_arrival(const Cell& child) const = 0;
+
+  std::atomic<bool> has_trees_{false};
 };
 
 // -- What must not run after crashes. Errors: quarantined, held_off.

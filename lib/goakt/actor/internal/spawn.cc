@@ -221,7 +221,8 @@ Cell& make_cell(System& system, SpawnRequest& request) {
   cell.actor = request.spec.object.release();
   cell.factory = request.spec.factory.release();
   const ActorSpec& spec = request.spec;
-  cell.kind = &system.kind(*spec.type, spec.class_name, spec.kind, spec.exposure);
+  cell.kind =
+      &system.kind(*spec.type, spec.class_name, spec.kind, spec.exposure, spec.may_save_snapshot);
   cell.spawn_sequence = system.spawn_sequence.fetch_add(1, std::memory_order_relaxed);
   apply_options(cell, request);
   cell.control.store(nullptr, std::memory_order_relaxed);
@@ -329,6 +330,9 @@ void abandon_cell(Cell& cell, const Arrival* arrival) {
 Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserved) {
   if (reserved.existing) return reserved.existing;
   Cell* const cell = reserved.cell;
+  if (!parent.has(kSystemActor))
+    if (auto brought = system.hooks.moves->arrival_for(*cell))
+      extension_of(*cell).arrival = std::move(brought);
   const CellExtension* const extension = extension_or_null(*cell);
   const auto arrival = extension != nullptr ? extension->arrival : nullptr;
   if (Status in_cluster = await_claim(system, reserved); !in_cluster) {
@@ -366,6 +370,7 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
   system.actor_started(*cell);
   if (has_cluster_name(*cell)) system.hooks.names->on_started(*cell, arrival != nullptr);
   enter_flow_phase(*cell, FlowEndpoint::Phase::running);
+  if (arrival != nullptr) system.hooks.moves->on_arrived(*cell, *arrival);
   release_turn(*cell);
   return pid;
 }
@@ -527,12 +532,17 @@ void stop_controller(const Pid& controller) {
 
 Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorSpec spec,
                         SpawnOptions options) {
+  return spawn_child(parent, name, std::move(spec), std::move(options), 0);
+}
+
+Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorSpec spec,
+                        SpawnOptions options, std::uint32_t flags) {
   Cell* cell = PidAccess::cell(parent);
   if (cell == nullptr || !parent.is_running()) return fail(ErrorCode::dead);
   GOAKT_CHECK(names::check_user_actor(name));
   if (name == cell->name())
     return fail(ErrorCode::invalid_argument, "child name and parent name must be different");
-  return spawn_actor(*cell->system, {cell, name, std::move(spec), std::move(options), 0});
+  return spawn_actor(*cell->system, {cell, name, std::move(spec), std::move(options), flags});
 }
 
 }  // namespace goakt::internal

@@ -25,7 +25,7 @@ struct SpawnRequest {
   std::string_view name;
   ActorSpec spec;
   SpawnOptions options;
-  std::uint32_t flags = 0;  // kSystemActor, kInternal, kSystemPool, kGrain
+  std::uint32_t flags = 0;  // kSystemActor, kInternal, kSystemPool, kGrain, kFromOutside
 };
 
 // Creates an actor and runs its pre_start on the calling thread. Returns the actor that already has
@@ -35,6 +35,10 @@ Result<Pid> spawn_actor(System& system, SpawnRequest request);
 // same time. Returns the results in the order of the requests.
 std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> requests,
                                       Starts starts);
+
+// As ReceiveContext::spawn, with SpawnRequest::flags.
+Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorSpec spec,
+                        SpawnOptions options, std::uint32_t flags);
 
 // Creates an actor without an object, whose name must be free. It starts in its first turn
 // (begin_activation), and is kStarting until the caller, which owns its turn, makes it kRunning.

@@ -320,6 +320,7 @@ void finish_start(Cell& cell) {
   System& system = *cell.system;
   CellExtension& x = extension_of(cell);
   const bool is_new = x.start.has_value();
+  const auto arrival = is_new ? x.start->after_move : nullptr;
   x.start.reset();
   x.stop_error.reset();
   x.stop_mode = StopMode::stop;  // the default, which a plain stop does not set
@@ -332,6 +333,7 @@ void finish_start(Cell& cell) {
     send_post_start(cell);
   }
   enter_flow_phase(cell, FlowEndpoint::Phase::running);
+  if (arrival != nullptr) system.hooks.moves->on_arrived(cell, *arrival);
   system.publish([&] { return ActorRestarted{path_of(cell), system.clock.wall()}; });
   finish_all(std::exchange(x.completions, {}), {});
 }

@@ -58,6 +58,7 @@ struct KindInfo {
   std::string name;
   const std::type_info* type = nullptr;  // the class of its actors
   const Exposure* exposure = nullptr;    // of that class
+  bool may_save_snapshot = false;        // see ActorSpec
   std::atomic<std::int64_t> actors{0};
 
   // For its cells with the flag kGrain. The first is opaque to the core.
@@ -171,7 +172,7 @@ class System {
 
   // Returns the kind of the actors of that class. `name` may be empty, see ActorSpec::kind.
   KindInfo& kind(const std::type_info& type, std::string_view class_name, std::string_view name,
-                 const Exposure* exposure);
+                 const Exposure* exposure, bool may_save_snapshot = false);
   // The first name of a class counts.
   void name_kind(const std::type_info& type, std::string_view name);
   std::vector<KindMetric> kind_metrics();

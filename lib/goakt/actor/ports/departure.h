@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/ports/arrived_trees.h"
 #include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/ports/move.h"
 #include "goakt/base/async/completion.h"
@@ -13,11 +14,13 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 // An actor on its way to another node (actor/ports/move.h), until it runs there or here again:
 //
 //   begin_move: the actor handles the messages that it has, then finishes its open requests
-//   snapshot, children, post_stop: as the first half of a restart; the mailbox waits
+//   its descendants do the same and save their snapshots (tree_walk.h)
+//   snapshot, review, children, post_stop: as the first half of a restart; the mailbox waits
 //     finish_move → the cell forwards its messages (forwarders.h)
 //     cancel_move → as the second half of a restart
 namespace goakt::internal {
@@ -29,7 +32,9 @@ struct Departure final : Completion<ActorSnapshot>, Attachment {
   void on_detach(Cell&) override { finish(fail(ErrorCode::dead)); }
 
   // For the thread that runs the actor's turn.
+  TreeMove tree;
   ActorSnapshot snapshot;
+  std::vector<Descendant> descendants;
   bool has_begun = false;
   bool has_stopped = false;    // post_stop has run
   bool must_stop = false;      // the actor must not continue on this node
@@ -48,7 +53,7 @@ inline std::shared_ptr<Departure> take_departure(Cell& cell) {
 // The actors of a system that move away, and those that have moved.
 class Moves final : public MoveHooks {
  public:
-  explicit Moves(System& system) : forwarders(system) {}
+  explicit Moves(System& system) : forwarders(system), arrived(system, has_trees_) {}
 
   void on_actors_stopped(TimePoint deadline) override { forwarders.stop(deadline); }
 
@@ -59,8 +64,15 @@ class Moves final : public MoveHooks {
   const std::string& new_address(const Cell& cell) const override { return new_address_of(cell); }
 
   Status restore(Cell& cell, const Arrival& arrival) override;
+  void on_arrived(Cell& cell, const Arrival& arrival) override;
 
   Forwarders forwarders;
+  ArrivedTrees arrived;
+
+ private:
+  std::shared_ptr<const Arrival> find_arrival(const Cell& child) const override {
+    return arrived.arrival_for(child);
+  }
 };
 
 // Calls `step` in the actor's turn, at once and then at short intervals, until it returns true or

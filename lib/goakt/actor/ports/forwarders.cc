@@ -152,6 +152,7 @@ void Forwarders::add(Cell& cell, const std::string& address, std::shared_ptr<Rem
   CellExtension& x = extension_of(cell);
   const auto departure = take_departure(cell);
   departure->snapshot.reset();
+  departure->descendants = {};
   convert(cell, address, std::move(route));
   leave_after_move(cell);
   if (!departure->forwards_stop) return;

@@ -6,11 +6,13 @@
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/ports/departure.h"
+#include "goakt/actor/ports/tree_walk.h"
 #include "goakt/base/checked_time.h"
 
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <utility>
 
 namespace goakt::internal {
@@ -26,9 +28,12 @@ void poll_at_intervals(Cell& cell, std::function<bool(Cell&)> step, Duration int
   });
 }
 
-Result<ActorSnapshot> call_save_snapshot(const Cell& cell) {
+ArrivedTrees& arrived_trees_of(const System& system) {
+  return static_cast<Moves&>(*system.hooks.moves).arrived;
+}
+
+Result<ActorSnapshot> add_flow_state(const Cell& cell, ActorSnapshot snapshot) {
   try {
-    ActorSnapshot snapshot = cell.actor->save_snapshot();
     const auto& flow = extension_or_null(cell)->flow;
     return flow ? flow->pack(std::move(snapshot)) : std::move(snapshot);
   } catch (...) {
@@ -44,13 +49,18 @@ void stay(Cell& cell, Error why) {
   take_departure(cell)->finish(unexpected(std::move(why)));
 }
 
-// Returns true if the actor has no work left that cannot move. From `force_at` on, the rest of a
-// long mailbox is left to the new node.
-Result<bool> finish_work(Cell& cell, const MailboxMark& mark, TimePoint force_at) {
-  const CellExtension& x = extension_of(cell);
+// Returns why an actor cannot continue its move.
+Status check_departure(Cell& cell) {
   if (departure_of(cell)->is_done()) return fail(ErrorCode::request_timeout);
   if (cell.has(kStopping)) return fail(ErrorCode::dead);
   if (cell.has(kSuspended)) return fail(ErrorCode::suspended);
+  return {};
+}
+
+// Returns true if the actor has no work left that cannot move. From `force_at` on, the rest of a
+// long mailbox is left to the new node.
+bool finish_work(Cell& cell, const MailboxMark& mark, TimePoint force_at) {
+  const CellExtension& x = extension_of(cell);
   const bool is_forced = cell.system->clock.now() >= force_at;
   if (mark.is_reached(cell) || is_forced) cell.masked |= kMaskDeparting;
   enter_flow_phase(cell, is_forced ? FlowEndpoint::Phase::forced : FlowEndpoint::Phase::settling);
@@ -58,43 +68,99 @@ Result<bool> finish_work(Cell& cell, const MailboxMark& mark, TimePoint force_at
          (!x.flow || is_forced || x.flow->is_settled());
 }
 
-// Each descendant holds `token` until it has had a turn.
-void probe_descendants(Cell& cell, const std::shared_ptr<void>& token) {
-  for (const Pid& child : pid_of(cell).children())
-    post(child, [token](Cell& next) { probe_descendants(next, token); });
-}
-
-// Finds out whether the descendants of an actor can stop. A stop cannot be undone, so one that is
-// stuck in a message would leave the actor without its other children and unable to continue.
-class DescendantProbe {
+// Brings a tree to rest, from the top down. A stop cannot be undone, so nothing stops before all
+// descendants are known to be able to.
+class TreeAtRest {
  public:
-  bool have_all_responded(Cell& cell) {
-    if (!std::exchange(has_begun_, true)) {
-      const auto token = std::make_shared<char>();
-      token_ = token;
-      probe_descendants(cell, token);
+  TreeAtRest(const Cell& top, TimePoint force_at) : force_at_(force_at), mark_(top) {}
+
+  // Returns true when all actors of the tree are held, and the descendants have saved snapshots.
+  bool advance(Cell& top) {
+    if (walk_ && walk_->mode() == TreeWalk::Mode::flush) {
+      if (!walk_->has_ended()) return false;
+      walk_.reset();
+      mark_ = MailboxMark(top);
     }
-    return token_.expired();
+    if (!finish_work(top, mark_, force_at_)) return false;
+    if (!walk_) begin_walk(top, TreeWalk::Mode::hold);
+    if (walk_->has_ended()) {
+      // Actors that were held early may have got messages from others. Senders outside the tree
+      // need not cease, so the number of passes is limited.
+      if (walk_->is_current(top) || ++repeats_ > kMaxRepeats) return true;
+      begin_walk(top, TreeWalk::Mode::hold);
+    } else if (top.system->clock.now() - walk_began_ >= patience_) {
+      // A descendant may be waiting for the reply of an actor that is held.
+      patience_ *= 2;
+      top.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
+      begin_walk(top, TreeWalk::Mode::flush);
+    }
+    return false;
+  }
+
+  // Requires that advance() has returned true.
+  void add_to(Cell& top, MovingTree& tree) { walk_->add_to(top, tree); }
+
+  void release() {
+    if (walk_) walk_->release();
   }
 
  private:
-  bool has_begun_ = false;
-  std::weak_ptr<void> token_;
+  static constexpr int kMaxRepeats = 8;
+
+  void begin_walk(Cell& top, TreeWalk::Mode mode) {
+    release();
+    walk_began_ = top.system->clock.now();
+    walk_.emplace(top, mode, force_at_, departure_of(top)->tree.encode_options);
+  }
+
+  TimePoint force_at_;
+  MailboxMark mark_;
+  std::optional<TreeWalk> walk_;
+  TimePoint walk_began_;
+  Duration patience_ = std::chrono::milliseconds(250);
+  int repeats_ = 0;
 };
 
-void stop_for_move(Cell& cell) {
-  auto snapshot = call_save_snapshot(cell);
-  if (!snapshot) return stay(cell, std::move(snapshot).error());
-  departure_of(cell)->snapshot = *std::move(snapshot);
+// Returns a tree without descendants.
+MovingTree tree_of(const Cell& top, const ActorSnapshot& snapshot) {
+  MovingTree tree{std::string(top.name()), snapshot ? snapshot->size() : 0};
+  if (!snapshot) tree.losses.push_back({tree.name, Loss::Kind::state, kSavesNoSnapshot});
+  return tree;
+}
+
+// After an error, nothing has stopped.
+Status stop_for_move(Cell& cell, TreeAtRest& at_rest) {
+  Departure& departure = *departure_of(cell);
+  ArrivedTrees& arrived = arrived_trees_of(*cell.system);
+  GOAKT_TRY(ActorSnapshot snapshot, call_save_snapshot(cell));
+  MovingTree tree = tree_of(cell, snapshot);
+  at_rest.add_to(cell, tree);
+  // Snapshots that still wait since the last move travel on.
+  for (Descendant& waiting : arrived.waiting_below(cell))
+    tree.descendants.push_back(std::move(waiting));
+  GOAKT_CHECK(departure.tree.review(tree));
+  GOAKT_TRY(departure.snapshot, add_flow_state(cell, std::move(snapshot)));
+  departure.descendants = std::move(tree.descendants);
+  arrived.forget(cell);
   // The new object subscribes again. Both at once would get a published message twice.
   detach(cell, &CellExtension::subscriptions);
   begin_stop(cell, StopMode::move, nullptr);
+  return {};
+}
+
+// Takes what an actor has had since its last move, if it has not started since.
+Status take_arrival(const Cell& cell, const Arrival& arrival, Departure& departure) {
+  MovingTree tree = tree_of(cell, arrival.snapshot);
+  tree.descendants = arrival.descendants;
+  GOAKT_CHECK(departure.tree.review(tree));
+  departure.snapshot = arrival.snapshot;
+  departure.descendants = std::move(tree.descendants);
+  return {};
 }
 
 // An actor that has not started since its last move has failed is stopped already.
 void move_unstarted(Cell& cell) {
   CellExtension& x = extension_of(cell);
-  departure_of(cell)->snapshot = x.start->after_move->snapshot;
   x.start.reset();
   cancel_async(cell);
   finish_all(std::exchange(x.completions, {}), Error(ErrorCode::relocation_in_progress));
@@ -110,22 +176,28 @@ void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint f
     departure->finish(fail(ErrorCode::relocation_in_progress, "the actor is moving already"));
     return;
   }
-  cell.flags.fetch_or(kDeparting, std::memory_order_release);
   CellExtension& x = extension_of(cell);
+  const bool is_unstarted = x.start && x.start->after_move;
+  if (is_unstarted) {
+    if (Status taken = take_arrival(cell, *x.start->after_move, *departure); !taken) {
+      departure->finish(unexpected(std::move(taken).error()));
+      return;
+    }
+  }
+  cell.flags.fetch_or(kDeparting, std::memory_order_release);
   x.departure = departure;
-  if (x.start && x.start->after_move) return move_unstarted(cell);
+  if (is_unstarted) return move_unstarted(cell);
   // Before the mark is taken, so that it includes the last message for a consumer.
   enter_flow_phase(cell, FlowEndpoint::Phase::settling);
-  poll_in_turn(
-      cell, [mark = MailboxMark(cell), force_at, probe = DescendantProbe()](Cell& actor) mutable {
-        auto is_ready = finish_work(actor, mark, force_at);
-        if (is_ready && !(*is_ready && probe.have_all_responded(actor))) return false;
-        if (is_ready)
-          stop_for_move(actor);
-        else
-          stay(actor, std::move(is_ready).error());
-        return true;
-      });
+  poll_in_turn(cell, [at_rest = std::make_shared<TreeAtRest>(cell, force_at)](Cell& actor) {
+    Status proceeds = check_departure(actor);
+    if (proceeds && !at_rest->advance(actor)) return false;
+    if (proceeds) proceeds = stop_for_move(actor, *at_rest);
+    if (proceeds) return true;
+    at_rest->release();
+    stay(actor, std::move(proceeds).error());
+    return true;
+  });
 }
 
 // Ends a move after the actor has been stopped for it.
@@ -135,9 +207,28 @@ void continue_here(Cell& cell) {
   if (departure->must_stop) return end_stopped(cell);
   cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
   cell.flags.fetch_and(~std::uint32_t{kDeparting}, std::memory_order_release);
-  x.arrival = std::make_shared<Arrival>(Arrival{.snapshot = std::move(departure->snapshot)});
+  x.arrival = std::make_shared<Arrival>(Arrival{.snapshot = std::move(departure->snapshot),
+                                                .descendants = std::move(departure->descendants),
+                                                .make_child = departure->tree.make_child});
   x.stop_mode = StopMode::restart;
   begin_start(cell);
+}
+
+// Its tree has moved already, so a child that cannot read its snapshot starts without it.
+Status restore_child(Cell& cell, const std::string& snapshot) {
+  Status restored;
+  try {
+    restored = cell.actor->restore_snapshot(snapshot);
+  } catch (...) {
+    restored = unexpected(current_exception_error());
+  }
+  if (restored) return {};
+  arrived_trees_of(*cell.system)
+      .on_restore_failed(cell, std::move(restored).error().while_doing("restore_snapshot"));
+  if (cell.factory == nullptr) return {};
+  delete std::exchange(cell.actor, nullptr);
+  cell.actor = cell.factory->make().release();
+  return {};
 }
 
 }  // namespace
@@ -152,10 +243,18 @@ void Moves::on_destroy() {
 
 Status Moves::restore(Cell& cell, const Arrival& arrival) {
   if (!arrival.snapshot) return {};
+  if (!is_top_level(cell)) return restore_child(cell, *arrival.snapshot);
   const auto& flow = extension_of(cell).flow;
   if (!flow) return cell.actor->restore_snapshot(*arrival.snapshot);
   GOAKT_TRY(const ActorSnapshot snapshot, flow->unpack(*arrival.snapshot));
   return snapshot ? cell.actor->restore_snapshot(*snapshot) : Status();
+}
+
+void Moves::on_arrived(Cell& cell, const Arrival& arrival) {
+  if (is_top_level(cell))
+    arrived.add(cell, arrival);
+  else
+    arrived.on_child_started(cell);
 }
 
 void Moves::stop(Cell& cell, StopMode mode, CompletionPtr completion) {
@@ -193,10 +292,15 @@ const Arrival* arrival_of(const Pid& actor) {
   return x == nullptr ? nullptr : x->arrival.get();
 }
 
+void observe_losses(ActorSystem& system, LossObserver observer) {
+  internal::arrived_trees_of(internal::System::of(system)).set_observer(std::move(observer));
+}
+
 std::function<void()> begin_move(const Pid& actor, Duration grace,
-                                 std::function<void(Result<ActorSnapshot>)> done) {
+                                 std::function<void(Result<ActorSnapshot>)> done, TreeMove tree) {
   internal::System& system = internal::System::of(*actor.system());
   const auto departure = std::make_shared<internal::Departure>(std::move(done));
+  departure->tree = std::move(tree);
   const TimePoint now = system.clock.now();
   system.timers.at(time_after(now, grace), [departure] {
     departure->finish(fail(ErrorCode::request_timeout,

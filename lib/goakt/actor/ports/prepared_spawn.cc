@@ -1,5 +1,7 @@
 #include "goakt/actor/ports/prepared_spawn.h"
 
+#include "goakt/actor/internal/spawn.h"
+
 #include <utility>
 
 namespace goakt {
@@ -14,6 +16,12 @@ PreparedSpawn prepare_spawn(internal::ActorSpec spec, SpawnOptions defaults,
   }
   if (options.delivery) options.passivation = Passivation::long_lived();
   return {std::move(spec), std::move(options)};
+}
+
+Result<Pid> spawn_child_from_outside(const Pid& parent, std::string_view name,
+                                     PreparedSpawn spawn) {
+  return internal::spawn_child(parent, name, std::move(spawn.spec), std::move(spawn.options),
+                               internal::kFromOutside);
 }
 
 }  // namespace goakt

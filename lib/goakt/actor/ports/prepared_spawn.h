@@ -16,4 +16,9 @@ struct PreparedSpawn {
 GOAKT_INTERNAL_API PreparedSpawn prepare_spawn(internal::ActorSpec spec, SpawnOptions defaults,
                                                const SpawnOnOptions& requested);
 
+// Spawns a child on behalf of a request. The code of its parent does not know of it, so the runtime
+// spawns it again when the tree moves (move.h). Errors: as ReceiveContext::spawn.
+GOAKT_INTERNAL_API Result<Pid> spawn_child_from_outside(const Pid& parent, std::string_view name,
+                                                        PreparedSpawn spawn);
+
 }  // namespace goakt

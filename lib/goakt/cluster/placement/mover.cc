@@ -29,12 +29,28 @@ bool is_refused_by_target(const Error& error) {
 
 }  // namespace
 
+// An actor that has stopped for its move.
+struct Mover::Stopped {
+  MovableActor::Snapshot snapshot;
+  PackedTree tree;
+  // What the tree has lost even if it continues here.
+  std::vector<Loss> certain_losses;
+
+  // Lets it continue here, and returns the result of its move.
+  MoveResult resume(MovableActor& actor, Error why) const {
+    actor.resume();
+    if (certain_losses.empty()) return unexpected(std::move(why));
+    return unexpected(std::move(why).with_hint("the actor has restarted on its node, without " +
+                                               describe_losses(certain_losses)));
+  }
+};
+
 // One call of move(). An actor whose move is uncertain keeps it after the call has ended.
 struct Mover::Batch {
   // An actor that waits for the next request.
   struct Waiting {
     wire::TakeOver::Actor actor;
-    coro::Waiters<void> started = {};
+    coro::Waiters<std::vector<Loss>> started = {};
   };
 
   Batch(coro::Strand& strand, Member to, const MoveOptions& options, std::size_t size)
@@ -43,6 +59,7 @@ struct Mover::Batch {
         grace(options.grace),
         start_timeout(options.start_timeout),
         overrides_cordon(options.overrides_cordon),
+        requires_lossless(options.requires_lossless),
         outcomes(size),
         undecided(size),
         all_stopped(strand),
@@ -55,6 +72,7 @@ struct Mover::Batch {
       const wire::TakeOver::Actor& actor = waiting.front().actor;
       bytes += actor.record.size() + actor.store.size();
       if (actor.snapshot) bytes += actor.snapshot->size();
+      for (const Descendant& descendant : actor.descendants) bytes += descendant.bytes();
       if (bytes > max_bytes && !taken.empty()) break;
       taken.push_back(std::move(waiting.front()));
     }
@@ -73,6 +91,7 @@ struct Mover::Batch {
   const Duration grace;
   const Duration start_timeout;
   const bool overrides_cordon;
+  const bool requires_lossless;
 
   // The actors that are finishing their work.
   std::vector<MovableActor*> stopping;
@@ -81,7 +100,7 @@ struct Mover::Batch {
   // The number of actors whose request has not been answered.
   std::size_t transferring = 0;
 
-  std::vector<std::optional<Status>> outcomes;
+  std::vector<std::optional<MoveResult>> outcomes;
   std::size_t undecided;
   coro::Notification all_stopped;
   coro::Notification all_decided;
@@ -102,16 +121,16 @@ void Mover::close() {
 }
 
 void Mover::move(std::vector<std::string> names, Member target, MoveOptions options,
-                 Callback<std::vector<Status>> done) {
-  strand_->serve<std::vector<Status>>(std::move(done), [&] {
+                 Callback<std::vector<MoveResult>> done) {
+  strand_->serve<std::vector<MoveResult>>(std::move(done), [&] {
     return move_batch(std::move(names), std::move(target), std::move(options));
   });
 }
 
 // -- A batch
 
-coro::Task<Result<std::vector<Status>>> Mover::move_batch(std::vector<std::string> names,
-                                                          Member target, MoveOptions options) {
+coro::Task<Result<std::vector<MoveResult>>> Mover::move_batch(std::vector<std::string> names,
+                                                              Member target, MoveOptions options) {
   const auto batch = std::make_shared<Batch>(*strand_, std::move(target), options, names.size());
   // The target may come from a peer, which must not be able to send a snapshot to any address.
   const auto& others = node_.names->others;
@@ -123,6 +142,14 @@ coro::Task<Result<std::vector<Status>>> Mover::move_batch(std::vector<std::strin
     batch->target.kinds = *std::move(kinds);
   else
     batch->kinds_queried = unexpected(std::move(kinds).error());
+  if (batch->foreign && batch->kinds_queried) {
+    auto question =
+        peers_.call(batch->node(), wire::MovesTrees(), options.start_timeout).on(*strand_);
+    if (auto moves_trees = co_await question)
+      batch->target.abilities.moves_trees = *moves_trees;
+    else
+      batch->kinds_queried = unexpected(std::move(moves_trees).error());
+  }
   if (batch->foreign && batch->kinds_queried) co_await check_foreign_names(*batch, names);
 
   for (std::size_t i = 0; i < names.size(); ++i)
@@ -130,8 +157,8 @@ coro::Task<Result<std::vector<Status>>> Mover::move_batch(std::vector<std::strin
   co_await await_outcomes(*batch, options.is_cancelled);
   co_await announce(std::move(names));
 
-  std::vector<Status> outcomes;
-  for (std::optional<Status>& known : batch->outcomes) {
+  std::vector<MoveResult> outcomes;
+  for (std::optional<MoveResult>& known : batch->outcomes) {
     if (known)
       outcomes.push_back(*std::move(known));
     else
@@ -153,7 +180,7 @@ coro::Task<> Mover::await_outcomes(Batch& batch, const std::function<bool()>& is
 }
 
 coro::Task<> Mover::record_outcome(BatchPtr batch, std::string name,
-                                   std::optional<Status>& outcome) {
+                                   std::optional<MoveResult>& outcome) {
   outcome = co_await move_actor(batch, name);
   if (--batch->undecided == 0) batch->all_decided.set();
 }
@@ -192,41 +219,39 @@ coro::Task<> Mover::announce(std::vector<std::string> names) {
 
 // -- One actor
 
-coro::Task<Status> Mover::move_actor(BatchPtr batch, std::string name) {
+coro::Task<MoveResult> Mover::move_actor(BatchPtr batch, std::string name) {
   GOAKT_CO_TRY(const auto actor, find_movable(*batch, name));
-  auto snapshot = co_await stop(*batch, *actor);
-  if (!snapshot && snapshot.error().is(ErrorCode::dead))  // It has ended by itself.
+  auto stopped = co_await stop(*batch, *actor);
+  if (!stopped && stopped.error().is(ErrorCode::dead))  // It has ended by itself.
     co_return unexpected(errors::actor_not_found(name));
-  if (!snapshot) co_return unexpected(std::move(snapshot).error());
-  if (batch->foreign) co_return co_await emigrate(batch, name, *actor, *std::move(snapshot));
-  const bool has_snapshot = snapshot->has_value();
-  if (!batch->target.abilities.moves_actors && actor->carries_messages()) {
-    actor->resume();
-    co_return fail(ErrorCode::request_timeout,
-                   "the producer has unconfirmed messages, which a GoAkt (Go) node cannot take");
-  }
+  if (!stopped) co_return unexpected(std::move(stopped).error());
+  if (batch->foreign) co_return co_await emigrate(batch, name, *actor, *stopped);
+  const bool has_snapshot = stopped->snapshot.has_value();
+  if (!batch->target.abilities.moves_actors && actor->carries_messages())
+    co_return stopped->resume(
+        *actor,
+        Error(ErrorCode::request_timeout,
+              "the producer has unconfirmed messages, which a GoAkt (Go) node cannot take"));
 
   auto moving = registry().run(&Claims::begin_move, name);
-  if (!moving) {
-    actor->resume();
-    co_return unexpected(std::move(moving).error());
-  }
+  if (!moving) co_return stopped->resume(*actor, std::move(moving).error());
 
   Address address = moving->record.address.on_node(batch->node().text()).value_or(Address());
   ++batch->transferring;
-  Status started = co_await transfer(batch, *moving, *std::move(snapshot));
+  MoveResult started = co_await transfer(batch, *moving, *stopped);
   --batch->transferring;
   if (!started) {
     GOAKT_CO_TRY(const std::optional<Address> elsewhere, co_await settle(*moving));
     strand_->start(announce({name}));
-    if (!elsewhere) {
-      actor->resume();
-      co_return std::move(started);
-    }
+    if (!elsewhere) co_return stopped->resume(*actor, std::move(started).error());
     address = *elsewhere;
   }
 
   const bool is_on_target = NodeAddress::of(address) == batch->node();
+  std::vector<Loss> losses = started ? *std::move(started) : std::move(stopped->tree.losses);
+  if (!is_on_target)
+    losses.insert(losses.begin(),
+                  Loss{name, Loss::Kind::state, "another node has started it, without its tree"});
   std::string text = "to " + (is_on_target ? batch->target.name : std::string(address.host_port()));
   if (has_snapshot && !(is_on_target && batch->target.abilities.moves_actors))
     text += ", without its snapshot";
@@ -234,7 +259,8 @@ coro::Task<Status> Mover::move_actor(BatchPtr batch, std::string name) {
   registry().run(&Claims::end_move, name);
   auto forwarded =
       strand_->call<void>(std::bind_front(&MovableActor::forward, actor.get(), address));
-  co_return co_await forwarded;
+  GOAKT_CO_CHECK(co_await forwarded);
+  co_return std::move(losses);
 }
 
 Result<std::unique_ptr<MovableActor>> Mover::find_movable(const Batch& batch,
@@ -255,32 +281,49 @@ Result<std::unique_ptr<MovableActor>> Mover::find_movable(const Batch& batch,
   return actor;
 }
 
-coro::Task<Result<MovableActor::Snapshot>> Mover::stop(Batch& batch, MovableActor& actor) {
+coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, MovableActor& actor) {
+  // The review runs on another thread, and after a timeout it may outlive the batch.
+  const auto stopped = std::make_shared<Stopped>();
+  const MovableActor::Review review =
+      [stopped, target = batch.target, max_bytes = peers_.max_batch_bytes(),
+       requires_lossless = batch.requires_lossless](const MovingTree& tree) -> Status {
+    GOAKT_TRY(stopped->tree, pack_tree(tree, target, max_bytes));
+    stopped->tree.losses = shorten(std::move(stopped->tree.losses));
+    stopped->certain_losses = shorten(tree.losses);
+    if (!requires_lossless || stopped->tree.losses.empty()) return {};
+    return fail(ErrorCode::invalid_argument,
+                "the move would lose " + describe_losses(stopped->tree.losses));
+  };
   batch.stopping.push_back(&actor);
-  auto stopped = strand_->call<MovableActor::Snapshot>(
-      std::bind_front(&MovableActor::stop, &actor, batch.grace));
-  auto snapshot = co_await stopped;
+  auto stopping = strand_->call<MovableActor::Snapshot>(
+      std::bind_front(&MovableActor::stop, &actor, batch.grace, review));
+  auto snapshot = co_await stopping;
   std::erase(batch.stopping, &actor);
   if (batch.stopping.empty()) batch.all_stopped.set();
-  co_return std::move(snapshot);
+  if (!snapshot) co_return unexpected(std::move(snapshot).error());
+  stopped->snapshot = *std::move(snapshot);
+  co_return std::move(*stopped);
 }
 
-coro::Task<Status> Mover::transfer(BatchPtr batch, const MovingName& moving,
-                                   MovableActor::Snapshot snapshot) {
+coro::Task<MoveResult> Mover::transfer(BatchPtr batch, const MovingName& moving, Stopped& stopped) {
   const std::string name(moving.record.address.name());
+  std::vector<Loss> losses = stopped.tree.losses;
   if (!batch->target.abilities.moves_actors) {
     auto start =
         start_on_go_node(store_, name, moving.encoded,
                          spawn_on_go_node(peers_, batch->node(), moving.encoded,
                                           /*may_run_elsewhere=*/false, batch->start_timeout));
-    co_return co_await start;
+    GOAKT_CO_CHECK(co_await start);
+    co_return std::move(losses);
   }
   batch->source = moving.record.owner.node;
-  batch->waiting.push_back(
-      {{name, moving.encoded, moving.store, moving.version, std::move(snapshot)}});
+  batch->waiting.push_back({{name, moving.encoded, moving.store, moving.version,
+                             std::move(stopped.snapshot), std::move(stopped.tree.descendants)}});
   auto started = batch->waiting.back().started.add();
   if (!batch->is_sending) strand_->start(send_waiting(batch));
-  co_return co_await started;
+  GOAKT_CO_TRY(const std::vector<Loss> on_target, co_await started);
+  losses.insert(losses.end(), on_target.begin(), on_target.end());
+  co_return shorten(std::move(losses));
 }
 
 coro::Task<Result<std::optional<Address>>> Mover::settle(const MovingName& moving) {
@@ -321,38 +364,33 @@ coro::Task<> Mover::check_foreign_names(Batch& batch, const std::vector<std::str
   }
 }
 
-coro::Task<Status> Mover::emigrate(BatchPtr batch, std::string name, MovableActor& actor,
-                                   MovableActor::Snapshot snapshot) {
+coro::Task<MoveResult> Mover::emigrate(BatchPtr batch, std::string name, MovableActor& actor,
+                                       Stopped& stopped) {
   auto moving = registry().run(&Claims::find_movable, name);
-  if (!moving) {
-    actor.resume();
-    co_return unexpected(std::move(moving).error());
-  }
+  if (!moving) co_return stopped.resume(actor, std::move(moving).error());
 
   const Address address = batch->foreign->address_of(name);
   ++batch->transferring;
-  Status started = co_await transfer(batch, *moving, std::move(snapshot));
+  MoveResult started = co_await transfer(batch, *moving, stopped);
   --batch->transferring;
   if (!started && !is_refused_by_target(started.error())) {
     const Result<bool> is_there = co_await has_arrived(address);
-    if (is_there.value_or(false)) started = Status();
+    if (is_there.value_or(false)) started = stopped.tree.losses;
     // The messages cannot wait for a datacenter that may be lost.
     if (!is_there)
       started = fail(ErrorCode::request_timeout,
                      "the target has stopped responding; the actor continues here, and a copy of "
                      "it may run there");
   }
-  if (!started) {
-    actor.resume();
-    co_return std::move(started);
-  }
+  if (!started) co_return stopped.resume(actor, std::move(started).error());
 
   node_.on_moved(name, "to " + batch->target.name);
   auto forwarded = strand_->call<void>(std::bind_front(&MovableActor::forward, &actor, address));
   Status has_left = co_await forwarded;
   // The messages wait until the record is gone. After an error, the registry tries again.
   static_cast<void>(co_await registry().call(&Claims::release, name, Claims::Reason::stopped));
-  co_return std::move(has_left);
+  GOAKT_CO_CHECK(std::move(has_left));
+  co_return std::move(started);
 }
 
 coro::Task<Result<bool>> Mover::has_arrived(Address actor) {

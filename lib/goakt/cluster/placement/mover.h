@@ -1,11 +1,13 @@
 #pragma once
 
+#include "goakt/actor/message/moving_tree.h"
 #include "goakt/base/address.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/member.h"
 #include "goakt/cluster/names/actor_locator.h"
+#include "goakt/cluster/placement/packed_tree.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -27,6 +29,9 @@ struct MoveOptions {
   std::function<bool()> is_cancelled = [] { return false; };
   // See wire::TakeOver.
   bool overrides_cordon = false;
+  // An actor whose tree would have a Loss stays, and nothing of the tree is stopped. What the
+  // target loses when it starts the descendants is known too late for that, and is only reported.
+  bool requires_lossless = false;
 };
 
 // A top-level actor of this node, for the duration of one move. actor/ports/move.h describes the
@@ -34,6 +39,8 @@ struct MoveOptions {
 class MovableActor {
  public:
   using Snapshot = std::optional<std::string>;
+  // See TreeMove::review.
+  using Review = std::function<Status(const MovingTree&)>;
 
   virtual ~MovableActor() = default;
 
@@ -44,7 +51,7 @@ class MovableActor {
   virtual bool carries_messages() const { return false; }
 
   // After a snapshot, resume() or forward() must follow. After an error, the actor stays.
-  virtual void stop(Duration grace, Callback<Snapshot> done) = 0;
+  virtual void stop(Duration grace, Review review, Callback<Snapshot> done) = 0;
   // Lets stop() fail, unless it has ended.
   virtual void cancel_stop() = 0;
   // The actor continues on this node.
@@ -53,10 +60,10 @@ class MovableActor {
   virtual void forward(const Address& address, Callback<void> done) = 0;
 };
 
-// Moves running actors of this node to other members, with their snapshots and without losing a
-// message (docs/design/010-live-moves.md). Each actor has a coroutine, move_actor(), which shows
-// the whole protocol. Call move() only in a task of `executor`; the functions of Node are called
-// there too.
+// Moves running actors of this node to other members, with their trees and snapshots and without
+// losing a message (docs/design/010-live-moves.md). Each actor has a coroutine, move_actor(), which
+// shows the whole protocol. Call move() only in a task of `executor`; the functions of Node are
+// called there too.
 class Mover {
  public:
   struct Node {
@@ -78,40 +85,40 @@ class Mover {
   Mover& operator=(const Mover&) = delete;
 
   // Moves actors to `target`, which may run GoAkt (Go). Gets a
-  // result for each name, in order, within a bounded time. The actors share their requests, so
-  // small batches (about 32) keep their pauses short.
+  // result with the losses for each name, in order, within a bounded time. The actors share their
+  // requests, so small batches (about 32) keep their pauses short.
   //
   // If the id of `target` is that of a ForeignMember, the actors leave this cluster, which releases
   // their names. A name that the other cluster has is refused with actor_already_exists.
   //
   // After an error the actor runs here, unless the message says otherwise. Errors: actor_not_found,
-  // invalid_argument (it is not relocatable), type_not_registered, relocation_in_progress (it is
-  // moving already), request_timeout, request_canceled, suspended, and those of the store and the
-  // target.
+  // invalid_argument (it is not relocatable, or see requires_lossless), type_not_registered (also
+  // for a child), relocation_in_progress (it is moving already), request_timeout, request_canceled,
+  // suspended, and those of the store and the target.
   void move(std::vector<std::string> names, Member target, MoveOptions options,
-            Callback<std::vector<Status>> done);
+            Callback<std::vector<MoveResult>> done);
 
   // Abandons the moves. For a node whose actors have stopped.
   void close();
 
  private:
   struct Batch;
+  struct Stopped;
   using BatchPtr = std::shared_ptr<Batch>;
 
-  coro::Task<Result<std::vector<Status>>> move_batch(std::vector<std::string> names, Member target,
-                                                     MoveOptions options);
+  coro::Task<Result<std::vector<MoveResult>>> move_batch(std::vector<std::string> names,
+                                                         Member target, MoveOptions options);
   // Returns when the outcomes are known, or when it is no longer worth waiting for them.
   coro::Task<> await_outcomes(Batch& batch, const std::function<bool()>& is_cancelled);
-  coro::Task<> record_outcome(BatchPtr batch, std::string name, std::optional<Status>& outcome);
+  coro::Task<> record_outcome(BatchPtr batch, std::string name, std::optional<MoveResult>& outcome);
 
-  coro::Task<Status> move_actor(BatchPtr batch, std::string name);
+  coro::Task<MoveResult> move_actor(BatchPtr batch, std::string name);
   // Checks whatever can be known before the actor stops, because one without a snapshot loses its
   // state then.
   Result<std::unique_ptr<MovableActor>> find_movable(const Batch& batch, const std::string& name);
-  coro::Task<Result<MovableActor::Snapshot>> stop(Batch& batch, MovableActor& actor);
-  // Lets the target start the actor.
-  coro::Task<Status> transfer(BatchPtr batch, const MovingName& moving,
-                              MovableActor::Snapshot snapshot);
+  coro::Task<Result<Stopped>> stop(Batch& batch, MovableActor& actor);
+  // Lets the target start the actor, and returns the losses of the tree.
+  coro::Task<MoveResult> transfer(BatchPtr batch, const MovingName& moving, Stopped& stopped);
   // Sends the actors that wait for the target, one request at a time, until there are no more.
   coro::Task<> send_waiting(BatchPtr batch);
   // After a refusal or a timeout, the request may still arrive at the target, so only the store can
@@ -122,8 +129,8 @@ class Mover {
   coro::Task<> check_foreign_names(Batch& batch, const std::vector<std::string>& names);
   // The rest of move_actor() for a target in another cluster. This node keeps the name until the
   // actor runs there, because no record is common to both.
-  coro::Task<Status> emigrate(BatchPtr batch, std::string name, MovableActor& actor,
-                              MovableActor::Snapshot snapshot);
+  coro::Task<MoveResult> emigrate(BatchPtr batch, std::string name, MovableActor& actor,
+                                  Stopped& stopped);
   // Asks a node that has not responded to a request whether it has started the actor. Fails if it
   // remains silent.
   coro::Task<Result<bool>> has_arrived(Address actor);

@@ -98,14 +98,13 @@ Result<Pid> Spawner::spawn_here(const SpawnRequest& request) const {
   const std::string path = request.full_name();
   GOAKT_TRY(PreparedSpawn spawn,
             construct_actor(node_.system(), path.substr(0, path.find('/')), request.kind, prepare));
-  auto& [spec, options] = spawn;
   if (request.parent.empty())
-    return internal::spawn_from_spec(node_.system(), request.name, std::move(spec),
-                                     std::move(options));
+    return internal::spawn_from_spec(node_.system(), request.name, std::move(spawn.spec),
+                                     std::move(spawn.options));
   GOAKT_TRY(const Pid parent, find_here(node_, request.parent));
   if (auto child = parent.child(request.name); child && child->is_running())
     return unexpected(errors::actor_already_exists(request.name));
-  return internal::spawn_child(parent, request.name, std::move(spec), std::move(options));
+  return spawn_child_from_outside(parent, request.name, std::move(spawn));
 }
 
 Result<Pid> Spawner::spawn(const SpawnRequest& request) const {

@@ -8,10 +8,12 @@
 #include "goakt/remote/reliable/records.h"
 #include "goakt/remote/wire/durations.h"
 
+#include <chrono>
 #include <internal/actor.pb.h>
 #include <memory>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 
 // Converts the options of an actor to and from the messages of the protocol.
@@ -33,6 +35,33 @@ Reentrancy read_reentrancy(const internalpb::ReentrancyConfig& from);
 void write_singleton(const Singleton& singleton, internalpb::SingletonSpec& to);
 // Values that are not positive become the defaults, as in GoAkt.
 Singleton read_singleton(const internalpb::SingletonSpec& from);
+
+// Reads the options that need nothing of a node from a request that spawns an actor, or from an
+// actor's record. `kind` has those of the actor's kind.
+template <class Q>
+SpawnOptions read_plain_options(const Q& query, const SpawnOptions& kind) {
+  SpawnOptions options;
+  bool has_passivation = true;
+  if constexpr (requires { query.extension(); })
+    has_passivation = !query.extension().kind_passivation();
+  if (has_passivation) {
+    options.passivation = read_passivation(query.passivation_strategy());
+    // That is what a request without a strategy means in GoAkt.
+    if (!options.passivation && !kind.passivation && !kind.long_lived)
+      options.passivation = Passivation::time_based(std::chrono::minutes(2));
+  }
+  if (const auto timeout = wire::to_nanoseconds(query.init_timeout()); timeout.count() > 0)
+    options.init_timeout = timeout;
+  options.relocatable = query.relocatable();
+  options.stashing = query.enable_stash();
+  if (query.has_reentrancy()) options.reentrancy = read_reentrancy(query.reentrancy());
+  // A record has the supervisor of its kind, too. A request has one only to replace that.
+  constexpr bool kIsRecord = std::is_same_v<Q, internalpb::Actor>;
+  if (query.has_supervisor())
+    options.supervisor = read_supervisor(query.supervisor(), kIsRecord ? kind.supervisor : nullptr);
+  if constexpr (requires { query.role(); }) options.role = query.role();
+  return options;
+}
 
 // Sets the fields that requests which spawn actors have in common with internalpb.Actor, except the
 // role. Error: that of a dependency that cannot be marshalled.

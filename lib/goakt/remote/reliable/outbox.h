@@ -39,6 +39,9 @@ class GOAKT_API Outbox final : public Actor {
   // Error: invalid_argument if the actor is no producer, or the system has no database.
   Status pre_start(Context& context) override;
 
+  // Returns an empty snapshot, because its state is in the database and a move loses nothing.
+  std::optional<std::string> save_snapshot() const override { return std::string(); }
+
  private:
   class Relay;
 

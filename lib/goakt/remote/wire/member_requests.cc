@@ -1,6 +1,7 @@
 #include "goakt/remote/wire/member_requests.h"
 
 #include "goakt/base/host_port.h"
+#include "goakt/remote/wire/losses.h"
 
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
@@ -21,15 +22,18 @@ std::vector<Address> read_children(const internalpb::RemoteChildrenResponse& ans
   return children;
 }
 
-std::vector<Status> read_moves(const std::vector<TakeOver::Actor>& actors,
-                               const internalpb::RelocateBatchResponse& answer) {
+std::vector<MoveResult> read_moves(const std::vector<TakeOver::Actor>& actors,
+                                   const internalpb::RelocateBatchResponse& answer) {
   // Null for an actor that has started.
   std::unordered_map<std::string_view, const internalpb::RelocationFailure*> failures;
   for (const std::string& name : answer.moved()) failures.emplace(name, nullptr);
   for (const auto& failure : answer.failures()) failures.emplace(failure.id(), &failure);
-  std::vector<Status> outcomes;
+  std::unordered_map<std::string, std::vector<Loss>> losses;
+  for (const auto& loss : answer.losses())
+    losses[loss.what().substr(0, loss.what().find('/'))].push_back(read_loss(loss));
+  std::vector<MoveResult> outcomes;
   for (const TakeOver::Actor& actor : actors) {
-    Status& outcome = outcomes.emplace_back();
+    MoveResult& outcome = outcomes.emplace_back(shorten(std::move(losses[actor.name])));
     const auto failure = failures.find(actor.name);
     if (failure == failures.end())
       outcome =
@@ -88,6 +92,14 @@ Encoded<std::vector<std::string>> GetKinds::encode(const HostPort& node) const {
   });
 }
 
+Encoded<bool> MovesTrees::encode(const HostPort& node) const {
+  internalpb::GetKindsRequest query;
+  query.set_node_address(join_host_port(node.host, node.port));
+  query.set_asks_for_trees(true);
+  return expect<Response, internalpb::GetKindsResponse>(
+      std::move(query), [](const auto& answer) -> Result<bool> { return answer.moves_trees(); });
+}
+
 Encoded<std::vector<GrainLoad>> GetGrainLoads::encode(const HostPort&) const {
   return expect<Response, goaktd::v1::GrainLoadsResponse>(
       goaktd::v1::GrainLoadsRequest(), [](const auto& answer) {
@@ -126,7 +138,7 @@ Encoded<std::vector<NotRelocated>> Relocate::encode(const HostPort&) const {
   return exchange;
 }
 
-Encoded<std::vector<Status>> TakeOver::encode(const HostPort&) const {
+Encoded<std::vector<MoveResult>> TakeOver::encode(const HostPort&) const {
   internalpb::RelocateBatchRequest query;
   query.set_departed_node(source);
   for (const Actor& actor : actors) {
@@ -136,6 +148,13 @@ Encoded<std::vector<Status>> TakeOver::encode(const HostPort&) const {
     moving.set_version(actor.version);
     moving.set_is_foreign(is_foreign);
     if (actor.snapshot) moving.set_snapshot(*actor.snapshot);
+    for (const Descendant& descendant : actor.descendants) {
+      internalpb::MovingDescendant& added = *moving.add_descendants();
+      added.set_path(descendant.path);
+      added.set_kind(descendant.kind);
+      if (descendant.options) added.set_options(*descendant.options);
+      if (descendant.snapshot) added.set_snapshot(*descendant.snapshot);
+    }
   }
   auto exchange = expect<Response, internalpb::RelocateBatchResponse>(
       std::move(query), [this](const auto& answer) { return read_moves(actors, answer); });

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/message/moving_tree.h"
 #include "goakt/base/address.h"
 #include "goakt/base/export.h"
 #include "goakt/remote/wire/call.h"
@@ -60,6 +61,12 @@ struct GOAKT_INTERNAL_API GetKinds {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
+// Gets Abilities::moves_trees of a member of another datacenter, whose metadata is not known.
+struct GOAKT_INTERNAL_API MovesTrees {
+  using Response = bool;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
 // The active grains of one kind on one member.
 struct GrainLoad {
   std::string kind;  // in lower case
@@ -111,7 +118,7 @@ struct GOAKT_INTERNAL_API Relocate {
 };
 
 // Lets a goaktd continue actors that the node `source` has stopped. Gets for each of them whether
-// it has started.
+// it has started, and what its tree has lost at that start.
 struct GOAKT_INTERNAL_API TakeOver {
   struct Actor {
     std::string name;
@@ -120,9 +127,10 @@ struct GOAKT_INTERNAL_API TakeOver {
     std::string store;
     std::uint64_t version = 0;
     std::optional<std::string> snapshot = {};
+    std::vector<Descendant> descendants = {};
   };
 
-  using Response = std::vector<Status>;
+  using Response = std::vector<MoveResult>;
   std::string source;
   std::vector<Actor> actors = {};
   // As in Relocate.

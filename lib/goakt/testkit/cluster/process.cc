@@ -303,7 +303,11 @@ void Process::update_members() {
 
 void Process::move(std::vector<std::string> names, Machine target,
                    std::function<void(Result<std::vector<Status>>)> done) {
-  services_->mover().begin_move(std::move(names), site_.running.at(target), {}, std::move(done));
+  services_->mover().begin_move(std::move(names), site_.running.at(target), {},
+                                [done = std::move(done)](Result<std::vector<MoveResult>> results) {
+                                  if (results) return done(statuses_of(*results));
+                                  done(unexpected(std::move(results).error()));
+                                });
 }
 
 bool Process::is_paused() const {

@@ -67,6 +67,7 @@ enum Flag : std::uint32_t {
   kStartsAsync = 1u << 28,        // its start may have to wait (start.h)
   kGrain = 1u << 29,              // is activated by its messages (grain_lifecycle.h)
   kDisplaced = 1u << 30,          // a grain that ends only because it must leave this node
+  kFromOutside = 1u << 31,        // a child that a request has spawned, not its parent (move.h)
 };
 
 // An actor accepts messages if of these flags only kRunning is set.

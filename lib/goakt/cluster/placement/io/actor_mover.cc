@@ -8,6 +8,7 @@
 #include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/remote/child_options.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/reliable/flows.h"
 
@@ -19,7 +20,10 @@ namespace {
 
 class LocalActor final : public MovableActor {
  public:
-  LocalActor(Pid actor, ActorDirectory& directory) : actor_(actor), directory_(directory) {}
+  LocalActor(Pid actor, const PlacementDependencies& cluster)
+      : actor_(actor),
+        directory_(*cluster.directory),
+        make_child_(remote::child_maker(*actor.system(), cluster.make_actor)) {}
 
   std::string kind() const override { return actor_.kind(); }
 
@@ -30,8 +34,9 @@ class LocalActor final : public MovableActor {
     return flow && flow->role != Delivery::Role::consumer && flow->unconfirmed != 0;
   }
 
-  void stop(Duration grace, Callback<Snapshot> done) override {
-    cancel_ = begin_move(actor_, grace, std::move(done));
+  void stop(Duration grace, Review review, Callback<Snapshot> done) override {
+    cancel_ = begin_move(actor_, grace, std::move(done),
+                         {std::move(review), &remote::encode_child_options, make_child_});
   }
 
   void cancel_stop() override { cancel_(); }
@@ -47,6 +52,7 @@ class LocalActor final : public MovableActor {
  private:
   const Pid actor_;
   ActorDirectory& directory_;
+  const MakeChild make_child_;
   std::function<void()> cancel_ = [] {};
 };
 
@@ -56,7 +62,7 @@ Mover::Node node_of(ActorSystem& system, const PlacementDependencies& cluster) {
   node.find = [&system, &cluster](const std::string& name) -> std::unique_ptr<MovableActor> {
     const Pid actor = LocalActors(system).find({}, name);
     if (!actor || actor.is_system()) return nullptr;
-    return std::make_unique<LocalActor>(actor, *cluster.directory);
+    return std::make_unique<LocalActor>(actor, cluster);
   };
   node.peers_to_notify = [&cluster] {
     return cluster.view->get().addresses_of_peers(&Abilities::takes_notices);
@@ -71,12 +77,23 @@ ActorMover::ActorMover(ActorSystem& system, Executor bulk, PlacementDependencies
     : system_(system),
       cluster_(std::move(cluster)),
       bulk_(std::move(bulk)),
-      mover_(bulk_, *cluster_.store, *cluster_.client, node_of(system, cluster_)) {}
+      mover_(bulk_, *cluster_.store, *cluster_.client, node_of(system, cluster_)) {
+  observe_losses(system_, [this](const std::string& name, const std::vector<Loss>& losses) {
+    const std::string lost = describe_losses(losses);
+    cluster_.log.warn("an actor has lost a part of its tree after a move",
+                      {{"actor", name}, {"lost", lost}});
+    cluster_.on_event("actor.warning", name, "after its move, it has lost " + lost);
+  });
+}
+
+ActorMover::~ActorMover() {
+  observe_losses(system_, {});
+}
 
 void ActorMover::begin_move(std::vector<std::string> names, Member target, MoveOptions options,
-                            Callback<std::vector<Status>> done) {
+                            Callback<std::vector<MoveResult>> done) {
   ++running_;
-  const auto finish = [this, done = std::move(done)](Result<std::vector<Status>> outcomes) {
+  const auto finish = [this, done = std::move(done)](Result<std::vector<MoveResult>> outcomes) {
     --running_;
     done(std::move(outcomes));
   };

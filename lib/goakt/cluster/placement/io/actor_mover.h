@@ -23,10 +23,11 @@ class GOAKT_INTERNAL_API ActorMover {
  public:
   // `system` and the executor `bulk` must outlive it. The directory must be open.
   ActorMover(ActorSystem& system, Executor bulk, PlacementDependencies cluster);
+  ~ActorMover();
 
   // As Mover::move(), from any thread.
   void begin_move(std::vector<std::string> names, Member target, MoveOptions options,
-                  Callback<std::vector<Status>> done);
+                  Callback<std::vector<MoveResult>> done);
 
   // Refuses further moves, and waits until running ones have ended and no more messages wait or
   // arrive for actors that have moved. Await it before the node stops. Error: request_timeout.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/log.h"
+#include "goakt/remote/child_options.h"
 
 #include <functional>
 #include <memory>
@@ -44,6 +45,8 @@ struct PlacementDependencies {
   std::shared_ptr<const Authority> authority = {};
   // Set if the cluster is one of several datacenters.
   std::shared_ptr<datacenter::GrainRouter> router = {};
+  // For the children of an actor whose move has failed.
+  remote::MakeActor make_actor = {};
   Logger log = {};
   // Gets events for operators, such as "actor.moved", on any thread. The subject is an actor or a
   // node.

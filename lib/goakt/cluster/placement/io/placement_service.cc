@@ -158,11 +158,16 @@ coro::Task<Status> stop_and_start(const std::string& name, const Member& from, c
       "the actor of kind " + record->kind + " was stopped, and neither node could start it"));
 }
 
+MoveResult with_losses(Status moved, std::vector<Loss> losses) {
+  GOAKT_CHECK(std::move(moved));
+  return losses;
+}
+
 // Returns a result for each of the `count` actors of a batch, also if it has failed as a whole.
-std::vector<Status> results_by_actor(Result<std::vector<Status>> tried, std::size_t count,
-                                     bool is_cancelled) {
-  std::vector<Status> results = tried ? *std::move(tried) : std::vector<Status>(count);
-  for (Status& result : results) {
+std::vector<MoveResult> results_by_actor(Result<std::vector<MoveResult>> tried, std::size_t count,
+                                         bool is_cancelled) {
+  std::vector<MoveResult> results = tried ? *std::move(tried) : std::vector<MoveResult>(count);
+  for (MoveResult& result : results) {
     if (!tried) result = unexpected(tried.error().clone());
     // Only a cancellation by the caller does not count as an attempt (MoveProgress::finish).
     if (!result && result.error().is(ErrorCode::request_canceled) && !is_cancelled)
@@ -372,9 +377,11 @@ coro::Task<Result<std::set<std::string>>> PlacementService::find_exempt(
   co_return std::move(exempt);
 }
 
-coro::Task<Result<std::vector<Status>>> PlacementService::move_own(const MoveBatch& batch,
-                                                                   const Member& to, Duration grace,
-                                                                   std::stop_token stop) {
+coro::Task<Result<std::vector<MoveResult>>> PlacementService::move_own(const MoveBatch& batch,
+                                                                       const Member& to,
+                                                                       Duration grace,
+                                                                       std::stop_token stop,
+                                                                       bool requires_lossless) {
   coro::Strand& strand = coro::Strand::current();
   const auto open = cluster();
   if (!open) co_return fail(ErrorCode::system_shutting_down);
@@ -382,8 +389,9 @@ coro::Task<Result<std::vector<Status>>> PlacementService::move_own(const MoveBat
     const MoveOptions options{
         .grace = grace,
         .is_cancelled = [this, stop] { return stop.stop_requested() || !cluster(); },
-        .overrides_cordon = batch.overrides_cordon};
-    auto moving = strand.call<std::vector<Status>>(
+        .overrides_cordon = batch.overrides_cordon,
+        .requires_lossless = requires_lossless};
+    auto moving = strand.call<std::vector<MoveResult>>(
         std::bind_front(&ActorMover::begin_move, &open->mover, batch.names, to, options));
     co_return co_await moving;
   }
@@ -392,19 +400,20 @@ coro::Task<Result<std::vector<Status>>> PlacementService::move_own(const MoveBat
     arrivals.push_back(strand.call<void>(
         std::bind_front(&GrainHandOver::move, open->hand_over.shared_from_this(),
                         GrainId::from_text(name).value_or(GrainId()), to, grace)));
-  std::vector<Status> results;
+  std::vector<MoveResult> results;
   for (auto& arrival : arrivals) {
     // A grain may take its whole grace period, for which a node that stops must not wait.
     auto waiting = coro::unless_stopped(abandons_delegated_.get_token(), std::move(arrival));
     Status arrived = co_await waiting;
-    results.push_back(std::move(arrived));
+    results.push_back(with_losses(std::move(arrived), {}));
   }
   co_return std::move(results);
 }
 
-coro::Task<Result<std::vector<Status>>> PlacementService::try_move(const MoveBatch& batch,
-                                                                   Duration grace,
-                                                                   std::stop_token stop) {
+coro::Task<Result<std::vector<MoveResult>>> PlacementService::try_move(const MoveBatch& batch,
+                                                                       Duration grace,
+                                                                       std::stop_token stop,
+                                                                       bool requires_lossless) {
   coro::Strand& strand = coro::Strand::current();
   const auto open = cluster();
   if (!open) co_return fail(ErrorCode::system_shutting_down);
@@ -417,13 +426,16 @@ coro::Task<Result<std::vector<Status>>> PlacementService::try_move(const MoveBat
       foreign && from.abilities.moves_actors && std::ranges::none_of(batch.names, is_grain_name);
   GOAKT_CO_TRY(const Member to, is_foreign ? Result<Member>(foreign->as_member())
                                            : find_present(view, batch.to, open->view));
-  std::vector<Status> results;
+  if (requires_lossless && !from.abilities.moves_trees &&
+      std::ranges::none_of(batch.names, is_grain_name))
+    co_return fail(ErrorCode::invalid_argument, from.name + " cannot tell what a move would lose");
+  std::vector<MoveResult> results;
   if (from.is_self) {
-    auto moving = move_own(batch, to, grace, stop);
+    auto moving = move_own(batch, to, grace, stop, requires_lossless);
     GOAKT_CO_TRY(results, co_await moving);
-    if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
+    if (std::ranges::any_of(results, &MoveResult::has_value)) is_forwarding_ = true;
   } else if (from.abilities.moves_actors) {
-    const remote::MoveRequest request{batch.names, batch.to.text(), grace};
+    const remote::MoveRequest request{batch.names, batch.to.text(), grace, requires_lossless};
     auto moving = coro::unless_stopped(
         abandons_delegated_.get_token(),
         open->client.call(from.address(), request, grace + kDelegationTimeout).on(strand));
@@ -434,15 +446,18 @@ coro::Task<Result<std::vector<Status>>> PlacementService::try_move(const MoveBat
   } else {
     for (const std::string& name : batch.names) {
       Status moved = co_await stop_and_start(name, from, to, *open);
-      results.push_back(std::move(moved));
+      results.push_back(with_losses(
+          std::move(moved),
+          {{name, Loss::Kind::state, "it was stopped and started, without its children"}}));
     }
   }
   co_return std::move(results);
 }
 
-coro::Task<std::vector<Status>> PlacementService::move(const MoveBatch& batch, Duration grace,
-                                                       std::stop_token stop) {
-  auto tried = co_await try_move(batch, grace, stop);
+coro::Task<std::vector<MoveResult>> PlacementService::move(const MoveBatch& batch, Duration grace,
+                                                           std::stop_token stop,
+                                                           bool requires_lossless) {
+  auto tried = co_await try_move(batch, grace, stop, requires_lossless);
   co_return results_by_actor(std::move(tried), batch.names.size(), stop.stop_requested());
 }
 
@@ -506,14 +521,15 @@ void PlacementService::take_singletons(const std::string& report) {
   singletons_->receive(report);
 }
 
-std::vector<Status> PlacementService::move_away(const remote::MoveRequest& request) {
+std::vector<MoveResult> PlacementService::move_away(const remote::MoveRequest& request) {
   const MoveBatch batch{states_->own().id, MemberId(request.target), request.names};
   // In a test cluster, the other nodes run while this one waits.
   const auto prepare_wait = [open = cluster()](const std::function<bool()>& is_ready) {
     return !open || open->client.prepare_wait(is_ready, Duration::max());
   };
-  auto tried = coro::block_on([&] { return try_move(batch, request.grace, {}); }, {},
-                              SystemClock::instance(), prepare_wait);
+  auto tried =
+      coro::block_on([&] { return try_move(batch, request.grace, {}, request.requires_lossless); },
+                     {}, SystemClock::instance(), prepare_wait);
   return results_by_actor(std::move(tried), batch.names.size(), /*is_cancelled=*/false);
 }
 

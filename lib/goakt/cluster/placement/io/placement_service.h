@@ -105,9 +105,10 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // Moves actors and grains of any member, and returns a result for each. Those of a GoAkt (Go)
   // node are stopped and started, which loses their waiting messages. `stop` applies to the actors
   // of this node: see MoveOptions::is_cancelled. If the source can move actors, their target may be
-  // a ForeignMember.
-  coro::Task<std::vector<Status>> move(const MoveBatch& batch, Duration grace,
-                                       std::stop_token stop);
+  // a ForeignMember. The losses, and MoveOptions::requires_lossless, concern actors, not grains. A
+  // source of release 3.0 reports no losses, and is not asked for a move that must be lossless.
+  coro::Task<std::vector<MoveResult>> move(const MoveBatch& batch, Duration grace,
+                                           std::stop_token stop, bool requires_lossless = false);
 
   // Asks the members that share grains for their Host::grain_loads, and returns those that respond
   // within two seconds.
@@ -143,17 +144,19 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   std::optional<Address> find_same(const remote::RedirectedActor& actor) override;
   void mark_singleton(const Address& actor, const std::string& spec) override;
   void take_singletons(const std::string& report) override;
-  std::vector<Status> move_away(const remote::MoveRequest& request) override;
+  std::vector<MoveResult> move_away(const remote::MoveRequest& request) override;
   void hand_over_grains(const wire::HandOverGrains& request,
                         std::function<void(std::uint64_t)> done) override;
 
  private:
   std::shared_ptr<const Cluster> cluster() const;
   // Moves actors and grains of this node.
-  coro::Task<Result<std::vector<Status>>> move_own(const MoveBatch& batch, const Member& to,
-                                                   Duration grace, std::stop_token stop);
-  coro::Task<Result<std::vector<Status>>> try_move(const MoveBatch& batch, Duration grace,
-                                                   std::stop_token stop);
+  coro::Task<Result<std::vector<MoveResult>>> move_own(const MoveBatch& batch, const Member& to,
+                                                       Duration grace, std::stop_token stop,
+                                                       bool requires_lossless);
+  coro::Task<Result<std::vector<MoveResult>>> try_move(const MoveBatch& batch, Duration grace,
+                                                       std::stop_token stop,
+                                                       bool requires_lossless);
 
   const std::shared_ptr<MemberStates> states_;
   const std::shared_ptr<KnownSingletons> singletons_ = std::make_shared<KnownSingletons>();

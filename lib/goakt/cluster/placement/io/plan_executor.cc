@@ -113,8 +113,8 @@ class PlanExecutor {
       GOAKT_CO_CHECK(check_deadline());
       const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - strand_.now());
       GOAKT_CO_CHECK(co_await admit(batch.names.size()));
-      const auto results =
-          co_await placement_.move(batch, std::min(job_.limits.grace, left), stop_);
+      const auto moved = co_await placement_.move(batch, std::min(job_.limits.grace, left), stop_);
+      const std::vector<Status> results = statuses_of(moved);
       const bool is_plan_valid = progress_.finish(batch, results, strand_.now());
       co_await observer_.on_moved(batch, results);
       if (!is_plan_valid) break;

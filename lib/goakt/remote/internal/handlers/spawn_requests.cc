@@ -5,18 +5,21 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
+#include "goakt/remote/child_options.h"
 #include "goakt/remote/internal/actor_spec.h"
 #include "goakt/remote/internal/handlers/spawn_redirect.h"
 #include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/remote/placement_handler.h"
-#include "goakt/remote/wire/durations.h"
+#include "goakt/remote/wire/losses.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
 #include <memory>
+#include <optional>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 // Requests that spawn actors by kind.
@@ -49,9 +52,6 @@ Error dependency_failure(const HandlerContext& node, const std::string& type, co
   return is_actor ? Error(ErrorCode::instance_not_dependency) : error.clone();
 }
 
-// What a request without a strategy means.
-const Passivation kPassivationInGoAkt = Passivation::time_based(std::chrono::minutes(2));
-
 template <class Q>
 bool names_go_queue(const Q& query) {
   return !query.reliable_delivery().producer().durable_queue_id().empty();
@@ -62,26 +62,8 @@ bool names_go_queue(const Q& query) {
 template <class Q>
 RequestResult<SpawnOnOptions> read_options(const HandlerContext& node, const Q& query,
                                            const SpawnOptions& kind) {
-  SpawnOnOptions requested;
+  SpawnOnOptions requested{.actor = read_plain_options(query, kind)};
   SpawnOptions& options = requested.actor;
-  bool has_passivation = true;
-  if constexpr (requires { query.extension(); })
-    has_passivation = !query.extension().kind_passivation();
-  if (has_passivation) {
-    options.passivation = read_passivation(query.passivation_strategy());
-    if (!options.passivation && !kind.passivation && !kind.long_lived)
-      options.passivation = kPassivationInGoAkt;
-  }
-  if (const auto timeout = wire::to_nanoseconds(query.init_timeout()); timeout.count() > 0)
-    options.init_timeout = timeout;
-  options.relocatable = query.relocatable();
-  options.stashing = query.enable_stash();
-  if (query.has_reentrancy()) options.reentrancy = read_reentrancy(query.reentrancy());
-  // A record has the supervisor of its kind, too. A request has one only to replace that.
-  constexpr bool kIsRecord = std::is_same_v<Q, internalpb::Actor>;
-  if (query.has_supervisor())
-    options.supervisor = read_supervisor(query.supervisor(), kIsRecord ? kind.supervisor : nullptr);
-  if constexpr (requires { query.role(); }) options.role = query.role();
   if constexpr (requires { query.singleton(); })
     if (query.has_singleton()) requested.singleton = read_singleton(query.singleton());
   if constexpr (requires { query.reliable_delivery(); }) {
@@ -167,8 +149,8 @@ RequestResult<RemoteSpawnResponse> spawn(const HandlerContext& node,
 RequestResult<RemoteSpawnChildResponse> spawn_child(const HandlerContext& node, const Pid& parent,
                                                     const RemoteSpawnChildRequest& query) {
   GOAKT_REQUEST_TRY(PreparedSpawn prepared, prepare(node, query));
-  return address_response<RemoteSpawnChildResponse>(internal::spawn_child(
-      parent, query.actor_name(), std::move(prepared.spec), std::move(prepared.options)));
+  return address_response<RemoteSpawnChildResponse>(
+      spawn_child_from_outside(parent, query.actor_name(), std::move(prepared)));
 }
 
 // Prepares an actor of a node that has left. Returns why this node cannot run it.
@@ -193,6 +175,20 @@ Status release_go_records(const HandlerContext& node, const RelocateBatchRequest
   for (const Grain& grain : query.grains()) grains.push_back(grain.SerializeAsString());
   if (!node.options.release_go_records || (actors.empty() && grains.empty())) return {};
   return node.options.release_go_records(query.departed_node(), actors, grains);
+}
+
+// Returns nothing if they exceed the limits of a tree, or do not belong to the actor `top`.
+std::optional<std::vector<Descendant>> read_descendants(const MovingActor& moving,
+                                                        std::string_view top) {
+  if (std::cmp_greater(moving.descendants_size(), Descendant::kMaxCount)) return std::nullopt;
+  std::vector<Descendant> descendants;
+  for (const MovingDescendant& one : moving.descendants()) {
+    if (!is_descendant_path(one.path(), top)) return std::nullopt;
+    Descendant& descendant = descendants.emplace_back(Descendant{one.path(), one.kind()});
+    if (one.has_options()) descendant.options = one.options();
+    if (one.has_snapshot()) descendant.snapshot = one.snapshot();
+  }
+  return descendants;
 }
 
 RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
@@ -225,6 +221,7 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
   for (const internalpb::Actor& record : query.actors())
     add(record, record.owner_birthdate() != 0 ? orphan : nullptr);
   const std::size_t first_moving = names.size();
+  std::vector<std::shared_ptr<std::vector<Loss>>> losses;
   for (const MovingActor& moving : query.moving()) {
     Arrival arrival{.record = moving.record().SerializeAsString(),
                     .store = moving.store(),
@@ -232,6 +229,14 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
                     .source = Address::parse(moving.record().address()).value_or(Address()),
                     .is_foreign = moving.is_foreign()};
     if (moving.has_snapshot()) arrival.snapshot = moving.snapshot();
+    auto descendants = read_descendants(moving, arrival.source.name());
+    if (!descendants) {
+      refuse(std::string(arrival.source.name()), "the descendants of the actor are invalid");
+      continue;
+    }
+    arrival.descendants = *std::move(descendants);
+    arrival.make_child = child_maker(node.system, node.options.make_actor);
+    arrival.losses = losses.emplace_back(std::make_shared<std::vector<Loss>>());
     add(moving.record(), std::make_shared<Arrival>(std::move(arrival)));
   }
   const auto make = [&](std::size_t number, SpawnOptions& options) {
@@ -246,6 +251,8 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
     if (!spawned[i] && (is_moving || !spawned[i].error().is(ErrorCode::actor_already_exists)))
       refuse(names[i], spawned[i].error().message());
   }
+  for (const auto& of_tree : losses)
+    for (const Loss& loss : *of_tree) wire::write_loss(loss, *response.add_losses());
   return response;
 }
 

@@ -1,5 +1,6 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/operations/local_node.h"
@@ -152,11 +153,25 @@ tl::expected<Pid, ProblemDetails> find_user_actor(const Request& request,
   return *pid;
 }
 
-std::string and_children(const Pid& pid) {
-  const std::size_t count = pid.children_count();
-  return count == 0   ? std::string()
-         : count == 1 ? " and its child"
-                      : " and its " + std::to_string(count) + " children";
+// Returns for example "its 2 children" or "its 4 descendants", or nothing if it has none.
+std::string its_descendants(const Pid& pid) {
+  const std::vector<TreeMember> tree = inventory_of(pid);
+  if (tree.size() <= 1) return {};
+  if (tree.size() == 2) return "its child";
+  // The last one is among the deepest.
+  const bool is_flat = std::ranges::count(tree.back().path, '/') == 1;
+  return "its " + std::to_string(tree.size() - 1) + (is_flat ? " children" : " descendants");
+}
+
+std::string and_descendants(const Pid& pid) {
+  const std::string descendants = its_descendants(pid);
+  return descendants.empty() ? descendants : " and " + descendants;
+}
+
+std::string effect_of_restart(const Pid& pid) {
+  const std::string descendants = its_descendants(pid);
+  if (descendants.empty()) return {};
+  return ", and stop " + descendants + " unless it has the option keep_on_restart";
 }
 
 // Finds the actor of the request if it is registered but runs on no node.
@@ -197,7 +212,7 @@ Prepared stop_actor(const Request& request, const operations::LocalNode& node) {
                          no_content};
   }
   const std::string name(exact_name(pid->path()));
-  return PlannedChange{"actor.stop", name, "would stop " + name + and_children(*pid),
+  return PlannedChange{"actor.stop", name, "would stop " + name + and_descendants(*pid),
                        [pid = *pid]() -> HandlerResult {
                          if (const Status stopped = pid.stop_blocking(); !stopped)
                            return problem(stopped.error());
@@ -210,7 +225,7 @@ Prepared passivate(const Request& request, const operations::LocalNode& node) {
   const auto pid = find_user_actor(request, node);
   if (!pid) return problem(pid.error());
   const std::string name(exact_name(pid->path()));
-  return PlannedChange{"actor.passivate", name, "would passivate " + name + and_children(*pid),
+  return PlannedChange{"actor.passivate", name, "would passivate " + name + and_descendants(*pid),
                        [pid = *pid, &node]() -> HandlerResult {
                          Json before = actor_document(pid, node, Role::operate);
                          if (const Status done = passivate_blocking(pid); !done)
@@ -253,17 +268,19 @@ Status reinstate(const Pid& pid) {
 
 // Creates the handler of a request that changes one existing user actor.
 template <class Act>
-Preparer on_actor(const operations::LocalNode& node, const char* verb, Act act) {
-  return [&node, verb, act](const Request& request) -> Prepared {
+Preparer on_actor(const operations::LocalNode& node, const char* verb, Act act,
+                  std::string (*effect_on)(const Pid&) = nullptr) {
+  return [&node, verb, act, effect_on](const Request& request) -> Prepared {
     const auto pid = find_user_actor(request, node);
     if (!pid) return problem(pid.error());
     const std::string name(exact_name(pid->path()));
-    return PlannedChange{std::string("actor.") + verb, name,
-                         std::string("would ") + verb + " " + name,
-                         [pid = *pid, act, &node]() -> HandlerResult {
-                           if (const Status done = act(pid); !done) return problem(done.error());
-                           return json_response(actor_document(pid, node, Role::operate));
-                         }};
+    return PlannedChange{
+        std::string("actor.") + verb, name,
+        std::string("would ") + verb + " " + name + (effect_on ? effect_on(*pid) : ""),
+        [pid = *pid, act, &node]() -> HandlerResult {
+          if (const Status done = act(pid); !done) return problem(done.error());
+          return json_response(actor_document(pid, node, Role::operate));
+        }};
   };
 }
 
@@ -304,7 +321,9 @@ void add_actor_routes(Router& router, const operations::LocalNode& node,
       .or_by_remoting(adapted(remoting_adapter::stop_actor));
   router
       .change("POST", "/v1/actors/{name}/restart", Role::operate,
-              on_actor(node, "restart", [](const Pid& pid) { return pid.restart_blocking(); }))
+              on_actor(
+                  node, "restart", [](const Pid& pid) { return pid.restart_blocking(); },
+                  effect_of_restart))
       .about(Target::actor("name"))
       .or_by_remoting(adapted(remoting_adapter::restart_actor));
   router

@@ -1,0 +1,48 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt {
+
+// Something that has not arrived when an actor has moved to another node. Plain value.
+struct Loss {
+  // The values are part of the protocol.
+  enum class Kind : std::uint8_t {
+    state,     // the actor has no snapshot on the new node
+    child,     // the descendant is not started again
+    messages,  // those that were waiting for the descendant have become dead letters
+  };
+
+  // The path of the actor, such as "orders" or "orders/inventory".
+  std::string what;
+  Kind kind = Kind::state;
+  std::string reason = {};
+  // The number of actors for which it stands; see shorten().
+  std::uint64_t count = 1;
+
+  bool operator==(const Loss&) const = default;
+};
+
+// The outcome of the move of one top-level actor. If it has moved, it has a list of its losses.
+using MoveResult = Result<std::vector<Loss>>;
+
+// Returns the name of the enumerator.
+GOAKT_INTERNAL_API std::string_view to_string(Loss::Kind kind);
+
+// Keeps the first 50 losses of one tree. Those of each kind that follow become one, which has the
+// name of the top-level actor and their count.
+GOAKT_INTERNAL_API std::vector<Loss> shorten(std::vector<Loss> losses);
+
+// Names the first losses, for example "the state of orders (it saves no snapshot) and 3 more".
+GOAKT_INTERNAL_API std::string describe_losses(const std::vector<Loss>& losses);
+
+// Returns the outcomes without their losses.
+GOAKT_INTERNAL_API std::vector<Status> statuses_of(const std::vector<MoveResult>& results);
+
+}  // namespace goakt

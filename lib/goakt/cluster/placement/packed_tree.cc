@@ -1,0 +1,71 @@
+#include "goakt/cluster/placement/packed_tree.h"
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// Returns the losses at a target that takes only the top-level actor.
+std::vector<Loss> losses_without_descendants(const MovingTree& tree, const Host& target) {
+  std::vector<Loss> losses;
+  for (const Loss& loss : tree.losses)
+    if (loss.what == tree.name || loss.kind == Loss::Kind::messages) losses.push_back(loss);
+  if (!target.abilities.moves_actors && (losses.empty() || losses.front().what != tree.name))
+    losses.insert(losses.begin(),
+                  {tree.name, Loss::Kind::state, target.name + " cannot take snapshots"});
+  for (const Descendant& descendant : tree.descendants)
+    losses.push_back({descendant.path, Loss::Kind::child, target.name + " cannot take children"});
+  return losses;
+}
+
+}  // namespace
+
+Result<PackedTree> pack_tree(const MovingTree& tree, const Host& target, std::size_t max_bytes) {
+  if (!target.abilities.moves_trees)
+    return PackedTree{.losses = losses_without_descendants(tree, target)};
+
+  PackedTree packed{.losses = tree.losses};
+  std::size_t room = max_bytes - std::min(max_bytes, tree.snapshot_bytes);
+  std::set<std::string_view> known_kinds;
+  // The snapshots, each with the index of its descendant. They get the room that these leave.
+  std::vector<std::pair<std::size_t, const std::string*>> snapshots;
+  for (const Descendant& descendant : tree.descendants) {
+    if (!descendant.has_content()) continue;
+    if (descendant.options && known_kinds.insert(descendant.kind).second &&
+        !target.can_run(descendant.kind, {}))
+      return fail(ErrorCode::type_not_registered, target.name + " does not have the kind " +
+                                                      descendant.kind + " of " + descendant.path);
+    Descendant bare{descendant.path, descendant.kind, descendant.options};
+    if (!is_descendant_path(bare.path, tree.name) || bare.bytes() > room ||
+        packed.descendants.size() == Descendant::kMaxCount) {
+      packed.losses.push_back({bare.path, Loss::Kind::child, "the tree is too large or too deep"});
+      continue;
+    }
+    room -= bare.bytes();
+    if (descendant.snapshot)
+      snapshots.emplace_back(packed.descendants.size(), &*descendant.snapshot);
+    packed.descendants.push_back(std::move(bare));
+  }
+
+  std::ranges::stable_sort(snapshots, {}, [](const auto& one) { return one.second->size(); });
+  for (const auto& [index, snapshot] : snapshots) {
+    Descendant& descendant = packed.descendants[index];
+    if (snapshot->size() > room) {
+      packed.losses.push_back({descendant.path, Loss::Kind::state,
+                               "its snapshot of " + std::to_string(snapshot->size()) +
+                                   " bytes does not fit into the request"});
+      continue;
+    }
+    room -= snapshot->size();
+    descendant.snapshot = *snapshot;
+  }
+  return packed;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "goakt/actor/message/moving_tree.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/placement/host.h"
+
+#include <cstddef>
+#include <vector>
+
+namespace goakt::cluster {
+
+// What one target gets of a tree, and what is lost if the tree moves there. Plain value.
+struct PackedTree {
+  std::vector<Descendant> descendants = {};
+  std::vector<Loss> losses = {};
+};
+
+// Selects the descendants that `target` can take in a request of `max_bytes`. If their snapshots
+// exceed that, the largest ones are lost. Error: type_not_registered if the runtime could not start
+// a child there.
+GOAKT_INTERNAL_API Result<PackedTree> pack_tree(const MovingTree& tree, const Host& target,
+                                                std::size_t max_bytes);
+
+}  // namespace goakt::cluster

@@ -1,0 +1,39 @@
+#include "goakt/remote/child_options.h"
+
+#include "goakt/actor/quarantine/construction.h"
+#include "goakt/actor/system.h"
+#include "goakt/remote/internal/actor_spec.h"
+
+#include <utility>
+
+namespace goakt::remote {
+
+Result<std::string> encode_child_options(const SpawnOptions& options) {
+  internalpb::Actor record;
+  GOAKT_CHECK(write_options(options, std::nullopt, record));
+  record.set_role(options.role);
+  return record.SerializeAsString();
+}
+
+MakeChild child_maker(ActorSystem& system, MakeActor make_actor) {
+  return [&system,
+          make_actor = std::move(make_actor)](const Descendant& child) -> Result<PreparedSpawn> {
+    if (!make_actor) return fail(ErrorCode::type_not_registered);
+    internalpb::Actor record;
+    if (!child.options || !record.ParseFromString(*child.options))
+      return fail(ErrorCode::invalid_argument, "the options of the child are invalid");
+    // The crash of a child counts for its top-level actor.
+    const std::string top = child.path.substr(0, child.path.find('/'));
+    SpawnOptions kind;
+    const auto make = [&] { return make_actor(child.kind, kind); };
+    GOAKT_TRY(internal::ActorSpec spec, construct_actor(system, top, child.kind, make));
+    SpawnOnOptions requested{.actor = read_plain_options(record, kind)};
+    for (const internalpb::Dependency& dependency : record.dependencies()) {
+      GOAKT_TRY(auto made, system.make_dependency(dependency.type_name(), dependency.bytea()));
+      requested.actor.dependencies.push_back(std::move(made));
+    }
+    return prepare_spawn(std::move(spec), std::move(kind), requested);
+  };
+}
+
+}  // namespace goakt::remote
