@@ -4,6 +4,7 @@
 #include "bench/local/support.h"
 #include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
+#include "goakt/actor/ports/prepared_spawn.h"
 #include "goakt/actor/system.h"
 #include "goakt/node/node.h"
 #include "goakt/plugin/plugin.h"
@@ -76,9 +77,26 @@ class Sender final : public Actor {
   static constexpr auto handles = handlers(&Sender::send_until);
 };
 
+// A member of a tree. It counts the starts with a snapshot.
+class Branch final : public Actor {
+ public:
+  static inline std::atomic<std::uint64_t> restored{0};
+
+  void receive(ReceiveContext&) override {}
+
+  std::optional<std::string> save_snapshot() const override { return std::string(100, 's'); }
+
+  Status restore_snapshot(std::string_view) override {
+    ++restored;
+    return {};
+  }
+};
+
 std::unique_ptr<node::Node> start_node(std::uint16_t gossip_port, std::uint16_t seed) {
   Kinds kinds;
-  Plugin(kinds, "bench").actor<Receiver>("bench.receiver");
+  Plugin plugin(kinds, "bench");
+  plugin.actor<Receiver>("bench.receiver");
+  plugin.actor<Branch>("bench.branch");
   return start_member(gossip_port, seed, std::move(kinds));
 }
 
@@ -132,6 +150,25 @@ GOAKT_BENCHMARK("drain", "10,000 actors move to another node under 50,000 messag
   run.report("", seconds, "s");
   run.report("pause-p99", p99(pauses), "ms");
   run.report("delay-p99", p99(delays), "ms");
+}
+
+GOAKT_BENCHMARK("drain-tree", "a tree of 1,000 actors moves to another node") {
+  constexpr std::size_t kTreeSize = 1'000;
+  constexpr std::size_t kFanOut = 10;
+  const std::uint16_t seed = free_port();
+  const auto staying = start_node(seed, seed);
+  const auto leaving = start_node(free_port(), seed);
+  std::vector<Pid> tree = {must(leaving->system().spawn<Branch>("tree"))};
+  for (std::size_t i = 1; i < kTreeSize; ++i)
+    tree.push_back(
+        must(spawn_child_from_outside(tree[(i - 1) / kFanOut], "branch-" + std::to_string(i),
+                                      {internal::spec_of<Branch>({}), {}})));
+
+  Branch::restored = 0;
+  began = Clock::now();
+  std::jthread stopping([&] { must(leaving->stop()); });
+  wait_until("not all actors have moved", [&] { return Branch::restored == kTreeSize; });
+  run.report("", 1e3 * seconds_since(began), "ms");
 }
 
 }  // namespace goakt::bench

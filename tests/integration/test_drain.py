@@ -96,6 +96,23 @@ class Load:
         print(f"     {len(self.replies)} asks, none failed")
 
 
+def test_a_drain_moves_a_tree_with_its_state(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster) as (first, second, _):
+        first.ctl("spawn", "shop", "--kind", "demo.counter", "--node", ids[1])
+        paths = ["shop/stock", "shop/till", "shop/stock/north", "shop/stock/south"]
+        for number, path in enumerate(paths, 1):
+            parent, name = path.rsplit("/", 1)
+            second.ctl("spawn", name, "--kind", "demo.counter", "--parent", parent)
+            second.ctl("ask", path, "--int", str(number))
+        assert "would stop shop and its 4 descendants" in second.ctl("stop", "shop", "--dry-run")
+        assert "and stop its 2 children" in second.ctl("restart", "shop/stock", "--dry-run")
+
+        second.ctl("drain", ids[1], "--yes")
+        assert "shop" not in actors(second)
+        assert [int(first.ctl("ask", path, "--int", "0", "--jq", ".message")) for path in paths] == [1, 2, 3, 4]
+
+
 @pytest.mark.slow
 def test_cordons_and_rules_decide_where_actors_start(folder):
     cluster, ids = trio(folder)

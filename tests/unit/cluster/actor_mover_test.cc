@@ -3,15 +3,19 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/move.h"
+#include "goakt/actor/ports/prepared_spawn.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/task_thread.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/cluster/placement/packed_tree.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
@@ -85,6 +89,7 @@ struct Script {
   Gate before_start;
   Gate in_handler;
   std::atomic<bool> has_kind{true};
+  std::atomic<bool> fails_to_make{false};
   std::atomic<bool> fails_to_save{false};
   std::atomic<bool> fails_to_restore{false};
   std::atomic<bool> fails_to_start{false};
@@ -115,7 +120,19 @@ class Ledger final : public Actor {
     return sum;
   }
 
-  static constexpr auto handles = handlers(&Ledger::add, &Ledger::begin_stashing, &Ledger::count);
+  // Asks another ledger, and takes no other message meanwhile.
+  struct Consult {
+    Pid other;
+  };
+
+  Task<> consult(const Consult& request, ReceiveContext& ctx) {
+    script_.in_handler.pass();
+    const auto sum = co_await ctx.ask<Int64Value>(request.other, Empty(), kLong);
+    if (sum) next_[1] = sum->value();
+  }
+
+  static constexpr auto handles =
+      handlers(&Ledger::add, &Ledger::begin_stashing, &Ledger::count, &Ledger::consult);
 
   std::optional<std::string> save_snapshot() const override {
     if (script_.fails_to_save) throw std::runtime_error("cannot save");
@@ -184,10 +201,13 @@ struct Member {
     REQUIRE(system->start());
     client = std::make_shared<remote::Client>(*system, cable);
     remote::ServiceOptions serving;
-    serving.make_actor = [this](std::string_view, SpawnOptions& defaults) {
+    serving.make_actor = [this](std::string_view,
+                                SpawnOptions& defaults) -> Result<internal::ActorSpec> {
       script.before_claim.pass();
-      return Result<internal::ActorSpec>(make_ledger(defaults));
+      if (script.fails_to_make) return fail(ErrorCode::type_not_registered);
+      return make_ledger(defaults);
     };
+    const remote::MakeActor make_actor = serving.make_actor;
     serving.kinds = [this] {
       return std::vector<std::string>{script.has_kind ? "ledger" : "other"};
     };
@@ -210,7 +230,15 @@ struct Member {
     mover = std::make_unique<ActorMover>(
         *system, bulk.executor(),
         PlacementDependencies{
-            .view = view, .client = client, .store = store, .directory = directory});
+            .view = view,
+            .client = client,
+            .store = store,
+            .directory = directory,
+            .make_actor = make_actor,
+            .on_event = [this](std::string_view type, const std::string&, const std::string& text) {
+              MutexLock lock(mutex);
+              if (type == "actor.warning") warned += text;
+            }});
     agent = *system->spawn<Agent>("agent-" + std::to_string(port));
   }
 
@@ -228,6 +256,35 @@ struct Member {
     return *pid;
   }
 
+  // As `goaktctl spawn --parent`.
+  Pid spawn_below(const Pid& parent, const std::string& name, SpawnOptions options = {}) {
+    auto spec = make_ledger(options);
+    const auto pid = spawn_child_from_outside(parent, name, {std::move(spec), std::move(options)});
+    REQUIRE(pid);
+    return *pid;
+  }
+
+  // As ReceiveContext::spawn.
+  Pid spawn_by_code(const Pid& parent, const std::string& name) {
+    SpawnOptions options;
+    auto spec = make_ledger(options);
+    const auto pid = internal::spawn_child(parent, name, std::move(spec), std::move(options));
+    REQUIRE(pid);
+    return *pid;
+  }
+
+  // Returns "x" or one of its descendants, or an empty handle.
+  Pid find(const std::vector<std::string>& below = {}) const {
+    Pid actor = LocalActors(*system).find({}, "x");
+    for (const std::string& name : below) actor = actor.child(name).value_or(Pid());
+    return actor;
+  }
+
+  std::string warnings() const {
+    MutexLock lock(mutex);
+    return warned;
+  }
+
   bool runs(const std::string& name) const {
     return goakt::find_actor(*system, name, goakt::NameMatch::unambiguous).has_value();
   }
@@ -239,12 +296,27 @@ struct Member {
         [&](auto done) { directory->locator_environment()->has_actor(x, std::move(done)); });
   }
 
-  std::vector<Status> move_all(const std::vector<std::string>& actors, const NodeMeta& target,
-                               const MoveOptions& options = {}) {
-    auto outcomes = block_on_call<std::vector<Status>>(
+  std::vector<MoveResult> try_moves(const std::vector<std::string>& actors, const NodeMeta& target,
+                                    const MoveOptions& options) {
+    auto outcomes = block_on_call<std::vector<MoveResult>>(
         [&](auto done) { mover->begin_move(actors, member_of(target, {}), options, done); });
     REQUIRE(outcomes);
     return *std::move(outcomes);
+  }
+
+  std::vector<Status> move_all(const std::vector<std::string>& actors, const NodeMeta& target,
+                               const MoveOptions& options = {}) {
+    return statuses_of(try_moves(actors, target, options));
+  }
+
+  // Moves "x", and returns the kind and the path of each loss.
+  std::string losses_of_move(const NodeMeta& target) {
+    const auto results = try_moves({"x"}, target, {kLong, kLong});
+    REQUIRE(results.at(0));
+    std::string text;
+    for (const Loss& loss : *results[0])
+      text.append(to_string(loss.kind)).append(" ").append(loss.what).append(";");
+    return text;
   }
 
   Status close_mover(Duration timeout) {
@@ -277,6 +349,8 @@ struct Member {
   const NodeMeta meta;
   const std::shared_ptr<CurrentView> view = std::make_shared<CurrentView>(member_of(meta, {}));
   Script script;
+  mutable Mutex mutex;
+  std::string warned GOAKT_GUARDED_BY(mutex);
   std::shared_ptr<ActorDirectory> directory = std::make_shared<ActorDirectory>();
   std::unique_ptr<ActorSystem> system;
   std::shared_ptr<remote::Client> client;
@@ -369,6 +443,18 @@ bool is_undecided(const Result<bool>& answer) {
 
 bool fails_with(const Status& status, ErrorCode code) {
   return !status && status.error().is(code);
+}
+
+// Returns the ledger after it has got that many entries.
+Pid filled(const Pid& ledger, std::int64_t count) {
+  for (std::int64_t i = 0; i < count; ++i) REQUIRE(ledger.tell(entry(0, i)));
+  return ledger;
+}
+
+std::int64_t count_of(const Pid& ledger) {
+  const auto sum = ledger.ask<Int64Value>(Empty(), kLong);
+  REQUIRE(sum);
+  return sum->value();
 }
 
 }  // namespace
@@ -528,6 +614,168 @@ TEST_CASE_FIXTURE(Trio, "an actor whose child does not finish its message stays 
   of_child.in_handler.open();
   CHECK(a.move(b));
   CHECK(of_child.stops == 1);
+}
+
+TEST_CASE_FIXTURE(Trio, "children from outside move at any depth, with mailboxes and options") {
+  const Pid child = filled(a.spawn_below(x, "child", {.init_timeout = 7s}), 300);
+  filled(a.spawn_below(child, "leaf"), 2);
+  CHECK(a.losses_of_move(b.meta).empty());
+  CHECK(a.script.stops == 3);
+  CHECK_FALSE(child.is_running());
+  CHECK(b.losses_of_move(c.meta).empty());
+  CHECK(count_of(c.find({"child"})) == 300);
+  CHECK(count_of(c.find({"child", "leaf"})) == 2);
+  CHECK(LocalActors::options_of(c.find({"child"})).actor.init_timeout == Timespan(7s));
+}
+
+TEST_CASE_FIXTURE(Trio, "a child that its parent spawns again gets its snapshot, once") {
+  filled(a.spawn_below(filled(a.spawn_by_code(x, "child"), 3), "leaf"), 2);
+  CHECK(a.losses_of_move(b.meta).empty());
+  CHECK(b.find().children().empty());
+  CHECK(b.losses_of_move(c.meta).empty());
+  const Pid child = c.spawn_by_code(c.find(), "child");
+  CHECK(count_of(child) == 3);
+  CHECK(count_of(c.find({"child", "leaf"})) == 2);
+  REQUIRE(child.stop_blocking());
+  CHECK(count_of(c.spawn_by_code(c.find(), "child")) == 0);
+  CHECK(c.warnings().empty());
+}
+
+TEST_CASE("a snapshot that no child claims expires, and is reported") {
+  const auto time = std::make_shared<FakeClock>();
+  Trio trio(time);
+  trio.a.spawn_by_code(trio.x, "child");
+  auto moved = trio.a.move_later(trio.b);
+  REQUIRE(eventually([&] {
+    time->advance(1ms);
+    return moved.wait_for(0s) == std::future_status::ready;
+  }));
+  REQUIRE(moved.get());
+  CHECK(trio.b.warnings().empty());
+  time->advance(kSnapshotLifetime);
+  CHECK(eventually([&] { return trio.b.warnings().find("x/child") != std::string::npos; }));
+}
+
+TEST_CASE_FIXTURE(Trio, "a tree whose move fails continues on the source with its state") {
+  filled(a.spawn_below(x, "child"), 3);
+  filled(a.spawn_by_code(x, "own"), 2);
+  b.script.fails_to_restore = true;
+  CHECK_FALSE(a.move(b));
+  CHECK(count() == 0);
+  CHECK(count_of(a.find({"child"})) == 3);
+  CHECK(count_of(a.spawn_by_code(x, "own")) == 2);
+  CHECK_FALSE(b.runs("child"));
+}
+
+TEST_CASE_FIXTURE(Trio, "a child that asks its parent while the tree stops gets its reply") {
+  send(2);
+  REQUIRE(count() == 2);
+  const Pid child = a.spawn_below(x, "child");
+  a.script.in_handler.is_closed = true;
+  REQUIRE(child.tell(Ledger::Consult{x}));
+  a.script.in_handler.await();
+  auto moved = a.move_later(b);
+  REQUIRE(eventually([&] { return is_moving(x); }));
+  a.script.in_handler.open();
+  REQUIRE(moved.get());
+  CHECK(count_of(b.find({"child"})) == 2);
+}
+
+TEST_CASE_FIXTURE(Trio, "a move names what it loses, and a lossless one disturbs nothing") {
+  Script of_child;
+  NodeMeta target = b.meta;
+  const Pid child = a.spawn_below(x, "child");
+  std::string expected;
+  SUBCASE("an actor saves no snapshot") {
+    REQUIRE(internal::spawn_child(child, "plain", internal::spec_of<Agent>({}), {}));
+    expected = "state x/child/plain;";
+  }
+  SUBCASE("a snapshot fails") {
+    of_child.fails_to_save = true;
+    REQUIRE(internal::spawn_child(x, "bad", internal::spec_of<Ledger>({}, &of_child), {}));
+    expected = "state x/bad;";
+  }
+  SUBCASE("a child has stashed messages") {
+    REQUIRE(child.tell(BoolValue()));
+    filled(child, 1);
+    expected = "messages x/child;";
+  }
+  SUBCASE("the target runs release 3.0") {
+    target.goaktd->version = 1;
+    expected = "child x/child;";
+  }
+  const auto refused = a.move_all({"x"}, target, {.grace = kLong, .requires_lossless = true});
+  CHECK(fails_with(refused[0], ErrorCode::invalid_argument));
+  CHECK(count_of(child) == 0);
+  CHECK(a.script.stops == 0);
+  CHECK(a.losses_of_move(target) == expected);
+  CHECK(b.runs("x"));
+}
+
+TEST_CASE_FIXTURE(Trio, "a tree stays undisturbed if the target lacks the kind of a child") {
+  auto spec = internal::spec_of<Agent>({});
+  spec.kind = "agent";
+  const auto child = spawn_child_from_outside(x, "child", {std::move(spec), {}});
+  REQUIRE(child);
+  CHECK(fails_with(a.move(b), ErrorCode::type_not_registered));
+  CHECK(child->ask<std::string>(Agent::Run{[](ReceiveContext&) {}}, kLong));
+  CHECK(a.script.stops == 0);
+}
+
+TEST_CASE_FIXTURE(Trio, "a child that cannot read its snapshot starts without it") {
+  filled(a.spawn_by_code(x, "child"), 3);
+  CHECK(a.losses_of_move(b.meta).empty());
+  b.script.fails_to_restore = true;
+  CHECK(count_of(b.spawn_by_code(b.find(), "child")) == 0);
+  CHECK(b.warnings().find("the state of x/child") != std::string::npos);
+}
+
+TEST_CASE_FIXTURE(Trio, "the response names a child that does not start on the target") {
+  a.spawn_below(a.spawn_below(x, "child"), "leaf");
+  b.script.before_start.is_closed = true;
+  auto losses = std::async(std::launch::async, [&] { return a.losses_of_move(b.meta); });
+  b.script.before_start.await();
+  b.script.fails_to_make = true;
+  b.script.before_start.open();
+  CHECK(losses.get() == "child x/child;child x/child/leaf;");
+  CHECK(b.warnings().find("the child x/child/leaf") != std::string::npos);
+}
+
+TEST_CASE_FIXTURE(Trio, "the inventory of a tree tells what can move") {
+  REQUIRE(
+      internal::spawn_child(a.spawn_below(x, "child"), "plain", internal::spec_of<Agent>({}), {}));
+  const std::vector<TreeMember> tree = inventory_of(x);
+  REQUIRE(tree.size() == 3);
+  CHECK((tree[0].path == "x" && tree[0].may_save_snapshot));
+  CHECK((tree[1].path == "x/child" && tree[1].kind == "ledger" && tree[1].is_from_outside));
+  CHECK(
+      (tree[2].path == "x/child/plain" && !tree[2].is_from_outside && !tree[2].may_save_snapshot));
+}
+
+TEST_CASE("a tree that exceeds its request loses the largest snapshots") {
+  const auto child = [](const char* path, std::size_t bytes) {
+    return Descendant{path, "k", {}, std::string(bytes, 's')};
+  };
+  const MovingTree tree{"x", 100, {child("x/a", 600), child("x/b", 500), child("x/c", 10)}};
+  const auto packed = pack_tree(tree, Host{}, 1'000);
+  REQUIRE(packed);
+  REQUIRE(packed->losses.size() == 1);
+  CHECK(packed->losses[0].what == "x/a");
+  CHECK_FALSE(packed->descendants.at(0).snapshot);
+  CHECK(packed->descendants.at(1).snapshot == tree.descendants[1].snapshot);
+}
+
+TEST_CASE("the paths of descendants and the lists of losses are bounded") {
+  std::string deepest = "x";
+  for (std::size_t i = 0; i < Descendant::kMaxDepth; ++i) deepest += "/a";
+  CHECK(is_descendant_path(deepest, "x"));
+  CHECK_FALSE(is_descendant_path(deepest + "/a", "x"));
+  for (const char* path : {"x", "x/", "x//a", "x/a/", "xy/a", "y/a"})
+    CHECK_FALSE(is_descendant_path(path, "x"));
+
+  const std::vector<Loss> losses = shorten(std::vector<Loss>(1'000, {"x/a", Loss::Kind::child}));
+  REQUIRE(losses.size() == 51);
+  CHECK((losses.back().what == "x" && losses.back().count == 950));
 }
 
 TEST_CASE_FIXTURE(Trio, "an actor that ends while its move waits for it is not found") {
