@@ -84,10 +84,10 @@ list_members() {
 
 inspect_tree() {
   say "2. Spawn a service with two children, and inspect the actor tree"
-  show goaktctl spawn orderService --kind demo.echo --node n1 -o name
+  show goaktctl spawn orderService --kind demo.echo --node n2 -o name
   show goaktctl spawn inventory --kind demo.counter --parent orderService -o name
   show goaktctl spawn payment --kind demo.counter --parent orderService -o name
-  show goaktctl tree --node n1
+  show goaktctl tree --node n2
 }
 
 send_messages() {
@@ -100,7 +100,8 @@ send_messages() {
 }
 
 change_placement() {
-  say "4. Change the placement: move the accounts away from n1, which runs the order service"
+  say "4. Change the placement: move the accounts away from n1, and keep the order service off n3"
+  show goaktctl placement set --kind demo.echo --exclude n3
   show goaktctl placement set --kind bank.account --exclude n1
   show goaktctl placement rebalance --kind bank.account --yes --jq .state
   await "an audit" audit
@@ -108,9 +109,8 @@ change_placement() {
   expect "the number of accounts on n1" "$(accounts_on n1)" 0
 }
 
-# The order service is on another node, because a drain does not move the children of an actor.
 drain_under_load() {
-  say "5. Drain n2 while the accounts pay each other"
+  say "5. Drain n2, which runs the order service, while the accounts pay each other"
   (($(accounts_on n2) > 0)) || die "n2 runs no accounts"
   pay_batch
   print_load
@@ -119,6 +119,9 @@ drain_under_load() {
   print_load
   show_members
   expect "the number of accounts on n2" "$(accounts_on n2)" 0
+  echo "The order service has moved with its children, and the inventory has kept its stock."
+  show goaktctl tree --node n1
+  show goaktctl ask orderService/inventory --int 0
   show goaktctl uncordon n2 --columns node,state
 }
 
@@ -153,9 +156,10 @@ check_totals() {
 
 # The sessions of the README begin with three equal nodes, and with the accounts of Alice and Bob.
 restore_cluster() {
-  say "Start n3 again, remove the placement rule, and spread the accounts over all nodes"
+  say "Start n3 again, remove the placement rules, and spread the accounts over all nodes"
   start_node 3
   await_members
+  show goaktctl placement unset --kind demo.echo
   show goaktctl placement unset --kind bank.account
   show goaktctl placement rebalance --kind bank.account --yes --jq .state
   open_account alice 100
