@@ -73,7 +73,7 @@ std::string failure_lines(const Json& operation) {
   return text;
 }
 
-// "2 actors have not moved from NODE\n  billing: a singleton moves when its node leaves", or "".
+// "2 actors have not moved from NODE\n  billing: it is not relocatable", or "".
 std::string remaining_lines(const Json& operation) {
   const auto remaining = operation.count("result.remaining").value_or(0);
   const std::string type = operation.text("type");

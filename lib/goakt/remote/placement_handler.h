@@ -88,11 +88,14 @@ class PlacementHandler {
   // A request that starts actors holds the result from before accepts_actors() until its end.
   virtual std::shared_ptr<void> track_start() { return nullptr; }
 
-  // Chooses the member that runs the actor; for a singleton, the oldest one that can. Blocks.
+  // Chooses the member that runs the actor. Blocks.
   virtual std::optional<Substitute> find_substitute(const RedirectedActor& actor) = 0;
 
   // Returns the address of the actor that has this name, kind and role, on any member. Blocks.
   virtual std::optional<Address> find_same(const RedirectedActor&) { return std::nullopt; }
+
+  // Returns true if a singleton may be spawned here although the node accepts no other actors.
+  virtual bool accepts_singletons() const { return true; }
 
   // Adds an encoded internalpb.SingletonSpec to the record of an actor on a Go node. Blocks.
   virtual void mark_singleton(const Address&, const std::string& /*spec*/) {}

@@ -241,6 +241,16 @@ TEST_CASE("a singleton runs on the oldest member that has its kind and role") {
   CHECK(waiting.get() == "1");
 }
 
+TEST_CASE("a singleton starts on a drained member only in a mixed cluster") {
+  Trio trio;
+  trio.all[0]->self.status.state = NodeState::drained;
+  trio.publish();
+  CHECK(trio.spawn(1, "one", {.singleton = Singleton()}) == "2");
+  trio.all[2]->self.abilities.moves_trees = false;
+  trio.publish();
+  CHECK(trio.spawn(1, "two", {.singleton = Singleton()}) == "1");
+}
+
 TEST_CASE("without an actor registry, there are no singletons") {
   ActorPlacer placer([](auto, auto, const auto&) -> Result<Pid> { return Pid(); });
   const auto pid = placer.spawn("one", "kind", {.singleton = Singleton()});

@@ -56,7 +56,12 @@ class NodeChooser {
  public:
   NodeChooser(const PlacedActor& actor, const std::vector<Host>& hosts, const PlacementRules& rules,
               const ChoiceOptions& options)
-      : actor_(actor), hosts_(hosts), rules_(rules), options_(options), pin_(pin_of(actor, rules)) {
+      : actor_(actor),
+        hosts_(hosts),
+        rules_(rules),
+        options_(options),
+        is_bound_to_oldest_(is_bound_to_oldest(actor, hosts)),
+        pin_(is_bound_to_oldest_ ? std::string_view() : pin_of(actor, rules)) {
     choice_.eligible.resize(hosts.size());
     std::iota(choice_.eligible.begin(), choice_.eligible.end(), std::size_t{0});
     choice_.preferred = hosts.size();
@@ -218,7 +223,7 @@ class NodeChooser {
       return objection_to_kind(actor_.kind, host, rules_);
     };
     const auto is_allowed = [&](const Host& host) {
-      return actor_.is_singleton || is_named(host, pin_) ||
+      return is_bound_to_oldest_ || is_named(host, pin_) ||
              is_named(host, actor_.destination.text()) || objection(host).empty();
     };
     return narrow(Rank::avoided, objection, is_allowed) && is_open;
@@ -239,22 +244,31 @@ class NodeChooser {
   }
 
   // For strategies that determine a single host. The others keep their order.
-  void pick_first(const char* reason, const char* why_not) {
+  void pick_first(const char* reason, std::string_view why_not) {
     const std::span preferred = left();
     pick(preferred.front(), reason);
     if (!options_.explains) return;
     for (const std::size_t i : preferred.subspan(1))
       if (choice_.verdicts[i].rank == Rank::preferred)
-        choice_.verdicts[i] = {Rank::possible, why_not};
+        choice_.verdicts[i] = {Rank::possible, std::string(why_not)};
+  }
+
+  void pick_oldest() {
+    std::string why_not = "another node is older";
+    if (is_bound_to_oldest_) why_not += std::string(", and singletons ignore rules ") + kWhileMixed;
+    pick_first("the oldest member that can run the singleton", why_not);
+    choice_.preferred = 1;
   }
 
   void rank() {
-    if (actor_.is_singleton)
-      return pick_first("the oldest member that can run the singleton", "another node is older");
     const auto pinned_to = [&](const Host&) { return "it is pinned to " + std::string(pin_); };
     if (!pin_.empty() && actor_.destination.empty() &&
         narrow(Rank::avoided, pinned_to, [&](const Host& host) { return is_named(host, pin_); }))
       return pick(left()[0], "it is pinned there");
+    const PlacementPolicy* const policy = rules_.policy_of(actor_.kind);
+    const Strategy strategy = policy != nullptr ? policy->strategy : Strategy::unset;
+    if (is_bound_to_oldest_ || (actor_.is_singleton && strategy == Strategy::unset))
+      return pick_oldest();
     if (choice_.eligible.size() == 1) return pick(left()[0], "the only possible target");
     if (options_.is_live_move)
       prefer("the node runs GoAkt (Go)",
@@ -264,10 +278,7 @@ class NodeChooser {
            [&](const Host& host) { return is_named(host, actor_.destination.text()); });
     const bool has_outdated = (!actor_.is_grain || actor_.is_eager) && prefer_newest();
 
-    const PlacementPolicy* const policy = rules_.policy_of(actor_.kind);
-    const bool by_hash =
-        options_.by_hash || (policy != nullptr && policy->strategy == Strategy::hash);
-    if (by_hash && !actor_.name.empty()) {
+    if ((options_.by_hash || strategy == Strategy::hash) && !actor_.name.empty()) {
       const auto grain = GrainId::from_text(actor_.name);
       const std::string name = grain ? grain->path() : actor_.name;
       std::ranges::sort(left(), std::greater(),
@@ -285,6 +296,7 @@ class NodeChooser {
   const std::vector<Host>& hosts_;
   const PlacementRules& rules_;
   const ChoiceOptions& options_;
+  const bool is_bound_to_oldest_;
   const std::string_view pin_;
   bool needs_newer_ = false;
   NodeChoice choice_;
@@ -302,8 +314,12 @@ NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
   return NodeChooser(actor, hosts, rules, options).choose();
 }
 
+bool is_bound_to_oldest(const PlacedActor& actor, const std::vector<Host>& hosts) {
+  return actor.is_singleton && std::ranges::any_of(hosts, &Host::is_in_mixed_cluster);
+}
+
 std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules) {
-  if (actor.is_singleton || rules.pins.empty()) return {};
+  if (rules.pins.empty()) return {};
   const auto grain = GrainId::from_text(actor.name);
   return rules.pin_of(grain ? grain->text() : actor.name);
 }
@@ -311,7 +327,7 @@ std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules) {
 std::string broken_preference(const PlacedActor& actor, const Member& member,
                               const PlacementRules& rules) {
   const std::string_view pin = pin_of(actor, rules);
-  if (actor.is_singleton || is_named(member, pin)) return {};
+  if (is_named(member, pin)) return {};
   if (!pin.empty()) return "it is pinned to " + std::string(pin);
   return objection_to_kind(actor.kind, member, rules);
 }

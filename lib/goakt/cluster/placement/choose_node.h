@@ -107,11 +107,20 @@ struct NodeChoice {
 //    `hash`, the highest hash of the actor's name and the host's id wins (rendezvous hashing), so a
 //    host that comes or goes changes the choice only for the names that it wins.
 //
-// Of rules 2 and 4, a singleton obeys only cordons. It gets the oldest host; in a live move, the
-// oldest that can take it over.
+// A singleton that has neither a pin nor a policy with a strategy gets the oldest host that is left
+// after rule 3; in a live move, the oldest that can take it over. See also is_bound_to_oldest().
 GOAKT_INTERNAL_API NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
                                           const PlacementRules& rules,
                                           const ChoiceOptions& options = {});
+
+// Returns true for a singleton in a mixed cluster. GoAkt (Go) and release 3.0 choose the oldest
+// member for it, and all members must agree. So it ignores pins, policies and weights, and moves
+// only when its node leaves.
+GOAKT_INTERNAL_API bool is_bound_to_oldest(const PlacedActor& actor,
+                                           const std::vector<Host>& hosts);
+
+// The reason for that, as a clause for people.
+inline constexpr const char* kWhileMixed = "while a member runs GoAkt (Go) or release 3.0";
 
 // Returns the node to which the actor is pinned, or an empty text.
 GOAKT_INTERNAL_API std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules);

@@ -5,6 +5,7 @@
 #include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/remote/wire/member_requests.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -21,10 +22,18 @@ struct GOAKT_INTERNAL_API Host : Member {
   bool responds = true;
   // Set only by PlacementService::query_grain_loads().
   std::vector<wire::GrainLoad> grain_loads = {};
+  // The result of is_mixed(). Each host has it, so that it holds for any selection of hosts.
+  bool is_in_mixed_cluster = false;
 
   // An empty role is no condition.
   bool can_run(const std::string& kind, const std::string& role) const;
 };
+
+// Returns true if a member runs GoAkt (Go) or release 3.0.
+inline bool is_mixed(const ClusterView& view) {
+  return std::ranges::any_of(view.present(),
+                             [](const Member& member) { return !member.abilities.moves_trees; });
+}
 
 // Returns the members that are present and match, the oldest first. They have not been asked, so
 // they have only their kinds of grains.
@@ -33,6 +42,8 @@ std::vector<Host> hosts_of(const ClusterView& view, const auto& matches) {
   hosts.reserve(view.size());
   for (const Member& member : view.present())
     if (matches(member)) hosts.push_back({member});
+  if (is_mixed(view))
+    for (Host& host : hosts) host.is_in_mixed_cluster = true;
   return hosts;
 }
 

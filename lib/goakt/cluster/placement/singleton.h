@@ -9,8 +9,9 @@
 namespace goakt::cluster {
 
 // A singleton is an actor like others: its name belongs to at most one actor in the cluster, and
-// the coordinator starts it again when its node has left. What is special is where it runs, and
-// that a second spawn returns it. These are the rules for that.
+// the coordinator starts it again when its node has left. What is special is that it prefers the
+// oldest member (see choose_node()), and that a second spawn returns it. These are the rules for
+// the latter.
 
 // Returns true if a spawn of a singleton that has failed may succeed later.
 GOAKT_INTERNAL_API bool is_worth_retrying(const Error& error);

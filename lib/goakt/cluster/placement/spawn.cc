@@ -46,7 +46,7 @@ Error no_candidate(const NewActor& actor) {
 // `remote_send_failure` is the answer of a member that cannot register names at the moment.
 bool may_try_next(const Error& error, const NewActor& actor) {
   if (error.is(ErrorCode::type_not_registered)) return true;
-  // A singleton waits for the oldest member that knows its kind.
+  // A singleton waits for the chosen member, so that concurrent spawns usually meet there.
   return !actor.is_singleton &&
          (error.is(ErrorCode::unreachable) || error.is(ErrorCode::cluster_quorum) ||
           error.is(ErrorCode::remote_send_failure));
@@ -107,7 +107,7 @@ class Spawn {
     const auto rules = environment_.rules();
     GOAKT_CO_TRY(Candidates nodes, find_candidates(environment_.members(), actor_, *rules));
     Choice choice{std::move(nodes.members)};
-    if (actor_.is_singleton || nodes.preferred == 1) co_return std::move(choice);
+    if (nodes.preferred == 1) co_return std::move(choice);
 
     Strategy strategy = actor_.placement;
     const PlacementPolicy* const policy = rules->policy_of(actor_.kind);
@@ -213,11 +213,11 @@ Result<Candidates> find_candidates(std::vector<Host> members, const NewActor& ac
 
   // Members are not asked for their kinds: one without the kind refuses, and the next is tried.
   for (Host& member : members) member.kinds.assign(1, actor.kind);
-  // All members, also those of GoAkt, must choose the same node for a singleton.
   ChoiceOptions options{.by_hash = actor.placement == Strategy::hash,
-                        .ignores_states = actor.is_singleton};
+                        .ignores_states = is_bound_to_oldest(actor, members)};
   if (is_bound) options.use_excluded = UseExcluded::like_any_other;
-  if (actor.is_grain) options.use_excluded = UseExcluded::if_others_fail;
+  // No preference may keep a grain or a singleton from running, or from being found.
+  if (actor.is_grain || actor.is_singleton) options.use_excluded = UseExcluded::if_others_fail;
   const NodeChoice choice = choose_node(actor, members, rules, options);
   if (choice.eligible.empty())
     return unexpected(

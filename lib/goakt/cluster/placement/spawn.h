@@ -49,7 +49,7 @@ struct SpawnEnvironment {
 };
 
 // Chooses the members that may run the actor, and tries one after the other while they certainly
-// have not started it. A singleton waits for the oldest member instead. Errors: peer_not_found,
+// have not started it. A singleton waits for the first one instead. Errors: peer_not_found,
 // no_eligible_node, and that of the last attempt.
 coro::Task<Status> spawn_actor(SpawnEnvironment environment, NewActor actor);
 

@@ -91,13 +91,52 @@ TEST_CASE_FIXTURE(Fleet, "the caller decides when an excluded host is chosen") {
   CHECK(choose() == "b");
 }
 
-TEST_CASE_FIXTURE(Fleet, "a singleton gets the oldest host regardless of rules and load") {
+TEST_CASE_FIXTURE(Fleet, "a singleton gets the oldest host that the rules allow") {
   actor.is_singleton = true;
+  for (Host& host : hosts) host.actors = host.id == "e" ? 0 : 100;
+  CHECK(choose() == "a");
+  hosts[0].status.state = NodeState::cordoned;
+  CHECK(choose() == "b");
+  hosts[1].status.weight = 0;
+  CHECK(choose() == "c");
+  rules.policies["cart"].exclude = {"c"};
+  CHECK(choose() == "d");
+  CHECK(choose_node(actor, hosts, rules).preferred == 1);
+  CHECK(broken_preference(actor, hosts[2], rules) == "the policy excludes the node");
+  rules.policies["cart"].strategy = Strategy::weighted;
+  CHECK(choose() == "e");
+  rules.pins["x"] = "f";
+  CHECK(choose() == "f");
+  actor.node = "f";
+  CHECK(choose({.is_live_move = true}) == "it is pinned to its node");
+}
+
+TEST_CASE_FIXTURE(Fleet, "any selection of hosts knows whether the cluster is mixed") {
+  actor.is_singleton = true;
+  std::vector<Member> members{{.id = MemberId("new")}, {.id = MemberId("old")}};
+  const auto is_bound = [&] {
+    const auto is_new = [](const Member& member) { return member.id == "new"; };
+    return is_bound_to_oldest(actor, hosts_of(ClusterView(members), is_new));
+  };
+  CHECK_FALSE(is_bound());
+  members[1].abilities.moves_trees = false;
+  CHECK(is_bound());
+  members[1].standing = Standing::gone;
+  CHECK_FALSE(is_bound());
+}
+
+TEST_CASE_FIXTURE(Fleet, "in a mixed cluster, a singleton gets the oldest host despite all rules") {
+  actor.is_singleton = true;
+  for (Host& host : hosts) host.is_in_mixed_cluster = true;
+  rules.policies["cart"].strategy = Strategy::weighted;
   hosts[0].actors = 100;
   hosts[0].status.weight = 0;
   hosts[0].abilities = kGo;
   rules.pins["x"] = "f";
   CHECK(choose() == "a");
+  CHECK(choose_node(actor, hosts, rules, {.explains = true})
+            .verdicts[5]
+            .reason.ends_with(kWhileMixed));
   CHECK(choose({.is_live_move = true}) == "b");
   actor.node = "b";
   actor.failed_targets = {"c"};

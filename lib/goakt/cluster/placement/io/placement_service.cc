@@ -465,6 +465,10 @@ bool PlacementService::accepts_actors() const {
   return states_->own().state == NodeState::active;
 }
 
+bool PlacementService::accepts_singletons() const {
+  return is_in_service() || is_mixed(view());
+}
+
 bool PlacementService::is_in_service() const {
   return goakt::cluster::is_in_service({.status = states_->own_condition()});
 }

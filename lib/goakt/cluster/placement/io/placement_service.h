@@ -136,6 +136,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   bool is_forwarding() const { return is_forwarding_; }
 
   bool accepts_actors() const override;
+  bool accepts_singletons() const override;
   bool is_in_service() const override;
 
   std::shared_ptr<void> track_start() override { return start_token_; }

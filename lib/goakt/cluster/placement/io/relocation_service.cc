@@ -125,12 +125,14 @@ void RelocationService::hand_over_singletons() {
   // At the same time, so that a slow start delays no other.
   BlockingPool transfers("goakt-placement", singletons.size());
   for (const Pid& actor : singletons) {
-    const PlacedActor singleton{.kind = actor.kind(),
+    const PlacedActor singleton{.name = actor.name(),
+                                .kind = actor.kind(),
                                 .node = cluster_.view->self_id(),
                                 .role = LocalActors::role_of(actor),
                                 .is_singleton = true};
     const NodeChoice choice = choose_node(
-        singleton, hosts, {}, {.use_excluded = UseExcluded::if_no_other, .is_live_move = true});
+        singleton, hosts, *cluster_.rules->cached(),
+        {.use_excluded = UseExcluded::if_no_other, .is_live_move = true, .moves_pinned = true});
     if (choice.eligible.empty()) continue;
     transfers.submit([this, actor, target = hosts[choice.best]] { hand_over(actor, target); });
   }

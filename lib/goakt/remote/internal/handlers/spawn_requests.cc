@@ -115,10 +115,15 @@ tl::unexpected<wire::RemoteError> cordoned() {
                 Error(ErrorCode::remote_send_failure, "the node is cordoned"));
 }
 
+bool refuses_spawn(const HandlerContext& node, const RemoteSpawnRequest& query) {
+  return is_cordoned(node) &&
+         !(query.has_singleton() && node.options.placement->accepts_singletons());
+}
+
 // Returns why this node cannot run the actor.
 RequestResult<PreparedSpawn> prepare_top_level(const HandlerContext& node,
                                                const RemoteSpawnRequest& query) {
-  if (is_cordoned(node) && !query.has_singleton()) return cordoned();
+  if (refuses_spawn(node, query)) return cordoned();
   GOAKT_REQUEST_TRY(PreparedSpawn prepared, prepare(node, query));
   // In a cluster, GoAkt refuses a name that is taken on any member, including the owner.
   if (node.options.kinds) prepared.options.unique = true;
@@ -290,7 +295,7 @@ void add_spawn_requests(Handlers& handlers, HandlerContext& node) {
         if (auto ok = check_user_name(q.actor_name()); !ok)
           return tl::unexpected<wire::RemoteError>(ok.error());
         return BlockingWork<RemoteSpawnResponse>(
-            [&node, q, tracked = is_cordoned(node) ? nullptr : track_start(node)] {
+            [&node, q, tracked = refuses_spawn(node, q) ? nullptr : track_start(node)] {
               return spawn(node, q);
             });
       });

@@ -54,10 +54,12 @@ class MisplacedSearch {
     }
   }
 
-  // Rules do not place children, singletons, or actors that are bound to their node.
+  // Rules do not place children, actors that are bound to their node, or the singletons of a mixed
+  // cluster.
   bool is_placed_by_rules(const Pid& actor) const {
     const Pid parent = actor.parent();
-    return parent && parent.is_system() && actor.is_relocatable() && !actor.is_singleton() &&
+    return parent && parent.is_system() && actor.is_relocatable() &&
+           !(actor.is_singleton() && cluster::is_mixed(node_.view())) &&
            node_.kinds().find(actor.kind()) != nullptr;
   }
 

@@ -136,7 +136,9 @@ class RulesReader {
     if (context_.current.pin_of(target) == node) return;
     const auto found = std::ranges::find(context_.actors, target, &cluster::PlacedActor::name);
     const auto actor = found == context_.actors.end() ? cluster::PlacedActor() : *found;
-    if (actor.is_singleton) return refuse(at, "is a singleton, which cannot be pinned");
+    if (cluster::is_bound_to_oldest(actor, context_.hosts))
+      return refuse(at,
+                    std::string("is a singleton, which cannot be pinned ") + cluster::kWhileMixed);
     check(at, cluster::check_pin(target, node, context_.hosts, actor.kind, actor.role));
   }
 

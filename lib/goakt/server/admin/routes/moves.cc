@@ -184,6 +184,7 @@ Prepared move_from_node(const operations::LocalNode& node, const Request& reques
   if (!all) return problem(all.error());
   if (const Status added = add_grains_of(*source, kind, node, placement, *all); !added)
     return problem(added.error());
+  const std::vector<cluster::Host> hosts = cluster::hosts_of(view);
   std::int64_t movable = 0;
   for (cluster::PlacedActor& actor : *all) {
     if (movable == limit) break;
@@ -192,7 +193,7 @@ Prepared move_from_node(const operations::LocalNode& node, const Request& reques
       actor.is_relocatable = false;
       actor.stays_because = "it is pinned to its node";
     }
-    if (actor.is_relocatable && !actor.is_singleton) ++movable;
+    if (actor.is_relocatable && !cluster::is_bound_to_oldest(actor, hosts)) ++movable;
     move.actors.push_back(std::move(actor));
   }
   move.operation.target = node.name_of(*from);

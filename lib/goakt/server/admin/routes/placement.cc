@@ -205,13 +205,13 @@ Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& event
   if (!id) return problem(id.error());
   const auto running = coro::block_on([&] { return maintenance.placement().find_actors(actor); });
   if (!running) return problem(running.error());
-  if (!running->empty() && running->front().is_singleton)
-    return problem(ProblemDetails(Problem::singleton_not_movable,
-                                  actor + " is a singleton, which cannot be pinned")
-                       .with_hint("spawn it with a role to limit the members that run it"));
   const auto hosts = coro::block_on([&] { return maintenance.placement().query_members(); });
   if (!hosts) return problem(hosts.error());
   const cluster::PlacedActor placed = running->empty() ? cluster::PlacedActor() : running->front();
+  if (cluster::is_bound_to_oldest(placed, *hosts))
+    return problem(Problem::singleton_not_movable,
+                   actor + " is a singleton, which cannot be pinned " + cluster::kWhileMixed,
+                   "spawn it with a role to limit the members that run it");
   if (const auto able = cluster::check_pin(actor, id->text(), *hosts, placed.kind, placed.role);
       !able && !is_forced)
     return problem(able.error());
