@@ -54,14 +54,16 @@ void plan_move(const PlacedActor& actor, const Vacate& wish, const PlacementRule
   ChoiceOptions how{.is_live_move = true, .moves_pinned = wish.moves_pinned};
   if (wish.may_break_rules)
     how.use_excluded = wish.to.empty() ? UseExcluded::if_no_other : UseExcluded::like_any_other;
-  if (actor.is_singleton && !wish.moves_singletons) {
-    plan.staying.push_back(leave_in_place(actor, "a singleton moves when its node leaves",
-                                          Problem::singleton_not_movable));
+  const bool is_bound = is_bound_to_oldest(actor, hosts);
+  if (is_bound && !wish.moves_singletons) {
+    plan.staying.push_back(
+        leave_in_place(actor, std::string(kWhileMixed) + ", a singleton moves when its node leaves",
+                       Problem::singleton_not_movable));
   } else if (!actor.is_relocatable) {
     plan.staying.push_back(leave_in_place(actor, std::string(actor.stays_because)));
   } else if (auto choice = choose_node(actor, hosts, rules, how); choice.eligible.empty()) {
     // The leader, which may be a GoAkt node, starts a singleton that remains after the leave.
-    auto& list = actor.is_singleton ? plan.staying : plan.blocked;
+    auto& list = is_bound ? plan.staying : plan.blocked;
     list.push_back(leave_in_place(actor, choice.reason, choice.problem));
   } else {
     plan.moves.push_back(assign(actor, std::move(choice), hosts));

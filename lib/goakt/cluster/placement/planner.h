@@ -30,7 +30,7 @@ struct Vacate {
   // Work leaves only if a member that has the database can run it.
   bool needs_database = false;
   bool moves_pinned = false;
-  // For a node that leaves. Singletons move to the oldest member that can take them over.
+  // For a node that leaves. Singletons then move even in a mixed cluster.
   bool moves_singletons = false;
   // For a forced drain, or a move to a named node. Policies and weights then exclude none of `to`;
   // without `to`, they and cordons are broken only if they exclude all targets.

@@ -31,7 +31,7 @@ struct DrainRequest {
   std::vector<cluster::MemberId> to = {};
   // False for a node that leaves without a drain.
   bool moves_actors = true;
-  // The node stops afterwards, and its singletons move too.
+  // The node stops afterwards, so its singletons move even in a mixed cluster.
   bool leaves = false;
   // Skips the checks, ignores preferences that no target satisfies, and leaves even if actors
   // remain.

@@ -127,16 +127,40 @@ TEST_CASE_FIXTURE(Fleet, "an evacuation says why actors do not move") {
   rules.pins["n2"] = "a";
   actors[3].is_relocatable = false;
   actors[4].is_singleton = true;
+  for (Host& host : hosts) host.is_in_mixed_cluster = true;
   const Plan plan = evacuation();
   REQUIRE(plan.blocked.size() == 3);
   CHECK(plan.blocked[0].reason == "no target has the kind till");
   CHECK(plan.blocked[1].reason == "no target has the kind cart and the role gpu");
   CHECK(plan.blocked[2].reason == "it is pinned to its node");
-  CHECK(plan.staying.size() == 2);
+  REQUIRE(plan.staying.size() == 2);
+  CHECK(plan.staying[1].reason.starts_with(kWhileMixed));
 
   hosts[1].actors = 100;
   CHECK(targets(evacuation({.moves_pinned = true})) == "c=1");
   CHECK(targets(evacuation({.moves_singletons = true})) == "b=1");
+}
+
+TEST_CASE_FIXTURE(Fleet, "an evacuation moves a singleton, and is blocked if it cannot") {
+  add(1, "a");
+  actors[0].is_singleton = true;
+  hosts[1].actors = 100;
+  CHECK(targets(evacuation()) == "b=1");
+  CHECK(targets(evacuation({.to = {MemberId("c")}})) == "c=1");
+  actors[0].role = "gpu";
+  CHECK(evacuation().blocked.size() == 1);
+}
+
+TEST_CASE_FIXTURE(Fleet, "a rebalance moves a singleton only because of a rule") {
+  add(6, "a");
+  for (PlacedActor& actor : actors) actor.is_singleton = true;
+  CHECK(rebalance().moves.empty());
+  rules.pins["n0"] = "c";
+  CHECK(targets(rebalance()) == "c=1");
+  rules.policies["cart"].exclude = {"a", "c"};
+  CHECK(targets(rebalance()) == "b=5 c=1");
+  for (Host& host : hosts) host.is_in_mixed_cluster = true;
+  CHECK(rebalance().moves.empty());
 }
 
 TEST_CASE_FIXTURE(Fleet, "a rebalance makes the fewest moves that reach the tolerance") {
@@ -159,6 +183,7 @@ TEST_CASE_FIXTURE(Fleet, "a rebalance obeys weights, policies, versions and pins
   CHECK(targets(rebalance()) == "b=8");
   rules.pins = {{"n0", "a"}, {"n1", "c"}};
   actors[2].is_singleton = true;
+  for (Host& host : hosts) host.is_in_mixed_cluster = true;
   actors[3].is_relocatable = false;
   CHECK(targets(rebalance()) == "b=4 c=1");
   rules = {};

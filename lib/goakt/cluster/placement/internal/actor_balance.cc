@@ -15,7 +15,7 @@ class GroupBalancer {
  public:
   GroupBalancer(const PlacedActor& example, const std::vector<Host>& hosts,
                 const PlacementRules& rules)
-      : rules_(rules) {
+      : hosts_(hosts), rules_(rules) {
     for (const Host& host : hosts)
       if (host.can_run(example.kind, example.role)) shares_[host.id] = {&host};
     const auto choice = choose_node({.kind = example.kind, .role = example.role}, hosts, rules);
@@ -35,8 +35,10 @@ class GroupBalancer {
     Share& share = here->second;
     ++share.before;
     ++share.count;
-    if (actor.is_singleton || !actor.is_relocatable) return;
+    if (is_bound_to_oldest(actor, hosts_) || !actor.is_relocatable) return;
     const std::string_view pin = pin_of(actor, rules_);
+    // A singleton moves because of a rule, but never to level the load.
+    if (pin.empty() && actor.is_singleton && share.is_allowed) return;
     if (pin.empty()) return share.movable.push_back(&actor);
     if (is_named(*share.host, pin)) return;
     for (auto& [id, there] : shares_)
@@ -114,6 +116,7 @@ class GroupBalancer {
     }
   }
 
+  const std::vector<Host>& hosts_;
   const PlacementRules& rules_;
   std::map<MemberId, Share> shares_;
   std::vector<Share*> targets_;
