@@ -155,9 +155,10 @@ struct DatacenterSelector {
 };
 
 // Makes an actor a cluster singleton: the cluster keeps one instance running until it is stopped on
-// request. It is long-lived and relocatable. It runs on the oldest member that has its kind and its
-// role: without a role, usually the leader. When that node stops or fails, it starts on the next
-// one. The members of this struct control the retries of its spawn.
+// request. It is long-lived and relocatable. Unless placement rules choose another node, it starts
+// on the oldest active member that has its kind and its role. It moves when that node is drained or
+// stops, and starts again when it fails. The members of this struct control the retries of its
+// spawn.
 struct Singleton {
   // No further attempt begins after this time.
   Timespan spawn_timeout = std::chrono::seconds(30);
