@@ -15,6 +15,7 @@ from faults.durable_checker import violations
 from faults.runs import RECOVERY, keeping_evidence
 from faults.test_replaced_nodes import SLOTS, Phase
 from support import build, ledger
+from support.actors import actors_of
 from support.anchored import AnchoredCluster, cut_off, wait_until_united
 from support.cluster import Cluster, members
 from support.findings import check_says_healthy
@@ -119,6 +120,29 @@ def test_no_write_is_lost_or_doubled_while_a_cluster_is_updated_and_rolled_back(
         if found := violations(bank.calls, feed, bank.followed, balances):
             pytest.fail("\n".join(found[:20]), pytrace=False)
     assert {call.outcome for call in bank.calls if call.transfer} == {ledger.Outcome.DONE, ledger.Outcome.REFUSED}, "the run proves little"
+
+
+def test_a_singleton_stays_on_the_oldest_member_until_the_last_one_of_the_old_release_has_left(folder, old):
+    cluster = Cluster(folder, 3, "--remoting.insecure=true")
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0) as first:
+        first.ready()
+        with cluster.start(1) as second, cluster.start(2, program=old / "bin/goaktd") as outdated:
+            cluster.settled()
+            first.ctl("placement", "set", "--kind", "demo.counter", "--exclude", cluster.id(0))
+            for node in (first, outdated):
+                node.ctl("spawn", "single", "--kind", "demo.counter", "--singleton")
+            assert "release 3.0" in first.ctl("move", "single", code=4)
+            assert "release 3.0" in first.ctl("placement", "pin", "single", cluster.id(1), code=4)
+            drain = first.try_ctl("drain", "self", "-y")
+            assert drain.returncode == 0 and "release 3.0" in drain.stderr, drain.stderr
+            assert actors_of(first) == ["single"]
+
+            first.ctl("uncordon", "self")
+            outdated.stop()
+            cluster.settled()
+            first.ctl("drain", "self", "-y")
+            assert (actors_of(first), actors_of(second)) == ([], ["single"])
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="other users are root in their network namespaces, which PostgreSQL refuses")

@@ -186,16 +186,14 @@ def check_moves_under_load(cluster, ids):
             assert outcomes(document(second, "move", "n0", "--to", ids[2])) == {"n0": "moved"}
             assert actors(third) == {"n0"}
             second.ctl("move", "--from", ids[2], "--to", ids[0], "-y")
-            assert "singleton-not-movable" in second.ctl("move", "single0", code=4)
-            assert "cannot be pinned" in second.ctl("placement", "pin", "single0", ids[2], code=4)
-            assert "would move 20 actors; 2 would stay" in second.ctl("drain", ids[0], "--dry-run")
+            assert "would move 21 actors; 1 would stay" in second.ctl("drain", ids[0], "--dry-run")
 
             drain = second.try_ctl("drain", ids[0], "--concurrency", "4", "-y", "-o", "json")
             assert drain.returncode == 0, drain.stderr
-            assert outcomes(json.loads(drain.stdout)) == {**dict.fromkeys(names, "moved"), "bound0": "stayed", "single0": "stayed"}
-            assert drain.stderr.splitlines() == [f"2 actors have not moved from {ids[0]}", "  bound0: it is not relocatable",
-                                                 "  single0: a singleton moves when its node leaves"]
-            assert [len(actors(node)) for node in (first, second, third)] == [2, 10, 10]
+            assert outcomes(json.loads(drain.stdout)) == {**dict.fromkeys(names, "moved"), "bound0": "stayed", "single0": "moved"}
+            assert drain.stderr.splitlines() == [f"1 actor has not moved from {ids[0]}", "  bound0: it is not relocatable"]
+            assert actors(first) == {"bound0"}
+            assert sorted(len(actors(node)) for node in (second, third)) == [10, 11]
             assert "the node is drained" in first.ctl("health", code=11)
             third.ctl("wait", f"node/{ids[0]}", "--for", "drained")
             second.ctl("node", "leave", ids[0], "-y")

@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from support.actors import places
+from support.actors import actors_of, places
 from support.admin import schedule_on_node
 from support.cluster import CRASH_DETECTION, NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE
@@ -60,6 +60,38 @@ def test_singletons_run_once(folder):
 @pytest.mark.slow
 def test_singletons_run_once_with_etcd(folder, etcd):
     check_singletons(Cluster(folder, 3, NO_DRAIN, *etcd.store_flags, SHORT_LEASE))
+
+
+def test_singletons_are_moved_pinned_drained_and_placed_by_policies(folder):
+    cluster = Cluster(folder, 2, "--remoting.insecure=true", NO_DRAIN)
+    cluster.seeds = cluster.gossip[:1]
+    oldest, youngest = cluster.id(0), cluster.id(1)
+    with contextlib.ExitStack() as started:
+        first, second = [started.enter_context(cluster.start(number)).ready() for number in range(2)]
+        cluster.settled()
+
+        def spawn(name):
+            return json.loads(first.ctl("spawn", name, "--kind", "demo.counter", "--singleton", "-o", "json"))["node"]
+
+        assert spawn("billing") == oldest
+        first.ctl("ask", "billing", "--int", "5")
+        first.ctl("move", "billing", "--to", youngest)
+        assert spawn("billing") == youngest, "a second spawn finds it"
+
+        first.ctl("placement", "pin", "billing", oldest)
+        first.ctl("placement", "rebalance", "--min-age", "0s", "-y")
+        assert actors_of(first) == ["billing"]
+        assert "pinned to its node" in first.ctl("drain", oldest, "-y", code=4)
+        first.ctl("placement", "unpin", "billing")
+
+        first.ctl("drain", oldest, "-y")
+        assert spawn("reports") == youngest, "while the oldest member is drained"
+        assert (actors_of(first), sorted(actors_of(second))) == ([], ["billing", "reports"])
+        assert first.ctl("ask", "billing", "--int", "1").strip() == '"6"', "its state after three moves"
+
+        first.ctl("uncordon", oldest)
+        first.ctl("placement", "set", "--kind", "demo.counter", "--exclude", oldest)
+        assert spawn("nightly") == youngest, "while a policy excludes the oldest member"
 
 
 def test_a_singleton_starts_again_until_it_is_stopped_on_request(folder):

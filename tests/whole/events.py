@@ -157,7 +157,7 @@ def drain(run, cluster, member):
         eager = run.is_alone and member.grains(EAGER)
         # Draining the only node with the role breaks the placement rule.
         if run.command(member, "drain", "self", "--yes", "--deadline=40s", *(["--force"] if member.name == BIG else [])):
-            run.confirm("drain", "these have stayed", member.actors() & {"parent", "peer"} | member.grains("whole.source"))
+            run.confirm("drain", "these have stayed", member.actors() & {"singleton", "parent", "peer"} | member.grains("whole.source"))
             run.confirm("drain", "these eager grains have not arrived",
                         eager.difference(*(other.grains(EAGER) for other in others(cluster, member))))
         yield
@@ -172,7 +172,7 @@ def move(run, cluster, member):
         grains = run.is_alone and member.grains(kind)
         if run.command(member, "move", f"--from={member.name}", f"--kind={kind}", f"--to={target.name}", "--yes"):
             run.confirm("move", f"these grains of {kind} have not arrived", grains - target.grains(kind))
-    for name in ("parent", "peer", "outbox", "consumer"):
+    for name in ("singleton", "parent", "peer", "outbox", "consumer"):
         actors = run.is_alone and member.actors() & {name}
         if run.command(member, "move", f"--from={member.name}", f"--kind=whole.{name}", f"--to={target.name}", "--yes"):
             run.confirm("move", "these actors have not arrived", actors - target.actors())

@@ -36,7 +36,6 @@ EXCUSES = (
            "State in memory is lost with its node. Keep what matters in a durable grain."),
     Excuse(Effect.RESETS, ("drain", "move", *SHUTDOWNS), ("GRAIN", "EAGER_GRAIN"),
            "A grain that is not durable begins with an empty state on its new node."),
-    Excuse(Effect.RESETS, SHUTDOWNS, ("SINGLETON",), "A singleton stops with its node, and starts on another without a snapshot."),
     Excuse(Effect.RESETS, FULL_STOPS, ("REPLICATED_DATA",),
            "Replicated data outlasts a stop of all nodes only with `replication.snapshot-interval`."),
     Excuse(Effect.RESETS, ("restore",), DURABLE, "A restore loses the changes after the backup. All earlier ones must be there."),

@@ -189,8 +189,9 @@ void moves_and_drain(Deployment& cluster) {
   }
   drained.post("/v1/nodes/self/drain");
   within(2s, "the node is drained", [&] {
-    const bool has_actor = actors::node_of("actor", {&drained}) != nullptr;
-    return has_actor || actors::node_of("odd-actor", {&drained}) ? "it has an actor" : "";
+    for (const std::string name : {"actor", "odd-actor", "singleton", "odd-singleton"})
+      if (actors::node_of(name, {&drained})) return "it has " + name;
+    return std::string();
   });
   drained.stop();
   actors::stop_counting();
