@@ -1006,7 +1006,7 @@ components:
         longLived: {type: boolean}
         supervisor: {$ref: "#/components/schemas/Supervisor"}
         dependencies: {type: array, items: {type: object, additionalProperties: false, required: [type], properties: {type: {type: string, description: the registered name}, raw: {type: string, contentEncoding: base64, description: the marshalled form}, text: {type: string, description: "the marshalled form, if it is text"}}}}
-        singleton: {type: boolean, description: "the cluster has exactly one such actor, on the oldest member that has its kind and role. If it exists already, it is returned. Not with a parent, node or placement"}
+        singleton: {type: boolean, description: "the cluster has exactly one such actor. Unless placement rules choose another node, it starts on the oldest active member that has its kind and role. If it exists already, it is returned. Not with a parent, node or placement"}
         spawnTimeoutMs: {type: integer, minimum: 1, default: 30000, description: maximum duration of the spawn of a singleton}
         waitIntervalMs: {type: integer, minimum: 1, default: 500, description: time before the second attempt to spawn a singleton; later ones follow at longer intervals}
         maxRetries: {type: integer, minimum: 1, maximum: 1000, default: 5, description: maximum number of further attempts to spawn a singleton}
