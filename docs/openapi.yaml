@@ -637,7 +637,7 @@ components:
         appVersion: {type: string, description: the setting cluster.app-version}
         cordon: {type: object, properties: {reason: {type: string}, by: {type: string}, since: {$ref: "#/components/schemas/Time"}}}
     CordonRequest: {type: object, properties: {reason: {type: string, maxLength: 500}}}
-    LeaveRequest: {type: object, properties: {reason: {type: string, maxLength: 500}, drain: {type: boolean, default: true}}}
+    LeaveRequest: {type: object, properties: {reason: {type: string, maxLength: 500}, drain: {type: boolean, default: true}, requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; release 3.0 refuses the member"}}}
     DrainRequest:
       type: object
       properties:
@@ -649,11 +649,13 @@ components:
         leave: {type: boolean, description: stop the node afterwards; needs the role admin}
         force: {type: boolean, description: "skip the checks, override pins and policies, and leave even if actors remain"}
         keepCordoned: {type: boolean, default: true, description: after a drain that has not succeeded}
+        requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; release 3.0 refuses the member"}
     MoveRequest:
       type: object
       properties:
         to: {type: string, description: by default the member that a drain would choose}
         allowStopStart: {type: boolean, description: required for the actors of a GoAkt (Go) node}
+        requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; release 3.0 refuses the member"}
         graceMs: {type: integer, minimum: 1, maximum: 600000, default: 10000}
     BulkMoveRequest: {allOf: [{$ref: "#/components/schemas/MoveRequest"}, {type: object, required: [from], properties: {from: {type: string}, kind: {type: string}, limit: {type: integer, minimum: 1}}}]}
     RebalanceRequest:
@@ -1069,7 +1071,21 @@ components:
         action: {type: string, description: "actor.stop, schedule.cancel, ..."}
         target: {type: string}
         summary: {type: string, description: a description of the change}
-        detail: {type: object}
+        detail:
+          type: object
+          properties:
+            descendants: {type: integer, minimum: 0, description: the number of those that would move with their top-level actors}
+            losses: {type: array, items: {$ref: "#/components/schemas/Loss"}, description: "of a drain, leave, move, rebalance or evacuation; absent in release 3.0"}
+    Loss:
+      type: object
+      description: All losses of one kind.
+      required: [what, certain, count, summary, items]
+      properties:
+        what: {type: string, x-extensible-enum: [state, child, messages, grains, stopped, unknown, respawn]}
+        certain: {type: boolean, description: false for unknown and respawn}
+        count: {type: integer, minimum: 1, description: of actors or grains}
+        summary: {type: string, description: a phrase for people}
+        items: {type: array, description: "up to 100 paths of actors, or kinds of grains", items: {type: object, required: [name, count], properties: {name: {type: string}, count: {type: integer, minimum: 1}, reason: {type: string}}}}
     Accepted: {type: object, required: [accepted], properties: {accepted: {type: integer}, committed: {const: true, description: the handler has ended and its changes are committed}}}
     ReplyElement: {anyOf: [{type: object, required: [type], properties: {type: {type: string}, message: {}, raw: {type: string, contentEncoding: base64}}}, {$ref: "#/components/schemas/StreamEnd"}]}
     Reply: {type: object, required: [type, nanos], properties: {type: {type: string}, message: {description: "{\"@type\", \"@raw\"} if the reply has no JSON form"}, raw: {type: string, contentEncoding: base64}, nanos: {type: integer, minimum: 0}}}
@@ -1405,5 +1421,5 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}
         failuresTruncated: {type: integer, minimum: 0}
         problem: {$ref: "#/components/schemas/ShortProblem"}
-        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, or a rebalance has found them uneven, `grains` is the number of those that have left their node; the rebalance also has `grainMoves`, each with kind, from, to, planned, moved and reason. If a drain has waited for tells, `waitingTells` is the number of those that still depend on the node. A drain or leave of a node has up to 1,000 `schedules` that end with it, each with ref, target and reason; `schedulesTruncated` counts the others. The `detail` of its plan has the same two members. A dc.evacuate has `actors`, `remaining` and `grains` as a drain does, `successor`, and `store` once the successor serves it. A dc.promote has `store`, `formerOwner` and, if the datacenter was drained, `activated`. Both have `warnings`, as the `detail` of their plans does"}
+        result: {type: object, properties: {losses: {type: array, items: {$ref: "#/components/schemas/Loss"}, description: "what a drain, leave, move, rebalance or evacuation has lost; absent if there is nothing"}}, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, or a rebalance has found them uneven, `grains` is the number of those that have left their node; the rebalance also has `grainMoves`, each with kind, from, to, planned, moved and reason. If a drain has waited for tells, `waitingTells` is the number of those that still depend on the node. A drain or leave of a node has up to 1,000 `schedules` that end with it, each with ref, target and reason; `schedulesTruncated` counts the others. The `detail` of its plan has the same two members. A dc.evacuate has `actors`, `remaining` and `grains` as a drain does, `successor`, and `store` once the successor serves it. A dc.promote has `store`, `formerOwner` and, if the datacenter was drained, `activated`. Both have `warnings`, as the `detail` of their plans does"}
     OperationList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Operation"}}}}

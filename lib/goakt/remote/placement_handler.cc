@@ -1,6 +1,7 @@
 #include "goakt/remote/placement_handler.h"
 
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/remote/wire/losses.h"
 
@@ -24,6 +25,24 @@ using goaktd::v1::StatusExchange;
 
 namespace {
 
+using SampleMessage = SparedActorsResponse::Tree::Sample;
+
+void write_sample(const wire::TreeSummary::Sample& sample, SampleMessage& to) {
+  to.set_count(sample.count);
+  for (const std::string& path : sample.paths) to.add_paths(path);
+}
+
+wire::TreeSummary::Sample read_sample(const SampleMessage& from) {
+  return {from.count(), {from.paths().begin(), from.paths().end()}};
+}
+
+void write_tree_summary(const wire::TreeSummary& tree, SparedActorsResponse::Tree& to) {
+  to.set_may_save_snapshot(tree.may_save_snapshot);
+  write_sample(tree.descendants, *to.mutable_descendants());
+  write_sample(tree.without_snapshot, *to.mutable_without_snapshot());
+  write_sample(tree.from_code, *to.mutable_from_code());
+}
+
 RequestResult<SparedActorsResponse> select_exempt(const HandlerContext& node,
                                                   const SparedActorsRequest& query) {
   if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
@@ -33,7 +52,10 @@ RequestResult<SparedActorsResponse> select_exempt(const HandlerContext& node,
   SparedActorsResponse response;
   for (const std::string& name : query.names()) {
     const Pid actor = node.runtime.actors().find({}, name);
-    if (actor && (actor.uptime() < min_age || actor.mailbox_depth() > query.max_mailbox_depth()))
+    if (query.describes_trees())
+      write_tree_summary(summarize_tree(actor), *response.add_trees());
+    else if (actor &&
+             (actor.uptime() < min_age || actor.mailbox_depth() > query.max_mailbox_depth()))
       response.add_names(name);
   }
   return response;
@@ -120,6 +142,38 @@ wire::Encoded<std::vector<std::string>> FindExempt::encode(const HostPort&) cons
   return wire::expect<Response, SparedActorsResponse>(std::move(query), [](const auto& answer) {
     return Response(answer.names().begin(), answer.names().end());
   });
+}
+
+wire::Encoded<std::vector<wire::TreeSummary>> DescribeTrees::encode(const HostPort&) const {
+  SparedActorsRequest query;
+  query.set_describes_trees(true);
+  for (const std::string& name : names) query.add_names(name);
+  return wire::expect<Response, SparedActorsResponse>(
+      std::move(query),
+      [count = names.size()](const SparedActorsResponse& answer) -> Result<Response> {
+        Response trees;
+        for (const auto& tree : answer.trees())
+          trees.push_back({tree.may_save_snapshot(), read_sample(tree.descendants()),
+                           read_sample(tree.without_snapshot()), read_sample(tree.from_code())});
+        if (trees.size() != count) return fail(ErrorCode::invalid_response);
+        return trees;
+      });
+}
+
+wire::TreeSummary summarize_tree(const Pid& actor) {
+  wire::TreeSummary tree;
+  if (!actor) return tree;
+  const std::vector<TreeMember> members = inventory_of(actor);
+  for (const TreeMember& member : members) {
+    if (&member == &members.front()) {
+      tree.may_save_snapshot = member.may_save_snapshot;
+      continue;
+    }
+    tree.descendants.add(member.path);
+    if (!member.may_save_snapshot) tree.without_snapshot.add(member.path);
+    if (!member.is_from_outside) tree.from_code.add(member.path);
+  }
+  return tree;
 }
 
 bool is_cordoned(const HandlerContext& node) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/pid.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -7,6 +8,7 @@
 #include "goakt/base/result.h"
 #include "goakt/remote/wire/call.h"
 #include "goakt/remote/wire/member_requests.h"
+#include "goakt/remote/wire/tree_summary.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -54,6 +56,20 @@ struct GOAKT_INTERNAL_API FindExempt {
   std::vector<std::string> names = {};
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
+
+// Gets summarize_tree() for each of these top-level actors of a goaktd with Abilities::moves_trees.
+struct GOAKT_INTERNAL_API DescribeTrees {
+  using Response = std::vector<wire::TreeSummary>;
+
+  // Fewer than in FindExempt, because the receiver visits the descendants too.
+  static constexpr std::size_t kMaxNames = 500;
+
+  std::vector<std::string> names = {};
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Describes an actor of this node. One that is null or has stopped has nothing to lose.
+GOAKT_INTERNAL_API wire::TreeSummary summarize_tree(const Pid& actor);
 
 // An actor that a GoAkt (Go) node wants to spawn here, but that this node cannot run.
 struct RedirectedActor {

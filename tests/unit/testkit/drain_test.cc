@@ -177,6 +177,40 @@ TEST_CASE("drain: it fails if the new version cannot read a snapshot, and the ac
   check_sums(cluster);
 }
 
+// Its class can save a snapshot, so only the move shows that it does not.
+class Forgetful final : public goakt::Actor {
+  Number add(const Number& m) { return number(sum_ += m.value()); }
+
+  std::int64_t sum_ = 0;
+
+ public:
+  std::optional<std::string> save_snapshot() const override {
+    ++snapshots;
+    return std::nullopt;
+  }
+
+  static inline int snapshots = 0;
+  static constexpr auto handles = goakt::handlers(&Forgetful::add);
+};
+
+TEST_CASE("drain: one that must be lossless stops at the move, and another names the loss") {
+  TestCluster cluster(1, {.nodes = 2}, [](goakt::Plugin& p) { p.actor<Forgetful>("forgetful"); });
+  cluster.node(0).spawn_on("memo", "forgetful", {.node = cluster.address(1)});
+  cluster.node(0).ask<Number>("memo", number(7));
+  Forgetful::snapshots = 0;
+  const goakt::TestDrainOptions lossless{.require_lossless = true};
+  CHECK_THROWS_WITH_AS(cluster.drain(1, lossless),
+                       doctest::Contains("would lose the state of memo"), goakt::TestFailure);
+  CHECK(Forgetful::snapshots == 1);
+  CHECK(cluster.node_of("memo") == 1);
+  CHECK(cluster.node(0).ask<Number>("memo", number(0)).value() == 7);
+
+  const std::vector<std::string> losses = cluster.drain(1, goakt::TestDrainOptions());
+  REQUIRE(losses.size() == 1);
+  CHECK(losses[0] == "the state of 1 actor: memo (it saves no snapshot)");
+  CHECK(cluster.node_of("memo") == 0);
+}
+
 TEST_CASE("drain: the last active node refuses it") {
   TestCluster cluster(1, {.nodes = 2}, sums());
   cluster.drain(0);

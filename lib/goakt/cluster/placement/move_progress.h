@@ -87,6 +87,9 @@ class GOAKT_INTERNAL_API MoveProgress {
   // members may have failed, so further batches of the plan would pause their actors in vain.
   bool finish(const MoveBatch& batch, const std::vector<Status>& results, TimePoint now);
 
+  // After finish(): the failure of that actor is final.
+  void give_up(const std::string& name) { entries_.at(name).attempts = kAttempts; }
+
   // The number of actors in outcomes().
   std::size_t total() const { return entries_.size(); }
 

@@ -2,6 +2,7 @@
 
 #include "goakt/base/problem/problem.h"
 #include "goakt/cluster/members/member_status.h"
+#include "goakt/cluster/placement/loss_report.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <cstdint>
@@ -23,6 +24,8 @@ struct PlannedMove {
   Problem problem = Problem::wrong_state;
   // The target was chosen despite its cordon. One that is cordoned later refuses the move.
   bool overrides_cordon = false;
+  // The losses of the move that its MoveResult will not name.
+  std::vector<LossReport::Item> unreported = {};
 };
 
 // A number of grains of one kind that go to another member. Their source chooses which.
@@ -39,6 +42,7 @@ struct Deactivation {
   std::string kind;
   std::uint64_t count = 0;
   std::string reason = {};
+  bool is_durable = true;
 };
 
 // The result of plan(). Plain value.
@@ -55,6 +59,11 @@ struct Plan {
   std::vector<PlannedMove> staying = {};
   // What an even spread would need, but the options of the kind forbid.
   std::vector<GrainTransfer> staying_grains = {};
+
+  // -- Set by forecast_losses().
+  LossReport losses = {};
+  // The number of those that move with the actors of `moves`.
+  std::uint64_t descendants = 0;
 };
 
 inline std::uint64_t count_grains(const std::vector<GrainTransfer>& transfers) {

@@ -45,7 +45,7 @@ void plan_deactivations(const Vacate& wish, const PlacementRules& rules, const I
         .kind = load.kind, .node = wish.member, .is_grain = true, .is_durable = true};
     if (!wish.needs_database ||
         !choose_node(grain, hosts, rules, {UseExcluded::if_no_other}).eligible.empty())
-      plan.deactivations.push_back({load.kind, load.active, wish.reason});
+      plan.deactivations.push_back({load.kind, load.active, wish.reason, load.is_durable});
   }
 }
 

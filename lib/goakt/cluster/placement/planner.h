@@ -4,8 +4,10 @@
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/cluster/placement/plan.h"
+#include "goakt/remote/wire/tree_summary.h"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -70,6 +72,8 @@ struct Inventory {
   std::set<std::string> exempt = {};
   // The names of the actors that run in the Vacate::successor.
   std::set<std::string> taken = {};
+  // By the name of the actor, for forecast_losses(). One that is missing is unknown.
+  std::map<std::string, wire::TreeSummary> trees = {};
 };
 
 // Returns the steps that fulfil the wishes, with targets from choose_node(). Pure, so work that was

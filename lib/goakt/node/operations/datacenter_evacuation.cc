@@ -6,6 +6,7 @@
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/member_directory.h"
 #include "goakt/cluster/datacenter/selection.h"
+#include "goakt/cluster/placement/loss_forecast.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/datacenter_role.h"
 #include "goakt/node/operations/local_node.h"
@@ -39,7 +40,7 @@ cluster::PlacementService& placement_of(const LocalNode& node) {
 }
 
 // Errors: those of remoting.
-coro::Task<Result<std::uint64_t>> count_active_grains(const LocalNode& node) {
+coro::Task<Result<std::vector<wire::GrainLoad>>> query_all_grains(const LocalNode& node) {
   const std::vector<Host> members = cluster::hosts_of(node.view());
   std::vector<coro::Pending<Result<std::vector<wire::GrainLoad>>>> answers;
   for (const Host& member : members)
@@ -47,15 +48,21 @@ coro::Task<Result<std::uint64_t>> count_active_grains(const LocalNode& node) {
         node.client()
             ->call(member.address(), wire::GetGrainLoads(), cluster::kLoadQueryTimeout)
             .on(coro::Strand::current()));
-  std::uint64_t active = 0;
+  std::vector<wire::GrainLoad> all;
   for (std::size_t i = 0; i < answers.size(); ++i) {
     auto& answer = answers[i];
     auto loads = co_await answer;
     if (!loads)
       co_return unexpected(std::move(loads).error().while_doing("asking " + members[i].name));
-    for (const wire::GrainLoad& load : *loads) active += load.active;
+    all.insert(all.end(), loads->begin(), loads->end());
   }
-  co_return active;
+  co_return std::move(all);
+}
+
+std::uint64_t count_active_grains(const std::vector<wire::GrainLoad>& loads) {
+  std::uint64_t active = 0;
+  for (const wire::GrainLoad& load : loads) active += load.active;
+  return active;
 }
 
 // -- The successor
@@ -65,9 +72,13 @@ coro::Task<Result<Host>> query_foreign_host(remote::Client& client, cluster::Mem
   const cluster::ForeignMember member = *cluster::ForeignMember::from_id(status.id);
   auto of_kinds = client.call(member.remoting, wire::GetKinds(), cluster::kProbeTimeout).on(strand);
   auto of_load = client.call(member.remoting, wire::GetLoad(), cluster::kProbeTimeout).on(strand);
+  auto of_trees =
+      client.call(member.remoting, wire::MovesTrees(), cluster::kProbeTimeout).on(strand);
   GOAKT_CO_TRY(std::vector<std::string> kinds, co_await of_kinds);
   const Result<std::uint64_t> load = co_await of_load;
+  const Result<bool> moves_trees = co_await of_trees;
   Host host{member.as_member(), std::move(kinds), load.value_or(0)};
+  host.abilities.moves_trees = moves_trees.value_or(false);
   host.node.roles = status.roles;
   host.status = std::move(status);
   co_return std::move(host);
@@ -250,9 +261,9 @@ Status await_deactivation(Operation& operation, const LocalNode& node, std::uint
   std::uint64_t active = planned;
   std::uint64_t fewest = planned;
   const auto check = [&]() -> Status {
-    const auto counted = coro::block_on([&] { return count_active_grains(node); });
+    const auto counted = coro::block_on([&] { return query_all_grains(node); });
     if (!counted) return fail(ErrorCode::request_timeout, counted.error().message());
-    active = *counted;
+    active = count_active_grains(*counted);
     const cluster::ClusterView view = node.view();
     for (const Member& member : view.present())
       if (!member.status.is_evacuated)
@@ -313,14 +324,18 @@ OrProblem<EvacuationPlan> plan_datacenter_evacuation(const LocalNode& node,
   if (const auto planned = plan_store(node, ours, *theirs, plan); !planned)
     return problem(planned.error());
 
-  const auto grains = coro::block_on([&] { return count_active_grains(node); });
+  const auto grains = coro::block_on([&] { return query_all_grains(node); });
   if (!grains) return problem(Problem::wrong_state, grains.error().message());
-  plan.grains = *grains;
+  plan.grains = count_active_grains(*grains);
   auto actors = coro::block_on([&] {
     return cluster::make_plan(placement_of(node), emigration_job(node, *record, *theirs));
   });
   if (!actors) return problem(actors.error());
   plan.actors = *std::move(actors);
+  for (const wire::GrainLoad& load : *grains) {
+    cluster::add_deactivated(load, plan.lost_grains);
+    cluster::add_deactivated(load, plan.actors.losses);
+  }
   if (!plan.actors.blocked.empty()) {
     const cluster::PlannedMove& first = plan.actors.blocked.front();
     return problem(
@@ -340,6 +355,9 @@ Status evacuate_datacenter(Operation& operation, const LocalNode& node, const Ev
   operation.add_result({{"successor", successor}, {"warnings", plan.warnings}});
   operation.set_phase("draining");
   GOAKT_CHECK(announce_evacuation(node, successor, reason));
+  // From now on, the members deactivate their grains even if the operation fails.
+  cluster::LossReport losses = plan.lost_grains;
+  report_losses(operation, losses);
   if (plan.hands_over) {
     operation.set_phase("handing-over-store");
     GOAKT_CHECK(node.datacenter_role()->hand_over(successor, operation.stop_token()));
@@ -353,7 +371,8 @@ Status evacuate_datacenter(Operation& operation, const LocalNode& node, const Ev
 
   // Only now, because actors may need the store when they start.
   return coro::block_on([&] {
-    return run_moves(operation, placement_of(node), emigration_job(node, plan.successor), {});
+    return run_moves(operation, placement_of(node), emigration_job(node, plan.successor),
+                     {.losses = &losses});
   });
 }
 

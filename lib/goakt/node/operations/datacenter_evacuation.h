@@ -27,7 +27,10 @@ struct EvacuationPlan {
   bool hands_over = false;
   // The active grains of all members. They are deactivated, and calls activate them there.
   std::uint64_t grains = 0;
+  // Its losses include `lost_grains`.
   cluster::Plan actors = {};
+  // Those of the grains that are not durable.
+  cluster::LossReport lost_grains = {};
   std::vector<std::string> warnings = {};
 };
 

@@ -11,6 +11,7 @@
 #include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/loss_forecast.h"
 #include "goakt/cluster/placement/rule_check.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/config/node_keys.h"
@@ -18,6 +19,7 @@
 #include "goakt/node/operations/internal/waiting_tells.h"
 #include "goakt/node/operations/move_operation.h"
 #include "goakt/plugin/kinds.h"
+#include "goakt/remote/placement_handler.h"
 #include "goakt/remote/stream_refs/drain.h"
 
 #include <algorithm>
@@ -221,7 +223,7 @@ std::vector<cluster::PlacedActor> Drainer::local_actors() const {
   const bool relocates = deps_.settings().get(config::kSystemRelocation);
   std::vector<cluster::PlacedActor> actors;
   for (const Pid& actor : deps_.system.actors()) {
-    // Children stop with their parent, which creates them again.
+    // Children move with their parent.
     if (const Pid parent = actor.parent(); !parent || !parent.is_system()) continue;
     const std::string kind = actor.kind();
     actors.push_back(
@@ -243,6 +245,15 @@ std::size_t Drainer::count_movable_actors() const {
       }));
 }
 
+void Drainer::add_losses_at_stop(cluster::LossReport& losses) const {
+  cluster::Inventory inventory{.actors = local_actors(),
+                               .own_grains = deps_.placement.own_grains()};
+  const LocalActors actors(deps_.system);
+  for (const cluster::PlacedActor& actor : inventory.actors)
+    inventory.trees.emplace(actor.name, remote::summarize_tree(actors.find({}, actor.name)));
+  cluster::add_losses_at_stop(inventory, losses);
+}
+
 cluster::MoveJob Drainer::job_for(const DrainRequest& request) const {
   cluster::Vacate wish{.member = deps_.view.self_id(),
                        .reason = "their node is drained",
@@ -255,7 +266,10 @@ cluster::MoveJob Drainer::job_for(const DrainRequest& request) const {
   const auto take_inventory = [this, request](const cluster::MoveProgress& progress) {
     return deps_.placement.take_inventory(progress.remaining(moving_by_name(request)));
   };
-  return {{std::move(wish)}, take_inventory, request.limits};
+  return {.wishes = {std::move(wish)},
+          .take_inventory = take_inventory,
+          .limits = request.limits,
+          .is_drain = true};
 }
 
 std::vector<cluster::PlacedActor> Drainer::moving_by_name(const DrainRequest& request) const {
@@ -282,11 +296,20 @@ OrProblem<void> Drainer::check_grains(const cluster::PlacementRules& rules) cons
   return cluster::check_drain_of_grains(view.self().id, cluster::hosts_of(view), rules);
 }
 
+coro::Task<Result<cluster::Plan>> Drainer::forecast(const DrainRequest& request) const {
+  if (request.moves_actors) {
+    auto planning = cluster::make_plan(deps_.placement, job_for(request));
+    co_return co_await planning;
+  }
+  cluster::Plan plan;
+  add_losses_at_stop(plan.losses);
+  co_return std::move(plan);
+}
+
 OrProblem<cluster::Plan> Drainer::plan(const DrainRequest& request) {
   if (auto idle = check_idle(); !idle) return tl::unexpected(idle.error());
-  if (!request.moves_actors) return cluster::Plan();
-  const auto planning = [&] { return cluster::make_plan(deps_.placement, job_for(request)); };
-  if (request.is_forced) return *coro::block_on(planning);
+  const auto planning = [&] { return forecast(request); };
+  if (request.is_forced || !request.moves_actors) return *coro::block_on(planning);
   if (auto enough = check_survivors(); !enough) return tl::unexpected(enough.error());
   if (const auto rules = deps_.rules.read(); !rules) return problem(rules.error());
   cluster::Plan plan = *coro::block_on(planning);
@@ -321,7 +344,8 @@ OrProblem<OperationPtr> Drainer::begin(DrainRequest request) {
   return started;
 }
 
-coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& request) {
+coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& request,
+                                  cluster::LossReport& losses) {
   // Actors that were accepted before the cordon belong to the plan.
   coro::Strand& strand = coro::Strand::current();
   const TimePoint began = strand.now();
@@ -340,7 +364,7 @@ coro::Task<Status> Drainer::drain(Operation& operation, const DrainRequest& requ
   const auto finish = [&] {
     return deliver_tells(operation, deps_, time_after(began, request.limits.deadline), tells);
   };
-  auto moving = run_moves(operation, deps_.placement, std::move(job), {has_left, finish});
+  auto moving = run_moves(operation, deps_.placement, std::move(job), {has_left, finish, &losses});
   Status ended = co_await moving;
   const unsigned attempts = request.is_forced ? 1 : cluster::MoveProgress::kAttempts;
   co_await await_eager_grains(operation, deps_, attempts,
@@ -372,6 +396,12 @@ void Drainer::log_end(const Operation& operation, const Status& ended, std::uint
 }
 
 coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& request) {
+  const bool is_shutdown = shutdown_began_.has_value();
+  const bool requires_lossless = request.limits.requires_lossless;
+  if (requires_lossless) {
+    GOAKT_CO_TRY(const cluster::Plan planned, co_await forecast(request));
+    GOAKT_CO_CHECK(planned.losses.check_lossless());
+  }
   if (request.moves_actors) {
     const NodeState before = deps_.placement.states()->own().state;
     co_await enter(NodeState::draining, request.cause);
@@ -383,13 +413,28 @@ coro::Task<Status> Drainer::run(Operation& operation, const DrainRequest& reques
     }
   }
   Status ended;
-  if (request.moves_actors) ended = co_await drain(operation, request);
+  cluster::LossReport losses;
+  if (request.moves_actors) ended = co_await drain(operation, request, losses);
+  if (requires_lossless && ended && operation.status().failed == 0 && !operation.is_cancelled()) {
+    // The code of this node may have spawned actors or activated grains since the last plan.
+    cluster::LossReport remaining;
+    add_losses_at_stop(remaining);
+    ended = remaining.check_lossless();
+  }
   if (Json result; describe_ending_schedules(deps_.system, result) != 0)
     operation.add_result(std::move(result));
 
   const bool is_complete = ended && operation.status().failed == 0;
-  const bool leaves = request.leaves && (is_complete || request.is_forced);
-  if (!(is_complete || leaves) || !operation.commit()) {
+  const bool leaves = request.leaves && (is_complete || (request.is_forced && !requires_lossless));
+  const bool is_committed = (is_complete || leaves) && operation.commit();
+  // A shutdown stops the node whatever becomes of its drain.
+  if ((is_committed && leaves) || is_shutdown) {
+    add_losses_at_stop(losses);
+    report_losses(operation, losses);
+  }
+  if (!losses.empty())
+    deps_.log.info("the drain could not keep everything", {{"losses", losses.describe()}});
+  if (!is_committed) {
     const NodeState after =
         request.keeps_cordoned || has_cordon_rule_ ? NodeState::cordoned : NodeState::active;
     co_await enter(after, request.cause);

@@ -34,7 +34,7 @@ struct DrainRequest {
   // The node stops afterwards, so its singletons move even in a mixed cluster.
   bool leaves = false;
   // Skips the checks, ignores preferences that no target satisfies, and leaves even if actors
-  // remain.
+  // remain. It does not override MoveLimits::requires_lossless.
   bool is_forced = false;
   // If false, a drain that does not succeed makes the node active again.
   bool keeps_cordoned = true;
@@ -64,7 +64,8 @@ class GOAKT_INTERNAL_API Drainer {
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
   // kind_not_registered, and wrong_state for a pin.
   [[nodiscard]] OrProblem<cluster::Plan> plan(const DrainRequest& request);
-  // Starts the operation "node.drain", or "node.leave" if no actors move.
+  // Starts the operation "node.drain", or "node.leave" if no actors move. If it must be lossless
+  // and its plan is not, it fails before it changes anything.
   [[nodiscard]] OrProblem<OperationPtr> start(DrainRequest request);
 
   // Returns true if such an operation has decided that the node stops.
@@ -87,6 +88,8 @@ class GOAKT_INTERNAL_API Drainer {
 
  private:
   std::string name() const;
+  // Does not fail.
+  coro::Task<Result<cluster::Plan>> forecast(const DrainRequest& request) const;
   OrProblem<void> check_survivors() const;
   OrProblem<void> check_grains(const cluster::PlacementRules& rules) const;
   // Returns the actors and, if the request names targets, the grains, which then move like actors.
@@ -95,6 +98,8 @@ class GOAKT_INTERNAL_API Drainer {
   std::vector<cluster::PlacedActor> local_actors() const;
   // Singletons are not counted, because they are handed over afterwards.
   std::size_t count_movable_actors() const;
+  // Adds what would be lost if the node stopped now.
+  void add_losses_at_stop(cluster::LossReport& losses) const;
   cluster::MoveJob job_for(const DrainRequest& request) const;
   void log_end(const Operation& operation, const Status& ended, std::uint64_t tells) const;
 
@@ -107,7 +112,8 @@ class GOAKT_INTERNAL_API Drainer {
   coro::Task<OrProblem<void>> set_cordoned(bool is_cordoned, const Cause& cause);
   OrProblem<OperationPtr> begin(DrainRequest request);
   coro::Task<Status> run(Operation& operation, const DrainRequest& request);
-  coro::Task<Status> drain(Operation& operation, const DrainRequest& request);
+  coro::Task<Status> drain(Operation& operation, const DrainRequest& request,
+                           cluster::LossReport& losses);
   coro::Task<> drain_for_shutdown(const Cause& cause);
   // Returns true if the drain has succeeded before its deadline.
   coro::Task<bool> run_forced_drain(const Cause& cause, const cluster::MoveLimits& limits);

@@ -181,6 +181,10 @@ void report_transfers(Operation& operation, const cluster::PlacementService& pla
 
 }  // namespace
 
+void report_losses(Operation& operation, const cluster::LossReport& losses) {
+  if (!losses.empty()) operation.add_result({{"losses", losses.to_json()}});
+}
+
 coro::Task<Status> report_interrupted(Operation& operation,
                                       const cluster::PlacementService& placement,
                                       MoveJournal::Contents journal) {
@@ -207,8 +211,12 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
       placement, status.id,
       {placement.states()->own().id, status.type, status.target, status.by, status.request_id});
   OperationObserver observer(operation, journal);
-  cluster::Execution execution =
-      co_await cluster::execute(placement, job, observer, operation.stop_token());
+  cluster::LossReport of_moves;
+  cluster::LossReport& losses = ending.losses != nullptr ? *ending.losses : of_moves;
+  auto executing = cluster::execute(placement, job, observer, operation.stop_token(), losses);
+  cluster::Execution execution = co_await executing;
+  losses = std::move(execution.losses);
+  report_losses(operation, losses);
   Status ended = std::move(execution.status);
   std::vector<MoveOutcome> outcomes = std::move(execution.actors);
   // An actor that was too slow for its move may have ended since, or its move may have completed.

@@ -11,18 +11,23 @@
 
 namespace goakt::operations {
 
-// What a drain adds to the end of run_moves().
+// What a drain or an evacuation adds to the end of run_moves().
 struct MoveEnding {
   // Returns true if this node, which is the only source, no longer has the actor.
   std::function<bool(const std::string& name)> has_left = {};
   // The last step, if no move has failed. The operation has its result by then.
   std::function<coro::Task<Status>()> finish = {};
+  // If set, it has the losses of earlier steps, and gets those of the moves too.
+  cluster::LossReport* losses = nullptr;
 };
 
 // Executes the job as the work of an operation. In every case, the result of the operation names
 // each actor and what has become of it. Errors: those of cluster::Execution and of `ending`.
 coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& placement,
                              cluster::MoveJob job, MoveEnding ending);
+
+// Sets `losses` in the result, if there are any.
+void report_losses(Operation& operation, const cluster::LossReport& losses);
 
 // Ends an operation whose process has failed. It moves nothing: it waits for the relocation,
 // reports what has become of each actor, and fails.

@@ -159,9 +159,20 @@ std::size_t TestCluster::add_node(TestLine at) {
 }
 
 void TestCluster::drain(std::size_t number, TestLine at) {
+  drain(number, TestDrainOptions(), at);
+}
+
+std::vector<std::string> TestCluster::drain(std::size_t number, const TestDrainOptions& options,
+                                            TestLine at) {
   node(number, at);
-  impl_->await_success(impl_->process(number).maintenance().drainer().start({}),
-                       "the drain of node " + std::to_string(number), at);
+  operations::DrainRequest request;
+  request.limits.requires_lossless = options.require_lossless;
+  const auto started = impl_->process(number).maintenance().drainer().start(request);
+  impl_->await_success(started, "the drain of node " + std::to_string(number), at);
+  std::vector<std::string> losses;
+  if (const auto result = (*started)->status().result)
+    for (const Json& loss : result->items("losses")) losses.push_back(loss.text("summary"));
+  return losses;
 }
 
 void TestCluster::uncordon(std::size_t number, TestLine at) {

@@ -51,6 +51,12 @@ struct TestClusterOptions {
   Logger log = {};  // of all nodes; discards everything by default
 };
 
+// The flags of `goaktctl drain`.
+struct TestDrainOptions {
+  // The drain fails instead of losing something, as with --require-lossless.
+  bool require_lossless = false;
+};
+
 // A simulated cluster in one process, for tests of failover, network partitions and rolling
 // updates:
 //
@@ -115,6 +121,10 @@ class GOAKT_API TestCluster {
   // the other nodes with their snapshots and messages, and its grains are deactivated. The node
   // stays up, but gets no new actors.
   void drain(std::size_t number, TestLine at = TestLine::current());
+  // The same with options. Returns a phrase for each kind of loss, as goaktctl prints them, such as
+  // "the state of 1 actor: cart (it saves no snapshot)".
+  std::vector<std::string> drain(std::size_t number, const TestDrainOptions& options,
+                                 TestLine at = TestLine::current());
   // Lets a drained node take actors again.
   void uncordon(std::size_t number, TestLine at = TestLine::current());
   // Spreads actors and grains as `goaktctl placement rebalance --min-age 0s` does, and returns when

@@ -1,5 +1,7 @@
 #include "goakt/cluster/placement/planner.h"
 
+#include "goakt/cluster/placement/loss_forecast.h"
+
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -190,6 +192,78 @@ TEST_CASE("grains leave a member without its database only if another one can ru
   CHECK(fleet.make_plan().deactivations.empty());
   fleet.wishes.vacate->needs_database = false;
   CHECK(fleet.make_plan().deactivations.size() == 1);
+}
+
+// The member "0" is drained. Its actor "shop" has a child from outside and four of its own.
+struct DrainedShop {
+  DrainedShop() {
+    for (const char* id : {"0", "1"}) {
+      Host& host = inventory.hosts.emplace_back();
+      host.id = MemberId(id);
+      host.name = std::string("n") + id;
+      host.kinds = {"cart"};
+    }
+    inventory.actors = {{"shop", "cart", "0"}};
+    wire::TreeSummary& tree = inventory.trees["shop"];
+    tree.descendants.add("shop/till");
+    for (const char* path : {"shop/a", "shop/b", "shop/c", "shop/d"}) {
+      tree.descendants.add(path);
+      tree.from_code.add(path);
+    }
+  }
+
+  Plan forecast(bool is_drain = true) const {
+    const Vacate wish{.member = "0", .grain_kinds = {"list", "note"}};
+    Plan planned = plan({wish}, PlacementRules(), inventory);
+    forecast_losses(planned, inventory, is_drain);
+    return planned;
+  }
+
+  Inventory inventory;
+};
+
+TEST_CASE_FIXTURE(DrainedShop, "children that their parents must spawn again are no certain loss") {
+  inventory.own_grains = {{"list", 7, true}};
+  const Plan planned = forecast();
+  CHECK(planned.descendants == 5);
+  CHECK(planned.losses.describe() ==
+        "4 children, unless their parents spawn them again: shop/a, shop/b, shop/c and 1 more");
+  CHECK(planned.losses.check_lossless().has_value());
+}
+
+TEST_CASE_FIXTURE(DrainedShop, "a plan names the children that an older target cannot take") {
+  inventory.hosts[1].abilities.moves_trees = false;
+  const Plan planned = forecast();
+  CHECK(planned.descendants == 0);
+  CHECK(planned.losses.describe() ==
+        "5 children: shop/till, shop/a, shop/b and 2 more (shop/till: n1 cannot take children)");
+  CHECK_FALSE(planned.losses.check_lossless().has_value());
+}
+
+TEST_CASE_FIXTURE(DrainedShop, "a plan that does not know a tree is not lossless") {
+  inventory.trees.clear();
+  const Status lossless = forecast().losses.check_lossless();
+  REQUIRE_FALSE(lossless.has_value());
+  CHECK(lossless.error().message().find("may lose the state and the children of 1 actor: shop") !=
+        std::string::npos);
+}
+
+TEST_CASE_FIXTURE(DrainedShop, "only a drain loses what cannot move") {
+  inventory.actors[0].is_relocatable = false;
+  CHECK(forecast(/*is_drain=*/false).losses.empty());
+  inventory.own_grains = {{"list", 7, true}, {"note", 3, false}};
+  CHECK(forecast().losses.describe() ==
+        "the state of 3 grains that are not durable: 3 of note; 6 actors that stop with the node: "
+        "shop, shop/till, shop/a and 3 more (shop: it is not relocatable)");
+}
+
+TEST_CASE("a report counts all losses, and lists only the first") {
+  LossReport losses;
+  for (int i = 0; i < 1'000; ++i) losses.add(Loss{"a" + std::to_string(i)});
+  CHECK(losses.describe() == "the state of 1000 actors: a0, a1, a2 and 997 more");
+  const Json json = losses.to_json();
+  REQUIRE(json.items().size() == 1);
+  CHECK(json.items()[0].items("items").size() == LossReport::kMaxItems);
 }
 
 }  // namespace planner_test

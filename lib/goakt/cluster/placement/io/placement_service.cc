@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 
 #include "goakt/actor/ports/directory.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/cancellation.h"
 #include "goakt/base/errors.h"
@@ -375,6 +376,38 @@ coro::Task<Result<std::set<std::string>>> PlacementService::find_exempt(
     }
   }
   co_return std::move(exempt);
+}
+
+coro::Task<std::map<std::string, wire::TreeSummary>> PlacementService::describe_trees(
+    const std::map<MemberId, std::vector<std::string>>& names) const {
+  std::map<std::string, wire::TreeSummary> trees;
+  const auto open = cluster();
+  if (!open) co_return std::move(trees);
+  const ClusterView view = open->view.get();
+  for (const Member& member : view.members()) {
+    const auto listed = names.find(member.id);
+    if (listed == names.end()) continue;
+    const std::vector<std::string>& own = listed->second;
+    if (member.is_self) {
+      const LocalActors actors(open->client.runtime().system());
+      for (const std::string& name : own)
+        trees.emplace(name, remote::summarize_tree(actors.find({}, name)));
+      continue;
+    }
+    if (!member.is_present() || !member.abilities.moves_trees) continue;
+    for (auto name = own.begin(); name != own.end();) {
+      remote::DescribeTrees request;
+      while (name != own.end() && request.names.size() < remote::DescribeTrees::kMaxNames)
+        request.names.push_back(*name++);
+      auto response = open->client.call(member.address(), request, kLoadQueryTimeout)
+                          .on(coro::Strand::current());
+      auto described = co_await response;
+      if (!described) break;
+      for (std::size_t i = 0; i < described->size(); ++i)
+        trees.emplace(request.names[i], std::move((*described)[i]));
+    }
+  }
+  co_return std::move(trees);
 }
 
 coro::Task<Result<std::vector<MoveResult>>> PlacementService::move_own(const MoveBatch& batch,

@@ -102,6 +102,10 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   coro::Task<Result<std::set<std::string>>> find_exempt(const std::vector<PlacedActor>& actors,
                                                         const std::vector<Host>& hosts,
                                                         remote::SpareLimits limits) const;
+  // Returns the trees of these top-level actors, which are listed by their members. Those of a
+  // member that cannot tell, or does not respond within two seconds, are missing.
+  coro::Task<std::map<std::string, wire::TreeSummary>> describe_trees(
+      const std::map<MemberId, std::vector<std::string>>& names) const;
   // Moves actors and grains of any member, and returns a result for each. Those of a GoAkt (Go)
   // node are stopped and started, which loses their waiting messages. `stop` applies to the actors
   // of this node: see MoveOptions::is_cancelled. If the source can move actors, their target may be

@@ -1,10 +1,13 @@
 #include "goakt/cluster/placement/io/plan_executor.h"
 
 #include "goakt/base/async/cancellation.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/loss_forecast.h"
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -24,8 +27,12 @@ constexpr std::chrono::milliseconds kBusyGrainsDelay{100};
 class PlanExecutor {
  public:
   PlanExecutor(PlacementService& placement, const MoveJob& job, PlanObserver& observer,
-               std::stop_token stop)
-      : placement_(placement), job_(job), observer_(observer), stop_(std::move(stop)) {}
+               std::stop_token stop, LossReport earlier)
+      : placement_(placement),
+        job_(job),
+        observer_(observer),
+        stop_(std::move(stop)),
+        losses_(std::move(earlier)) {}
 
   coro::Task<Execution> run() {
     Execution execution;
@@ -34,6 +41,10 @@ class PlanExecutor {
     if (execution.status && !stop_.stop_requested())
       execution.status = co_await transfer_all(execution.grains);
     execution.actors = progress_.outcomes();
+    for (const MoveOutcome& outcome : execution.actors)
+      if (outcome.kind == MoveOutcome::Kind::moved)
+        for (const LossReport::Item& item : outcome.move.unreported) losses_.add(item);
+    execution.losses = std::move(losses_);
     co_return std::move(execution);
   }
 
@@ -49,6 +60,7 @@ class PlanExecutor {
         continue;
       }
       plan_ = *std::move(planned);
+      if (job_.limits.requires_lossless) GOAKT_CO_CHECK(plan_.losses.check_lossless());
       const bool has_deactivated = co_await deactivate();
       // That takes time, so another plan must follow. After moves, one does anyway.
       if (has_deactivated && plan_.moves.empty()) continue;
@@ -92,6 +104,13 @@ class PlanExecutor {
       for (const std::string& kind : kinds) placement_.evacuate_some(kind, job_.limits.grace);
       co_await strand_.sleep(kDeactivationInterval);
     }
+    const std::vector<wire::GrainLoad> left = placement_.own_grains();
+    for (const Deactivation& step : plan_.deactivations) {
+      const auto load = std::ranges::find(left, step.kind, &wire::GrainLoad::kind);
+      const std::uint64_t active = load == left.end() ? 0 : std::min(load->active, step.count);
+      if (kinds.contains(step.kind))
+        add_deactivated({step.kind, step.count - active, step.is_durable}, losses_);
+    }
     co_return true;
   }
 
@@ -113,13 +132,27 @@ class PlanExecutor {
       GOAKT_CO_CHECK(check_deadline());
       const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - strand_.now());
       GOAKT_CO_CHECK(co_await admit(batch.names.size()));
-      const auto moved = co_await placement_.move(batch, std::min(job_.limits.grace, left), stop_);
+      const auto moved = co_await placement_.move(batch, std::min(job_.limits.grace, left), stop_,
+                                                  job_.limits.requires_lossless);
       const std::vector<Status> results = statuses_of(moved);
       const bool is_plan_valid = progress_.finish(batch, results, strand_.now());
+      note_losses(batch, moved);
       co_await observer_.on_moved(batch, results);
       if (!is_plan_valid) break;
     }
     co_return Status();
+  }
+
+  void note_losses(const MoveBatch& batch, const std::vector<MoveResult>& results) {
+    for (std::size_t i = 0; i < results.size(); ++i) {
+      if (results[i]) {
+        for (const Loss& loss : *results[i]) losses_.add(loss);
+      } else if (job_.limits.requires_lossless &&
+                 results[i].error().is(ErrorCode::invalid_argument)) {
+        // Another attempt would only pause the actor again.
+        progress_.give_up(batch.names[i]);
+      }
+    }
   }
 
   coro::Task<Status> transfer_all(std::vector<TransferOutcome>& outcomes) {
@@ -159,6 +192,7 @@ class PlanExecutor {
       }
       outcome.moved += *moved;
       transferred_ += *moved;
+      add_transferred(planned, *moved, losses_);
       observer_.on_transferred(*moved);
       fruitless = *moved == 0 ? fruitless + 1 : 0;
     }
@@ -169,6 +203,7 @@ class PlanExecutor {
   const MoveJob& job_;
   PlanObserver& observer_;
   const std::stop_token stop_;
+  LossReport losses_;
   coro::Strand& strand_ = coro::Strand::current();
   const TimePoint deadline_ = strand_.now() + job_.limits.deadline;
 
@@ -186,14 +221,23 @@ coro::Task<Result<Plan>> make_plan(const PlacementService& placement, MoveJob jo
                                    const MoveProgress* progress) {
   const MoveProgress none(1);
   if (progress == nullptr) progress = &none;
-  GOAKT_CO_TRY(const Inventory inventory, co_await job.take_inventory(*progress));
+  GOAKT_CO_TRY(Inventory inventory, co_await job.take_inventory(*progress));
   if (job.wishes.balance) job.wishes.balance->options.max_moves -= progress->moved();
-  co_return plan(job.wishes, *placement.rules(), inventory);
+  Plan planned = plan(job.wishes, *placement.rules(), inventory);
+  // Only now, so that the actors that a rebalance leaves alone cost nothing.
+  std::map<MemberId, std::vector<std::string>> names;
+  for (const auto* list : {&planned.moves, &planned.staying, &planned.blocked})
+    for (const PlannedMove& move : *list)
+      if ((job.is_drain || list == &planned.moves) && !GrainId::from_text(move.name))
+        names[move.from].push_back(move.name);
+  inventory.trees = co_await placement.describe_trees(names);
+  forecast_losses(planned, inventory, job.is_drain);
+  co_return std::move(planned);
 }
 
 coro::Task<Execution> execute(PlacementService& placement, const MoveJob& job,
-                              PlanObserver& observer, std::stop_token stop) {
-  PlanExecutor executor(placement, job, observer, std::move(stop));
+                              PlanObserver& observer, std::stop_token stop, LossReport earlier) {
+  PlanExecutor executor(placement, job, observer, std::move(stop), std::move(earlier));
   co_return co_await executor.run();
 }
 

@@ -29,6 +29,8 @@ struct MoveLimits {
   Duration deadline = std::chrono::hours(24);
   // In moves per second; 0 is no limit.
   std::uint64_t rate = 0;
+  // A plan that would lose something ends the job, and an actor whose move would stays.
+  bool requires_lossless = false;
 };
 
 // All that distinguishes one cause of moves from another.
@@ -41,6 +43,8 @@ struct MoveJob {
   // Called before each batch, with the number of all moves that will have been made if it succeeds.
   // An error ends the job.
   std::function<coro::Task<Status>(std::uint64_t moves)> may_move = {};
+  // See forecast_losses().
+  bool is_drain = false;
 };
 
 // Follows an execution, which waits for its coroutines.
@@ -69,22 +73,25 @@ struct TransferOutcome {
 };
 
 struct Execution {
-  // Errors: request_timeout at the deadline, request_canceled, and those of the job's functions.
+  // Errors: request_timeout at the deadline, request_canceled, those of the job's functions, and
+  // that of LossReport::check_lossless().
   Status status = {};
   // In every case, these have all that was planned for.
   std::vector<MoveOutcome> actors = {};
   std::vector<TransferOutcome> grains = {};
+  LossReport losses = {};
 };
 
-// Takes inventory, and returns the plan that execute() would carry out next. A dry run prints it.
-// Errors: those of MoveJob::take_inventory.
+// Takes inventory, and returns the plan that execute() would carry out next, with its losses. A dry
+// run prints it. Errors: those of MoveJob::take_inventory.
 GOAKT_INTERNAL_API coro::Task<Result<Plan>> make_plan(const PlacementService& placement,
                                                       MoveJob job,
                                                       const MoveProgress* progress = nullptr);
 
 // Carries out plans until one has nothing left to try, or a stop is requested. It always ends. The
-// arguments must exist until then.
+// arguments must exist until then. Its losses begin with the `earlier` ones.
 coro::Task<Execution> execute(PlacementService& placement, const MoveJob& job,
-                              PlanObserver& observer, std::stop_token stop);
+                              PlanObserver& observer, std::stop_token stop,
+                              LossReport earlier = {});
 
 }  // namespace goakt::cluster

@@ -50,6 +50,14 @@ tl::expected<cluster::MemberId, ProblemDetails> present_member_id(
                      .with_hint("goaktctl members"));
 }
 
+OrProblem<void> check_losses(const cluster::Plan& plan, const cluster::MoveLimits& limits) {
+  if (!limits.requires_lossless) return {};
+  const Status lossless = plan.losses.check_lossless();
+  if (lossless) return {};
+  return problem(Problem::wrong_state, "the change is not lossless: " + lossless.error().message(),
+                 "nothing was changed; to accept the losses, omit --require-lossless");
+}
+
 void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
                    PlannedChange& change) {
   const auto is_grain = [](const cluster::PlannedMove& move) {
@@ -59,6 +67,9 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
   const std::size_t moving = plan.moves.size() - named_grains;
   const std::uint64_t moving_grains = named_grains + count_grains(plan.transfers);
   change.summary = "would move " + std::to_string(moving) + (moving == 1 ? " actor" : " actors");
+  if (plan.descendants != 0)
+    change.summary += " with " + std::to_string(plan.descendants) +
+                      (plan.descendants == 1 ? " child" : " children");
   if (moving_grains != 0) change.summary += " and " + grains_text(moving_grains);
   if (!plan.blocked.empty())
     change.summary += "; " + std::to_string(plan.blocked.size()) + " cannot move";
@@ -95,6 +106,7 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
   }
   const std::size_t truncated = total - actors.items().size();
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
+  change.detail->set("descendants", plan.descendants).set("losses", plan.losses.to_json());
   if (moving_grains + deactivated != 0) change.detail->set("grains", moving_grains + deactivated);
 }
 

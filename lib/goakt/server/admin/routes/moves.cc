@@ -39,6 +39,7 @@ ChosenMove read_move(const char* type, const Request& request, Fields& fields) {
                   fields.flag("allowStopStart").value_or(false)};
   if (const auto time = fields.integer("graceMs", 1, remote::MoveRequest::kMaxGrace.count()))
     move.limits.grace = std::chrono::milliseconds(*time);
+  move.limits.requires_lossless = fields.flag("requireLossless").value_or(false);
   return move;
 }
 
@@ -74,6 +75,7 @@ Prepared prepare_move(ChosenMove move, const cluster::MemberId& from,
     const cluster::PlannedMove& first = obstacles->front();
     return problem(first.problem, first.name + " cannot move: " + first.reason);
   }
+  if (const auto kept = check_losses(plan, move.limits); !kept) return problem(kept.error());
 
   const auto start = [&maintenance, description = move.operation, job] {
     return operation_response(maintenance.start_moves(description, job));

@@ -1,0 +1,110 @@
+#include "goakt/cluster/placement/loss_report.h"
+
+#include <algorithm>
+#include <array>
+#include <span>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+struct LossWords {
+  const char* name;
+  // The summary begins with `before`, the count, and one of the other two.
+  const char* before;
+  const char* singular;
+  const char* plural;
+};
+
+const LossWords& words_of(LossReport::Kind kind) {
+  static constexpr std::array<LossWords, 7> kWords = {{
+      {"state", "the state of ", "actor", "actors"},
+      {"child", "", "child", "children"},
+      {"messages", "the waiting messages of ", "child", "children"},
+      {"grains", "the state of ", "grain that is not durable", "grains that are not durable"},
+      {"stopped", "", "actor that stops with the node", "actors that stop with the node"},
+      {"unknown", "the state and the children of ", "actor", "actors"},
+      {"respawn", "", "child, unless its parent spawns it again",
+       "children, unless their parents spawn them again"},
+  }};
+  return kWords[static_cast<std::size_t>(kind)];
+}
+
+}  // namespace
+
+void LossReport::add(const Item& item) {
+  if (item.count == 0) return;
+  Group& group = groups_[item.kind];
+  group.count += item.count;
+  if (item.name.empty()) return;
+  // The grains of one kind may be added in several parts.
+  const auto same = item.kind == Kind::grains
+                        ? std::ranges::find(group.items, item.name, &Item::name)
+                        : group.items.end();
+  if (same != group.items.end())
+    same->count += item.count;
+  else if (group.items.size() < kMaxItems)
+    group.items.push_back(item);
+}
+
+void LossReport::add(const Loss& loss) {
+  constexpr std::array kKinds = {Kind::state, Kind::child, Kind::messages};
+  // A loss that stands for several actors has only the name of their top-level actor.
+  add(Item{kKinds[static_cast<std::size_t>(loss.kind)], loss.count == 1 ? loss.what : "",
+           loss.reason, loss.count});
+}
+
+std::string LossReport::summary_of(Kind kind, const Group& group) {
+  constexpr std::size_t kMaxNamed = 3;
+  const LossWords& words = words_of(kind);
+  std::string text = words.before + std::to_string(group.count) + " " +
+                     (group.count == 1 ? words.singular : words.plural);
+  const auto named = std::span(group.items).first(std::min(group.items.size(), kMaxNamed));
+  if (named.empty()) return text;
+  std::uint64_t others = group.count;
+  for (const Item& item : named) {
+    text += &item == &named.front() ? ": " : ", ";
+    if (kind == Kind::grains) text += std::to_string(item.count) + " of ";
+    text += item.name;
+    others -= item.count;
+  }
+  if (others != 0) text += " and " + std::to_string(others) + " more";
+  const Item& first = named.front();
+  if (first.reason.empty()) return text;
+  return text + " (" + (group.count == 1 ? "" : first.name + ": ") + first.reason + ")";
+}
+
+std::string LossReport::describe() const {
+  std::string text;
+  for (const auto& [kind, group] : groups_)
+    text.append(text.empty() ? "" : "; ").append(summary_of(kind, group));
+  return text;
+}
+
+Status LossReport::check_lossless() const {
+  if (groups_.size() == groups_.count(Kind::respawn)) return {};
+  const bool is_certain = groups_.begin()->first < Kind::unknown;
+  return fail(ErrorCode::invalid_argument,
+              (is_certain ? "it would lose " : "it may lose ") + describe());
+}
+
+Json LossReport::to_json() const {
+  Json all = Json::array();
+  for (const auto& [kind, group] : groups_) {
+    Json items = Json::array();
+    for (const Item& item : group.items) {
+      Json one;
+      one.set("name", item.name).set("count", item.count);
+      if (!item.reason.empty()) one.set("reason", item.reason);
+      items.push_back(std::move(one));
+    }
+    Json json;
+    json.set("what", words_of(kind).name).set("certain", kind < Kind::unknown);
+    json.set("count", group.count).set("summary", summary_of(kind, group));
+    all.push_back(std::move(json.set("items", std::move(items))));
+  }
+  return all;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace goakt::wire {
+
+// What a plan must know about a top-level actor and its descendants. Its size does not depend on
+// their number. Plain value.
+struct TreeSummary {
+  // A number of descendants, with the paths of the first.
+  struct Sample {
+    static constexpr std::size_t kMaxPaths = 3;
+
+    std::uint64_t count = 0;
+    std::vector<std::string> paths = {};
+
+    void add(const std::string& path) {
+      if (++count <= kMaxPaths) paths.push_back(path);
+    }
+  };
+
+  // Of the top-level actor; see TreeMember::may_save_snapshot.
+  bool may_save_snapshot = true;
+  Sample descendants = {};
+  // Those of them whose classes cannot save a snapshot.
+  Sample without_snapshot = {};
+  // Those of them that only the code of their parents can spawn.
+  Sample from_code = {};
+};
+
+}  // namespace goakt::wire
