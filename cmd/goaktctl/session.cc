@@ -6,6 +6,7 @@
 #include "goakt/base/text.h"
 #include "goakt/config/tls_directory.h"
 #include "goakt/server/admin/client/endpoints.h"
+#include "output/losses.h"
 #include "output/text.h"
 #include "requests/query.h"
 #include "requests/read_argument.h"
@@ -295,10 +296,30 @@ std::optional<int> Session::finish_output() {
       client_ && client_->may_have_written() ? "the command may have made its changes" : "");
 }
 
+bool Session::needs_confirmation() const {
+  const Context* context = contexts_.find(context_name_);
+  return !(context && context->text("confirm") == "none") && !settings_.on("yes") &&
+         !settings_.on("dry-run");
+}
+
+std::optional<int> Session::confirm_moves(const std::string& action, const std::string& name,
+                                          const std::string& target, const std::string& body) {
+  if (needs_confirmation() && is_terminal(STDIN_FILENO) && is_terminal(STDERR_FILENO)) {
+    Query query(with_node(target));
+    query.add_switch("dryRun", true);
+    int exit = Exit::ok;
+    const auto plan = document(client().post(query.target(), body), exit);
+    if (!plan) return exit;
+    to_stderr(printable(plan->text("summary")));
+    for (const std::string& line : planned_loss_lines(*plan)) to_stderr(line);
+  }
+  return confirm(action, name);
+}
+
 std::optional<int> Session::confirm(const std::string& action, const std::string& name) {
+  if (!needs_confirmation()) return std::nullopt;
   const Context* context = contexts_.find(context_name_);
   const std::string mode = context ? context->text("confirm") : std::string();
-  if (mode == "none" || settings_.on("yes") || settings_.on("dry-run")) return std::nullopt;
   std::string question = action + "?";
   if (context) {
     const std::string hint = context->text("color-hint");
@@ -430,6 +451,7 @@ void Session::show_plan(const Json& plan) {
   if (const auto ending = plan.items("detail.schedules"); !ending.empty())
     out().list(schedule, ending);
   out().raw(printable(plan.text("summary", plan.dump())) + "\n");
+  for (const std::string& line : planned_loss_lines(plan)) out().raw(line + "\n");
   for (const Json& warning : plan.items("detail.warnings"))
     out().raw("warning: " + printable(warning.text()) + "\n");
 }

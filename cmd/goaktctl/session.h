@@ -114,8 +114,14 @@ class Session {
   // Asks for confirmation before a destructive action on `name`. Without a terminal, --yes is
   // required.
   std::optional<int> confirm(const std::string& action, const std::string& name);
+  // The same for a POST that moves actors. Before the question, it shows what the request would
+  // move and lose; if the node would refuse it, it reports that instead.
+  std::optional<int> confirm_moves(const std::string& action, const std::string& name,
+                                   const std::string& target, const std::string& body);
 
  private:
+  // Returns false if the context or a flag makes a confirmation unnecessary.
+  bool needs_confirmation() const;
   std::optional<int> prepare_contexts();
   std::optional<int> prepare_printer();
   std::optional<int> prepare_client();

@@ -113,6 +113,30 @@ def test_a_drain_moves_a_tree_with_its_state(folder):
         assert [int(first.ctl("ask", path, "--int", "0", "--jq", ".message")) for path in paths] == [1, 2, 3, 4]
 
 
+def test_a_drain_says_what_it_loses_and_can_refuse_that(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster) as (first, second, _):
+        first.ctl("spawn", "oak", "--kind", "demo.tree", "--node", ids[1])
+        second.ctl("ask", "oak", "--int", "3")
+        lost = "the state of 4 actors: oak, oak/oak-"
+        children = "3 children, unless their parents spawn them again"
+        for command in (("drain", ids[1]), ("node", "leave", ids[1]), ("move", "oak")):
+            plan = first.ctl(*command, "--dry-run")
+            assert "would move 1 actor with 3 children" in plan
+            assert f"would lose {lost}" in plan and f"may lose {children}" in plan
+            assert f"would lose {lost}" in first.ctl(*command, "--require-lossless", "-y", code=4)
+        assert "would lose 4 actors that stop with the node" in first.ctl("node", "leave", ids[1], "--no-drain", "--dry-run")
+        first.ctl("drain", ids[1], "--require-lossless", "--force", "--leave", "-y", code=4)
+        assert state(second, ids[1]) == "active"
+        assert int(second.ctl("ask", "oak", "--int", "0", "--jq", ".message")) == 3
+
+        drain = first.try_ctl("drain", ids[1], "-y", "-o", "json")
+        assert drain.returncode == 0, drain.stderr
+        losses = json.loads(drain.stdout)["result"]["losses"]
+        assert [(loss["what"], loss["count"], loss["certain"]) for loss in losses] == [("state", 4, True), ("respawn", 3, False)]
+        assert f"lost {lost}" in drain.stderr and f"may have lost {children}" in drain.stderr
+
+
 @pytest.mark.slow
 def test_cordons_and_rules_decide_where_actors_start(folder):
     cluster, ids = trio(folder)

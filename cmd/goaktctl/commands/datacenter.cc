@@ -112,10 +112,11 @@ int start_transfer(Session& session, const std::string& id, std::string_view act
 
 int evacuate_datacenter(Session& session, const DcChange& change, const std::string& successor) {
   const std::string to(plain_id("dc", successor));
-  if (const auto exit = session.confirm("evacuate " + change.id + " to " + to, change.id))
-    return *exit;
   Json body{{"to", to}};
   if (!change.reason.empty()) body["reason"] = change.reason;
+  if (const auto exit = session.confirm_moves("evacuate " + change.id + " to " + to, change.id,
+                                              dc_target(change.id, "/evacuate"), body.dump()))
+    return *exit;
   return start_transfer(session, change.id, "/evacuate", body);
 }
 

@@ -23,6 +23,8 @@ namespace {
 
 const RequestPart kNodeArgument{"NODE", "node", As::path, "name of the node, or self", "@node"};
 const RequestPart kReason{"--reason", "reason", As::text, "reason, shown to other operators"};
+const RequestPart kRequireLossless{"--require-lossless", "requireLossless", As::on,
+                                   kRequireLosslessHelp};
 
 // A drain is an operation: finds the one that runs for the node and cancels it.
 int cancel_drain(Session& session, const std::string& id) {
@@ -83,7 +85,8 @@ std::vector<RequestPart> drain_options() {
           {"--actor-grace", "actorGraceMs", As::time,
            "time for an actor to finish its current message"},
           {"--concurrency", "concurrency", As::number,
-           "maximum number of actors that move at the same time"}};
+           "maximum number of actors that move at the same time"},
+          kRequireLossless};
 }
 
 std::vector<Command> drain_commands() {
@@ -96,6 +99,7 @@ std::vector<Command> drain_commands() {
           .example = "goaktctl drain n2 --deadline 5m --leave",
           .parts = drain_parts(),
           .confirms = true,
+          .moves = true,
           .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
                     Exit::partial},
       },
@@ -108,8 +112,10 @@ std::vector<Command> drain_commands() {
           .example = "goaktctl node leave n2",
           .parts = {kNodeArgument,
                     kReason,
-                    {"--no-drain", "drain", As::off, "leave without draining the node first"}},
+                    {"--no-drain", "drain", As::off, "leave without draining the node first"},
+                    kRequireLossless},
           .confirms = true,
+          .moves = true,
           .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
                     Exit::partial},
       },

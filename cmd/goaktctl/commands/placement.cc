@@ -1,3 +1,4 @@
+#include "commands/drain.h"
 #include "exit_codes.h"
 #include "requests/operation.h"
 #include "requests/query.h"
@@ -21,6 +22,7 @@ Command move_command() {
     std::string name, from, to, kind;
     std::int64_t limit = -1;
     bool allow_stop_start = false;
+    bool requires_lossless = false;
   };
 
   auto o = std::make_shared<Options>();
@@ -39,12 +41,14 @@ Command move_command() {
                 {"--limit", &o->limit, "with --from: maximum number of actors to move"},
                 {"--to", &o->to, "name of the target node", false, "@node"},
                 {"--allow-stop-start", &o->allow_stop_start,
-                 "stop an actor and start it on the target node if it cannot be moved live"}},
+                 "stop an actor and start it on the target node if it cannot be moved live"},
+                {"--require-lossless", &o->requires_lossless, kRequireLosslessHelp}},
       .alternatives = {{"NAME"}, {"--from", "--kind", "--limit"}},
       .run = [o](Session& session) -> int {
         Json body = Json::object();
         if (!o->to.empty()) body["to"] = o->to;
         if (o->allow_stop_start) body["allowStopStart"] = true;
+        if (o->requires_lossless) body["requireLossless"] = true;
         if (is_grain_text(o->name))
           return start_operation(session, grain_target(o->name, "/move"), body);
         if (!o->name.empty())
@@ -55,8 +59,11 @@ Command move_command() {
         body["from"] = from;
         if (!o->kind.empty()) body["kind"] = o->kind;
         if (o->limit >= 0) body["limit"] = o->limit;
-        if (const auto exit = session.confirm("Move actors away from " + from, from)) return *exit;
-        return start_operation(session, "/v1/placement/move", body);
+        const std::string target = "/v1/placement/move";
+        if (const auto exit =
+                session.confirm_moves("Move actors away from " + from, from, target, body.dump()))
+          return *exit;
+        return start_operation(session, target, body);
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
                 Exit::partial, Exit::unsupported},

@@ -9,6 +9,7 @@
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
 #include "interrupt.h"
+#include "output/losses.h"
 #include "output/terminal.h"
 #include "output/text.h"
 #include "requests/operation.h"
@@ -128,6 +129,7 @@ class Roll {
       names.push_back(step.text("name"));
       if (step.find("drain")) session_.info(cell_at(step, "name") + ": " + cell_at(step, "drain"));
     }
+    for (const std::string& line : losses_) session_.info(line);
     if (const auto exit = session_.confirm("restart " + joined_words(names), "roll")) return *exit;
 
     const auto ended = roll_all();
@@ -279,6 +281,10 @@ class Roll {
       const auto drain = request_drain(node, /*only_plans=*/true);
       if (!drain) return tl::unexpected(drain.error());
       steps.back().set("drain", drain->text("summary"));
+      if (const Json* const losses = drain->find("detail.losses"))
+        steps.back().set("losses", *losses);
+      for (const std::string& line : planned_loss_lines(*drain))
+        losses_.push_back(cell_at(node, "name") + ": " + line);
     }
     return steps;
   }
@@ -341,8 +347,8 @@ class Roll {
     });
     if (!started || !operation) return started;
     const int exit = await_operation(session_, *operation);
-    const bool is_overridden =
-        o_.is_forced && is_finished(*operation) && operation->text("state") != "cancelled";
+    const bool is_overridden = o_.is_forced && !o_.drain_body().is_true("requireLossless") &&
+                               is_finished(*operation) && operation->text("state") != "cancelled";
     if (exit == Exit::ok || is_overridden) return {};
     return roll_failure(exit, "drain-failed", "the drain of " + at_->node + " has not succeeded");
   }
@@ -440,7 +446,10 @@ class Roll {
                                {{"NODE", "name", FieldType::text, 1000},
                                 {"COMMAND", "command", FieldType::text, 90},
                                 {"DRAIN", "drain", FieldType::text, 80}}};
-    if (session_.out().is_plain_table()) session_.out().list(schema, steps);
+    if (session_.out().is_plain_table()) {
+      session_.out().list(schema, steps);
+      for (const std::string& line : losses_) session_.out().raw(line + "\n");
+    }
     session_.show_plan({{"kind", "Plan"},
                         {"dryRun", true},
                         {"action", "cluster.roll"},
@@ -491,8 +500,9 @@ class Roll {
   const RollOptions& o_;
   RollRecord record_;
   std::optional<RollPosition> at_;
-  std::vector<Json> members_;  // as last seen, in the order of the roll, without failed ones
-  std::size_t size_ = 0;       // the number of members that the cluster must keep
+  std::vector<Json> members_;        // as last seen, in the order of the roll, without failed ones
+  std::size_t size_ = 0;             // the number of members that the cluster must keep
+  std::vector<std::string> losses_;  // the lines of the plan that name them
 };
 
 int run_roll(Session& session, const RollOptions& o) {

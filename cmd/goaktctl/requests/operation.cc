@@ -5,6 +5,7 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "interrupt.h"
+#include "output/losses.h"
 #include "output/terminal.h"
 #include "output/text.h"
 #include "requests/query.h"
@@ -180,6 +181,7 @@ int await_operation(Session& session, Json& operation) {
                  staying_grain_lines(operation));
   if (const std::string remaining = remaining_lines(operation); !remaining.empty())
     session.info(remaining);
+  for (const std::string& line : loss_lines(operation)) session.info(line);
   if (const std::string schedules = ending_schedules_line(operation); !schedules.empty())
     session.info(schedules);
   for (const Json& warning : operation.items("result.warnings"))

@@ -133,7 +133,10 @@ int run(Session& session, const ParsedArguments& arguments) {
   const std::string action =
       std::string(*command.verb != '\0' ? command.verb : command.noun) + " " + first_id + operands;
   if (command.confirms)
-    if (const auto exit = session.confirm(action, first_id)) return *exit;
+    if (const auto exit = command.moves
+                              ? session.confirm_moves(action, first_id, call.target, call.body)
+                              : session.confirm(action, first_id))
+      return *exit;
   int exit = Exit::ok;
   const auto response = session.send(std::move(call), exit);
   return response ? print_response(session, command, *response) : exit;

@@ -41,6 +41,7 @@ struct SimpleCommand {
   const char* example;
   std::vector<RequestPart> parts = {};
   bool confirms = false;  // asks for confirmation
+  bool moves = false;     // that is Session::confirm_moves()
   // The schema of the response or of its items. Plans and operations need none.
   const char* prints = nullptr;
   // If set, the paths of the only columns that a table has without `-o wide`.
