@@ -58,6 +58,7 @@ def plan_a_drain(page, node):
     page.click("Drain", "//main")
     page.eventually("the plan", lambda: not page.try_click("Check again", DIALOG) and "1 schedule will end" in page.text(DIALOG))
     page.shows("pinned/leaf: it exists only on this node", DIALOG)
+    page.shows("actors that stop with the node", DIALOG)
     page.click("Cancel", DIALOG)
 
 

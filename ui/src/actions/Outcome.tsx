@@ -8,6 +8,7 @@ import { Notice } from "../components/Notice";
 import { Progress } from "../components/Progress";
 import { usePoll } from "../state/poll";
 import { duration } from "../text/format";
+import { Losses } from "./Losses";
 import { LostSchedules } from "./LostSchedules";
 import { StreamedReply } from "./StreamedReply";
 
@@ -24,6 +25,7 @@ function RunningOperation({ id }: { id: string }) {
             {!operation.finishedAt && "It continues if you close this dialog."}
           </p>
           <Progress operation={operation} />
+          <Losses of={operation.result} />
           <LostSchedules of={operation.result} />
           {operation.failures.slice(0, MAX_FAILURES).map(({ id, detail }) => (
             <small key={id}>

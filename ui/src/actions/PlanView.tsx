@@ -3,6 +3,7 @@ import { Badge } from "../components/Badge";
 import { Notice } from "../components/Notice";
 import { Table } from "../components/Table";
 import { count } from "../text/format";
+import { Losses } from "./Losses";
 import { LostSchedules } from "./LostSchedules";
 
 const MAX_MOVES = 8;
@@ -21,6 +22,10 @@ export function PlanView({ plan }: { plan?: Plan }) {
       <Notice tone="info" title="Dry run">
         This {plan.summary}.
       </Notice>
+      <Losses of={plan.detail} isPlan />
+      {plan.detail?.moves && !plan.detail.losses && (
+        <Notice tone="warning" title="The member runs release 3.0, which does not say what would be lost." />
+      )}
       <LostSchedules of={plan.detail} />
       {moves.length > 0 && (
         <Table

@@ -248,7 +248,12 @@ export interface Operation {
   progress: { total: number; done: number; failed: number; skipped: number; etaSeconds?: number };
   failures: { id: string; detail: string }[];
   problem?: ProblemDocument;
-  result?: PlannedSchedules;
+  result?: PlannedSchedules & WithLosses;
+}
+
+/** A plan of release 3.0 has no `losses`, and neither has a result without any. */
+export interface WithLosses {
+  losses?: { what: string; certain: boolean; summary: string }[];
 }
 
 /** A schedule without `to` stays on the drained member. */
@@ -258,10 +263,11 @@ export interface PlannedSchedules {
 
 export interface Plan {
   summary: string;
-  detail?: PlannedSchedules & {
-    moves?: { name: string; to: string; reason: string }[];
-    movesTruncated?: number;
-  };
+  detail?: PlannedSchedules &
+    WithLosses & {
+      moves?: { name: string; to: string; reason: string }[];
+      movesTruncated?: number;
+    };
 }
 
 export interface Reply {

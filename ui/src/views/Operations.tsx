@@ -1,6 +1,7 @@
 import { ActionButton } from "../actions/ActionButton";
 import { cancel } from "../actions/change";
 import { Confirm } from "../actions/Confirm";
+import { Losses } from "../actions/Losses";
 import { gatherList } from "../api/gather";
 import type { Operation } from "../api/types";
 import { Badge } from "../components/Badge";
@@ -27,7 +28,16 @@ const COLUMNS: Column<Operation>[] = [
   },
   { title: "Target", kind: "prose", cell: (operation) => operation.target },
   { title: "State", cell: (operation) => <Badge text={operation.state} /> },
-  { title: "Progress", kind: "prose", cell: (operation) => <Progress operation={operation} /> },
+  {
+    title: "Progress",
+    kind: "prose",
+    cell: (operation) => (
+      <div>
+        <Progress operation={operation} />
+        <Losses of={operation.result} />
+      </div>
+    ),
+  },
   {
     title: "Started",
     cell: ({ createdAt, by }) => (
