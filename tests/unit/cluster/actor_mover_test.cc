@@ -641,6 +641,28 @@ TEST_CASE_FIXTURE(Trio, "a child that its parent spawns again gets its snapshot,
   CHECK(c.warnings().empty());
 }
 
+TEST_CASE_FIXTURE(Trio, "a waiting descendant ends with the stop or the restart of an ancestor") {
+  const Pid before = a.spawn_by_code(x, "child");
+  a.spawn_below(filled(a.spawn_by_code(before, "leaf"), 2), "outside");
+  CHECK(a.losses_of_move(b.meta).empty());
+  Member* host = &b;
+  SUBCASE("the top-level actor restarts") {
+    REQUIRE(b.find().restart_blocking());
+  }
+  SUBCASE("its parent stops") {
+    REQUIRE(b.spawn_by_code(b.find(), "child").stop_blocking());
+  }
+  SUBCASE("its parent stops, and the tree moves on") {
+    REQUIRE(b.spawn_by_code(b.find(), "child").stop_blocking());
+    CHECK(b.losses_of_move(c.meta).empty());
+    host = &c;
+  }
+  const Pid leaf = host->spawn_by_code(host->spawn_by_code(host->find(), "child"), "leaf");
+  CHECK(count_of(leaf) == 0);
+  CHECK(leaf.children().empty());
+  CHECK(host->warnings().empty());
+}
+
 TEST_CASE("a snapshot that no child claims expires, and is reported") {
   const auto time = std::make_shared<FakeClock>();
   Trio trio(time);

@@ -29,6 +29,23 @@ Status spawn_again(const Pid& parent, const Descendant& child, const MakeChild& 
 
 }  // namespace
 
+ArrivedTrees::Life ArrivedTrees::Life::of(Cell& cell) {
+  Life life{pid_of(cell), std::nullopt};
+  if (cell.factory != nullptr) life.restarts = life.actor.restart_count();
+  return life;
+}
+
+bool ArrivedTrees::is_obsolete(const Waiting& descendant) const {
+  const Life& life = descendant.ancestor;
+  const Cell& cell = *PidAccess::cell(life.actor);
+  bool continues = false;
+  system_.cells.unless_reused(cell, PidAccess::generation(life.actor), [&] {
+    continues = !has_ended(life.actor) && !cell.has(kStopping | kRestarting) &&
+                (!life.restarts || *life.restarts == life.actor.restart_count());
+  });
+  return !continues;
+}
+
 void ArrivedTrees::set_observer(LossObserver observer) {
   MutexLock lock(mutex_);
   observer_ = std::move(observer);
@@ -43,7 +60,8 @@ void ArrivedTrees::add(Cell& top, const Arrival& arrival) {
     Tree& tree =
         trees_.emplace(place.tree, Tree{pid_of(top), place.path, arrival.make_child}).first->second;
     for (const Descendant& descendant : arrival.descendants)
-      if (descendant.has_content() && tree.waiting.emplace(descendant.path, descendant).second)
+      if (descendant.has_content() &&
+          tree.waiting.emplace(descendant.path, Waiting{descendant, Life::of(top)}).second)
         bytes_ += descendant.bytes();
     has_trees_ = true;
   }
@@ -92,7 +110,8 @@ std::shared_ptr<const Arrival> ArrivedTrees::arrival_for(const Cell& child) cons
   const auto& waiting = trees_.at(place->tree).waiting;
   // Another kind would misread the snapshot.
   if (const auto found = waiting.find(place->path);
-      found != waiting.end() && names::is_same_type(found->second.kind, child.kind->name))
+      found != waiting.end() && !is_obsolete(found->second) &&
+      names::is_same_type(found->second.kind, child.kind->name))
     arrival->snapshot = found->second.snapshot;
   return arrival;
 }
@@ -105,14 +124,18 @@ void ArrivedTrees::on_child_started(Cell& child) {
     if (!place) return;
     Tree& tree = trees_.at(place->tree);
     if (const auto claimed = tree.waiting.extract(place->path)) {
-      const Descendant& former = claimed.mapped();
+      const Waiting& former = claimed.mapped();
       bytes_ -= former.bytes();
-      if (former.snapshot && !names::is_same_type(former.kind, child.kind->name))
+      if (former.snapshot && !is_obsolete(former) &&
+          !names::is_same_type(former.kind, child.kind->name))
         report(tree, {{former.path, Loss::Kind::state, "it was of the kind " + former.kind}});
     }
-    if (tree.waiting.empty() && !tree.first_losses) return remove(place->tree);
   }
   start_children(child, *place);
+  MutexLock lock(mutex_);
+  if (const auto tree = trees_.find(place->tree);
+      tree != trees_.end() && tree->second.waiting.empty() && !tree->second.first_losses)
+    remove(place->tree);
 }
 
 void ArrivedTrees::on_restore_failed(const Cell& child, const Error& error) {
@@ -129,11 +152,19 @@ void ArrivedTrees::start_children(Cell& parent, const Place& place) {
     const auto tree = trees_.find(place.tree);
     if (tree == trees_.end()) return;
     make_child = tree->second.make_child;
-    const auto& waiting = tree->second.waiting;
+    auto& waiting = tree->second.waiting;
+    const Life life = Life::of(parent);
     const std::string prefix = place.path + "/";
     for (auto next = waiting.lower_bound(prefix);
-         next != waiting.end() && next->first.starts_with(prefix); ++next) {
-      const Descendant& below = next->second;
+         next != waiting.end() && next->first.starts_with(prefix);) {
+      Waiting& below = next->second;
+      if (is_obsolete(below)) {
+        bytes_ -= below.bytes();
+        next = waiting.erase(next);
+        continue;
+      }
+      ++next;
+      below.ancestor = life;
       if (below.options && below.path.find('/', prefix.size()) == std::string::npos)
         children.push_back({below.path, below.kind, below.options});
     }
@@ -165,9 +196,8 @@ void ArrivedTrees::expire(std::uint64_t id, const std::string& reason) {
   if (tree == trees_.end()) return;
   std::vector<Loss> losses;
   for (const auto& entry : tree->second.waiting)
-    losses.push_back({entry.first, Loss::Kind::child, reason});
-  // The children of an actor that has stopped would have ended with it.
-  if (!has_ended(tree->second.top)) report(tree->second, std::move(losses));
+    if (!is_obsolete(entry.second)) losses.push_back({entry.first, Loss::Kind::child, reason});
+  report(tree->second, std::move(losses));
   remove(id);
 }
 
@@ -175,7 +205,8 @@ std::vector<Descendant> ArrivedTrees::waiting_below(const Cell& top) const {
   std::vector<Descendant> descendants;
   MutexLock lock(mutex_);
   if (const auto place = place_of(top))
-    for (const auto& entry : trees_.at(place->tree).waiting) descendants.push_back(entry.second);
+    for (const auto& entry : trees_.at(place->tree).waiting)
+      if (!is_obsolete(entry.second)) descendants.push_back(entry.second);
   return descendants;
 }
 

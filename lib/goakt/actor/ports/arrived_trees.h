@@ -45,11 +45,25 @@ class ArrivedTrees {
   void forget(const Cell& top);
 
  private:
+  // The time from the start of an actor until it stops its children.
+  struct Life {
+    static Life of(Cell& cell);
+
+    Pid actor;
+    // Its number of restarts at the beginning, unless it keeps its children when it restarts.
+    std::optional<std::uint64_t> restarts;
+  };
+
+  struct Waiting : Descendant {
+    // Of the nearest ancestor that has started. A descendant that was running would end with it.
+    Life ancestor;
+  };
+
   struct Tree {
     Pid top;
     std::string name;
     MakeChild make_child;
-    std::map<std::string, Descendant> waiting = {};  // by path
+    std::map<std::string, Waiting> waiting = {};  // by path
     // Collects the losses during add(), to report them together.
     std::optional<std::vector<Loss>> first_losses = std::vector<Loss>();
   };
@@ -60,6 +74,7 @@ class ArrivedTrees {
     std::string path;
   };
 
+  bool is_obsolete(const Waiting& descendant) const;
   std::optional<Place> place_of(const Cell& cell) const GOAKT_REQUIRES(mutex_);
   void start_children(Cell& parent, const Place& place);
   // Removes that descendant and those below it.
