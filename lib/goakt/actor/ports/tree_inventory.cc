@@ -15,9 +15,11 @@ bool internal::moves_with_parent(const Cell& child) {
 std::vector<TreeMember> inventory_of(const Pid& actor) {
   std::vector<TreeMember> members;
   std::vector<Pid> handles;
+  // Not from the cell of a descendant, which a spawn may be writing by now.
+  internal::System& system = *internal::PidAccess::cell(actor)->system;
   const auto add = [&](const Pid& pid, const std::string& prefix) {
     const internal::Cell& cell = *internal::PidAccess::cell(pid);
-    cell.system->cells.unless_reused(cell, internal::PidAccess::generation(pid), [&] {
+    system.cells.unless_reused(cell, internal::PidAccess::generation(pid), [&] {
       if (!cell.is(internal::PidAccess::generation(pid))) return;
       members.push_back({prefix + std::string(cell.name()), cell.kind->name,
                          cell.has(internal::kFromOutside), cell.kind->may_save_snapshot});

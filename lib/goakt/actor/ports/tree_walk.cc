@@ -19,9 +19,22 @@ namespace goakt::internal {
 
 namespace {
 
-std::uint64_t messages_waiting_for(const Pid& actor) {
-  const CellExtension* const x = extension_or_null(*PidAccess::cell(actor));
-  return actor.mailbox_depth() + (x == nullptr ? 0 : x->stash_size.load(std::memory_order_relaxed));
+// Another child may have its name by now.
+bool has_left_tree(const Pid& actor) {
+  const Cell& cell = *PidAccess::cell(actor);
+  return cell.has(kStopping) || !cell.is(PidAccess::generation(actor));
+}
+
+// The actor may end meanwhile, and the next user of its cell frees the extension.
+std::uint64_t messages_waiting_for(System& system, const Pid& actor) {
+  const Cell& cell = *PidAccess::cell(actor);
+  std::uint64_t count = 0;
+  system.cells.unless_reused(cell, PidAccess::generation(actor), [&] {
+    count = actor.mailbox_depth();
+    if (const CellExtension* const x = extension_or_null(cell))
+      count += x->stash_size.load(std::memory_order_relaxed);
+  });
+  return count;
 }
 
 }  // namespace
@@ -138,7 +151,8 @@ bool TreeWalk::is_current(Cell& top) const {
   MutexLock lock(pass_->mutex);
   return pass_->saved.size() == descendants &&
          std::ranges::none_of(pass_->saved, [](const Pass::Saved& one) {
-           return one.actor.is_running() && one.actor.mailbox_depth() != 0;
+           return has_left_tree(one.actor) ||
+                  (one.actor.is_running() && one.actor.mailbox_depth() != 0);
          });
 }
 
@@ -148,8 +162,8 @@ void TreeWalk::add_to(Cell& top, MovingTree& tree) {
   unsaved.erase(tree.name);
   MutexLock lock(pass_->mutex);
   for (Pass::Saved& one : std::exchange(pass_->saved, {})) {
-    if (unsaved.erase(one.descendant.path) == 0) continue;  // It has been stopped since.
-    if (const std::uint64_t count = messages_waiting_for(one.actor); count != 0)
+    if (has_left_tree(one.actor) || unsaved.erase(one.descendant.path) == 0) continue;
+    if (const std::uint64_t count = messages_waiting_for(*top.system, one.actor); count != 0)
       one.losses.push_back({one.descendant.path, Loss::Kind::messages,
                             std::to_string(count) + " in its mailbox and its stash"});
     tree.losses.insert(tree.losses.end(), one.losses.begin(), one.losses.end());
