@@ -400,9 +400,11 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
     if (message->type == &message_type<Terminated>() && !accept_terminated(cell, *message))
       return discard_control(message);
     if (Pause& pause = cell.system->pause; pause.has_begun()) pause.hold(cell);
+    // A descendant that is held for a move may have saved its snapshot (tree_walk.h).
+    const bool is_held = (cell.masked & kMaskDeparting) != 0 && !cell.has(kDeparting | kGrain);
     if ((cell.masked & kMaskSuspended) != 0)
       discard_control(message);  // notices go to running actors only
-    else if ((cell.masked & (kMaskAwaiting | kMaskRestarting | kMaskPaused)) != 0)
+    else if (is_held || (cell.masked & (kMaskAwaiting | kMaskRestarting | kMaskPaused)) != 0)
       return_to_mailbox(cell, message);  // notices wait like user messages
     else
       handle_any(cell, message);
