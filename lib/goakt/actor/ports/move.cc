@@ -81,15 +81,17 @@ class TreeAtRest {
       walk_.reset();
       mark_ = MailboxMark(top);
     }
-    if (!finish_work(top, mark_, force_at_)) return false;
+    const bool is_idle = finish_work(top, mark_, force_at_);
+    if (!walk_ && !is_idle) return false;
     if (!walk_) begin_walk(top, TreeWalk::Mode::hold);
-    if (walk_->has_ended()) {
+    if (is_idle && walk_->has_ended()) {
       // Actors that were held early may have got messages from others. Senders outside the tree
       // need not cease, so the number of passes is limited.
       if (walk_->is_current(top) || ++repeats_ > kMaxRepeats) return true;
       begin_walk(top, TreeWalk::Mode::hold);
     } else if (top.system->clock.now() - walk_began_ >= patience_) {
-      // A descendant may be waiting for the reply of an actor that is held.
+      // A descendant may be waiting for the reply of an actor that is held. So may the top-level
+      // actor, which still handles notices.
       patience_ *= 2;
       top.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
       begin_walk(top, TreeWalk::Mode::flush);
