@@ -69,12 +69,14 @@ class Counter : public goakt::Actor {
   Instance instance_;
 };
 
-// A counter that needs its child for each step.
+// A counter that needs its child for each step. It counts as new if either has lost its state.
 class Parent final : public Counter {
   goakt::Task<goakt::Result<Instance>> delegate(const Step& m, goakt::ReceiveContext& ctx) {
-    GOAKT_CO_TRY(const auto child, ctx.spawn<Counter>("child"));
-    GOAKT_CO_CHECK(co_await ctx.ask(child, m, kCallTimeout));
-    co_return step(m);
+    GOAKT_CO_TRY(const auto child, ctx.spawn<Counter>("child", {.long_lived = true}));
+    GOAKT_CO_TRY(const Instance below, co_await ctx.ask(child, m, kCallTimeout));
+    Instance both = step(m);
+    both.set_born(std::max(both.born(), below.born()));
+    co_return both;
   }
 
  public:
