@@ -72,6 +72,31 @@ goakt_planted_fault(running-singleton-refused cluster/placement/spawn.cc
 goakt_planted_fault(role-ignored cluster/placement/host.cc
   "has_role(node.roles, role)" "true" --crashes)
 
+# Trees that move.
+set(arrival actor/ports/arrived_trees.cc)
+goakt_planted_fault(grandchildren-not-saved actor/ports/tree_walk.cc
+  "visit_children(cell, path, token)" "void()" --drain-with-failing-target)
+goakt_planted_fault(descendants-not-sent cluster/placement/mover.cc
+  "std::move(stopped.tree.descendants)" "std::vector<Descendant>()" --source-of-tree-dies)
+goakt_planted_fault(snapshot-of-child-ignored ${arrival}
+  "names::is_same_type(found->second.kind, child.kind->name)" "false" --rebalance-and-drain)
+goakt_planted_fault(grandchildren-not-started ${arrival}
+  "start_children(child, *place)" "void()" --drain-with-failing-target)
+goakt_planted_fault(resumed-without-descendants actor/ports/move.cc
+  "std::move(departure->descendants)" "std::vector<Descendant>()" --target-of-tree-dies)
+goakt_planted_fault(evacuated-without-descendants cluster/placement/mover.cc
+  "*moves_trees" "false" --evacuation-of-tree)
+
+# Plans and their execution.
+goakt_planted_fault(never-planned-again cluster/placement/io/plan_executor.cc
+  "!progress_.retry_at()" "true" --drain-with-failing-target)
+goakt_planted_fault(failed-target-chosen-again cluster/placement/choose_node.cc
+  "!actor_.failed_targets.contains(host.id)" "true" --drain-with-failing-target)
+goakt_planted_fault(singleton-not-drained cluster/placement/choose_node.cc
+  "std::ranges::any_of(hosts, &Host::is_in_mixed_cluster)" "true" --drain-with-failing-target)
+goakt_planted_fault(foreign-grains-kept cluster/placement/io/reconciler.cc
+  "cluster_.router != nullptr" "false" --evacuation-of-tree)
+
 # Datacenters and splits.
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc
   "stored_.rows.size() < kMaxKeptRows" "false" --return-with-empty-control-plane)

@@ -24,11 +24,6 @@ Node& oldest_of(const Nodes& nodes) {
   return **found;
 }
 
-Nodes without(Nodes nodes, const Node& node) {
-  std::erase(nodes, &node);
-  return nodes;
-}
-
 // Returns the nodes that have the role of that one, and the others.
 std::pair<Nodes, Nodes> divide_by_role(const Nodes& nodes, const Node& example) {
   std::pair<Nodes, Nodes> both;

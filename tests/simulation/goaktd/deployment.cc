@@ -2,6 +2,7 @@
 
 #include "tests/simulation/goaktd/actors.h"
 #include "tests/simulation/goaktd/os/network.h"
+#include "tests/simulation/goaktd/tree.h"
 
 #include <algorithm>
 #include <chrono>
@@ -31,6 +32,11 @@ std::string url_of(const std::vector<const PostgresServer*>& servers) {
 }
 
 }  // namespace
+
+Nodes without(Nodes nodes, const Node& node) {
+  std::erase(nodes, &node);
+  return nodes;
+}
 
 void separate(const Nodes& side, const Nodes& other_side) {
   for (const Node* one : side)
@@ -117,6 +123,7 @@ std::string Deployment::unhealthy(const Nodes& nodes) const {
   for (const Node* node : nodes)
     if (std::string lack = node->findings(); !lack.empty()) return lack;
   if (std::string lack = actors::unserved(nodes); !lack.empty()) return lack;
+  if (std::string lack = tree::unserved(nodes); !lack.empty()) return lack;
   return unserved(nodes);
 }
 

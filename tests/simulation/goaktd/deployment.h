@@ -14,6 +14,14 @@ namespace sim::goaktd {
 
 using Nodes = std::vector<Node*>;
 
+Nodes without(Nodes nodes, const Node& node);
+
+// Returns a random one.
+template <class Items>
+auto pick(const Items& items) {
+  return items[os::random().below(items.size())];
+}
+
 // Drops all packets between the two sides.
 void separate(const Nodes& side, const Nodes& other_side);
 
@@ -56,7 +64,7 @@ class Deployment {
   // All grains can be called through each of these nodes.
   std::string unserved(const Nodes& nodes) const;
   // They are also ready and active members, their checks find nothing critical, and they serve
-  // the spawned actors.
+  // the spawned actors and the tree.
   std::string unhealthy(const Nodes& nodes) const;
 
   const DeploymentOptions options;

@@ -32,8 +32,9 @@ constexpr rlimit kCpuSeconds{.rlim_cur = 120, .rlim_max = 125};
 
 std::vector<Scenario> all_scenarios() {
   std::vector<Scenario> all;
-  for (const auto& some : {network_scenarios(), database_scenarios(), datacenter_scenarios(),
-                           lease_scenarios(), actor_scenarios(), random_faults()})
+  for (const auto& some :
+       {network_scenarios(), database_scenarios(), datacenter_scenarios(), lease_scenarios(),
+        actor_scenarios(), random_faults(), drain_scenarios()})
     all.insert(all.end(), some.begin(), some.end());
   return all;
 }

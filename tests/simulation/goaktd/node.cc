@@ -8,6 +8,7 @@
 #include "goakt/server/daemon/exit_codes.h"
 #include "tests/simulation/goaktd/actors.h"
 #include "tests/simulation/goaktd/os/network.h"
+#include "tests/simulation/goaktd/tree.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
@@ -56,6 +57,7 @@ int run_goaktd(std::vector<std::string> words) {
                                    plugin.grain<Sum>({.placement = goakt::Placement::round_robin});
                                    plugin.actor<Echo>("echo");
                                    actors::register_kinds(plugin);
+                                   tree::register_kind(plugin);
                                  }};
   program.adapters.discovery_providers["static"] = goakt::discovery::static_from_settings;
   program.adapters.control_planes["etcd"] = goakt::controlplane::etcd_from_settings;

@@ -1,17 +1,23 @@
-// Rounds of random faults. Besides what the clients and the actors check, a run must keep two
-// rules:
+// Rounds of random faults, which meet moves, rebalances and drains. Besides what the clients, the
+// actors and the tree check, a run must keep two rules:
 //
 // - Honesty: if calls through a node have failed for the whole of a long fault, that node is not
 //   ready or its check fails.
-// - Recovery: after each round, all nodes become healthy and all actors run, without an operator.
+// - Recovery: after each round, all nodes become healthy and all actors run. The operator only
+//   uncordons the nodes that were drained.
+//
+// No datacenter is evacuated, because a fault may then leave an actor on both sides.
 
 #include "tests/simulation/goaktd/actors.h"
+#include "tests/simulation/goaktd/operation.h"
 #include "tests/simulation/goaktd/os/network.h"
 #include "tests/simulation/goaktd/scenarios.h"
+#include "tests/simulation/goaktd/tree.h"
 
 #include <array>
 #include <chrono>
 #include <functional>
+#include <string>
 #include <utility>
 
 namespace sim::goaktd {
@@ -125,9 +131,26 @@ constexpr std::array<Fault, 9> kFaultsOfNodes{&restart<&Node::kill>,
 constexpr std::array<Fault, 4> kFaultsOfServers{&cut_from_etcd, &stop_etcd, &stop_database,
                                                 &fail_over};
 
-template <class Items>
-auto pick(const Items& items) {
-  return items[os::random().below(items.size())];
+// Begins a move, a rebalance or a drain, any of which may be refused. A node that is asked to drain
+// is added to `drained`.
+void begin_operation(Deployment& world, const Nodes& reachable, Nodes& drained) {
+  Node& node = *pick(reachable);
+  const Node& target = *pick(world.site(0));
+  switch (os::random().below(5)) {
+    case 0:
+      return actors::move_any(node, target);
+    case 1:
+      node.post(std::string(tree::kPath) + "/move", {{"to", target.name()}});
+      return;
+    case 2:
+      node.post("/v1/placement/rebalance", {{"minAgeMs", 0}});
+      return;
+    default:
+      // Without force, the only node that has a role refuses.
+      node.post("/v1/nodes/self/drain",
+                {{"force", os::random().chance(0.5)}, {"deadlineMs", 20'000}});
+      drained.push_back(&node);
+  }
 }
 
 void check_honesty(Deployment& world, const Node& node) {
@@ -137,19 +160,25 @@ void check_honesty(Deployment& world, const Node& node) {
   });
 }
 
+void await_health(Deployment& world) {
+  within(90s, "all nodes are healthy", [&] { return world.unhealthy(world.nodes()); });
+}
+
 void run_round(Deployment& world) {
-  Nodes others = world.nodes();
-  Node& victim = *pick(others);
-  std::erase(others, &victim);
+  Node& victim = *pick(world.nodes());
+  const Nodes others = without(world.nodes(), victim);
   std::vector<Fault> faults{pick(kFaultsOfNodes)};
   if (os::random().chance(0.5)) faults.push_back(pick(kFaultsOfServers));
   if (os::random().chance(0.5)) std::swap(faults.front(), faults.back());
   std::vector<Repair> repairs;
+  Nodes drained;
   for (const Fault fault : faults) {
     os::sleep_up_to(4s);
-    // The fault may meet this move in any of its steps.
-    actors::move_any(*pick(others), *pick(world.site(0)));
-    os::sleep_up_to(20ms);
+    // The fault may meet these operations in any of their steps, and so may they each other.
+    for (int i = 0; i < 2; ++i) {
+      begin_operation(world, repairs.empty() ? world.nodes() : others, drained);
+      os::sleep_up_to(20ms);
+    }
     repairs.push_back(fault(world, victim, *pick(others)));
   }
   const bool is_long = os::random().chance(0.5);
@@ -161,12 +190,26 @@ void run_round(Deployment& world) {
     repair();
     os::sleep_up_to(2s);
   }
-  within(90s, "all nodes are healthy", [&] { return world.unhealthy(world.nodes()); });
+  for (const Node* node : drained) uncordon(*node);
+  await_health(world);
+}
+
+// Without a fault, a drain keeps the state of the whole tree.
+void drain_tree(Deployment& world) {
+  Node& source = *pick(world.site(0));
+  tree::spawn(source);
+  drain_completely(source);
+  tree::expect_state(*pick(without(world.site(0), source)));
+  uncordon(source);
+  await_health(world);
 }
 
 void run_rounds(Deployment& world) {
+  drain_tree(world);
   actors::spawn_assortment(world.site(0));
-  for (int round = 0; round < 2; ++round) run_round(world);
+  run_round(world);
+  tree::refill(world.nodes());
+  run_round(world);
 }
 
 }  // namespace

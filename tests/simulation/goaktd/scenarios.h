@@ -22,5 +22,6 @@ std::vector<Scenario> lease_scenarios();
 std::vector<Scenario> datacenter_scenarios();
 std::vector<Scenario> actor_scenarios();
 std::vector<Scenario> random_faults();
+std::vector<Scenario> drain_scenarios();
 
 }  // namespace sim::goaktd

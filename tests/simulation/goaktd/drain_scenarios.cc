@@ -1,0 +1,116 @@
+// Drains and moves of the tree, which checks by itself that it runs on one node at a time.
+
+#include "tests/simulation/goaktd/actors.h"
+#include "tests/simulation/goaktd/operation.h"
+#include "tests/simulation/goaktd/scenarios.h"
+#include "tests/simulation/goaktd/tree.h"
+
+#include <chrono>
+#include <string>
+
+namespace sim::goaktd {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// The tree continues on the source after the first attempt, and the next plan has another target.
+void drain_with_failing_target(Deployment& cluster) {
+  const Nodes& nodes = cluster.nodes();
+  actors::spawn(*nodes.front(), {"singleton", true});
+  within(1s, "the singleton runs", [&] { return actors::missing(nodes); });
+  Node& oldest = *actors::node_of("singleton", nodes);
+  const Nodes others = without(nodes, oldest);
+  tree::spawn(oldest);
+  tree::fail_on_next_target();
+  drain_completely(oldest);
+  for (const Node* node : others) tree::expect_state(*node);
+  actors::spawn(*pick(others), {"later-singleton", true});
+  within(2s, "the others serve", [&] { return actors::unserved(others); });
+}
+
+// Returns at a random step between the first snapshot and the end of the move.
+void begin_to_move_tree(Node& source, const Node& target, const Node& through) {
+  tree::spawn(source);
+  const Operation move(through, std::string(tree::kPath) + "/move", {{"to", target.name()}});
+  tree::await_snapshot();
+  os::sleep_up_to(12ms);
+}
+
+void await_tree(const Nodes& nodes) {
+  within(90s, "the tree is served", [&] { return tree::unserved(nodes); });
+}
+
+void source_of_tree_dies(Deployment& cluster) {
+  Node& source = *pick(cluster.nodes());
+  const Nodes others = without(cluster.nodes(), source);
+  begin_to_move_tree(source, *others.front(), *others.back());
+  const bool has_arrived = tree::is_on(*others.front());
+  source.kill();
+  await_tree(others);
+  if (!tree::has_state(*pick(others)) && has_arrived)
+    violation("the tree has lost its state after it had arrived");
+}
+
+// The tree continues with all of its state, or with none if the target has got its name.
+void target_of_tree_dies(Deployment& cluster) {
+  Node& target = *pick(cluster.nodes());
+  const Nodes others = without(cluster.nodes(), target);
+  begin_to_move_tree(*others.front(), target, *others.back());
+  target.kill();
+  await_tree(others);
+  note(tree::has_state(*pick(others)) ? "it has its state" : "it has begun anew");
+}
+
+// A node of the successor is drained meanwhile.
+void evacuation_of_tree(Deployment& world) {
+  Node& source = *pick(world.site(0));
+  Node& drained = *pick(world.site(1));
+  const Node& remaining = *without(world.site(1), drained).front();
+  tree::spawn(source);
+  Operation evacuation(*pick(world.site(0)), "/v1/dcs/fra/evacuate", {{"to", "nyc"}});
+  os::sleep_up_to(3s);
+  Operation drain(drained, "/v1/nodes/self/drain");
+  evacuation.expect_success();
+  const bool is_drained = drain.await_end();
+  tree::expect_state(remaining);
+  if (!tree::is_on(remaining) && (is_drained || !tree::is_on(drained)))
+    violation("the tree does not run on " + remaining.name());
+}
+
+// The rebalance has actors to move to an empty node. The drained one is its source or its target.
+void rebalance_and_drain(Deployment& cluster) {
+  const Nodes& nodes = cluster.nodes();
+  Node& empty = *pick(nodes);
+  tree::spawn(empty);
+  for (int i = 0; i < 12; ++i) actors::spawn(*pick(nodes), {"actor-" + std::to_string(i)});
+  actors::spawn(*pick(nodes), {"singleton", true});
+  drain_completely(empty);
+  uncordon(empty);
+
+  Node& drained = *pick(nodes);
+  const Nodes others = without(nodes, drained);
+  Operation rebalance(*pick(nodes), "/v1/placement/rebalance", {{"minAgeMs", 0}});
+  os::sleep_up_to(30ms);
+  Operation drain(drained, "/v1/nodes/self/drain");
+  // Each reports a failure for an actor that the other is moving.
+  rebalance.await_end();
+  drain.await_end();
+  within(2s, "the others serve", [&] { return actors::unserved(others); });
+  within(0s, "the node is empty", [&] { return actors::left_on({&drained}); });
+  tree::expect_state(*pick(others));
+  if (tree::is_on(drained)) violation("the tree has stayed on " + drained.name());
+}
+
+}  // namespace
+
+std::vector<Scenario> drain_scenarios() {
+  return {
+      {"drain-with-failing-target", {}, drain_with_failing_target},
+      {"source-of-tree-dies", {}, source_of_tree_dies},
+      {"target-of-tree-dies", {.topology = Topology::majority}, target_of_tree_dies},
+      {"evacuation-of-tree", {.topology = Topology::datacenters, .nodes = 2}, evacuation_of_tree},
+      {"rebalance-and-drain", {.topology = Topology::etcd}, rebalance_and_drain}};
+}
+
+}  // namespace sim::goaktd

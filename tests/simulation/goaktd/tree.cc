@@ -1,0 +1,180 @@
+#include "tests/simulation/goaktd/tree.h"
+
+#include "goakt/goakt.h"
+#include "goakt/plugin/plugin.h"
+#include "tests/simulation/goaktd/os/network.h"
+
+#include <google/protobuf/wrappers.pb.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+namespace sim::goaktd::tree {
+
+namespace {
+
+using google::protobuf::Int64Value;
+
+constexpr std::int64_t kSize = 5;
+constexpr std::string_view kTop = "tree";
+
+// What has really happened to the tree.
+struct History {
+  const os::Process* process = nullptr;  // in which an actor has last started
+  std::int64_t number = 0;               // that all actors have last been given
+  bool has_saved = false;
+  bool next_target_fails = false;
+  const os::Host* failing_target = nullptr;
+} history;
+
+struct Tick {};
+
+class Branch final : public goakt::Actor {
+  void begin(const goakt::PostStart&, goakt::ReceiveContext& ctx) {
+    name_ = ctx.self().name();
+    note(name_ + " starts on " + os::address_text(os::this_process().host) + " with the number " +
+         std::to_string(number_.value()));
+    history.process = &os::this_process();
+    ctx.schedule(Tick{}, std::chrono::milliseconds(200), "tick");
+    // It may fail while the node stops, and otherwise the sum shows it.
+    if (name_ == kTop || name_ == "right")
+      static_cast<void>(
+          ctx.spawn<Branch>(name_ == kTop ? "left" : "right-leaf", {.long_lived = true}));
+  }
+
+  void tick(const Tick&) { check_process(); }
+
+  // Zero only reads the sum.
+  goakt::Task<goakt::Result<Int64Value>> assign(const Int64Value& number,
+                                                goakt::ReceiveContext& ctx) {
+    check_process();
+    if (number.value() != 0) number_ = number;
+    Int64Value sum = number_;
+    const auto children = ctx.children();
+    for (const goakt::Pid& child : children) {
+      auto call = ctx.ask<Int64Value>(child, number, std::chrono::seconds(1));
+      GOAKT_CO_TRY(const Int64Value below, co_await call);
+      sum.set_value(sum.value() + below.value());
+    }
+    co_return sum;
+  }
+
+  void check_process() const {
+    if (history.process != &os::this_process())
+      violation(name_ + " runs on " + os::address_text(os::this_process().host) +
+                ", although its tree has started on " + os::address_text(history.process->host));
+  }
+
+  std::string name_;
+  Int64Value number_;
+
+ public:
+  static constexpr std::string_view kind = "branch";
+  static constexpr auto handles = goakt::handlers(&Branch::begin, &Branch::tick, &Branch::assign);
+  static constexpr auto exposes = goakt::messages<Int64Value>();
+
+  std::optional<std::string> save_snapshot() const override {
+    history.has_saved = true;
+    os::wake(&history);
+    return std::to_string(number_.value());
+  }
+
+  goakt::Status restore_snapshot(std::string_view snapshot) override {
+    const os::Host& host = os::this_process().host;
+    if (&host != &history.process->host && std::exchange(history.next_target_fails, false))
+      history.failing_target = &host;
+    if (&host == history.failing_target)
+      return goakt::fail("simulation.Refused", "the tree cannot start on this node");
+    number_.set_value(std::stoll(std::string(snapshot)));
+    return {};
+  }
+};
+
+Reply spawn_branch(const Node& node, std::string_view name, std::string_view parent = {}) {
+  goakt::Json body;
+  body.set("name", name).set("kind", Branch::kind).set("longLived", true);
+  if (!parent.empty()) body.set("parent", parent);
+  return node.post("/v1/actors", body);
+}
+
+// Returns the reply to that number.
+std::int64_t call(const Node& through, std::int64_t number) {
+  Reply reply;
+  within(std::chrono::seconds(10), "the tree replies through " + through.name(), [&] {
+    reply = through.ask(kPath, number);
+    return reply.status == 200 ? "" : reply.text();
+  });
+  return std::stoll(reply.body.text());
+}
+
+Node* find_host(const std::vector<Node*>& nodes) {
+  const auto found = std::ranges::find_if(nodes, [](const Node* node) { return is_on(*node); });
+  return found == nodes.end() ? nullptr : *found;
+}
+
+}  // namespace
+
+void register_kind(goakt::Plugin& plugin) {
+  plugin.actor<Branch>();
+}
+
+void spawn(Node& node) {
+  if (const Reply reply = spawn_branch(node, kTop); reply.status != 201)
+    violation("the spawn of the tree has failed: " + reply.text());
+  call(node, 0);
+  refill({&node});
+}
+
+// An attempt can meet a move, for example of a rebalance that was resumed after a fault.
+void refill(const std::vector<Node*>& nodes) {
+  within(std::chrono::seconds(30), "the tree is complete", [&]() -> std::string {
+    const Node& host = *find_host(nodes);
+    // These fail if the child exists.
+    spawn_branch(host, "right", "tree");
+    spawn_branch(host, "left-leaf", "tree/left");
+    const std::int64_t sum = call(host, ++history.number);
+    return sum == kSize * history.number ? "" : "its sum is " + std::to_string(sum);
+  });
+}
+
+void fail_on_next_target() {
+  history.next_target_fails = true;
+}
+
+void await_snapshot() {
+  if (!history.has_saved && !os::wait(&history, os::now() + std::chrono::seconds(10)))
+    violation("the tree has not begun to move");
+}
+
+bool is_on(const Node& node) {
+  return &history.process->host == &node.host();
+}
+
+bool has_state(const Node& through) {
+  const std::int64_t sum = call(through, 0);
+  if (sum != 0 && sum != kSize * history.number)
+    violation("the sum of the tree is " + std::to_string(sum) + ", but each of its " +
+              std::to_string(kSize) + " actors had the number " + std::to_string(history.number));
+  return sum != 0;
+}
+
+void expect_state(const Node& through) {
+  if (!has_state(through)) violation("the tree has lost its state");
+}
+
+std::string unserved(const std::vector<Node*>& nodes) {
+  if (history.process == nullptr) return {};
+  if (find_host(nodes) == nullptr) return "the tree does not run there";
+  for (const Node* node : nodes) {
+    if (node->host().site != history.process->host.site) continue;
+    if (const Reply reply = node->ask(kPath, 0); reply.status != 200)
+      return "a call to the tree through " + node->name() + " has failed: " + reply.text();
+  }
+  return {};
+}
+
+}  // namespace sim::goaktd::tree

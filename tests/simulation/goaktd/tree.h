@@ -1,0 +1,50 @@
+#pragma once
+
+#include "tests/simulation/goaktd/node.h"
+
+#include <string>
+#include <vector>
+
+namespace goakt {
+class Plugin;
+}
+
+// A tree of actors, each of which has a number as its state:
+//
+//   tree -+- left  (spawned by its parent) --- left-leaf  (spawned from outside)
+//         +- right (spawned from outside)  --- right-leaf (spawned by its parent)
+//
+// Each of them handles a timer five times a second. It is a violation if one handles a message
+// after any has started in another process, so the tree runs on one node at a time, as a whole.
+// Clients call only the top-level actor, which replies with the sum of all numbers.
+namespace sim::goaktd::tree {
+
+inline constexpr const char* kPath = "/v1/actors/tree";
+
+void register_kind(goakt::Plugin& plugin);
+
+// Spawns the tree on that node. From then on, it is expected to run.
+void spawn(Node& node);
+// Spawns the descendants that a failover has lost, and gives all actors a new number. The tree must
+// run on one of these nodes.
+void refill(const std::vector<Node*>& nodes);
+
+// The next node to which the tree moves cannot start it, then or later.
+void fail_on_next_target();
+// Returns when the first move has begun to stop the tree. It is a violation if none does.
+void await_snapshot();
+
+// Returns true if the tree has last started on that node.
+bool is_on(const Node& node);
+
+// Returns true if all actors have their numbers, and false if none has, as after a failover.
+// Anything else is a violation.
+bool has_state(const Node& through);
+// It is a violation unless all actors have their numbers.
+void expect_state(const Node& through);
+
+// A Condition: the tree, if there is one, runs on one of these nodes, and can be called through
+// each node of its site.
+std::string unserved(const std::vector<Node*>& nodes);
+
+}  // namespace sim::goaktd::tree
