@@ -19,8 +19,6 @@ namespace {
 using NodeDetail = tl::expected<std::vector<Json>, std::string>;
 
 constexpr std::size_t kDescribedEvents = 10;
-// A page covers 20,000 actors.
-constexpr int kMaxSingletonPages = 50;
 
 // The routine events of single actors would displace these within seconds.
 constexpr std::string_view kEventsOfNode =
@@ -53,21 +51,20 @@ NodeDetail read_running_kinds(Session& session, const std::string& id) {
   return kinds;
 }
 
+// A node knows its singletons without a search, except in release 3.0, where a page covers 20,000
+// actors. Further pages would make each refresh expensive.
 NodeDetail read_singletons(Session& session, const std::string& id) {
+  Query query("/v1/actors?limit=1000");
+  query.add("filter", "singleton=true").add("node", id);
+  const auto page = Session::parse(session.client().get(query.target()));
+  if (!page) return unknown_because(page.error());
+  if (!page->text("next").empty())
+    return tl::unexpected(std::string("the node has too many actors; see goaktctl ls --singleton"));
   std::vector<Json> singletons;
-  std::string next;
-  for (int pages = 0; pages < kMaxSingletonPages; ++pages) {
-    Query query("/v1/actors?limit=1000");
-    query.add("filter", "singleton=true").add("node", id).add("page", next);
-    const auto page = Session::parse(session.client().get(query.target()));
-    if (!page) return unknown_because(page.error());
-    for (const Json& actor : page->items("items"))
-      singletons.push_back(
-          Json{{"name", actor.text("name")}, {"actorKind", actor.text("actorKind")}});
-    next = page->text("next");
-    if (next.empty()) return singletons;
-  }
-  return tl::unexpected(std::string("the node has too many actors to search"));
+  for (const Json& actor : page->items("items"))
+    singletons.push_back(
+        Json{{"name", actor.text("name")}, {"actorKind", actor.text("actorKind")}});
+  return singletons;
 }
 
 NodeDetail read_events(Session& session, const Query& query) {

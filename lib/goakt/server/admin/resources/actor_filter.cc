@@ -260,6 +260,12 @@ bool ActorFilter::holds(const Term& term, const Pid& pid) const {
   return false;
 }
 
+bool ActorFilter::requires_singleton() const {
+  return std::ranges::any_of(terms_, [](const Term& term) {
+    return term.field == Field::singleton && term.test == Test::equal && term.text == "true";
+  });
+}
+
 bool ActorFilter::matches(const Pid& pid) const {
   if (!prefix_.empty() && !pid.name().starts_with(prefix_)) return false;
   if (!prefix_parent_.empty() && parent_name(pid) != prefix_parent_) return false;

@@ -27,6 +27,8 @@ class ActorFilter {
 
   // Returns true if the actor fulfils all terms.
   bool matches(const Pid& pid) const;
+  // Returns true if the filter has the term singleton=true.
+  bool requires_singleton() const;
 
  private:
   enum class Field {

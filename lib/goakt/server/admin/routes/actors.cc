@@ -2,6 +2,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/actor/quarantine/quarantine.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
@@ -100,6 +101,16 @@ HandlerResult sorted(const Request& request, const operations::LocalNode& node,
   return json_response(list_json(std::move(items)));
 }
 
+// Returns all matches without a scan, if only singletons match and they fit into one page.
+std::optional<std::vector<Pid>> page_of_singletons(const operations::LocalNode& node,
+                                                   const ActorFilter& filter, std::size_t limit) {
+  if (!filter.requires_singleton() || node.registry() == nullptr) return std::nullopt;
+  std::vector<Pid> singletons = node.registry()->directory.singletons();
+  std::erase_if(singletons, [&](const Pid& pid) { return !filter.matches(pid); });
+  if (singletons.size() > limit) return std::nullopt;
+  return singletons;
+}
+
 HandlerResult list_actors(const Request& request, const operations::LocalNode& node) {
   const auto limit = query_number(request, "limit", kDefaultPage, 1, kLargestPage);
   if (!limit) return problem(limit.error());
@@ -113,16 +124,21 @@ HandlerResult list_actors(const Request& request, const operations::LocalNode& n
   auto cursor = Cursor::parse(request.query_value("page"), list_scope("actors", node), now);
   if (!cursor) return problem(cursor.error());
   Json items = Json::array();
-  std::size_t examined = 0;
-  do {
-    const auto page =
-        node.system().scan_actors(cursor->position, most - items.items().size(), system);
-    for (const Pid& pid : page.actors)
-      if (filter->matches(pid)) items.push_back(actor_summary(pid, node));
-    examined += page.actors.size();
-    cursor->position = page.next;
-  } while (cursor->position != 0 && items.items().size() < most &&
-           examined < kMaxExaminedPerRequest);
+  if (const auto singletons =
+          cursor->position == 0 ? page_of_singletons(node, *filter, most) : std::nullopt) {
+    for (const Pid& pid : *singletons) items.push_back(actor_summary(pid, node));
+  } else {
+    std::size_t examined = 0;
+    do {
+      const auto page =
+          node.system().scan_actors(cursor->position, most - items.items().size(), system);
+      for (const Pid& pid : page.actors)
+        if (filter->matches(pid)) items.push_back(actor_summary(pid, node));
+      examined += page.actors.size();
+      cursor->position = page.next;
+    } while (cursor->position != 0 && items.items().size() < most &&
+             examined < kMaxExaminedPerRequest);
+  }
   Json json = list_json(std::move(items), cursor->position == 0
                                               ? std::string()
                                               : cursor->to_text(list_scope("actors", node), now));
