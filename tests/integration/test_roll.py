@@ -63,20 +63,50 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
         nodes[0].ctl("uncordon", "n1")
         cluster.settled()
 
+        bound = {"name": "bound", "kind": "demo.counter", "relocatable": False}
+        create_actor(nodes[2], bound)
+        refused(cluster.roll(), 4, "such as bound: it is not relocatable")
+        assert cordons(nodes[0]) == {}
+        nodes[2].ctl("stop", "bound", "-y")
+
         spawn_busy(nodes[2], "busy")
         refused(cluster.roll("--actor-grace=50ms"), 9, "drain-failed", at_first)
         nodes[0].ctl("stop", "busy", "-y")
         cluster.settled()
+        create_actor(nodes[2], {**bound, "name": "late"})
+        refused(cluster.roll(), 4, "such as late: it is not relocatable", at_first)
+        nodes[2].ctl("stop", "late", "-y")
         nodes[0].ctl("cluster", "roll", "--cancel")
         assert cordons(nodes[0]) == {}
 
-        refused(cluster.roll(command="echo {node} is down; exit 3"), 1, "has exited with 3", at_first)
-        refused(cluster.roll("--exec-timeout=2s", command="true {node}"), 9, "has not restarted n2", at_first)
-        refused(cluster.roll("--exec-timeout=2s", command="flock {node}.lock sleep 600 & wait"), 8, "was killed", at_first)
-        assert result_of(cluster.roll(command="flock {node}.lock false"), 1) == at_first, "the timeout has ended all its processes"
+        # A command that has failed may still act.
+        failing = "echo {node} is down; exit 3"
+        roll = cluster.roll(command=failing)
+        refused(roll, 1, "has exited with 3", at_first)
+        assert "add --take-over" in roll.errors()
+        refused(cluster.roll("--wait-timeout=100ms", command=failing), 8, "the timeout of that command", at_first)
+        assert nodes[0].try_ctl("cluster", "roll", "--cancel").returncode == 4
+        nodes[0].ctl("cluster", "roll", "--cancel", "--take-over")
+        assert cordons(nodes[0]) == {}
+
+        # The record keeps the size of the cluster, and identifies the command.
+        for flags in (["--members=4"], []):
+            refused(cluster.roll("--wait-timeout=100ms", *flags, command=failing), 8, "only 3 of 4 members", at_first)
+        assert "is down" not in str(cordons(nodes[0]))
+        refused(cluster.roll(command="true {node}"), 4, "add --amend")
+
+        # This fault shows only at the timeout. On a busy machine, a short one kills the command instead.
+        for seconds in (1, 5, 25):
+            roll = cluster.roll("--amend", "--members=3", f"--exec-timeout={seconds}s", command="true {node}")
+            if roll.wait(DEADLINE + seconds) != 8:
+                break
+        refused(roll, 9, "has not restarted n2", at_first)
+        refused(cluster.roll("--amend", "--exec-timeout=2s", command="flock {node}.lock sleep 600 & wait"), 8, "was killed", at_first)
+        roll = cluster.roll("--amend", command="flock {node}.lock false")
+        assert result_of(roll, 1) == at_first, "the timeout has ended all its processes"
 
         # Of two rolls, the one whose command runs continues.
-        first = cluster.roll()
+        first = cluster.roll("--amend", "--take-over")
         cluster.await_command(first, 2)
         second = cluster.roll()
         eventually("the second roll waits", lambda: "--take-over" in second.errors())

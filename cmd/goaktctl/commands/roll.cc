@@ -6,6 +6,7 @@
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/hash.h"
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
 #include "interrupt.h"
@@ -36,11 +37,16 @@ struct RollOptions {
   milliseconds exec_timeout = std::chrono::minutes(5);
   milliseconds stable = std::chrono::seconds(3);
   std::vector<std::string> ignored;
+  std::int64_t members = 0;
+  bool amends = false;
   bool is_forced = false;
   bool takes_over = false;
   bool cancels = false;
   std::function<Json()> drain_body;
 };
+
+constexpr std::string_view kTakeOverHint =
+    "if the command has ended, also on the node's machine, add --take-over";
 
 // -- The command for a node
 
@@ -92,6 +98,24 @@ std::string why_out_of_service(const Json& node) {
   const std::string state = node.text("state");
   if (state != "active" && state != "cordoned") return node.text("name") + " is " + state;
   return is_rolled(node) && !node.is_true("ready") ? node.text("name") + " is not ready" : "";
+}
+
+// Fails if the plan or the result of a drain leaves an actor on the node.
+// Only the reason identifies a singleton that moves later, or an actor that has ended meanwhile.
+OrFailure<> check_nothing_stays(const std::string& node, const std::vector<Json>& staying,
+                                bool has_unlisted) {
+  const auto found = std::ranges::find_if(staying, [](const Json& actor) {
+    const std::string reason = actor.text("reason");
+    return !reason.ends_with("a singleton moves when its node leaves") &&
+           reason != "it no longer needs to move";
+  });
+  if (found == staying.end() && !has_unlisted) return {};
+  return roll_failure(Exit::conflict, "actors-remain",
+                      "actors would stop with " + node +
+                          (found == staying.end()
+                               ? ""
+                               : ", such as " + found->text("name") + ": " + found->text("reason")),
+                      "stop them, or add --force");
 }
 
 // -- Waiting
@@ -192,7 +216,8 @@ class Roll {
         return not_yet(why);
     if (members_.size() < size_)
       return not_yet("only " + std::to_string(members_.size()) + " of " + std::to_string(size_) +
-                     " members are present");
+                     " members are present; if that is intended, use --members " +
+                     std::to_string(members_.size()));
     const auto report = get("/v1/cluster/check");
     if (!report) return tl::unexpected(report.error());
     for (const Json& finding : report->items("findings")) {
@@ -203,6 +228,26 @@ class Roll {
         return not_yet("the check reports " + kind + ": " + finding.text("detail"));
     }
     return {};
+  }
+
+  // An operator may have uncordoned the node since its drain.
+  OrFailure<> check_still_drained() const {
+    if (o_.is_forced || !has_old_process()) return {};
+    const std::string state = current()->text("state");
+    if (state == "drained") return {};
+    if (state != "active" && state != "cordoned") return not_yet(at_->node + " is " + state);
+    return roll_failure(Exit::conflict, "not-drained", at_->node + " is no longer drained");
+  }
+
+  // Succeeds if the command of an earlier run can no longer restart the node.
+  OrFailure<> check_command_ended() {
+    if (!at_ || at_->command_deadline == 0 || o_.takes_over) return {};
+    return cluster_time().and_then([this](std::int64_t now) -> OrFailure<> {
+      const milliseconds left(at_->command_deadline - now);
+      if (left.count() <= 0) return {};
+      return not_yet("the command may restart " + at_->node + " for another " +
+                     duration_words(left));
+    });
   }
 
   // -- Retries
@@ -241,6 +286,8 @@ class Roll {
 
   // -- The plan
 
+  std::string command_hash() const { return goakt::stable_hash_text(o_.exec, 8); }
+
   OrFailure<Json> request_drain(const Json& node, bool only_plans) {
     Json body = o_.drain_body();
     body.set("force", o_.is_forced).set("keepCordoned", false);
@@ -266,8 +313,16 @@ class Roll {
       if (const auto healthy = check(at_->node); !healthy) return tl::unexpected(healthy.error());
     } else {
       session_.info("an unfinished roll is at " + printable(at_->node));
+      // The nodes before the position would pass for restarted by this command.
+      if (at_->command_hash != command_hash() && !o_.amends)
+        return roll_failure(Exit::conflict, "command-changed",
+                            "the unfinished roll at " + at_->node + " has another command",
+                            "to use this one for the remaining nodes only, add --amend; to start "
+                            "over with all nodes, first run: goaktctl cluster roll --cancel");
     }
-    size_ = members_.size() + (current() == nullptr ? 1 : 0);
+    size_ =
+        std::max<std::size_t>(members_.size() + (current() == nullptr ? 1 : 0),
+                              o_.members > 0 ? static_cast<std::size_t>(o_.members) : at_->members);
     std::vector<Json> steps;
     if (!has_old_process()) steps.push_back({{"name", at_->node}});
     for (const Json& node : members_) {
@@ -285,6 +340,14 @@ class Roll {
         steps.back().set("losses", *losses);
       for (const std::string& line : planned_loss_lines(*drain))
         losses_.push_back(cell_at(node, "name") + ": " + line);
+      if (o_.is_forced) continue;
+      std::vector<Json> staying;
+      for (const Json& move : drain->items("detail.moves"))
+        if (!move.find("to")) staying.push_back(move);
+      if (const auto empty =
+              check_nothing_stays(node.text("name"), staying, /*has_unlisted=*/false);
+          !empty)
+        return tl::unexpected(empty.error());
     }
     return steps;
   }
@@ -297,6 +360,8 @@ class Roll {
     for (;;) {
       at_->run = run;
       at_->command_deadline = 0;
+      at_->command_hash = command_hash();
+      at_->members = size_;
       if (auto rolled = store(at_).and_then([this] { return roll_node(); }); !rolled) return rolled;
       const auto next =
           std::ranges::find_if(members_, [this](const Json& node) { return is_pending(node); });
@@ -307,25 +372,22 @@ class Roll {
 
   // If the run that has started the command is alive, it changes the record, and this run ends.
   OrFailure<> await_earlier_command() {
-    if (at_->command_deadline == 0 || o_.takes_over) return {};
-    announce("another roll has started its command; if that has ended, use --take-over");
-    return await("the timeout of that command", [this] {
-      return cluster_time().and_then([this](std::int64_t now) -> OrFailure<> {
-        const milliseconds left(at_->command_deadline - now);
-        if (left.count() > 0) return not_yet(duration_words(left) + " remain");
-        return {};
-      });
-    });
+    if (check_command_ended()) return {};
+    announce("an earlier command may still restart it; if that has ended, use --take-over");
+    return await("the timeout of that command", [this] { return check_command_ended(); });
   }
 
   OrFailure<> roll_node() {
-    const auto check_others = [this] {
-      return await("a healthy cluster", [this] { return check(at_->node); });
+    const auto check_others = [this] { return check(at_->node); };
+    // Another member may fail during the drain.
+    const auto check_again = [&] {
+      return check_others().and_then([this] { return check_still_drained(); });
     };
     if (has_old_process()) {
       announce("checking the cluster");
-      // Another member may fail during the drain.
-      auto drained = check_others().and_then([this] { return drain(); }).and_then(check_others);
+      auto drained = await("a healthy cluster", check_others)
+                         .and_then([this] { return drain(); })
+                         .and_then([&] { return await("a healthy cluster", check_again); });
       if (!drained) return drained;
     }
     auto replaced = has_old_process() ? restart() : await_new_process();
@@ -349,11 +411,18 @@ class Roll {
     const int exit = await_operation(session_, *operation);
     const bool is_overridden = o_.is_forced && !o_.drain_body().is_true("requireLossless") &&
                                is_finished(*operation) && operation->text("state") != "cancelled";
-    if (exit == Exit::ok || is_overridden) return {};
-    return roll_failure(exit, "drain-failed", "the drain of " + at_->node + " has not succeeded");
+    if (is_overridden) return {};
+    if (exit != Exit::ok)
+      return roll_failure(exit, "drain-failed", "the drain of " + at_->node + " has not succeeded");
+    std::vector<Json> staying;
+    for (const Json& actor : operation->items("result.actors"))
+      if (actor.text("outcome") == "stayed") staying.push_back(actor);
+    return check_nothing_stays(at_->node, staying,
+                               operation->count("result.remaining").value_or(0) > staying.size());
   }
 
-  // The record has the deadline for as long as the command may restart the node.
+  // The record has the deadline for as long as the command may restart the node. That includes the
+  // time after a failure, because ssh can fail while its remote command continues.
   OrFailure<> restart() {
     const auto command = command_for(o_.exec, *current());
     if (!command) return tl::unexpected(command.error());
@@ -366,12 +435,9 @@ class Roll {
     };
     auto claimed = retry("the cluster", set_deadline).and_then([&] { return store(running); });
     if (!claimed) return claimed;
-    auto replaced =
-        execute(*command, deadline).and_then([&] { return await_new_process(deadline); });
-    if (replaced) return store(at_);
-    // If this fails too, the next run waits for the deadline.
-    static_cast<void>(record_.store(at_));
-    return replaced;
+    return execute(*command, deadline)
+        .and_then([&] { return await_new_process(deadline); })
+        .and_then([this] { return store(at_); });
   }
 
   OrFailure<> execute(const std::string& command, goakt::TimePoint deadline) {
@@ -416,6 +482,12 @@ class Roll {
 
   int cancel() {
     at_ = record_.position();
+    // Without the record, a new roll would not wait for the command.
+    if (const auto ended = check_command_ended(); !ended)
+      return ended.error().code != "unhealthy"
+                 ? session_.report(ended.error())
+                 : session_.fail(Exit::conflict, "command-running", ended.error().detail,
+                                 std::string(kTakeOverHint));
     const std::string summary = at_ ? "the roll at " + printable(at_->node) : "nothing";
     if (const auto exit = session_.print_plan("cluster.roll", "cluster", "would cancel " + summary))
       return *exit;
@@ -490,10 +562,14 @@ class Roll {
     const std::string remedy = !failure.hint.empty()  ? failure.hint
                                : current() == nullptr ? "start " + at_->node
                                                       : "remove the cause";
-    return session_.fail(failure.exit, failure.code,
-                         "the roll has stopped at " + at_->node + ": " + failure.detail,
-                         remedy + "; then run the roll again to continue, or abandon it with: " +
-                             "goaktctl cluster roll --cancel");
+    const bool has_deadline = record_.position() && record_.position()->command_deadline != 0;
+    return session_.fail(
+        failure.exit, failure.code, "the roll has stopped at " + at_->node + ": " + failure.detail,
+        remedy + "; then run the roll again to continue, or abandon it with: " +
+            "goaktctl cluster roll --cancel" +
+            (has_deadline ? "; neither proceeds before the timeout of the command, but " +
+                                std::string(kTakeOverHint)
+                          : ""));
   }
 
   Session& session_;
@@ -527,12 +603,16 @@ std::vector<Command> roll_commands() {
           .positive(),
       {"--stable", &o->stable, "time for which the cluster must be settled after each node"},
       {"--ignore", &o->ignored, "critical finding that does not stop the roll; repeatable"},
-      {"--take-over", &o->takes_over,
-       "do not wait for the command of an interrupted roll, because it has ended"}};
+      {"--amend", &o->amends, "continue an unfinished roll with another command"},
+      Flag{"--members", &o->members,
+           "number of members that the cluster must keep, if it has shrunk on purpose"}
+          .positive()};
   o->drain_body = add_body_flags(drain_options(), flags);
   flags.push_back({"--force", &o->is_forced,
                    "force the drains, and restart a node even if actors remain on it"});
   const std::vector<std::string_view> of_rolling = long_names(flags);
+  flags.push_back({"--take-over", &o->takes_over,
+                   "do not wait for the command of an earlier run, because it has ended"});
   flags.push_back({"--cancel", &o->cancels, "abandon an unfinished roll"});
   return {{
       .noun = "cluster",

@@ -14,14 +14,20 @@ std::optional<RollPosition> roll_position_in(const Json& rules) {
   const Json* const cordon = rules.find("cordons." + std::string(kRollCordon));
   if (cordon == nullptr) return std::nullopt;
   const Json fields = Json::parse(cordon->text("reason")).value_or(Json());
-  return RollPosition{fields.text("node"), fields.text("birthdate"), cordon->text("by"),
-                      static_cast<std::int64_t>(fields.count("commandDeadline").value_or(0))};
+  return RollPosition{fields.text("node"),
+                      fields.text("birthdate"),
+                      cordon->text("by"),
+                      static_cast<std::int64_t>(fields.count("commandDeadline").value_or(0)),
+                      fields.text("commandHash"),
+                      static_cast<std::size_t>(fields.count("members").value_or(0))};
 }
 
 Json roll_cordon(const RollPosition& position) {
   const Json fields = {{"node", position.node},
                        {"birthdate", position.birthdate},
-                       {"commandDeadline", position.command_deadline}};
+                       {"commandDeadline", position.command_deadline},
+                       {"commandHash", position.command_hash},
+                       {"members", position.members}};
   return {{"reason", fields.dump()}, {"by", position.run}};
 }
 
@@ -34,12 +40,16 @@ tl::unexpected<goakt::admin::CallFailure> displaced_by(const std::optional<RollP
 }  // namespace
 
 tl::unexpected<goakt::admin::CallFailure> roll_failure(int exit, std::string_view code,
-                                                       std::string_view detail) {
+                                                       std::string_view detail,
+                                                       std::string_view hint) {
   goakt::admin::CallFailure failure;
   failure.code = failure.title = code;
   failure.detail = detail;
   failure.exit = exit;
-  failure.document = Json{{"title", code}, {"code", code}, {"detail", detail}}.dump();
+  failure.hint = hint;
+  Json document{{"title", code}, {"code", code}, {"detail", detail}};
+  if (!hint.empty()) document.set("hint", hint);
+  failure.document = document.dump();
   return tl::unexpected(std::move(failure));
 }
 

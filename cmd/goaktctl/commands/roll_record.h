@@ -2,6 +2,7 @@
 
 #include "session.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -15,7 +16,8 @@ using OrFailure = tl::expected<T, goakt::admin::CallFailure>;
 
 // A failure that goaktctl has detected, in the form of those that nodes report.
 tl::unexpected<goakt::admin::CallFailure> roll_failure(int exit, std::string_view code,
-                                                       std::string_view detail);
+                                                       std::string_view detail,
+                                                       std::string_view hint = {});
 
 // How far a roll has come. It restarts the processes from the youngest to the oldest, so those that
 // are older than this one remain.
@@ -28,6 +30,10 @@ struct RollPosition {
   std::string run = {};
   // Until then, a command may restart the node. In the cluster's milliseconds since 1970, or 0.
   std::int64_t command_deadline = 0;
+  // Identifies --exec, whose text may contain secrets.
+  std::string command_hash = {};
+  // The number of members that the cluster must keep.
+  std::size_t members = 0;
 
   bool operator==(const RollPosition&) const = default;
 };
