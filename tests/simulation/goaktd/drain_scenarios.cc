@@ -93,9 +93,9 @@ void rebalance_and_drain(Deployment& cluster) {
   Operation rebalance(*pick(nodes), "/v1/placement/rebalance", {{"minAgeMs", 0}});
   os::sleep_up_to(30ms);
   Operation drain(drained, "/v1/nodes/self/drain");
-  // Each reports a failure for an actor that the other is moving.
+  // The rebalance may report a failure, because the drained node refuses to be its target.
   rebalance.await_end();
-  drain.await_end();
+  drain.expect_success();
   within(2s, "the others serve", [&] { return actors::unserved(others); });
   within(0s, "the node is empty", [&] { return actors::left_on({&drained}); });
   tree::expect_state(*pick(others));

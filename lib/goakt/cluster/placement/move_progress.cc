@@ -21,6 +21,11 @@ bool MoveProgress::Entry::is_final() const {
          outcome.kind == MoveOutcome::Kind::gone;
 }
 
+bool MoveProgress::Entry::is_final_on(const MemberId& member) const {
+  const bool has_reappeared = outcome.kind == MoveOutcome::Kind::gone && member != planned.from;
+  return has_reappeared ? attempts >= kAttempts : is_final();
+}
+
 void MoveProgress::Entry::fail(std::string reason, Problem problem, TimePoint now) {
   outcome = {MoveOutcome::Kind::failed,
              {planned.name, planned.from, planned.to, std::move(reason), problem}};
@@ -32,7 +37,7 @@ std::vector<PlacedActor> MoveProgress::remaining(std::vector<PlacedActor> actors
   std::vector<PlacedActor> open;
   for (PlacedActor& actor : actors) {
     if (const auto known = entries_.find(actor.name); known != entries_.end()) {
-      if (known->second.is_final()) continue;
+      if (known->second.is_final_on(actor.node)) continue;
       actor.failed_targets = known->second.failed_targets;
     }
     open.push_back(std::move(actor));
@@ -47,7 +52,8 @@ void MoveProgress::await_retry(const Entry& entry) {
 MoveProgress::Entry* MoveProgress::admit(const PlannedMove& move, TimePoint now) {
   const auto [position, is_new] = entries_.try_emplace(move.name);
   Entry& entry = position->second;
-  if (entry.is_final()) return nullptr;
+  if (entry.is_final_on(move.from)) return nullptr;
+  if (entry.outcome.kind == MoveOutcome::Kind::gone) entry.retry_at = now;
   entry.planned = move;
   if (is_new && rounds_ >= kRounds) {
     entry.fail("new actors appear as fast as others are moved", Problem::wrong_state, now);
@@ -60,8 +66,21 @@ MoveProgress::Entry* MoveProgress::admit(const PlannedMove& move, TimePoint now)
   return nullptr;
 }
 
+void MoveProgress::settle_contended(const Plan& plan) {
+  std::set<std::string> absent = std::exchange(contended_, {});
+  for (const auto* const list : {&plan.moves, &plan.blocked})
+    for (const PlannedMove& move : *list) contended_.insert(absent.extract(move.name));
+  for (const std::string& name : absent) {
+    Entry& entry = entries_.at(name);
+    if (entry.is_final()) continue;
+    entry.outcome.kind = MoveOutcome::Kind::gone;
+    entry.outcome.move.reason = "another operation has moved it";
+  }
+}
+
 std::vector<MoveBatch> MoveProgress::set_plan(const Plan& plan, TimePoint now) {
   retry_at_.reset();
+  settle_contended(plan);
   for (auto& [name, entry] : entries_) {
     if (entry.outcome.kind != MoveOutcome::Kind::unattempted) continue;
     // This remains true unless the new plan has the actor.
@@ -101,6 +120,10 @@ bool MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& res
   for (std::size_t i = 0; i < batch.names.size(); ++i) {
     Entry& entry = entries_.at(batch.names[i]);
     const Status& result = results.at(i);
+    if (!result && result.error().is(ErrorCode::relocation_in_progress))
+      contended_.insert(batch.names[i]);
+    else
+      contended_.erase(batch.names[i]);
     if (result) {
       entry.outcome = {MoveOutcome::Kind::moved, entry.planned};
       ++moved_;
@@ -111,6 +134,7 @@ bool MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& res
     } else if (result.error().is(ErrorCode::actor_not_found)) {
       entry.outcome = {MoveOutcome::Kind::gone, entry.planned};
       entry.outcome.move.reason = "it no longer runs on that node";
+      ++entry.attempts;
     } else if (!result.error().is(ErrorCode::request_canceled)) {
       entry.fail("moving to " + name_of_(batch.to) + ": " + result.error().message(),
                  problem_of(result.error().code()), now);

@@ -108,16 +108,22 @@ class GOAKT_INTERNAL_API MoveProgress {
     std::set<MemberId> failed_targets;
 
     bool is_final() const;
+    // An actor that is gone from one member may have been moved to another by a second planner.
+    bool is_final_on(const MemberId& member) const;
     void fail(std::string reason, Problem problem, TimePoint now);
   };
 
   // Returns the entry of the actor if an attempt is due, and otherwise null.
   Entry* admit(const PlannedMove& move, TimePoint now);
   void await_retry(const Entry& entry);
+  // Records that the contended actors have left if the plan no longer has them.
+  void settle_contended(const Plan& plan);
 
   const std::size_t batch_size_;
   const NameOfMember name_of_;
   std::map<std::string, Entry> entries_;
+  // The actors that another planner was moving at their last attempt.
+  std::set<std::string> contended_;
   std::optional<TimePoint> retry_at_;
   int rounds_ = 0;
   std::size_t moved_ = 0;

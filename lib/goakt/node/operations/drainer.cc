@@ -240,9 +240,7 @@ std::vector<cluster::PlacedActor> Drainer::local_actors() const {
 
 std::size_t Drainer::count_movable_actors() const {
   return static_cast<std::size_t>(
-      std::ranges::count_if(local_actors(), [](const cluster::PlacedActor& actor) {
-        return actor.is_relocatable && !actor.is_singleton;
-      }));
+      std::ranges::count_if(local_actors(), &cluster::PlacedActor::is_relocatable));
 }
 
 void Drainer::add_losses_at_stop(cluster::LossReport& losses) const {

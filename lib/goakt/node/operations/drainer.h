@@ -96,7 +96,6 @@ class GOAKT_INTERNAL_API Drainer {
   std::vector<cluster::PlacedActor> moving_by_name(const DrainRequest& request) const;
   bool is_another_in_service() const;
   std::vector<cluster::PlacedActor> local_actors() const;
-  // Singletons are not counted, because they are handed over afterwards.
   std::size_t count_movable_actors() const;
   // Adds what would be lost if the node stopped now.
   void add_losses_at_stop(cluster::LossReport& losses) const;

@@ -90,7 +90,8 @@ coro::Task<Result<cluster::Inventory>> take_cluster_inventory(const Dependencies
         inventory.actors, inventory.hosts, {wishes.balance->options.min_age_ms, kBusyMailboxDepth});
     GOAKT_CO_TRY(inventory.exempt, co_await asking);
   }
-  const int queries = settled_by ? kGrainLoadQueries : 1;
+  // Grains move only after the last actor, so a slow member need not delay the actors.
+  const int queries = settled_by && !moves_actors ? kGrainLoadQueries : 1;
   co_await add_grain_loads(deps, inventory.hosts, queries, stop);
   co_return std::move(inventory);
 }

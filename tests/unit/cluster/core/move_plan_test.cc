@@ -221,6 +221,31 @@ TEST_CASE_FIXTURE(Fleet, "a move that fails is tried three times, also with anot
       R"("actorsTruncated":1,"remaining":1})");
 }
 
+TEST_CASE_FIXTURE(Fleet, "an actor that another planner moves away is no failure") {
+  add(2, "a");
+  const auto outcomes = run([&](const std::string& name, const auto&) {
+    if (name == "n0") actors[0].node = MemberId("c");
+    return Status(fail(ErrorCode::relocation_in_progress));
+  });
+  REQUIRE(outcomes.size() == 2);
+  CHECK(outcomes[0].kind == MoveOutcome::Kind::failed);
+  CHECK(outcomes[0].move.name == "n1");
+  CHECK(outcomes[1].kind == MoveOutcome::Kind::gone);
+}
+
+TEST_CASE_FIXTURE(Fleet, "an actor that is gone from one member is planned for on another") {
+  add(1, "a");
+  MoveProgress progress(2);
+  const auto batches = progress.set_plan(plan({Vacate{"a"}}, rules, {hosts, actors}), now);
+  std::vector<Status> results;
+  results.emplace_back(fail(ErrorCode::actor_not_found));
+  progress.finish(batches.at(0), results, now);
+  CHECK(progress.remaining(actors).empty());
+  actors[0].node = MemberId("b");
+  const Plan next = plan({Vacate{"b"}}, rules, {hosts, progress.remaining(actors)});
+  CHECK(progress.set_plan(next, now).size() == 1);
+}
+
 TEST_CASE_FIXTURE(Fleet, "moves that are cancelled after any step account for every actor") {
   add(7, "a");
   add(1, "a", "till");

@@ -62,8 +62,8 @@ class PlanExecutor {
       plan_ = *std::move(planned);
       if (job_.limits.requires_lossless) GOAKT_CO_CHECK(plan_.losses.check_lossless());
       const bool has_deactivated = co_await deactivate();
-      // That takes time, so another plan must follow. After moves, one does anyway.
-      if (has_deactivated && plan_.moves.empty()) continue;
+      // That takes time, after which the targets of the moves may be out of date.
+      if (has_deactivated) continue;
       const std::vector<MoveBatch> batches = progress_.set_plan(plan_, strand_.now());
       co_await observer_.on_moves(plan_, progress_.total());
       if (batches.empty() && !progress_.retry_at()) break;

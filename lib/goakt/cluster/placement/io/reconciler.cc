@@ -129,7 +129,12 @@ bool Reconciler::is_spread_due(const ClusterView& view) {
   for (const Member& member : view.members())
     if (shares_grains(member))
       current.emplace_back(member.id, member.birthdate, member.status.lacks_database);
-  if (std::exchange(participants_, current) != current) {
+  const auto draining = std::ranges::count_if(view.present(), [](const Member& member) {
+    return member.status.state == NodeState::draining;
+  });
+  if (participants_ != current || draining_ != draining) {
+    participants_ = current;
+    draining_ = draining;
     spread_.stop.request_stop();
     spread_at_ = time_after(strand_->now(), options_.spread_delay);
     spreads_left_ = kSpreadsPerChange;
@@ -177,6 +182,7 @@ MoveJob Reconciler::spread_grains() const {
           [this](const MoveProgress&) { return count_all_grains(); },
           {.concurrency = std::clamp<std::size_t>(rate / kBatchesPerSecond, 1,
                                                   wire::HandOverGrains::kMaxCount),
+           .deadline = Duration::zero(),  // A failed count is repeated only after the delay.
            .rate = rate}};
 }
 

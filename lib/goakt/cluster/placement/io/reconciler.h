@@ -6,6 +6,7 @@
 #include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/placement/io/plan_executor.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -86,6 +87,8 @@ class Reconciler {
   Run foreign_grains_, durable_grains_, outboxes_, spread_;
   std::optional<TimePoint> stranded_since_;
   std::vector<Participant> participants_;
+  // The end of a drain is a change too, because its grains may have landed unevenly.
+  std::ptrdiff_t draining_ = 0;
   TimePoint spread_at_{};
   int spreads_left_ = 0;
 };
