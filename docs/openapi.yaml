@@ -919,6 +919,7 @@ components:
         datacenter: {type: string, description: set if the actor runs in another datacenter}
         impl: {type: string}
         parent: {type: string}
+        path: {type: string, description: "set for a child: the names from its top-level actor down to it, as in shop/orders/payment"}
         state: {type: string, x-extensible-enum: [running, paused, suspended, stopping, stopped]}
         relocatable: {type: boolean}
         system: {type: boolean}
@@ -936,6 +937,7 @@ components:
         node: {type: string}
         impl: {type: string}
         parent: {type: string}
+        path: {type: string, description: "set for a child: the names from its top-level actor down to it, as in shop/orders/payment"}
         state: {type: string, x-extensible-enum: [running, paused, suspended, stopping, stopped, passivated]}
         stateSince: {$ref: "#/components/schemas/Time"}
         stateReason: {type: string, description: why the actor is suspended}

@@ -132,8 +132,9 @@ void add_descendants(const Json& actor, const std::string& scope, std::vector<Js
   for (const Json& child : actor.items("children")) {
     const std::string name = child.text("name");
     // grain/KIND only groups the grains of a kind.
-    if (!name.starts_with("grain/")) rows.push_back({{"name", scope + name}});
-    add_descendants(child, name + "/", rows);
+    const bool is_group = name.starts_with("grain/");
+    if (!is_group) rows.push_back({{"name", scope + name}});
+    add_descendants(child, (is_group ? name : scope + name) + "/", rows);
   }
 }
 
@@ -143,9 +144,10 @@ void print_tree_names(Session& session, const Trees& trees, const std::string& r
     // Without a root, these are the guardians.
     for (const Json& top : tree.items("root.children")) {
       const std::string name = top.text("name");
-      if (!root.empty() && !name.starts_with("grain/"))
-        rows.push_back({{"name", plain_name(root)}});
-      add_descendants(top, root.empty() ? "" : name + "/", rows);
+      const bool is_group = name.starts_with("grain/");
+      if (!root.empty() && !is_group) rows.push_back({{"name", plain_name(root)}});
+      const std::string path(is_group ? name : plain_name(root));
+      add_descendants(top, root.empty() ? "" : path + "/", rows);
     }
   }
   session.out().list(schema_of("actor"), rows);

@@ -268,7 +268,9 @@ bool ActorFilter::requires_singleton() const {
 
 bool ActorFilter::matches(const Pid& pid) const {
   if (!prefix_.empty() && !pid.name().starts_with(prefix_)) return false;
-  if (!prefix_parent_.empty() && parent_name(pid) != prefix_parent_) return false;
+  if (!prefix_parent_.empty() && parent_name(pid) != prefix_parent_ &&
+      full_path(pid) != prefix_parent_ + "/" + pid.name())
+    return false;
   return std::all_of(terms_.begin(), terms_.end(),
                      [&](const Term& term) { return holds(term, pid); });
 }

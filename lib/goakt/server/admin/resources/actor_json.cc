@@ -24,7 +24,8 @@ Json actor_header(const Pid& pid, const operations::LocalNode& node, const char*
   Json json;
   json.set("kind", kind).set("name", pid.name()).set("address", pid.path());
   json.set("actorKind", pid.kind()).set("node", node.name()).set("impl", "cpp");
-  if (const std::string parent = parent_name(pid); !parent.empty()) json.set("parent", parent);
+  if (const std::string parent = parent_name(pid); !parent.empty())
+    json.set("parent", parent).set("path", full_path(pid));
   json.set("state", state_of(pid, node.is_paused())).set("relocatable", pid.is_relocatable());
   if (pid.is_system()) json.set("system", true);
   return json;
@@ -100,6 +101,13 @@ std::string parent_name(const Pid& pid) {
   const Pid parent = pid.parent();
   if (!parent || parent == pid || parent.is_system()) return {};
   return parent.name();
+}
+
+std::string full_path(const Pid& pid) {
+  std::string path = pid.name();
+  for (Pid above = pid.parent(); above && !above.is_system(); above = above.parent())
+    path.insert(0, above.name() + "/");
+  return path;
 }
 
 Json actor_summary(const Pid& pid, const operations::LocalNode& node) {

@@ -24,9 +24,8 @@ constexpr std::chrono::seconds kMemberTimeout{5};
 // The response to a spawn. The new actor may run on another member of the cluster.
 HandlerResult describe_new_actor(const Request& request, const Pid& pid,
                                  const operations::LocalNode& node) {
-  const std::string parent = parent_name(pid);
-  std::string location = "/v1/actors/" + (parent.empty() ? "" : parent + "%2F");
-  location += pid.name();
+  std::string location = "/v1/actors/";
+  for (const char c : full_path(pid)) location += c == '/' ? "%2F" : std::string(1, c);
   Json document;
   if (pid.is_local()) {
     document = actor_document(pid, node, request.role);

@@ -227,7 +227,7 @@ Prepared stop_actor(const Request& request, const operations::LocalNode& node) {
     return PlannedChange{"actor.stop", name, "would do nothing: " + name + " does not exist",
                          no_content};
   }
-  const std::string name(exact_name(pid->path()));
+  const std::string name = full_path(*pid);
   return PlannedChange{"actor.stop", name, "would stop " + name + and_descendants(*pid),
                        [pid = *pid]() -> HandlerResult {
                          if (const Status stopped = pid.stop_blocking(); !stopped)
@@ -240,7 +240,7 @@ Prepared stop_actor(const Request& request, const operations::LocalNode& node) {
 Prepared passivate(const Request& request, const operations::LocalNode& node) {
   const auto pid = find_user_actor(request, node);
   if (!pid) return problem(pid.error());
-  const std::string name(exact_name(pid->path()));
+  const std::string name = full_path(*pid);
   return PlannedChange{"actor.passivate", name, "would passivate " + name + and_descendants(*pid),
                        [pid = *pid, &node]() -> HandlerResult {
                          Json before = actor_document(pid, node, Role::operate);
@@ -264,7 +264,7 @@ Prepared passivation(const Request& request, const operations::LocalNode& node) 
   if (!paused) fields.add_error("paused", "is required: true or false");
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  const std::string name(exact_name(pid->path()));
+  const std::string name = full_path(*pid);
   return PlannedChange{
       "actor.passivation", name,
       std::string(*paused ? "would pause" : "would resume") + " the passivation of " + name,
@@ -289,7 +289,7 @@ Preparer on_actor(const operations::LocalNode& node, const char* verb, Act act,
   return [&node, verb, act, effect_on](const Request& request) -> Prepared {
     const auto pid = find_user_actor(request, node);
     if (!pid) return problem(pid.error());
-    const std::string name(exact_name(pid->path()));
+    const std::string name = full_path(*pid);
     return PlannedChange{
         std::string("actor.") + verb, name,
         std::string("would ") + verb + " " + name + (effect_on ? effect_on(*pid) : ""),
