@@ -106,11 +106,32 @@ def test_a_drain_moves_a_tree_with_its_state(folder):
             second.ctl("spawn", name, "--kind", "demo.counter", "--parent", parent)
             second.ctl("ask", path, "--int", str(number))
         assert "would stop shop and its 4 descendants" in second.ctl("stop", "shop", "--dry-run")
+        assert "would stop shop/stock/north" in second.ctl("stop", "shop/stock/north", "--dry-run")
+        for listing in (("ls",), ("tree",), ("tree", "shop/stock")):
+            assert "actor/shop/stock/north" in second.ctl(*listing, "-o", "name").split()
+        assert "shop/stock/north" in second.ctl("api", "GET", "/v1/actors?prefix=shop/stock/n", "--jq", ".items[0].path")
         assert "and stop its 2 children" in second.ctl("restart", "shop/stock", "--dry-run")
 
         second.ctl("drain", ids[1], "--yes")
         assert "shop" not in actors(second)
         assert [int(first.ctl("ask", path, "--int", "0", "--jq", ".message")) for path in paths] == [1, 2, 3, 4]
+
+
+def test_only_a_forced_drain_gives_up_a_child_whose_address_is_taken(folder):
+    cluster, ids = trio(folder)
+    with three_nodes(cluster) as (first, second, _):
+        for node, member, top in ((first, ids[0], "order2"), (second, ids[1], "order1")):
+            node.ctl("spawn", top, "--kind", "demo.counter", "--node", member)
+            node.ctl("spawn", "items", "--kind", "demo.counter", "--parent", top)
+            node.ctl("spawn", "first", "--kind", "demo.counter", "--parent", f"{top}/items")
+        second.ctl("ask", "order1/items/first", "--int", "7")
+
+        refused = second.try_ctl("drain", ids[1], "--to", ids[0], "--require-lossless", "-y")
+        assert refused.returncode != 0 and "has the address items/first" in refused.stdout + refused.stderr
+        assert int(second.ctl("ask", "order1/items/first", "--int", "0", "--jq", ".message")) == 7
+
+        forced = second.try_ctl("drain", ids[1], "--to", ids[0], "--force", "-y")
+        assert forced.returncode == 0 and "lost 1 child: order1/items/first" in forced.stdout + forced.stderr
 
 
 def test_a_drain_says_what_it_loses_and_can_refuse_that(folder):

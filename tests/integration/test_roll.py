@@ -189,9 +189,9 @@ def test_a_roll_of_five_nodes_under_load_loses_nothing(folder):
             tree = f"tree-{number}"
             node.ctl("spawn", tree, "--kind", "demo.counter")
             node.ctl("spawn", "child", "--kind", "demo.counter", "--parent", tree)
-            node.ctl("spawn", "grandchild", "--kind", "demo.counter", "--parent", f"{tree}/child")
+            node.ctl("spawn", f"grandchild-{number}", "--kind", "demo.counter", "--parent", f"{tree}/child")
             node.ctl("spawn", f"single-{number}", "--kind", "demo.counter", "--singleton")
-            names += [tree, f"{tree}/child", f"{tree}/child/grandchild", f"single-{number}"]
+            names += [tree, f"{tree}/child", f"{tree}/child/grandchild-{number}", f"single-{number}"]
         sums = {name: f'"{number}"\n' for number, name in enumerate(names, 1)}
         assert {name: cluster.started[0].ctl("ask", name, "--int", str(number)) for number, name in enumerate(names, 1)} == sums
         is_done = threading.Event()

@@ -1,6 +1,7 @@
 #include "goakt/remote/placement_handler.h"
 
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/message/moving_tree.h"
 #include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/remote/wire/losses.h"
@@ -41,6 +42,7 @@ void write_tree_summary(const wire::TreeSummary& tree, SparedActorsResponse::Tre
   write_sample(tree.descendants, *to.mutable_descendants());
   write_sample(tree.without_snapshot, *to.mutable_without_snapshot());
   write_sample(tree.from_code, *to.mutable_from_code());
+  write_sample(tree.beyond_limits, *to.mutable_beyond_limits());
 }
 
 RequestResult<SparedActorsResponse> select_exempt(const HandlerContext& node,
@@ -154,7 +156,8 @@ wire::Encoded<std::vector<wire::TreeSummary>> DescribeTrees::encode(const HostPo
         Response trees;
         for (const auto& tree : answer.trees())
           trees.push_back({tree.may_save_snapshot(), read_sample(tree.descendants()),
-                           read_sample(tree.without_snapshot()), read_sample(tree.from_code())});
+                           read_sample(tree.without_snapshot()), read_sample(tree.from_code()),
+                           read_sample(tree.beyond_limits())});
         if (trees.size() != count) return fail(ErrorCode::invalid_response);
         return trees;
       });
@@ -164,6 +167,7 @@ wire::TreeSummary summarize_tree(const Pid& actor) {
   wire::TreeSummary tree;
   if (!actor) return tree;
   const std::vector<TreeMember> members = inventory_of(actor);
+  std::size_t sent = 0;
   for (const TreeMember& member : members) {
     if (&member == &members.front()) {
       tree.may_save_snapshot = member.may_save_snapshot;
@@ -171,7 +175,12 @@ wire::TreeSummary summarize_tree(const Pid& actor) {
     }
     tree.descendants.add(member.path);
     if (!member.may_save_snapshot) tree.without_snapshot.add(member.path);
-    if (!member.is_from_outside) tree.from_code.add(member.path);
+    // As in pack_tree(), which skips a descendant that has neither options nor a snapshot.
+    if ((member.is_from_outside || member.may_save_snapshot) &&
+        (!is_descendant_path(member.path, members.front().path) || ++sent > Descendant::kMaxCount))
+      tree.beyond_limits.add(member.path);
+    else if (!member.is_from_outside)
+      tree.from_code.add(member.path);
   }
   return tree;
 }

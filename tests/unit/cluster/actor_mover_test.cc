@@ -18,6 +18,7 @@
 #include "goakt/cluster/placement/packed_tree.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
+#include "goakt/remote/placement_handler.h"
 #include "goakt/remote/wire/member_requests.h"
 #include "tests/unit/cluster/core/memory_store.h"
 #include "tests/unit/manual_executor.h"
@@ -742,6 +743,39 @@ TEST_CASE_FIXTURE(Trio, "a tree stays undisturbed if the target lacks the kind o
   CHECK(fails_with(a.move(b), ErrorCode::type_not_registered));
   CHECK(child->ask<std::string>(Agent::Run{[](ReceiveContext&) {}}, kLong));
   CHECK(a.script.stops == 0);
+}
+
+TEST_CASE_FIXTURE(Trio, "a target on which the address of a descendant is taken refuses the tree") {
+  filled(a.spawn_below(a.spawn_below(x, "items"), "first"), 3);
+  const auto other = internal::spawn_from_spec(*b.system, "y", internal::spec_of<Agent>({}), {});
+  REQUIRE(other);
+  b.spawn_below(b.spawn_below(*other, "items"), "first");
+  CHECK(fails_with(a.move(b), ErrorCode::init_failure));
+  CHECK(count() == 0);
+  CHECK(count_of(a.find({"items", "first"})) == 3);
+
+  const auto forced = a.try_moves(
+      {"x"}, b.meta, {.grace = kLong, .start_timeout = kLong, .may_lose_children = {"x"}});
+  REQUIRE(forced.at(0));
+  REQUIRE(forced[0]->size() == 1);
+  CHECK(forced[0]->front().what == "x/items/first");
+}
+
+TEST_CASE_FIXTURE(Trio, "the summary of a tree names the descendants that are too deep") {
+  Pid deepest = x;
+  for (std::size_t i = 0; i <= Descendant::kMaxDepth; ++i)
+    deepest = a.spawn_below(deepest, "n" + std::to_string(i));
+  const wire::TreeSummary tree = remote::summarize_tree(x);
+  REQUIRE(tree.beyond_limits.count == 1);
+  CHECK(tree.beyond_limits.paths[0].ends_with("/" + deepest.name()));
+}
+
+TEST_CASE("a descendant whose kind is too long is lost instead of its whole tree") {
+  const std::string kind(wire::TakeOver::kMaxKindBytes + 1, 'k');
+  const auto packed = pack_tree({"x", 0, {Descendant{"x/a", kind, {}, "s"}}}, Host{}, 10'000);
+  REQUIRE(packed);
+  CHECK(packed->descendants.empty());
+  CHECK(packed->losses.size() == 1);
 }
 
 TEST_CASE_FIXTURE(Trio, "a child that cannot read its snapshot starts without it") {

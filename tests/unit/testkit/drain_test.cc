@@ -1,3 +1,4 @@
+#include "goakt/actor/ports/prepared_spawn.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/cluster/test_cluster.h"
@@ -209,6 +210,35 @@ TEST_CASE("drain: one that must be lossless stops at the move, and another names
   REQUIRE(losses.size() == 1);
   CHECK(losses[0] == "the state of 1 actor: memo (it saves no snapshot)");
   CHECK(cluster.node_of("memo") == 0);
+}
+
+class Holder final : public goakt::Actor {
+  Number echo(const Number& m) { return m; }
+
+ public:
+  std::optional<std::string> save_snapshot() const override { return "empty"; }
+
+  goakt::Status restore_snapshot(std::string_view) override { return {}; }
+
+  static constexpr auto handles = goakt::handlers(&Holder::echo);
+};
+
+TEST_CASE("drain: one that must be lossless fails if the target loses something") {
+  const auto kinds = [](bool reads_snapshots) -> goakt::TestPlugin {
+    return [reads_snapshots](goakt::Plugin& plugin) {
+      plugin.actor<Holder>("holder");
+      plugin.actor<Sum>("sum", {}, reads_snapshots);
+    };
+  };
+  TestCluster cluster(1, {.nodes = 2, .node_versions = {{1, {"2", kinds(false)}}}}, kinds(true));
+  const goakt::Pid top = cluster.node(0).spawn_on("top", "holder", {.node = cluster.address(0)});
+  auto spec = goakt::internal::spec_of<Sum>({}, true);
+  spec.kind = "sum";
+  REQUIRE(goakt::spawn_child_from_outside(top, "part", {std::move(spec), {}}));
+  const goakt::TestDrainOptions lossless{.require_lossless = true};
+  CHECK_THROWS_WITH_AS(cluster.drain(0, lossless),
+                       doctest::Contains("has lost the state of 1 actor: top/part"),
+                       goakt::TestFailure);
 }
 
 TEST_CASE("drain: the last active node refuses it") {

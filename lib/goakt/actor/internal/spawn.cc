@@ -252,7 +252,12 @@ Status claim_name(System& system, SpawnRequest& request, Cell*& cell, Pid& exist
     if (cell == nullptr) cell = &make_cell(system, request);
     bool wire_address_taken;
     if (system.names.insert(*cell, wire_address_taken)) return {};
-    if (wire_address_taken) return unexpected(errors::actor_already_exists(request.name));
+    if (wire_address_taken)
+      return unexpected(errors::actor_already_exists(request.name)
+                            .with_hint("another actor on this node has the address " +
+                                       std::string(request.parent->name()) + "/" +
+                                       std::string(request.name) +
+                                       ", which names only the parent; rename one of the two"));
   }
 }
 

@@ -16,6 +16,13 @@ bool has_ended(const Pid& actor) {
   return !PidAccess::cell(actor)->is(PidAccess::generation(actor));
 }
 
+// Returns an upper bound of the memory for a waiting descendant. Its path is also its key.
+std::size_t memory_of(const Descendant& descendant) {
+  // The node of the map with the key and the ancestor, and the allocator's share of six blocks.
+  constexpr std::size_t kOverhead = sizeof(Descendant) + 96 + 6 * 24;
+  return kOverhead + descendant.path.size() + descendant.bytes();
+}
+
 Status spawn_again(const Pid& parent, const Descendant& child, const MakeChild& make_child) {
   try {
     GOAKT_TRY(PreparedSpawn spawn, make_child(child));
@@ -62,7 +69,7 @@ void ArrivedTrees::add(Cell& top, const Arrival& arrival) {
     for (const Descendant& descendant : arrival.descendants)
       if (descendant.has_content() &&
           tree.waiting.emplace(descendant.path, Waiting{descendant, Life::of(top)}).second)
-        bytes_ += descendant.bytes();
+        bytes_ += memory_of(descendant);
     has_trees_ = true;
   }
   start_children(top, place);
@@ -78,7 +85,7 @@ void ArrivedTrees::add(Cell& top, const Arrival& arrival) {
     std::size_t bytes = bytes_;
     for (auto other = trees_.begin(); bytes > kMaxBytes && other != trees_.end(); ++other) {
       if (other->second.first_losses) continue;
-      for (const auto& entry : other->second.waiting) bytes -= entry.second.bytes();
+      for (const auto& entry : other->second.waiting) bytes -= memory_of(entry.second);
       oldest.push_back(other->first);
     }
   }
@@ -125,7 +132,7 @@ void ArrivedTrees::on_child_started(Cell& child) {
     Tree& tree = trees_.at(place->tree);
     if (const auto claimed = tree.waiting.extract(place->path)) {
       const Waiting& former = claimed.mapped();
-      bytes_ -= former.bytes();
+      bytes_ -= memory_of(former);
       if (former.snapshot && !is_obsolete(former) &&
           !names::is_same_type(former.kind, child.kind->name))
         report(tree, {{former.path, Loss::Kind::state, "it was of the kind " + former.kind}});
@@ -159,7 +166,7 @@ void ArrivedTrees::start_children(Cell& parent, const Place& place) {
          next != waiting.end() && next->first.starts_with(prefix);) {
       Waiting& below = next->second;
       if (is_obsolete(below)) {
-        bytes_ -= below.bytes();
+        bytes_ -= memory_of(below);
         next = waiting.erase(next);
         continue;
       }
@@ -180,11 +187,11 @@ void ArrivedTrees::give_up(const Place& place, const Error& error) {
   if (tree == trees_.end()) return;
   auto& waiting = tree->second.waiting;
   std::vector<Loss> losses = {{place.path, Loss::Kind::child, error.message()}};
-  if (const auto child = waiting.extract(place.path)) bytes_ -= child.mapped().bytes();
+  if (const auto child = waiting.extract(place.path)) bytes_ -= memory_of(child.mapped());
   const std::string prefix = place.path + "/";
   for (auto next = waiting.lower_bound(prefix);
        next != waiting.end() && next->first.starts_with(prefix); next = waiting.erase(next)) {
-    bytes_ -= next->second.bytes();
+    bytes_ -= memory_of(next->second);
     losses.push_back({next->first, Loss::Kind::child, "its parent has not started"});
   }
   report(tree->second, std::move(losses));
@@ -217,7 +224,7 @@ void ArrivedTrees::forget(const Cell& top) {
 
 void ArrivedTrees::remove(std::uint64_t id) {
   const auto removed = trees_.extract(id);
-  for (const auto& entry : removed.mapped().waiting) bytes_ -= entry.second.bytes();
+  for (const auto& entry : removed.mapped().waiting) bytes_ -= memory_of(entry.second);
   // The cell may belong to the actor of a later tree.
   if (const auto found = ids_.find(PidAccess::cell(removed.mapped().top));
       found != ids_.end() && found->second == id)

@@ -46,7 +46,9 @@ LossItems losses_of_actor(const PlannedMove& move, const Inventory& inventory,
     add_sample(LossKind::child, tree.descendants, target.name + " cannot take children", items);
     return items;
   }
-  descendants += tree.descendants.count;
+  descendants +=
+      tree.descendants.count - std::min(tree.descendants.count, tree.beyond_limits.count);
+  add_sample(LossKind::child, tree.beyond_limits, "the tree is too large or too deep", items);
   add_sample(LossKind::state, tree.without_snapshot, no_snapshot, items);
   add_sample(LossKind::respawn, tree.from_code, {}, items);
   return items;

@@ -114,6 +114,11 @@ std::vector<MoveBatch> MoveProgress::set_plan(const Plan& plan, TimePoint now) {
   return batches;
 }
 
+bool MoveProgress::is_last_resort(const std::string& name) const {
+  const Entry& entry = entries_.at(name);
+  return entry.attempts + 1 >= kAttempts || entry.failed_targets.contains(entry.planned.to);
+}
+
 bool MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& results,
                           TimePoint now) {
   std::size_t failures = 0;

@@ -28,6 +28,8 @@ struct MoveBatch {
   MemberId to;
   std::vector<std::string> names;
   bool overrides_cordon = false;  // as in PlannedMove
+  // As in MoveOptions. It has an effect only if this node is the source.
+  std::set<std::string> may_lose_children = {};
 };
 
 // What has become of an actor.
@@ -86,6 +88,10 @@ class GOAKT_INTERNAL_API MoveProgress {
   // report only if it stops, is no attempt. Returns false if all moves have failed: one of the two
   // members may have failed, so further batches of the plan would pause their actors in vain.
   bool finish(const MoveBatch& batch, const std::vector<Status>& results, TimePoint now);
+
+  // Returns true if the attempt that is due for that actor is its last one, or repeats a target
+  // that has failed, which a plan does only if there is no other.
+  bool is_last_resort(const std::string& name) const;
 
   // After finish(): the failure of that actor is final.
   void give_up(const std::string& name) { entries_.at(name).attempts = kAttempts; }

@@ -60,6 +60,7 @@ struct Mover::Batch {
         start_timeout(options.start_timeout),
         overrides_cordon(options.overrides_cordon),
         requires_lossless(options.requires_lossless),
+        may_lose_children(options.may_lose_children),
         outcomes(size),
         undecided(size),
         all_stopped(strand),
@@ -92,6 +93,7 @@ struct Mover::Batch {
   const Duration start_timeout;
   const bool overrides_cordon;
   const bool requires_lossless;
+  const std::set<std::string> may_lose_children;
 
   // The actors that are finishing their work.
   std::vector<MovableActor*> stopping;
@@ -317,8 +319,9 @@ coro::Task<MoveResult> Mover::transfer(BatchPtr batch, const MovingName& moving,
     co_return std::move(losses);
   }
   batch->source = moving.record.owner.node;
-  batch->waiting.push_back({{name, moving.encoded, moving.store, moving.version,
-                             std::move(stopped.snapshot), std::move(stopped.tree.descendants)}});
+  batch->waiting.push_back(
+      {{name, moving.encoded, moving.store, moving.version, std::move(stopped.snapshot),
+        std::move(stopped.tree.descendants), batch->may_lose_children.contains(name)}});
   auto started = batch->waiting.back().started.add();
   if (!batch->is_sending) strand_->start(send_waiting(batch));
   GOAKT_CO_TRY(const std::vector<Loss> on_target, co_await started);

@@ -15,6 +15,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,8 @@ struct MoveOptions {
   // An actor whose tree would have a Loss stays, and nothing of the tree is stopped. What the
   // target loses when it starts the descendants is known too late for that, and is only reported.
   bool requires_lossless = false;
+  // The actors for which wire::TakeOver::Actor::may_lose_children is set.
+  std::set<std::string> may_lose_children = {};
 };
 
 // A top-level actor of this node, for the duration of one move. actor/ports/move.h describes the

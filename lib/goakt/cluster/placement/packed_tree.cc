@@ -1,5 +1,7 @@
 #include "goakt/cluster/placement/packed_tree.h"
 
+#include "goakt/remote/wire/member_requests.h"
+
 #include <algorithm>
 #include <functional>
 #include <set>
@@ -42,6 +44,10 @@ Result<PackedTree> pack_tree(const MovingTree& tree, const Host& target, std::si
       return fail(ErrorCode::type_not_registered, target.name + " does not have the kind " +
                                                       descendant.kind + " of " + descendant.path);
     Descendant bare{descendant.path, descendant.kind, descendant.options};
+    if (bare.kind.size() > wire::TakeOver::kMaxKindBytes) {
+      packed.losses.push_back({bare.path, Loss::Kind::child, "the name of its kind is too long"});
+      continue;
+    }
     if (!is_descendant_path(bare.path, tree.name) || bare.bytes() > room ||
         packed.descendants.size() == Descendant::kMaxCount) {
       packed.losses.push_back({bare.path, Loss::Kind::child, "the tree is too large or too deep"});

@@ -267,7 +267,8 @@ cluster::MoveJob Drainer::job_for(const DrainRequest& request) const {
   return {.wishes = {std::move(wish)},
           .take_inventory = take_inventory,
           .limits = request.limits,
-          .is_drain = true};
+          .is_drain = true,
+          .may_lose_children = request.is_forced && !request.limits.requires_lossless};
 }
 
 std::vector<cluster::PlacedActor> Drainer::moving_by_name(const DrainRequest& request) const {

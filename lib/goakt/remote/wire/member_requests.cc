@@ -147,6 +147,7 @@ Encoded<std::vector<MoveResult>> TakeOver::encode(const HostPort&) const {
     moving.set_store(actor.store);
     moving.set_version(actor.version);
     moving.set_is_foreign(is_foreign);
+    moving.set_may_lose_children(actor.may_lose_children);
     if (actor.snapshot) moving.set_snapshot(*actor.snapshot);
     for (const Descendant& descendant : actor.descendants) {
       internalpb::MovingDescendant& added = *moving.add_descendants();

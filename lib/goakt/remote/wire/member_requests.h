@@ -120,6 +120,9 @@ struct GOAKT_INTERNAL_API Relocate {
 // Lets a goaktd continue actors that the node `source` has stopped. Gets for each of them whether
 // it has started, and what its tree has lost at that start.
 struct GOAKT_INTERNAL_API TakeOver {
+  // The limit of Descendant::kind, which may be the name of a C++ class.
+  static constexpr std::size_t kMaxKindBytes = 1'024;
+
   struct Actor {
     std::string name;
     // The record as it is stored, the identity of the store, and the version there.
@@ -128,6 +131,8 @@ struct GOAKT_INTERNAL_API TakeOver {
     std::uint64_t version = 0;
     std::optional<std::string> snapshot = {};
     std::vector<Descendant> descendants = {};
+    // Without this, the receiver refuses the actor if the address of a descendant is taken there.
+    bool may_lose_children = false;
   };
 
   using Response = std::vector<MoveResult>;

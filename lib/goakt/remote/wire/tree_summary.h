@@ -29,6 +29,8 @@ struct TreeSummary {
   Sample without_snapshot = {};
   // Those of them that only the code of their parents can spawn.
   Sample from_code = {};
+  // Those of them that are beyond the limits of a tree in Descendant.
+  Sample beyond_limits = {};
 };
 
 }  // namespace goakt::wire

@@ -240,6 +240,13 @@ TEST_CASE_FIXTURE(DrainedShop, "a plan names the children that an older target c
   CHECK_FALSE(planned.losses.check_lossless().has_value());
 }
 
+TEST_CASE_FIXTURE(DrainedShop, "a plan names the children beyond the limits of a tree") {
+  inventory.trees["shop"].beyond_limits.add("shop/till");
+  const Plan planned = forecast();
+  CHECK(planned.descendants == 4);
+  CHECK(planned.losses.describe().starts_with("1 child: shop/till (the tree is too large"));
+}
+
 TEST_CASE_FIXTURE(DrainedShop, "a plan that does not know a tree is not lossless") {
   inventory.trees.clear();
   const Status lossless = forecast().losses.check_lossless();

@@ -423,7 +423,8 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::move_own(const Mov
         .grace = grace,
         .is_cancelled = [this, stop] { return stop.stop_requested() || !cluster(); },
         .overrides_cordon = batch.overrides_cordon,
-        .requires_lossless = requires_lossless};
+        .requires_lossless = requires_lossless,
+        .may_lose_children = batch.may_lose_children};
     auto moving = strand.call<std::vector<MoveResult>>(
         std::bind_front(&ActorMover::begin_move, &open->mover, batch.names, to, options));
     co_return co_await moving;

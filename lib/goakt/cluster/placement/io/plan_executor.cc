@@ -127,8 +127,11 @@ class PlanExecutor {
   }
 
   coro::Task<Status> move_all(const std::vector<MoveBatch>& batches) {
-    for (const MoveBatch& batch : batches) {
+    for (MoveBatch batch : batches) {
       if (stop_.stop_requested()) break;
+      for (const std::string& name : batch.names)
+        if (job_.may_lose_children && progress_.is_last_resort(name))
+          batch.may_lose_children.insert(name);
       GOAKT_CO_CHECK(check_deadline());
       const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline_ - strand_.now());
       GOAKT_CO_CHECK(co_await admit(batch.names.size()));
@@ -138,6 +141,9 @@ class PlanExecutor {
       const bool is_plan_valid = progress_.finish(batch, results, strand_.now());
       note_losses(batch, moved);
       co_await observer_.on_moved(batch, results);
+      if (job_.limits.requires_lossless && !losses_.check_lossless())
+        co_return fail(ErrorCode::invalid_argument,
+                       "it had to be lossless, but has lost " + losses_.describe());
       if (!is_plan_valid) break;
     }
     co_return Status();

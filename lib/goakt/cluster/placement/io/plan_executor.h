@@ -29,7 +29,8 @@ struct MoveLimits {
   Duration deadline = std::chrono::hours(24);
   // In moves per second; 0 is no limit.
   std::uint64_t rate = 0;
-  // A plan that would lose something ends the job, and an actor whose move would stays.
+  // A plan that would lose something ends the job, and so does a loss on a target. An actor whose
+  // move would lose something stays.
   bool requires_lossless = false;
 };
 
@@ -45,6 +46,8 @@ struct MoveJob {
   std::function<coro::Task<Status>(std::uint64_t moves)> may_move = {};
   // See forecast_losses().
   bool is_drain = false;
+  // As a last resort, a tree moves without the children whose addresses are taken on the target.
+  bool may_lose_children = false;
 };
 
 // Follows an execution, which waits for its coroutines.
@@ -74,7 +77,7 @@ struct TransferOutcome {
 
 struct Execution {
   // Errors: request_timeout at the deadline, request_canceled, those of the job's functions, and
-  // that of LossReport::check_lossless().
+  // invalid_argument for MoveLimits::requires_lossless.
   Status status = {};
   // In every case, these have all that was planned for.
   std::vector<MoveOutcome> actors = {};

@@ -18,6 +18,7 @@
 #include <internal/remoting.pb.h>
 #include <memory>
 #include <optional>
+#include <set>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -188,12 +189,34 @@ std::optional<std::vector<Descendant>> read_descendants(const MovingActor& movin
   if (std::cmp_greater(moving.descendants_size(), Descendant::kMaxCount)) return std::nullopt;
   std::vector<Descendant> descendants;
   for (const MovingDescendant& one : moving.descendants()) {
-    if (!is_descendant_path(one.path(), top)) return std::nullopt;
+    if (!is_descendant_path(one.path(), top) || one.kind().size() > wire::TakeOver::kMaxKindBytes)
+      return std::nullopt;
     Descendant& descendant = descendants.emplace_back(Descendant{one.path(), one.kind()});
     if (one.has_options()) descendant.options = one.options();
     if (one.has_snapshot()) descendant.snapshot = one.snapshot();
   }
   return descendants;
+}
+
+// Returns the "parent/name" at the end of the path of a descendant, which is all that its address
+// has.
+std::string_view address_part(std::string_view path) {
+  return path.substr(path.rfind('/', path.rfind('/') - 1) + 1);
+}
+
+// Returns a descendant that could not start, because its address belongs to an actor of this node
+// or is `reserved`.
+const Descendant* find_address_conflict(const HandlerContext& node,
+                                        const std::vector<Descendant>& descendants,
+                                        const std::set<std::string, std::less<>>& reserved) {
+  for (const Descendant& descendant : descendants) {
+    const std::string_view address = address_part(descendant.path);
+    const std::size_t slash = address.find('/');
+    if (reserved.contains(address) ||
+        node.runtime.actors().find(address.substr(0, slash), address.substr(slash + 1)))
+      return &descendant;
+  }
+  return nullptr;
 }
 
 RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
@@ -227,6 +250,7 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
     add(record, record.owner_birthdate() != 0 ? orphan : nullptr);
   const std::size_t first_moving = names.size();
   std::vector<std::shared_ptr<std::vector<Loss>>> losses;
+  std::set<std::string, std::less<>> reserved;  // by the earlier trees of this request
   for (const MovingActor& moving : query.moving()) {
     Arrival arrival{.record = moving.record().SerializeAsString(),
                     .store = moving.store(),
@@ -239,6 +263,17 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
       refuse(std::string(arrival.source.name()), "the descendants of the actor are invalid");
       continue;
     }
+    // Before the name is claimed, so that the whole tree can continue on its source.
+    if (const Descendant* const conflict =
+            moving.may_lose_children() ? nullptr
+                                       : find_address_conflict(node, *descendants, reserved)) {
+      refuse(std::string(arrival.source.name()),
+             conflict->path + " could not start there, because another actor has the address " +
+                 std::string(address_part(conflict->path)));
+      continue;
+    }
+    for (const Descendant& descendant : *descendants)
+      reserved.emplace(address_part(descendant.path));
     arrival.descendants = *std::move(descendants);
     arrival.make_child = child_maker(node.system, node.options.make_actor);
     arrival.losses = losses.emplace_back(std::make_shared<std::vector<Loss>>());
