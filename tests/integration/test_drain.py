@@ -139,14 +139,15 @@ def test_a_drain_says_what_it_loses_and_can_refuse_that(folder):
     with three_nodes(cluster) as (first, second, _):
         first.ctl("spawn", "oak", "--kind", "demo.tree", "--node", ids[1])
         second.ctl("ask", "oak", "--int", "3")
-        lost = "the state of 4 actors: oak, oak/oak-"
+        lost = "the state of 4 actors: oak, oak/oak-1, oak/oak-2 and 1 more"
         children = "3 children, unless their parents spawn them again"
         for command in (("drain", ids[1]), ("node", "leave", ids[1]), ("move", "oak")):
             plan = first.ctl(*command, "--dry-run")
-            assert "would move 1 actor with 3 children" in plan
+            assert "would move 1 actor with 3 descendants" in plan
             assert f"would lose {lost}" in plan and f"may lose {children}" in plan
             assert f"would lose {lost}" in first.ctl(*command, "--require-lossless", "-y", code=4)
-        assert "would lose 4 actors that stop with the node" in first.ctl("node", "leave", ids[1], "--no-drain", "--dry-run")
+        plan = first.ctl("node", "leave", ids[1], "--no-drain", "--dry-run")
+        assert "would lose the state of 1 actor: oak" in plan and "would lose 3 actors that stop with the node" in plan
         first.ctl("drain", ids[1], "--require-lossless", "--force", "--leave", "-y", code=4)
         assert state(second, ids[1]) == "active"
         assert int(second.ctl("ask", "oak", "--int", "0", "--jq", ".message")) == 3

@@ -6,6 +6,7 @@
 #include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/remote/wire/losses.h"
 
+#include <algorithm>
 #include <internal/placement.pb.h>
 #include <memory>
 #include <utility>
@@ -166,7 +167,10 @@ wire::Encoded<std::vector<wire::TreeSummary>> DescribeTrees::encode(const HostPo
 wire::TreeSummary summarize_tree(const Pid& actor) {
   wire::TreeSummary tree;
   if (!actor) return tree;
-  const std::vector<TreeMember> members = inventory_of(actor);
+  std::vector<TreeMember> members = inventory_of(actor);
+  // The samples must not depend on the order of the walk. The top-level actor remains the first.
+  if (!members.empty())
+    std::ranges::sort(members.begin() + 1, members.end(), {}, &TreeMember::path);
   std::size_t sent = 0;
   for (const TreeMember& member : members) {
     if (&member == &members.front()) {

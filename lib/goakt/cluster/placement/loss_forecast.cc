@@ -64,10 +64,10 @@ LossItems losses_of_grain(const PlacedActor& grain, const Inventory& inventory) 
   return {{LossKind::grains, grain.kind}};
 }
 
-void add_stopped(const std::string& name, const std::string& reason, const Inventory& inventory,
-                 LossReport& losses) {
-  LossItems items = {{LossKind::stopped, name, reason}};
-  if (const auto tree = inventory.trees.find(name); tree != inventory.trees.end())
+// Adds the loss of an actor that does not move, and its descendants.
+void add_stopped(const LossReport::Item& actor, const Inventory& inventory, LossReport& losses) {
+  LossItems items = {actor};
+  if (const auto tree = inventory.trees.find(actor.name); tree != inventory.trees.end())
     add_sample(LossKind::stopped, tree->second.descendants, "its parent does not move", items);
   for (const LossReport::Item& item : items) losses.add(item);
 }
@@ -112,17 +112,20 @@ void forecast_losses(Plan& plan, const Inventory& inventory, bool is_drain) {
       else if (move.problem == Problem::singleton_not_movable)
         plan.losses.add(LossReport::Item{LossKind::unknown, move.name, move.reason});
       else
-        add_stopped(move.name, move.reason, inventory, plan.losses);
+        add_stopped({LossKind::stopped, move.name, move.reason}, inventory, plan.losses);
     }
   }
 }
 
 void add_losses_at_stop(const Inventory& inventory, LossReport& losses) {
-  for (const PlacedActor& actor : inventory.actors)
-    add_stopped(actor.name,
-                actor.is_relocatable ? "it starts elsewhere without its state"
-                                     : std::string(actor.stays_because),
-                inventory, losses);
+  for (const PlacedActor& actor : inventory.actors) {
+    if (actor.is_relocatable)
+      add_stopped({LossKind::state, actor.name, "it is not moved, but restarted elsewhere"},
+                  inventory, losses);
+    else
+      add_stopped({LossKind::stopped, actor.name, std::string(actor.stays_because)}, inventory,
+                  losses);
+  }
   for (const wire::GrainLoad& load : inventory.own_grains) add_deactivated(load, losses);
 }
 

@@ -38,14 +38,14 @@ void LossReport::add(const Item& item) {
   Group& group = groups_[item.kind];
   group.count += item.count;
   if (item.name.empty()) return;
-  // The grains of one kind may be added in several parts.
-  const auto same = item.kind == Kind::grains
-                        ? std::ranges::find(group.items, item.name, &Item::name)
-                        : group.items.end();
-  if (same != group.items.end())
-    same->count += item.count;
-  else if (group.items.size() < kMaxItems)
-    group.items.push_back(item);
+  // The items are the first by name, so that the report does not depend on the order of the moves.
+  const auto next = std::ranges::lower_bound(group.items, item.name, {}, &Item::name);
+  // The grains of one kind may be added in several steps.
+  if (item.kind == Kind::grains && next != group.items.end() && next->name == item.name)
+    next->count += item.count;
+  else
+    group.items.insert(next, item);
+  if (group.items.size() > kMaxItems) group.items.pop_back();
 }
 
 void LossReport::add(const Loss& loss) {

@@ -101,7 +101,7 @@ void set_located(MoveOutcome& outcome, const MemberId& host, bool has_source_fai
     set(Kind::lost, "its node has failed, and no member runs it");
   else if (has_source_failed)
     set(Kind::restarted, "its node has failed; it runs on " + placement.name_of(host) +
-                             " and may have lost its state");
+                             " and may have lost its state and its descendants");
   else if (host.empty())
     set(Kind::gone, "it no longer runs on that node");
   else if (host != outcome.move.from)

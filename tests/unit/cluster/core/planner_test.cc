@@ -236,7 +236,7 @@ TEST_CASE_FIXTURE(DrainedShop, "a plan names the children that an older target c
   const Plan planned = forecast();
   CHECK(planned.descendants == 0);
   CHECK(planned.losses.describe() ==
-        "5 children: shop/till, shop/a, shop/b and 2 more (shop/till: n1 cannot take children)");
+        "5 children: shop/a, shop/b, shop/c and 2 more (shop/a: n1 cannot take children)");
   CHECK_FALSE(planned.losses.check_lossless().has_value());
 }
 
@@ -261,13 +261,13 @@ TEST_CASE_FIXTURE(DrainedShop, "only a drain loses what cannot move") {
   inventory.own_grains = {{"list", 7, true}, {"note", 3, false}};
   CHECK(forecast().losses.describe() ==
         "the state of 3 grains that are not durable: 3 of note; 6 actors that stop with the node: "
-        "shop, shop/till, shop/a and 3 more (shop: it is not relocatable)");
+        "shop, shop/a, shop/b and 3 more (shop: it is not relocatable)");
 }
 
-TEST_CASE("a report counts all losses, and lists only the first") {
+TEST_CASE("a report counts all losses, and lists only the first by name") {
   LossReport losses;
-  for (int i = 0; i < 1'000; ++i) losses.add(Loss{"a" + std::to_string(i)});
-  CHECK(losses.describe() == "the state of 1000 actors: a0, a1, a2 and 997 more");
+  for (int i = 999; i >= 0; --i) losses.add(Loss{"a" + std::to_string(i)});
+  CHECK(losses.describe() == "the state of 1000 actors: a0, a1, a10 and 997 more");
   const Json json = losses.to_json();
   REQUIRE(json.items().size() == 1);
   CHECK(json.items()[0].items("items").size() == LossReport::kMaxItems);

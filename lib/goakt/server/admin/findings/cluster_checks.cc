@@ -77,8 +77,9 @@ void inspect_members(MemberInspection& in) {
         return member.is_present() && state != "cordoned" && state != "draining" &&
                state != "drained";
       }))
-    in.add(FindingKind::cordoned, {},
-           "all members are cordoned, so no actor can be spawned or moved");
+    in.add(
+        FindingKind::cordoned, {},
+        "all members are cordoned, so no actor can be moved, and only singletons can be spawned");
 }
 
 // A member that has left in order is no fault, and is soon forgotten, so this counts those that

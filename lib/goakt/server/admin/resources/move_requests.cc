@@ -69,7 +69,7 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
   change.summary = "would move " + std::to_string(moving) + (moving == 1 ? " actor" : " actors");
   if (plan.descendants != 0)
     change.summary += " with " + std::to_string(plan.descendants) +
-                      (plan.descendants == 1 ? " child" : " children");
+                      (plan.descendants == 1 ? " descendant" : " descendants");
   if (moving_grains != 0) change.summary += " and " + grains_text(moving_grains);
   if (!plan.blocked.empty())
     change.summary += "; " + std::to_string(plan.blocked.size()) + " cannot move";
