@@ -332,6 +332,10 @@ class Completer {
       const bool many = std::holds_alternative<std::vector<std::string>*>(flag.target);
       if (at == arguments_.size() || (many && at < arguments_.size())) {
         if (!flag.completes.empty()) offer(std::string(flag.completes), last_);
+        if (many && flag.completes == "@node")
+          std::erase_if(out_.list, [this](const Candidate& each) {
+            return std::ranges::count(arguments_, each.value) != 0;
+          });
         return;
       }
       ++at;

@@ -33,6 +33,8 @@ def check_accepted(cluster, first):
         assert [(one["name"], one["node"]) for one in rows(first, "ls", "--node", spelling)[0]] == [("sum", "n2")]
     assert sorted(first.ctl("members", "-o", "name").split()) == [f"node/{name}" for name in NAMES]
     assert "n3" in first.ctl("__complete", "drain", "n")
+    offered = first.ctl("__complete", "cordon", "n2", "n")
+    assert "n3\t" in offered and "n2\t" not in offered
     first.ctl("stop", "sum", "--node", "n3", "-y", code=3)
     moved = first.ctl("move", "sum", "--to", "n3", "-o", "json")
     assert '"from": "n2"' in moved and '"to": "n3"' in moved, moved

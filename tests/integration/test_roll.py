@@ -58,7 +58,9 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
             assert result_of(roll, code) == result and text in roll.errors(), roll.errors()
 
         nodes[0].ctl("drain", "n1", "-y")
-        refused(cluster.roll(), 11, "n1 is drained")
+        roll = cluster.roll()
+        refused(roll, 11, "n1 is drained")
+        assert "goaktctl uncordon n1" in roll.errors()
         assert cordons(nodes[0]) == {}
         nodes[0].ctl("uncordon", "n1")
         cluster.settled()
@@ -68,6 +70,12 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
         refused(cluster.roll(), 4, "such as bound: it is not relocatable")
         assert cordons(nodes[0]) == {}
         nodes[2].ctl("stop", "bound", "-y")
+
+        create_actor(nodes[2], {"name": "pinned", "kind": "demo.counter"})
+        nodes[2].ctl("placement", "pin", "pinned", "n2")
+        refused(cluster.roll(), 4, "goaktctl cluster roll --force")
+        nodes[2].ctl("placement", "unpin", "pinned")
+        nodes[2].ctl("stop", "pinned", "-y")
 
         spawn_busy(nodes[2], "busy")
         refused(cluster.roll("--actor-grace=50ms"), 9, "drain-failed", at_first)
@@ -101,6 +109,7 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
             if roll.wait(DEADLINE + seconds) != 8:
                 break
         refused(roll, 9, "has not restarted n2", at_first)
+        assert "add --take-over" not in roll.errors(), "the timeout has passed"
         refused(cluster.roll("--amend", "--exec-timeout=2s", command="flock {node}.lock sleep 600 & wait"), 8, "was killed", at_first)
         roll = cluster.roll("--amend", command="flock {node}.lock false")
         assert result_of(roll, 1) == at_first, "the timeout has ended all its processes"

@@ -80,12 +80,14 @@ std::string describe_node(const Json& node, Printer& out) {
                     printable(cell_of({"ROLES", "roles", FieldType::list}, node, now)) +
                     "   Weight: " + cell("weight"));
   line("Version", version_of_node(node));
-  line("Work", work_of_node(node));
-  text += section_of_node(node, "kinds", "Running",
-                          {{"KIND", "name", FieldType::text, 1000},
-                           {"TYPE", "type"},
-                           {"COUNT", "count", FieldType::number}},
-                          out);
+  const bool has_left = node.text("state") == "left";
+  if (!has_left) line("Work", work_of_node(node));
+  if (!has_left)
+    text += section_of_node(node, "kinds", "Running",
+                            {{"KIND", "name", FieldType::text, 1000},
+                             {"TYPE", "type"},
+                             {"COUNT", "count", FieldType::number}},
+                            out);
   if (node.find("kinds") || node.find("singletons"))
     text += section_of_node(node, "singletons", "Singletons",
                             {{"NAME", "name", FieldType::text, 1000}, {"KIND", "actorKind"}}, out);

@@ -100,6 +100,21 @@ std::string why_out_of_service(const Json& node) {
   return is_rolled(node) && !node.is_true("ready") ? node.text("name") + " is not ready" : "";
 }
 
+std::string remedy_for_member(const Json& node) {
+  return (node.text("state") == "drained" ? "return it to service with: goaktctl uncordon "
+                                          : "see goaktctl members ") +
+         goakt::hint_word("node", node.text("name"));
+}
+
+// A node that refuses a drain does not know that it belongs to a roll.
+CallFailure with_hint_for_roll(CallFailure failure) {
+  constexpr std::string_view kOfDrain = "goaktctl drain --force";
+  for (std::string* const text : {&failure.hint, &failure.document})
+    if (const auto at = text->find(kOfDrain); at != std::string::npos)
+      text->replace(at, kOfDrain.size(), "goaktctl cluster roll --force");
+  return failure;
+}
+
 // Fails if the plan or the result of a drain leaves an actor on the node.
 // Only the reason identifies a singleton that moves later, or an actor that has ended meanwhile.
 OrFailure<> check_nothing_stays(const std::string& node, const std::vector<Json>& staying,
@@ -120,8 +135,8 @@ OrFailure<> check_nothing_stays(const std::string& node, const std::vector<Json>
 
 // -- Waiting
 
-tl::unexpected<CallFailure> not_yet(std::string_view obstacle) {
-  return roll_failure(Exit::unhealthy, "unhealthy", obstacle);
+tl::unexpected<CallFailure> not_yet(std::string_view obstacle, std::string_view hint = {}) {
+  return roll_failure(Exit::unhealthy, "unhealthy", obstacle, hint);
 }
 
 // Returns true if a restart, or a concurrent change, can cause the failure for a while.
@@ -213,7 +228,7 @@ class Roll {
     for (const Json& node : members_)
       if (const std::string why = why_out_of_service(node);
           !why.empty() && node.text("name") != exempt)
-        return not_yet(why);
+        return not_yet(why, remedy_for_member(node));
     if (members_.size() < size_)
       return not_yet("only " + std::to_string(members_.size()) + " of " + std::to_string(size_) +
                      " members are present; if that is intended, use --members " +
@@ -296,7 +311,8 @@ class Roll {
     Query query(item_target("/v1/nodes", node.text("name"), "/drain"));
     // With --dry-run, the client adds the parameter.
     query.add_switch("dryRun", only_plans && !session_.settings().on("dry-run"));
-    return Session::parse(session_.client().post(query.target(), body.dump()));
+    return Session::parse(session_.client().post(query.target(), body.dump()))
+        .map_error(with_hint_for_roll);
   }
 
   // Finds the position, and returns what remains to be done for each node. A new roll is refused
@@ -441,7 +457,7 @@ class Roll {
   }
 
   OrFailure<> execute(const std::string& command, goakt::TimePoint deadline) {
-    announce("running " + command, "; the command for it continues");
+    announce("running " + command, ", but its restart command continues");
     const auto status = run_shell_command(
         command, std::chrono::floor<milliseconds>(deadline - goakt::SystemClock::instance().now()));
     const std::string subject = "the command for " + at_->node;
@@ -506,7 +522,7 @@ class Roll {
     const auto pending =
         std::ranges::count_if(members_, [this](const Json& node) { return is_pending(node); });
     set_exit_message("\nthe roll has stopped at " + at_->node + if_interrupted +
-                     "; run it again to continue\n");
+                     "; to resume, run the roll again\n");
     session_.info(printable("[" + std::to_string(total - pending) + "/" + std::to_string(total) +
                             "] " + at_->node + ": " + step));
   }
@@ -550,6 +566,7 @@ class Roll {
     const bool is_current = read_members().has_value();
     std::vector<Json> rows = members_;
     if (at_ && current() == nullptr) rows.push_back({{"name", at_->node}, {"state", "absent"}});
+    std::ranges::sort(rows, {}, [](const Json& row) { return row.text("name"); });
     for (Json& row : rows) {
       row.set("roll", progress_of(row));
       if (!is_current) row.set("state", "unknown");
@@ -562,14 +579,12 @@ class Roll {
     const std::string remedy = !failure.hint.empty()  ? failure.hint
                                : current() == nullptr ? "start " + at_->node
                                                       : "remove the cause";
-    const bool has_deadline = record_.position() && record_.position()->command_deadline != 0;
-    return session_.fail(
-        failure.exit, failure.code, "the roll has stopped at " + at_->node + ": " + failure.detail,
-        remedy + "; then run the roll again to continue, or abandon it with: " +
-            "goaktctl cluster roll --cancel" +
-            (has_deadline ? "; neither proceeds before the timeout of the command, but " +
-                                std::string(kTakeOverHint)
-                          : ""));
+    const std::int64_t deadline = record_.position() ? record_.position()->command_deadline : 0;
+    const bool next_run_waits = deadline != 0 && cluster_time().value_or(0) < deadline;
+    return session_.fail(failure.exit, failure.code,
+                         "the roll has stopped at " + at_->node + ": " + failure.detail,
+                         remedy + "; then run the roll again, or abandon it with --cancel" +
+                             (next_run_waits ? "; " + std::string(kTakeOverHint) : ""));
   }
 
   Session& session_;
@@ -597,7 +612,8 @@ std::vector<Command> roll_commands() {
   auto o = std::make_shared<RollOptions>();
   std::vector<Flag> flags = {
       {"--exec", &o->exec,
-       "shell command that restarts a node; {node} stands for its name, {host} for its address"},
+       "shell command that restarts a node; must contain {node} (its name) or {host} (its "
+       "address)"},
       Flag{"--exec-timeout", &o->exec_timeout,
            "time for the command to end, and for the old process to stop"}
           .positive(),
@@ -625,7 +641,7 @@ std::vector<Command> roll_commands() {
       .flags = std::move(flags),
       .alternatives = {{"--cancel"}, of_rolling},
       .run = [o](Session& session) { return run_roll(session, *o); },
-      .exits = {Exit::conflict, Exit::wait_timeout, Exit::impossible, Exit::partial,
+      .exits = {Exit::failed, Exit::conflict, Exit::wait_timeout, Exit::impossible, Exit::partial,
                 Exit::unhealthy, Exit::unsupported},
       .takes_node = false,
       .confirms = true,

@@ -116,6 +116,17 @@ std::string staying_grain_lines(const Json& operation) {
   return text;
 }
 
+// Only the node's state tells whether a drain that has not succeeded has left it cordoned.
+void hint_at_cordon(Session& session, const Json& drain) {
+  const std::string name = drain.text("target");
+  const auto node = Session::parse(session.client().get(item_target("/v1/nodes", name)));
+  if (node && node->text("state") == "cordoned")
+    session.info(
+        printable(name) +
+        " stays cordoned; drain it again, or return it to service with: goaktctl uncordon " +
+        goakt::hint_word("node", name));
+}
+
 }  // namespace
 
 bool is_finished(const Json& operation) {
@@ -215,6 +226,8 @@ int follow_operation(Session& session, Json operation) {
     session.info("operation " + id +
                  " started; Ctrl-C detaches, resume with: " + command_to_watch(session, id));
   exit = await_operation(session, operation);
+  if (exit != Exit::ok && is_finished(operation) && operation.text("type") == "node.drain")
+    hint_at_cordon(session, operation);
   session.out().object(schema_of("op"), operation);
   return exit;
 }

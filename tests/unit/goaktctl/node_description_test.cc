@@ -54,4 +54,11 @@ TEST_CASE("the description of a failed node claims neither a former reason nor a
   CHECK(has(text, "as seen by the endpoint's node: none\n"));
 }
 
+TEST_CASE("the description of a node that has left has no place for its work") {
+  const std::string text = described(R"({"name": "n2", "state": "left", "events": []})");
+  CAPTURE(text);
+  CHECK_FALSE(has(text, "Work:"));
+  CHECK_FALSE(has(text, "Running:"));
+}
+
 }  // namespace node_description_test
