@@ -145,6 +145,23 @@ def test_a_singleton_stays_on_the_oldest_member_until_the_last_one_of_the_old_re
             assert (actors_of(first), actors_of(second)) == ([], ["single"])
 
 
+def test_only_the_parent_moves_to_the_old_release(folder, old):
+    cluster = Cluster(folder, 2, "--remoting.insecure=true")
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0) as current:
+        current.ready()
+        current.ctl("spawn", "shop", "--kind", "demo.counter")
+        current.ctl("spawn", "till", "--kind", "demo.counter", "--parent", "shop")
+        current.ctl("ask", "shop", "--int", "7")
+        with cluster.start(1, program=old / "bin/goaktd") as outdated:
+            cluster.settled()
+            assert "shop/till" in current.ctl("drain", "self", "--require-lossless", "-y", code=4)
+            drain = current.try_ctl("drain", "self", "-y")
+            assert drain.returncode == 0 and "lost 1 child: shop/till" in drain.stderr, drain.stderr
+            assert (actors_of(current), actors_of(outdated)) == ([], ["shop"])
+            assert int(outdated.ctl("ask", "shop", "--int", "0", "--jq", ".message")) == 7
+
+
 @pytest.mark.skipif(os.geteuid() != 0, reason="other users are root in their network namespaces, which PostgreSQL refuses")
 @pytest.mark.parametrize("fault", ["freeze", "partition"])
 @pytest.mark.parametrize("releases", ["old-new-new", "new-old-old"])

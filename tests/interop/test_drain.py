@@ -74,7 +74,9 @@ def test_tells_to_the_former_address_reach_a_go_node_in_order(folder):
         settle(node)
         node.ctl("spawn", "moved", "--kind", "main.echo")
         former = go.finds("moved").split("@")[1].split("/")[0]
-        node.ctl("drain", "self", "-y")
+        node.ctl("spawn", "child", "--kind", "main.echo", "--parent", "moved")
+        drain = node.try_ctl("drain", "self", "-y")
+        assert drain.returncode == 0 and "lost 1 child: moved/child" in drain.stderr, drain.stderr
         # More than a forwarder sends between two flushes.
         for text in ("first", "second"):
             tell_at("mixed", former, "moved", frame("google.protobuf.StringValue", field(1, text.encode())), 300)
