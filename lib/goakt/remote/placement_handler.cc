@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <internal/placement.pb.h>
 #include <memory>
+#include <set>
+#include <string_view>
 #include <utility>
 
 namespace goakt::remote {
@@ -35,7 +37,20 @@ void write_sample(const wire::TreeSummary::Sample& sample, SampleMessage& to) {
 }
 
 wire::TreeSummary::Sample read_sample(const SampleMessage& from) {
-  return {from.count(), {from.paths().begin(), from.paths().end()}};
+  wire::TreeSummary::Sample sample;
+  for (const std::string& path : from.paths())
+    if (sample.count < from.count()) sample.add(path);
+  sample.count = from.count();
+  return sample;
+}
+
+// Without duplicates, a request visits each actor of this node at most once.
+bool has_acceptable_names(const SparedActorsRequest& query) {
+  if (!query.describes_trees())
+    return std::cmp_less_equal(query.names_size(), FindExempt::kMaxNames);
+  if (std::cmp_greater(query.names_size(), DescribeTrees::kMaxNames)) return false;
+  const std::set<std::string_view> distinct(query.names().begin(), query.names().end());
+  return std::cmp_equal(distinct.size(), query.names_size());
 }
 
 void write_tree_summary(const wire::TreeSummary& tree, SparedActorsResponse::Tree& to) {
@@ -49,7 +64,7 @@ void write_tree_summary(const wire::TreeSummary& tree, SparedActorsResponse::Tre
 RequestResult<SparedActorsResponse> select_exempt(const HandlerContext& node,
                                                   const SparedActorsRequest& query) {
   if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
-  if (std::cmp_greater(query.names_size(), FindExempt::kMaxNames))
+  if (!has_acceptable_names(query))
     return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_argument));
   const std::chrono::milliseconds min_age(query.min_age_ms());
   SparedActorsResponse response;
@@ -103,7 +118,8 @@ MoveActorsResponse write_outcomes(const std::vector<MoveResult>& results) {
       continue;
     }
     outcome.set_error(std::string(error_name(result.error().code())));
-    outcome.set_message(result.error().message());
+    const std::string& hint = result.error().hint();
+    outcome.set_message(result.error().message() + (hint.empty() ? "" : "; " + hint));
   }
   return response;
 }

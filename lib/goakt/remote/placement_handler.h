@@ -61,7 +61,8 @@ struct GOAKT_INTERNAL_API FindExempt {
 struct GOAKT_INTERNAL_API DescribeTrees {
   using Response = std::vector<wire::TreeSummary>;
 
-  // Fewer than in FindExempt, because the receiver visits the descendants too.
+  // Fewer than in FindExempt, because the receiver visits the descendants too. It refuses
+  // duplicates.
   static constexpr std::size_t kMaxNames = 500;
 
   std::vector<std::string> names = {};

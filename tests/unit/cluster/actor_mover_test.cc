@@ -770,6 +770,29 @@ TEST_CASE_FIXTURE(Trio, "the summary of a tree names the descendants that are to
   CHECK(tree.beyond_limits.paths[0].ends_with("/" + deepest.name()));
 }
 
+TEST_CASE("as a last resort, a tree moves without the subtree whose kind the target lacks") {
+  const MovingTree tree{"x",
+                        0,
+                        {Descendant{"x/a", "rare", "", "s"}, Descendant{"x/a/leaf", "k", {}, "s"},
+                         Descendant{"x/ab", "k", {}, "s"}, Descendant{"x/c", "rare", "", "s"}}};
+  const Host target{{}, {"k"}};
+  CHECK_FALSE(pack_tree(tree, target, 10'000));
+  const auto packed = pack_tree(tree, target, 10'000, /*may_lose_children=*/true);
+  REQUIRE(packed);
+  REQUIRE(packed->descendants.size() == 1);
+  CHECK(packed->descendants[0].path == "x/ab");
+  CHECK(packed->losses.size() == 3);
+}
+
+TEST_CASE("a target that takes no children does not hide a child that was spawned too late") {
+  Host target;
+  target.abilities.moves_trees = false;
+  const MovingTree tree{"x", 0, {}, {Loss{"x/late", Loss::Kind::child}}};
+  const auto packed = pack_tree(tree, target, 10'000);
+  REQUIRE(packed);
+  CHECK(packed->losses == tree.losses);
+}
+
 TEST_CASE("a descendant whose kind is too long is lost instead of its whole tree") {
   const std::string kind(wire::TakeOver::kMaxKindBytes + 1, 'k');
   const auto packed = pack_tree({"x", 0, {Descendant{"x/a", kind, {}, "s"}}}, Host{}, 10'000);

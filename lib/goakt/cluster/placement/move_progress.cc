@@ -144,6 +144,13 @@ bool MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& res
       entry.fail("moving to " + name_of_(batch.to) + ": " + result.error().message(),
                  problem_of(result.error().code()), now);
       ++failures;
+      const Problem problem = entry.outcome.move.problem;
+      if (GrainId::from_text(batch.names[i]))
+        entry.losses_if_gone = entry.planned.unreported;
+      else if (problem == problem_of(ErrorCode::request_timeout) ||
+               problem == Problem::node_unreachable)
+        entry.losses_if_gone = {
+            {LossReport::Kind::unknown, batch.names[i], "its move was not confirmed"}};
     }
   }
   return failures != batch.names.size();
@@ -151,7 +158,8 @@ bool MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& res
 
 std::vector<MoveOutcome> MoveProgress::outcomes() const {
   std::vector<MoveOutcome> all;
-  for (const auto& [name, entry] : entries_) all.push_back(entry.outcome);
+  for (const auto& [name, entry] : entries_)
+    all.push_back({entry.outcome.kind, entry.outcome.move, entry.losses_if_gone});
   std::ranges::stable_sort(all, {}, &MoveOutcome::kind);
   return all;
 }

@@ -51,6 +51,8 @@ struct MoveOutcome {
   Kind kind = Kind::unattempted;
   // After a failure, `reason` and `problem` are those of the last attempt.
   PlannedMove move = {};
+  // The losses of a failed attempt that may have taken effect. They count if the actor is gone.
+  std::vector<LossReport::Item> losses_if_gone = {};
 };
 
 // Returns the name of the enumerator.
@@ -112,6 +114,8 @@ class GOAKT_INTERNAL_API MoveProgress {
     int attempts = 0;
     TimePoint retry_at{};
     std::set<MemberId> failed_targets;
+    // Unlike `outcome`, it outlasts later attempts.
+    std::vector<LossReport::Item> losses_if_gone;
 
     bool is_final() const;
     // An actor that is gone from one member may have been moved to another by a second planner.

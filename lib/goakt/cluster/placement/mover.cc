@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <deque>
 #include <map>
+#include <string_view>
 #include <utility>
 
 namespace goakt::cluster {
@@ -21,6 +22,8 @@ namespace {
 // Actors are not added to a request beyond this size.
 constexpr std::size_t kMoveBytesPerRequest = std::size_t{256} * 1024;
 
+constexpr std::string_view kRestartedWithout = "the actor has restarted on its node, without ";
+
 // Returns true if the target has certainly not started the actor.
 bool is_refused_by_target(const Error& error) {
   return error.is(ErrorCode::init_failure) || error.is(ErrorCode::unreachable) ||
@@ -29,19 +32,37 @@ bool is_refused_by_target(const Error& error) {
 
 }  // namespace
 
+std::string lost_by_failed_move(const Error& error) {
+  // The response to a delegated move has the hint at the end of the message.
+  const std::string text = error.message() + error.hint();
+  const std::size_t found = text.find(kRestartedWithout);
+  return found == text.npos ? "" : text.substr(found + kRestartedWithout.size());
+}
+
 // An actor that has stopped for its move.
 struct Mover::Stopped {
   MovableActor::Snapshot snapshot;
   PackedTree tree;
   // What the tree has lost even if it continues here.
   std::vector<Loss> certain_losses;
+  bool has_sent_descendants = false;
+
+  // Returns the losses of a move whose response, with those on the target, has not arrived.
+  std::vector<Loss> losses_without_response(const std::string& name) const {
+    std::vector<Loss> losses = tree.losses;
+    if (has_sent_descendants)
+      losses.push_back({name, Loss::Kind::child,
+                        "any of its descendants may be missing, because the report of the target "
+                        "has not arrived"});
+    return losses;
+  }
 
   // Lets it continue here, and returns the result of its move.
   MoveResult resume(MovableActor& actor, Error why) const {
     actor.resume();
     if (certain_losses.empty()) return unexpected(std::move(why));
-    return unexpected(std::move(why).with_hint("the actor has restarted on its node, without " +
-                                               describe_losses(certain_losses)));
+    return unexpected(
+        std::move(why).with_hint(std::string(kRestartedWithout) + describe_losses(certain_losses)));
   }
 };
 
@@ -53,14 +74,10 @@ struct Mover::Batch {
     coro::Waiters<std::vector<Loss>> started = {};
   };
 
-  Batch(coro::Strand& strand, Member to, const MoveOptions& options, std::size_t size)
-      : target{std::move(to)},
-        foreign(ForeignMember::from_id(target.id)),
-        grace(options.grace),
-        start_timeout(options.start_timeout),
-        overrides_cordon(options.overrides_cordon),
-        requires_lossless(options.requires_lossless),
-        may_lose_children(options.may_lose_children),
+  Batch(coro::Strand& strand, Member to, MoveOptions how, std::size_t size)
+      : target(std::make_shared<Host>(Host{std::move(to)})),
+        foreign(ForeignMember::from_id(target->id)),
+        options(std::move(how)),
         outcomes(size),
         undecided(size),
         all_stopped(strand),
@@ -80,20 +97,17 @@ struct Mover::Batch {
     return taken;
   }
 
-  const NodeAddress& node() const { return target.address(); }
+  const NodeAddress& node() const { return target->address(); }
 
   NodeAddress source;
-  Host target;
+  // The reviews share it. It does not change once they have begun.
+  const std::shared_ptr<Host> target;
   // Set if the target belongs to another cluster, with the reasons why that cannot take a name.
   const std::optional<ForeignMember> foreign;
   std::map<std::string, Error> obstacles;
   // An error if the target has not told its kinds.
   Status kinds_queried;
-  const Duration grace;
-  const Duration start_timeout;
-  const bool overrides_cordon;
-  const bool requires_lossless;
-  const std::set<std::string> may_lose_children;
+  const MoveOptions options;
 
   // The actors that are finishing their work.
   std::vector<MovableActor*> stopping;
@@ -133,22 +147,24 @@ void Mover::move(std::vector<std::string> names, Member target, MoveOptions opti
 
 coro::Task<Result<std::vector<MoveResult>>> Mover::move_batch(std::vector<std::string> names,
                                                               Member target, MoveOptions options) {
-  const auto batch = std::make_shared<Batch>(*strand_, std::move(target), options, names.size());
+  const auto batch =
+      std::make_shared<Batch>(*strand_, std::move(target), std::move(options), names.size());
   // The target may come from a peer, which must not be able to send a snapshot to any address.
   const auto& others = node_.names->others;
   if (batch->foreign && !(others && others->has_node(batch->foreign->node())))
     co_return fail(ErrorCode::peer_not_found,
                    batch->foreign->node() + " is no known member of another datacenter");
-  auto response = peers_.call(batch->node(), wire::GetKinds(), options.start_timeout).on(*strand_);
+  auto response =
+      peers_.call(batch->node(), wire::GetKinds(), batch->options.start_timeout).on(*strand_);
   if (auto kinds = co_await response)
-    batch->target.kinds = *std::move(kinds);
+    batch->target->kinds = *std::move(kinds);
   else
     batch->kinds_queried = unexpected(std::move(kinds).error());
   if (batch->foreign && batch->kinds_queried) {
     auto question =
-        peers_.call(batch->node(), wire::MovesTrees(), options.start_timeout).on(*strand_);
+        peers_.call(batch->node(), wire::MovesTrees(), batch->options.start_timeout).on(*strand_);
     if (auto moves_trees = co_await question)
-      batch->target.abilities.moves_trees = *moves_trees;
+      batch->target->abilities.moves_trees = *moves_trees;
     else
       batch->kinds_queried = unexpected(std::move(moves_trees).error());
   }
@@ -156,7 +172,7 @@ coro::Task<Result<std::vector<MoveResult>>> Mover::move_batch(std::vector<std::s
 
   for (std::size_t i = 0; i < names.size(); ++i)
     strand_->start(record_outcome(batch, names[i], batch->outcomes[i]));
-  co_await await_outcomes(*batch, options.is_cancelled);
+  co_await await_outcomes(*batch);
   co_await announce(std::move(names));
 
   std::vector<MoveResult> outcomes;
@@ -171,11 +187,12 @@ coro::Task<Result<std::vector<MoveResult>>> Mover::move_batch(std::vector<std::s
   co_return std::move(outcomes);
 }
 
-coro::Task<> Mover::await_outcomes(Batch& batch, const std::function<bool()>& is_cancelled) {
-  const TimePoint stop_deadline = time_after(strand_->now() + kMoveQuestionTimeout, batch.grace);
+coro::Task<> Mover::await_outcomes(Batch& batch) {
+  const TimePoint stop_deadline =
+      time_after(strand_->now() + kMoveQuestionTimeout, batch.options.grace);
   while (batch.transferring != 0 || (!batch.stopping.empty() && strand_->now() < stop_deadline)) {
     co_await batch.all_decided.wait_for(kMoveCancelInterval);
-    if (!batch.stopping.empty() && is_cancelled())
+    if (!batch.stopping.empty() && batch.options.is_cancelled())
       for (MovableActor* const actor : batch.stopping) actor->cancel_stop();
   }
   if (batch.undecided != 0) co_await batch.all_decided.wait_for(kMoveSettleTime);
@@ -195,11 +212,11 @@ coro::Task<> Mover::send_waiting(BatchPtr batch) {
     std::vector<Batch::Waiting> sent =
         batch->take_waiting(std::min(kMoveBytesPerRequest, peers_.max_batch_bytes()));
     wire::TakeOver request{.source = batch->source.text(),
-                           .overrides_cordon = batch->overrides_cordon,
+                           .overrides_cordon = batch->options.overrides_cordon,
                            .is_foreign = batch->foreign.has_value()};
     for (Batch::Waiting& one : sent) request.actors.push_back(std::move(one.actor));
     auto response =
-        peers_.call(batch->node(), std::move(request), batch->start_timeout).on(*strand_);
+        peers_.call(batch->node(), std::move(request), batch->options.start_timeout).on(*strand_);
     const auto started = co_await response;
     for (std::size_t i = 0; i < sent.size(); ++i) {
       if (started)
@@ -223,13 +240,13 @@ coro::Task<> Mover::announce(std::vector<std::string> names) {
 
 coro::Task<MoveResult> Mover::move_actor(BatchPtr batch, std::string name) {
   GOAKT_CO_TRY(const auto actor, find_movable(*batch, name));
-  auto stopped = co_await stop(*batch, *actor);
+  auto stopped = co_await stop(*batch, name, *actor);
   if (!stopped && stopped.error().is(ErrorCode::dead))  // It has ended by itself.
     co_return unexpected(errors::actor_not_found(name));
   if (!stopped) co_return unexpected(std::move(stopped).error());
   if (batch->foreign) co_return co_await emigrate(batch, name, *actor, *stopped);
   const bool has_snapshot = stopped->snapshot.has_value();
-  if (!batch->target.abilities.moves_actors && actor->carries_messages())
+  if (!batch->target->abilities.moves_actors && actor->carries_messages())
     co_return stopped->resume(
         *actor,
         Error(ErrorCode::request_timeout,
@@ -250,12 +267,13 @@ coro::Task<MoveResult> Mover::move_actor(BatchPtr batch, std::string name) {
   }
 
   const bool is_on_target = NodeAddress::of(address) == batch->node();
-  std::vector<Loss> losses = started ? *std::move(started) : std::move(stopped->tree.losses);
+  std::vector<Loss> losses = started ? *std::move(started) : stopped->losses_without_response(name);
   if (!is_on_target)
     losses.insert(losses.begin(),
                   Loss{name, Loss::Kind::state, "another node has started it, without its tree"});
-  std::string text = "to " + (is_on_target ? batch->target.name : std::string(address.host_port()));
-  if (has_snapshot && !(is_on_target && batch->target.abilities.moves_actors))
+  std::string text =
+      "to " + (is_on_target ? batch->target->name : std::string(address.host_port()));
+  if (has_snapshot && !(is_on_target && batch->target->abilities.moves_actors))
     text += ", without its snapshot";
   node_.on_moved(name, std::move(text));
   registry().run(&Claims::end_move, name);
@@ -277,19 +295,22 @@ Result<std::unique_ptr<MovableActor>> Mover::find_movable(const Batch& batch,
   if (!batch.kinds_queried) return unexpected(batch.kinds_queried.error().clone());
   if (const auto obstacle = batch.obstacles.find(name); obstacle != batch.obstacles.end())
     return unexpected(obstacle->second.clone());
-  if (!batch.target.can_run(actor->kind(), {}))
+  if (!batch.target->can_run(actor->kind(), {}))
     return fail(ErrorCode::type_not_registered,
-                batch.target.name + " does not have the kind " + actor->kind());
+                batch.target->name + " does not have the kind " + actor->kind());
   return actor;
 }
 
-coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, MovableActor& actor) {
+coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, const std::string& name,
+                                               MovableActor& actor) {
   // The review runs on another thread, and after a timeout it may outlive the batch.
   const auto stopped = std::make_shared<Stopped>();
   const MovableActor::Review review =
       [stopped, target = batch.target, max_bytes = peers_.max_batch_bytes(),
-       requires_lossless = batch.requires_lossless](const MovingTree& tree) -> Status {
-    GOAKT_TRY(stopped->tree, pack_tree(tree, target, max_bytes));
+       requires_lossless = batch.options.requires_lossless,
+       may_lose_children =
+           batch.options.may_lose_children.contains(name)](const MovingTree& tree) -> Status {
+    GOAKT_TRY(stopped->tree, pack_tree(tree, *target, max_bytes, may_lose_children));
     stopped->tree.losses = shorten(std::move(stopped->tree.losses));
     stopped->certain_losses = shorten(tree.losses);
     if (!requires_lossless || stopped->tree.losses.empty()) return {};
@@ -298,7 +319,7 @@ coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, MovableActor& actor
   };
   batch.stopping.push_back(&actor);
   auto stopping = strand_->call<MovableActor::Snapshot>(
-      std::bind_front(&MovableActor::stop, &actor, batch.grace, review));
+      std::bind_front(&MovableActor::stop, &actor, batch.options.grace, review));
   auto snapshot = co_await stopping;
   std::erase(batch.stopping, &actor);
   if (batch.stopping.empty()) batch.all_stopped.set();
@@ -310,18 +331,19 @@ coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, MovableActor& actor
 coro::Task<MoveResult> Mover::transfer(BatchPtr batch, const MovingName& moving, Stopped& stopped) {
   const std::string name(moving.record.address.name());
   std::vector<Loss> losses = stopped.tree.losses;
-  if (!batch->target.abilities.moves_actors) {
-    auto start =
-        start_on_go_node(store_, name, moving.encoded,
-                         spawn_on_go_node(peers_, batch->node(), moving.encoded,
-                                          /*may_run_elsewhere=*/false, batch->start_timeout));
+  if (!batch->target->abilities.moves_actors) {
+    auto start = start_on_go_node(
+        store_, name, moving.encoded,
+        spawn_on_go_node(peers_, batch->node(), moving.encoded,
+                         /*may_run_elsewhere=*/false, batch->options.start_timeout));
     GOAKT_CO_CHECK(co_await start);
     co_return std::move(losses);
   }
+  stopped.has_sent_descendants = !stopped.tree.descendants.empty();
   batch->source = moving.record.owner.node;
   batch->waiting.push_back(
       {{name, moving.encoded, moving.store, moving.version, std::move(stopped.snapshot),
-        std::move(stopped.tree.descendants), batch->may_lose_children.contains(name)}});
+        std::move(stopped.tree.descendants), batch->options.may_lose_children.contains(name)}});
   auto started = batch->waiting.back().started.add();
   if (!batch->is_sending) strand_->start(send_waiting(batch));
   GOAKT_CO_TRY(const std::vector<Loss> on_target, co_await started);
@@ -356,7 +378,7 @@ coro::Task<> Mover::check_foreign_names(Batch& batch, const std::vector<std::str
   std::vector<coro::Pending<Result<Address>>> lookups;
   for (const std::string& name : names)
     lookups.push_back(
-        peers_.call(batch.node(), wire::FindActor{name}, batch.start_timeout).on(*strand_));
+        peers_.call(batch.node(), wire::FindActor{name}, batch.options.start_timeout).on(*strand_));
   for (std::size_t i = 0; i < names.size(); ++i) {
     auto& lookup = lookups[i];
     Result<Address> found = co_await lookup;
@@ -378,7 +400,7 @@ coro::Task<MoveResult> Mover::emigrate(BatchPtr batch, std::string name, Movable
   --batch->transferring;
   if (!started && !is_refused_by_target(started.error())) {
     const Result<bool> is_there = co_await has_arrived(address);
-    if (is_there.value_or(false)) started = stopped.tree.losses;
+    if (is_there.value_or(false)) started = stopped.losses_without_response(name);
     // The messages cannot wait for a datacenter that may be lost.
     if (!is_there)
       started = fail(ErrorCode::request_timeout,
@@ -387,7 +409,7 @@ coro::Task<MoveResult> Mover::emigrate(BatchPtr batch, std::string name, Movable
   }
   if (!started) co_return stopped.resume(actor, std::move(started).error());
 
-  node_.on_moved(name, "to " + batch->target.name);
+  node_.on_moved(name, "to " + batch->target->name);
   auto forwarded = strand_->call<void>(std::bind_front(&MovableActor::forward, &actor, address));
   Status has_left = co_await forwarded;
   // The messages wait until the record is gone. After an error, the registry tries again.

@@ -4,6 +4,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/member.h"
 #include "goakt/cluster/names/actor_locator.h"
@@ -33,9 +34,14 @@ struct MoveOptions {
   // An actor whose tree would have a Loss stays, and nothing of the tree is stopped. What the
   // target loses when it starts the descendants is known too late for that, and is only reported.
   bool requires_lossless = false;
-  // The actors for which wire::TakeOver::Actor::may_lose_children is set.
+  // The actors that move even without the children whose kinds the target lacks, or whose addresses
+  // are taken there.
   std::set<std::string> may_lose_children = {};
 };
+
+// Returns what a move that has failed with this error has lost by restarting the tree on its node,
+// as describe_losses() words it, or an empty string.
+GOAKT_INTERNAL_API std::string lost_by_failed_move(const Error& error);
 
 // A top-level actor of this node, for the duration of one move. actor/ports/move.h describes the
 // steps. No function blocks, and callbacks may come on any thread.
@@ -112,14 +118,14 @@ class Mover {
   coro::Task<Result<std::vector<MoveResult>>> move_batch(std::vector<std::string> names,
                                                          Member target, MoveOptions options);
   // Returns when the outcomes are known, or when it is no longer worth waiting for them.
-  coro::Task<> await_outcomes(Batch& batch, const std::function<bool()>& is_cancelled);
+  coro::Task<> await_outcomes(Batch& batch);
   coro::Task<> record_outcome(BatchPtr batch, std::string name, std::optional<MoveResult>& outcome);
 
   coro::Task<MoveResult> move_actor(BatchPtr batch, std::string name);
   // Checks whatever can be known before the actor stops, because one without a snapshot loses its
   // state then.
   Result<std::unique_ptr<MovableActor>> find_movable(const Batch& batch, const std::string& name);
-  coro::Task<Result<Stopped>> stop(Batch& batch, MovableActor& actor);
+  coro::Task<Result<Stopped>> stop(Batch& batch, const std::string& name, MovableActor& actor);
   // Lets the target start the actor, and returns the losses of the tree.
   coro::Task<MoveResult> transfer(BatchPtr batch, const MovingName& moving, Stopped& stopped);
   // Sends the actors that wait for the target, one request at a time, until there are no more.

@@ -15,9 +15,11 @@ namespace {
 
 // Returns the losses at a target that takes only the top-level actor.
 std::vector<Loss> losses_without_descendants(const MovingTree& tree, const Host& target) {
+  std::set<std::string_view> paths;
+  for (const Descendant& descendant : tree.descendants) paths.insert(descendant.path);
   std::vector<Loss> losses;
   for (const Loss& loss : tree.losses)
-    if (loss.what == tree.name || loss.kind == Loss::Kind::messages) losses.push_back(loss);
+    if (!paths.contains(loss.what) || loss.kind == Loss::Kind::messages) losses.push_back(loss);
   if (!target.abilities.moves_actors && (losses.empty() || losses.front().what != tree.name))
     losses.insert(losses.begin(),
                   {tree.name, Loss::Kind::state, target.name + " cannot take snapshots"});
@@ -26,23 +28,42 @@ std::vector<Loss> losses_without_descendants(const MovingTree& tree, const Host&
   return losses;
 }
 
+bool is_below_any(std::string_view path, const std::set<std::string_view>& ancestors) {
+  for (auto end = path.find('/'); end != path.npos; end = path.find('/', end + 1))
+    if (ancestors.contains(path.substr(0, end))) return true;
+  return false;
+}
+
 }  // namespace
 
-Result<PackedTree> pack_tree(const MovingTree& tree, const Host& target, std::size_t max_bytes) {
+Result<PackedTree> pack_tree(const MovingTree& tree, const Host& target, std::size_t max_bytes,
+                             bool may_lose_children) {
   if (!target.abilities.moves_trees)
     return PackedTree{.losses = losses_without_descendants(tree, target)};
 
   PackedTree packed{.losses = tree.losses};
   std::size_t room = max_bytes - std::min(max_bytes, tree.snapshot_bytes);
   std::set<std::string_view> known_kinds;
+  std::set<std::string_view> without_kind;  // paths
   // The snapshots, each with the index of its descendant. They get the room that these leave.
   std::vector<std::pair<std::size_t, const std::string*>> snapshots;
   for (const Descendant& descendant : tree.descendants) {
+    if (is_below_any(descendant.path, without_kind)) {
+      packed.losses.push_back({descendant.path, Loss::Kind::child, "its parent has not started"});
+      continue;
+    }
     if (!descendant.has_content()) continue;
-    if (descendant.options && known_kinds.insert(descendant.kind).second &&
-        !target.can_run(descendant.kind, {}))
-      return fail(ErrorCode::type_not_registered, target.name + " does not have the kind " +
-                                                      descendant.kind + " of " + descendant.path);
+    if (descendant.options && !known_kinds.contains(descendant.kind)) {
+      if (!target.can_run(descendant.kind, {})) {
+        const std::string reason = target.name + " does not have the kind " + descendant.kind;
+        if (!may_lose_children)
+          return fail(ErrorCode::type_not_registered, reason + " of " + descendant.path);
+        packed.losses.push_back({descendant.path, Loss::Kind::child, reason});
+        without_kind.insert(descendant.path);
+        continue;
+      }
+      known_kinds.insert(descendant.kind);
+    }
     Descendant bare{descendant.path, descendant.kind, descendant.options};
     if (bare.kind.size() > wire::TakeOver::kMaxKindBytes) {
       packed.losses.push_back({bare.path, Loss::Kind::child, "the name of its kind is too long"});

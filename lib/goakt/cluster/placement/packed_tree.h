@@ -18,8 +18,9 @@ struct PackedTree {
 
 // Selects the descendants that `target` can take in a request of `max_bytes`. If their snapshots
 // exceed that, the largest ones are lost. Error: type_not_registered if the runtime could not start
-// a child there.
+// a child there. With `may_lose_children`, that child and its descendants are lost instead.
 GOAKT_INTERNAL_API Result<PackedTree> pack_tree(const MovingTree& tree, const Host& target,
-                                                std::size_t max_bytes);
+                                                std::size_t max_bytes,
+                                                bool may_lose_children = false);
 
 }  // namespace goakt::cluster

@@ -227,7 +227,7 @@ Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit,
   using Kind = MoveOutcome::Kind;
   Json actors = Json::array();
   std::size_t remaining = 0;
-  for (const auto& [kind, move] : outcomes) {
+  for (const auto& [kind, move, losses_if_gone] : outcomes) {
     if (kind == Kind::failed || kind == Kind::unattempted || kind == Kind::stayed) ++remaining;
     if (actors.items().size() == limit) continue;
     Json actor;

@@ -75,7 +75,7 @@ coro::Task<> await_failure_detection(Operation& operation,
                                      const std::vector<MoveOutcome>& outcomes) {
   const coro::Strand& strand = coro::Strand::current();
   std::set<MemberId> suspects;
-  for (const auto& [kind, move] : outcomes)
+  for (const auto& [kind, move, losses_if_gone] : outcomes)
     if (kind == MoveOutcome::Kind::failed && move.problem == Problem::node_unreachable)
       suspects.insert(move.from);
   const auto has_suspect = [&] {
@@ -147,7 +147,7 @@ void report_outcomes(Operation& operation, const cluster::PlacementService& plac
                      std::vector<MoveOutcome> outcomes) {
   std::ranges::stable_sort(outcomes, {}, &MoveOutcome::kind);
   const auto name_of = std::bind_front(&cluster::PlacementService::name_of, &placement);
-  for (const auto& [kind, move] : outcomes) {
+  for (const auto& [kind, move, losses_if_gone] : outcomes) {
     if (kind == MoveOutcome::Kind::failed || kind == MoveOutcome::Kind::restarted ||
         kind == MoveOutcome::Kind::lost)
       operation.item_failed({move.name, "actor", move.problem, move.reason});
@@ -216,11 +216,10 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
   auto executing = cluster::execute(placement, job, observer, operation.stop_token(), losses);
   cluster::Execution execution = co_await executing;
   losses = std::move(execution.losses);
-  report_losses(operation, losses);
   Status ended = std::move(execution.status);
   std::vector<MoveOutcome> outcomes = std::move(execution.actors);
   // An actor that was too slow for its move may have ended since, or its move may have completed.
-  for (auto& [kind, move] : outcomes) {
+  for (auto& [kind, move, losses_if_gone] : outcomes) {
     const bool may_have_left =
         move.problem == problem_of(ErrorCode::request_timeout) || GrainId::from_text(move.name);
     if (kind != MoveOutcome::Kind::failed || !may_have_left || !ending.has_left ||
@@ -229,6 +228,13 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
     kind = MoveOutcome::Kind::gone;
     move.reason = "it no longer runs on that node; before, " + move.reason;
   }
+  for (const MoveOutcome& outcome : outcomes)
+    if (outcome.kind == MoveOutcome::Kind::gone)
+      for (const cluster::LossReport::Item& item : outcome.losses_if_gone) losses.add(item);
+  report_losses(operation, losses);
+  if (ended && job.limits.requires_lossless && !losses.check_lossless())
+    ended = fail(ErrorCode::invalid_argument,
+                 "it had to be lossless, but may have lost " + losses.describe());
   if (ended) co_await await_failure_detection(operation, placement, outcomes);
   const std::set<MemberId> survivors = present_member_ids(placement);
   std::vector<MoveOutcome*> orphans;

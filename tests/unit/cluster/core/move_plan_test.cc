@@ -246,6 +246,19 @@ TEST_CASE_FIXTURE(Fleet, "an actor that is gone from one member is planned for o
   CHECK(progress.set_plan(next, now).size() == 1);
 }
 
+TEST_CASE_FIXTURE(Fleet, "an actor that is gone after a timeout may have lost something") {
+  add(2, "a");
+  int attempts = 0;
+  const auto outcomes = run([&](const std::string& name, const auto&) -> Status {
+    if (name == "n0" && attempts++ == 0) return fail(ErrorCode::request_timeout);
+    return fail(ErrorCode::actor_not_found);
+  });
+  REQUIRE(outcomes.size() == 2);
+  CHECK(outcomes[0].kind == MoveOutcome::Kind::gone);
+  CHECK(outcomes[0].losses_if_gone.size() == 1);
+  CHECK(outcomes[1].losses_if_gone.empty());
+}
+
 TEST_CASE_FIXTURE(Fleet, "moves that are cancelled after any step account for every actor") {
   add(7, "a");
   add(1, "a", "till");

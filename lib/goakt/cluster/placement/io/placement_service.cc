@@ -44,6 +44,17 @@ bool is_grain_name(const std::string& name) {
   return GrainId::from_text(name).has_value();
 }
 
+// Divides names into requests of at most `max_names`.
+std::vector<std::vector<std::string>> split_names(const std::vector<std::string>& names,
+                                                  std::size_t max_names) {
+  std::vector<std::vector<std::string>> chunks;
+  for (const std::string& name : names) {
+    if (chunks.empty() || chunks.back().size() == max_names) chunks.emplace_back();
+    chunks.back().push_back(name);
+  }
+  return chunks;
+}
+
 // Returns the records of all actors or, with a name, at most one.
 coro::Task<Result<std::vector<StoreEntry>>> read_actor_entries(Store& store, std::string name) {
   const auto grain = GrainId::from_text(name);
@@ -364,11 +375,8 @@ coro::Task<Result<std::set<std::string>>> PlacementService::find_exempt(
   std::set<std::string> exempt;
   for (const Host& host : hosts) {
     if (!host.abilities.moves_actors) continue;
-    const std::vector<std::string>& own = names[host.id];
-    for (auto name = own.begin(); name != own.end();) {
-      remote::FindExempt request{limits};
-      while (name != own.end() && request.names.size() < remote::FindExempt::kMaxNames)
-        request.names.push_back(*name++);
+    for (auto& chunk : split_names(names[host.id], remote::FindExempt::kMaxNames)) {
+      const remote::FindExempt request{limits, std::move(chunk)};
       auto response = cluster->client.call(host.address(), request, kLoadQueryTimeout)
                           .on(coro::Strand::current());
       GOAKT_CO_TRY(const auto found, co_await response);
@@ -395,10 +403,8 @@ coro::Task<std::map<std::string, wire::TreeSummary>> PlacementService::describe_
       continue;
     }
     if (!member.is_present() || !member.abilities.moves_trees) continue;
-    for (auto name = own.begin(); name != own.end();) {
-      remote::DescribeTrees request;
-      while (name != own.end() && request.names.size() < remote::DescribeTrees::kMaxNames)
-        request.names.push_back(*name++);
+    for (auto& chunk : split_names(own, remote::DescribeTrees::kMaxNames)) {
+      const remote::DescribeTrees request{std::move(chunk)};
       auto response = open->client.call(member.address(), request, kLoadQueryTimeout)
                           .on(coro::Strand::current());
       auto described = co_await response;

@@ -4,6 +4,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/loss_forecast.h"
+#include "goakt/cluster/placement/mover.h"
 
 #include <algorithm>
 #include <chrono>
@@ -44,6 +45,9 @@ class PlanExecutor {
     for (const MoveOutcome& outcome : execution.actors)
       if (outcome.kind == MoveOutcome::Kind::moved)
         for (const LossReport::Item& item : outcome.move.unreported) losses_.add(item);
+    for (const auto& [name, lost] : lost_by_failures_)
+      losses_.add(LossReport::Item{LossReport::Kind::unknown, name,
+                                   "a failed move has restarted it without " + lost});
     execution.losses = std::move(losses_);
     co_return std::move(execution);
   }
@@ -151,12 +155,19 @@ class PlanExecutor {
 
   void note_losses(const MoveBatch& batch, const std::vector<MoveResult>& results) {
     for (std::size_t i = 0; i < results.size(); ++i) {
+      const std::string& name = batch.names[i];
       if (results[i]) {
         for (const Loss& loss : *results[i]) losses_.add(loss);
+        // What both attempts have lost is reported once.
+        if (const auto earlier = lost_by_failures_.find(name);
+            earlier != lost_by_failures_.end() && earlier->second == describe_losses(*results[i]))
+          lost_by_failures_.erase(earlier);
+      } else if (std::string lost = lost_by_failed_move(results[i].error()); !lost.empty()) {
+        lost_by_failures_.try_emplace(name, std::move(lost));
       } else if (job_.limits.requires_lossless &&
                  results[i].error().is(ErrorCode::invalid_argument)) {
         // Another attempt would only pause the actor again.
-        progress_.give_up(batch.names[i]);
+        progress_.give_up(name);
       }
     }
   }
@@ -217,6 +228,8 @@ class PlanExecutor {
   MoveProgress progress_{std::min(job_.limits.concurrency, remote::MoveRequest::kMaxNames),
                          std::bind_front(&PlacementService::name_of, &placement_)};
   std::set<std::string> deactivated_;  // kinds
+  // By actor, the first lost_by_failed_move().
+  std::map<std::string, std::string> lost_by_failures_;
   std::uint64_t transferred_ = 0;
   TimePoint next_batch_at_ = TimePoint::min();
 };

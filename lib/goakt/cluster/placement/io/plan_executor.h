@@ -46,7 +46,7 @@ struct MoveJob {
   std::function<coro::Task<Status>(std::uint64_t moves)> may_move = {};
   // See forecast_losses().
   bool is_drain = false;
-  // As a last resort, a tree moves without the children whose addresses are taken on the target.
+  // As a last resort, a tree moves without the children that the target cannot start.
   bool may_lose_children = false;
 };
 
