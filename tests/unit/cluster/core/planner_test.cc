@@ -205,11 +205,11 @@ struct DrainedShop {
     }
     inventory.actors = {{"shop", "cart", "0"}};
     wire::TreeSummary& tree = inventory.trees["shop"];
-    tree.descendants.add("shop/till");
     for (const char* path : {"shop/a", "shop/b", "shop/c", "shop/d"}) {
       tree.descendants.add(path);
       tree.from_code.add(path);
     }
+    tree.descendants.add("shop/till");
   }
 
   Plan forecast(bool is_drain = true) const {
