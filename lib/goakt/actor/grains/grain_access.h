@@ -93,6 +93,9 @@ class GOAKT_INTERNAL_API GrainAccess {
   void offer(std::string_view kind, std::size_t count,
              std::function<bool(const GrainId&)> may_leave,
              std::function<void(const GrainId&)> on_leaving) const;
+  // The same for one grain, which need not be idle: it finishes its running handler, and its
+  // waiting messages follow it.
+  void offer(const GrainId& id, std::function<void(const GrainId&)> on_leaving) const;
 
  private:
   internal::Grains& grains_;

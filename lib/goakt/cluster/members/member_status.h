@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/work_report.h"
 #include "goakt/cluster/members/failed_members.h"
 #include "goakt/cluster/members/member_id.h"
 #include "goakt/cluster/store/node_address.h"
@@ -61,6 +62,8 @@ struct GOAKT_INTERNAL_API MemberStatus {
   bool lacks_database = false;
   // It is short of memory, or all its workers are stalled.
   bool is_overloaded = false;
+  // Coarse and some seconds old, because each change is sent to all members.
+  NodeWork work = {};
 
   // The id of its datacenter, if it has one, and whether that sends its grains to a successor.
   std::string datacenter = {};

@@ -44,6 +44,8 @@ struct GOAKT_INTERNAL_API NodeMeta {
   // The setting node.name, which travels inside the mark. Empty if the node has no valid one. To
   // print a node, use NodeNames.
   std::string name = {};
+  // The setting node.zone, which also travels inside the mark. Empty if the node has none.
+  std::string zone = {};
 
   // Returns the same bytes as GoAkt.
   std::string to_json() const;

@@ -22,6 +22,8 @@ struct GOAKT_INTERNAL_API Host : Member {
   bool responds = true;
   // Set only by PlacementService::query_grain_loads().
   std::vector<wire::GrainLoad> grain_loads = {};
+  // Set only by PlacementService::query_work().
+  WorkReport work = {};
   // The result of is_mixed(). Each host has it, so that it holds for any selection of hosts.
   bool is_in_mixed_cluster = false;
 

@@ -52,10 +52,20 @@ struct Balance {
   bool operator==(const Balance&) const = default;
 };
 
+// The wish that saturated members hand their busiest work to members that have less. It is one
+// round: the figures of the inventory are some seconds old, so its plan is made only once.
+struct Shed {
+  // An operator has asked for it, so spawned actors move too, and these options apply.
+  std::optional<RebalanceOptions> options = {};
+
+  bool operator==(const Shed&) const = default;
+};
+
 // What a cause, such as a drain, asks for. Actors without a node are started without a wish.
 struct Wishes {
   std::optional<Vacate> vacate = {};
   std::optional<Balance> balance = {};
+  std::optional<Shed> shed = {};
 
   bool operator==(const Wishes&) const = default;
 };

@@ -96,6 +96,9 @@ struct GOAKT_INTERNAL_API HandOverGrains {
   std::uint64_t count = 0;
   // At least so many grains of the kind stay.
   std::uint64_t keep = 0;
+  // If it is set, exactly these `count` grains move, even if they are busy. Each is a
+  // GrainId::text().
+  std::vector<std::string> names = {};
   Encoded<Response> encode(const HostPort& node) const;
 };
 

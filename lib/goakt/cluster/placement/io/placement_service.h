@@ -117,6 +117,8 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // Asks the members that share grains for their Host::grain_loads, and returns those that respond
   // within two seconds.
   coro::Task<std::vector<Host>> query_grain_loads() const;
+  // The same with their Host::work.
+  coro::Task<std::vector<Host>> query_work() const;
   // Asks the source to hand the grains over, and returns how many have moved. Errors: those of
   // remoting; request_canceled after a stop.
   coro::Task<Result<std::uint64_t>> transfer(const GrainTransfer& batch,
