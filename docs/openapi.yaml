@@ -206,7 +206,7 @@ paths:
       x-role: viewer
       summary: The actors with the highest values of a metric; the first request waits for the length of the window
       parameters:
-        - {name: by, in: query, schema: {enum: [rate, mailbox, restarts, failures, processed, deadletters, latency, cpu], default: rate}, description: "latency is the estimated waiting time of a new message: mailbox depth divided by throughput; cpu is not supported (501 feature-disabled)"}
+        - {name: by, in: query, schema: {enum: [rate, mailbox, restarts, failures, processed, deadletters, latency, work, cpu], default: rate}, description: "latency is the estimated waiting time of a new message: mailbox depth divided by throughput; work is the member workers of the items (release 3.0 refuses it); cpu is not supported (501 feature-disabled)"}
         - {name: rows, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 20}}
         - {name: windowMs, in: query, schema: {type: integer, minimum: 10, maximum: 10000, default: 1000}}
         - {name: system, in: query, schema: {type: boolean}}
@@ -631,11 +631,30 @@ components:
         actors: {type: integer, minimum: 0}
         grains: {type: integer, minimum: 0, description: "the active ones, which `actors` does not count"}
         mailbox: {type: integer, minimum: 0, description: messages in all mailboxes}
-        load: {type: number, minimum: 0, description: share of the worker threads that are running actors}
+        load: {type: number, minimum: 0, description: "share of the worker threads that are running actors at this moment; `work` has smoothed figures"}
+        work: {$ref: "#/components/schemas/Work"}
         weight: {type: integer, minimum: 0, maximum: 1000}
         logLevel: {type: string}
         appVersion: {type: string, description: the setting cluster.app-version}
         cordon: {type: object, properties: {reason: {type: string}, by: {type: string}, since: {$ref: "#/components/schemas/Time"}}}
+    Work:
+      type: object
+      description: "How much the workers of a node have had to do in the last few seconds. Members that run GoAkt (Go) or release 3.0, or are not alive, have no such object. Without `workers`, the figures of another member come from its status, and are coarse"
+      required: [load, utilization]
+      properties:
+        load: {type: number, minimum: 0, description: "running and runnable actors for each worker; it can exceed 1"}
+        utilization: {type: number, minimum: 0, maximum: 1, description: "share of the workers' time in which they ran actors; a node is saturated from 0.8 on"}
+        workers: {type: integer, minimum: 0, description: the number of worker threads}
+        busiest: {type: array, items: {$ref: "#/components/schemas/BusyActor"}, description: "at most 10, the busiest first"}
+    BusyActor:
+      type: object
+      description: "A grain, or a top-level actor together with its descendants"
+      required: [name, kind, grain, workers]
+      properties:
+        name: {type: string, description: "of a grain, grain/KIND/NAME"}
+        kind: {type: string, description: the kind of the actor or the grain}
+        grain: {type: boolean}
+        workers: {type: number, minimum: 0, description: "the average number of workers that run it: 0.25 is a quarter of the time of one worker"}
     CordonRequest: {type: object, properties: {reason: {type: string, maxLength: 500}}}
     LeaveRequest: {type: object, properties: {reason: {type: string, maxLength: 500}, drain: {type: boolean, default: true}, requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; release 3.0 refuses the member"}}}
     DrainRequest:
@@ -702,6 +721,7 @@ components:
         runsHere: {type: boolean}
         verdict: {enum: [preferred, possible, avoided, impossible]}
         reason: {type: string}
+        work: {$ref: "#/components/schemas/Work"}
     PlacementVerdictList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/PlacementVerdict"}}}}
     NodeList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Node"}}, next: {type: string}}}
     Cluster:
@@ -1019,7 +1039,8 @@ components:
       type: object
       required: [items, by, node, windowMs, actors]
       properties:
-        items: {type: array, items: {allOf: [{$ref: "#/components/schemas/ActorSummary"}, {type: object, required: [ratePerSecond], properties: {ratePerSecond: {type: number, minimum: 0}, waitSeconds: {type: number, minimum: 0}, deadLetters: {type: integer}}}]}}
+        items: {type: array, items: {allOf: [{$ref: "#/components/schemas/ActorSummary"}, {type: object, required: [ratePerSecond], properties: {ratePerSecond: {type: number, minimum: 0}, waitSeconds: {type: number, minimum: 0}, workers: {type: number, minimum: 0, description: "as in BusyActor; 0 for a child, whose work counts for its top-level actor"}, deadLetters: {type: integer}}}]}}
+        work: {$ref: "#/components/schemas/Work"}
         by: {type: string}
         node: {type: string}
         windowMs: {type: integer, minimum: 0}

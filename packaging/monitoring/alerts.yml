@@ -430,6 +430,15 @@ groups:
           description: Run goaktctl cluster check for the member and the cause.
           runbook_url: docs/operations/troubleshooting.md#replication
 
+      - alert: GoaktNodeSaturated
+        expr: goakt_findings{check="saturated"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is saturated, and its work cannot move to the members that have room."
+          description: Run goaktctl cluster check for the grain or the reason. Split that grain, or let the work move.
+          runbook_url: docs/operations/troubleshooting.md#saturated
+
       - alert: GoaktActorCongested
         expr: count by (job) (goakt_findings{check="congested"} > 0)
         for: 5m

@@ -109,6 +109,7 @@ tests:
       - {series: 'goakt_api_jwks_failing{job="goakt", instance="a"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="cordoned"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="congested"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="saturated"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="replication"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="rules-unsaved"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="rule-conflict"}', values: 0 1x11 0}
@@ -150,6 +151,7 @@ tests:
           - {value: 1, labels: '{alertname="GoaktApplicationNotReady", severity="critical", job="goakt", instance="a", check="application"}'}
           - {value: 1, labels: '{alertname="GoaktTokenKeysStale", severity="critical", job="goakt", instance="a"}'}
           - {value: 1, labels: '{alertname="GoaktAllMembersCordoned", severity="critical", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktNodeSaturated", severity="warning", job="goakt", instance="a", check="saturated"}'}
           - {value: 1, labels: '{alertname="GoaktActorCongested", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktReplicationFailing", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktPlacementRulesUnsaved", severity="warning", job="goakt"}'}

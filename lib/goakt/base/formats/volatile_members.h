@@ -9,6 +9,7 @@ namespace goakt {
 inline constexpr std::string_view kVolatileMembers[] = {
     "uptimeSeconds",
     "load",
+    "work",
     "mailbox",
     "sinceLastMessageSeconds",
     "dueInMs",

@@ -108,6 +108,7 @@ TEST_CASE("an actor can be spawned, restarted, passivated and stopped") {
   CHECK(contains(asked.body, "\"message\":\"hi\""));
   CHECK(contains(call(client, get("/v1/top?windowMs=10")).body, "\"ratePerSecond\":"));
   CHECK(contains(call(client, get("/v1/top?by=latency&windowMs=10")).body, "\"waitSeconds\":0"));
+  CHECK(contains(call(client, get("/v1/top?by=work&windowMs=10")).body, R"("work":{"load":)"));
   CHECK(status_of(client, get("/v1/top?by=cpu")) == 501);
   CHECK(status_of(client, get("/v1/top?by=x")) == 400);
   CHECK(status_of(client, get("/v1/top?by=deadletters&windowMs=10")) == 200);

@@ -7,10 +7,12 @@
 namespace goakt::admin {
 
 Findings run_checks(const operations::LocalNode& node, const operations::Health& health,
-                    node::Remoting& remoting, const std::optional<PeriodicCheck>& periodic) {
+                    node::Remoting& remoting, const std::optional<PeriodicCheck>& periodic,
+                    bool is_saturated) {
   MemberInspection inspection(node, health, remoting, periodic);
   inspect_readiness(inspection);
   inspect_cluster(inspection);
+  if (is_saturated) inspect_saturation(inspection);
   inspect_workload(inspection);
   return std::move(inspection).finish();
 }

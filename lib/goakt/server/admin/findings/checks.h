@@ -26,8 +26,10 @@ struct PeriodicCheck {
 // Returns what is wrong according to this node, which must have joined a cluster. Probes the other
 // members, the store and the other datacenters, and blocks for up to four seconds. The cost does
 // not depend on the number of actors that run, unless a placement rule avoids this node.
+// `is_saturated` is the result of Saturation::observe().
 Findings run_checks(const operations::LocalNode& node, const operations::Health& health,
-                    node::Remoting& remoting, const std::optional<PeriodicCheck>& periodic);
+                    node::Remoting& remoting, const std::optional<PeriodicCheck>& periodic,
+                    bool is_saturated);
 
 // Runs those of the checks that need no cluster.
 Findings run_standalone_checks(const operations::LocalNode& node, const operations::Health& health);

@@ -103,6 +103,8 @@ constexpr std::string_view severity_word(Severity severity) {
     "give the key one type on all nodes, or use fewer keys and smaller values; for a snapshot, "   \
     "check data.dir")                                                                              \
   X(congested, "congested", warning, "speed up that actor, or limit the rate of its senders")      \
+  X(saturated, "saturated", warning,                                                               \
+    "split that grain, or let the work move; goaktctl top --sort work shows the busiest")          \
   X(limit, "limit", warning, "look up that limit in docs/reference/limits.md")                     \
   X(cordoned, "cordoned", critical, "goaktctl uncordon NODE, or add a node")                       \
   X(rules_unsaved, "rules-unsaved", warning,                                                       \

@@ -76,6 +76,9 @@ void inspect_readiness(Inspection& in);
 void inspect_cluster(MemberInspection& in);
 // Checks whether actors or grains of this node run against a preference. Requires a registry.
 void inspect_preferences(Inspection& in);
+// Checks why this node, which is saturated, keeps its work. It blocks for up to two seconds, so the
+// probes must have begun.
+void inspect_saturation(MemberInspection& in);
 // Checks the actors and the application of this node, and their durable state.
 void inspect_workload(Inspection& in);
 

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/findings/monitor.h"
 
+#include "goakt/actor/inspection/work.h"
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/metrics/exposition.h"
@@ -70,6 +71,12 @@ PeriodicCheck FindingMonitor::next_periodic_check() {
   return {periodic_checks_++, findings_};
 }
 
+bool FindingMonitor::has_stayed_saturated() {
+  const NodeWork work = measure_work(node_.system());
+  MutexLock lock(mutex_);
+  return saturation_.observe(work, SystemClock::instance().now());
+}
+
 void FindingMonitor::announce(const Finding& finding, bool is_raised) {
   const std::string_view check = finding.info().name;
   log_.log(is_raised ? LogLevel::warn : LogLevel::info,
@@ -88,8 +95,8 @@ Findings FindingMonitor::run(const std::optional<PeriodicCheck>& periodic) {
     return with_configuration(with_exhausted_quotas(run_standalone_checks(node_, health_)));
   if (node_.cluster() == nullptr) return {};
   const TimePoint begin = SystemClock::instance().now();
-  Findings found =
-      with_configuration(with_exhausted_quotas(run_checks(node_, health_, *remoting_, periodic)));
+  Findings found = with_configuration(with_exhausted_quotas(
+      run_checks(node_, health_, *remoting_, periodic, has_stayed_saturated())));
   // The node may have closed its own connections meanwhile.
   if (!node_.system().is_running()) return {};
   MutexLock lock(mutex_);

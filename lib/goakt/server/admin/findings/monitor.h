@@ -6,6 +6,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/server/admin/certificate_expiries.h"
 #include "goakt/server/admin/findings/checks.h"
+#include "goakt/server/admin/findings/saturation.h"
 
 #include <cstdint>
 #include <functional>
@@ -57,6 +58,7 @@ class FindingMonitor {
 
   Findings run(const std::optional<PeriodicCheck>& periodic);
   PeriodicCheck next_periodic_check();
+  bool has_stayed_saturated();
   void announce(const Finding& finding, bool is_raised);
   // Adds the findings about the settings and certificates that this node has loaded.
   Findings with_configuration(Findings found) const;
@@ -72,6 +74,7 @@ class FindingMonitor {
   const Logger log_;
   mutable Mutex mutex_;
   Findings findings_ GOAKT_GUARDED_BY(mutex_);
+  Saturation saturation_ GOAKT_GUARDED_BY(mutex_);
   // When the check of `findings_` began.
   TimePoint checked_at_ GOAKT_GUARDED_BY(mutex_){};
   std::size_t periodic_checks_ GOAKT_GUARDED_BY(mutex_) = 0;

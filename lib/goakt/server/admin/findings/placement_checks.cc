@@ -3,6 +3,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/findings/inspection.h"
+#include "goakt/server/admin/resources/work_json.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -88,6 +89,13 @@ class MisplacedSearch {
   std::string found_;
 };
 
+// The margin below NodeWork::kSaturation keeps the finding from flapping in a cluster that is busy
+// everywhere.
+bool has_room_for_work(const cluster::Member& member) {
+  return !member.is_self && cluster::shares_grains(member) && has_known_work(member) &&
+         member.status.work.utilization <= 0.5;
+}
+
 }  // namespace
 
 void inspect_preferences(Inspection& in) {
@@ -96,6 +104,21 @@ void inspect_preferences(Inspection& in) {
   const auto rules = maintenance.rules().cached();
   if (const std::string found = MisplacedSearch(in.node, view.self(), *rules).run(); !found.empty())
     in.add(FindingKind::misplaced, in.node.name(), found).links_to("member", in.node.name());
+}
+
+void inspect_saturation(MemberInspection& in) {
+  if (in.node.registry() == nullptr || std::ranges::none_of(in.members, has_room_for_work)) return;
+  const cluster::PlacementService& placement = in.node.registry()->maintenance.placement();
+  const auto hosts = ask_for_work(placement);
+  const auto self = std::ranges::find_if(hosts, &cluster::Host::is_self);
+  if (self == hosts.end()) return;
+  const auto reason = cluster::why_work_stays(*self, hosts, *placement.rules());
+  if (!reason) return;
+  const std::string name = in.node.name();
+  in.add(FindingKind::saturated, name,
+         name + " is saturated while other members have room: " + *reason)
+      .caused_by(FindingKind::stalled, name)
+      .links_to("member", name);
 }
 
 }  // namespace goakt::admin

@@ -1,5 +1,6 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/inspection/work.h"
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/plugin.h"
@@ -201,6 +202,10 @@ void add_runtime_metrics(Exposition& out, const operations::LocalNode& node) {
             facts.workers == 0
                 ? 0
                 : static_cast<double>(facts.busy) / static_cast<double>(facts.workers));
+  const NodeWork work = measure_work(node.system());
+  out.gauge("goakt_work_load", "Running and runnable actors for each worker, smoothed.", work.load);
+  out.gauge("goakt_work_utilization_ratio",
+            "Share of the workers' time in which they ran actors, smoothed.", work.utilization);
   out.counter("goakt_dispatcher_turns_total", "Turns of actors.", static_cast<double>(facts.turns));
   out.counter("goakt_dispatcher_steals_total", "Turns that a worker has taken from another one.",
               static_cast<double>(facts.steals));

@@ -14,6 +14,7 @@
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/query_values.h"
+#include "goakt/server/admin/resources/work_json.h"
 #include "goakt/server/admin/rest.h"
 
 #include <algorithm>
@@ -123,6 +124,7 @@ Json member_json(const cluster::Member& member, const operations::LocalNode& nod
   if (member.has_failed())
     json.set("problem", member.name + " failed at " + time_text(member.gossip.since));
   if (node.registry() != nullptr) add_status(json, member.status);
+  if (has_known_work(member)) json.set("work", work_json(member.status.work));
   return json;
 }
 

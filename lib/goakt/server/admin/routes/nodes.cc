@@ -1,5 +1,6 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/inspection/work.h"
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/go/adapter.h"
@@ -17,6 +18,7 @@
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/query_values.h"
+#include "goakt/server/admin/resources/work_json.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/datacenters.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -86,6 +88,8 @@ Json node_json(const OwnNode& own, const std::optional<cluster::Member>& member,
   if (dispatcher.workers > 0)
     json.set("load",
              static_cast<double>(dispatcher.busy) / static_cast<double>(dispatcher.workers));
+  json.set("work", details ? work_json(report_work(node.system(), kShownBusiest))
+                           : work_json(measure_work(node.system())));
   if (details) json.set("mailbox", queued_messages(node));
   return json;
 }
@@ -107,7 +111,7 @@ void add_details(Json& json, const Response& response) {
   }
   Fields fields(*received);
   for (const char* const key : {"ready", "version", "uptimeSeconds", "actors", "grains", "mailbox",
-                                "load", "weight", "logLevel", "dc", "problem"})
+                                "load", "work", "weight", "logLevel", "dc", "problem"})
     if (const auto value = fields.raw(key)) json.set_raw(key, *value);
 }
 

@@ -1,3 +1,4 @@
+#include "goakt/actor/inspection/work.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
@@ -5,6 +6,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/resources/work_json.h"
 #include "goakt/server/admin/routes/routes.h"
 
 #include <algorithm>
@@ -52,6 +54,17 @@ Result<cluster::PlacedActor> find_explained(const std::string& target,
       "name a running top-level actor, grain/KIND/NAME or kind/KIND"));
 }
 
+// Members that do not share grains are not asked for a report, but have figures in their status.
+void add_work_of(Json& verdict, const cluster::Member& member,
+                 const std::vector<cluster::Host>& reports, const operations::LocalNode& node) {
+  const auto asked = std::ranges::find(reports, member.id, &cluster::Host::id);
+  if (member.is_self)
+    verdict.set("work", work_json(report_work(node.system(), kShownBusiest)));
+  else if (has_known_work(member))
+    verdict.set("work",
+                asked != reports.end() ? work_json(asked->work) : work_json(member.status.work));
+}
+
 HandlerResult explain_placement(const operations::LocalNode& node, const Request& request,
                                 const operations::Registry& registry) {
   const cluster::PlacementService& placement = registry.maintenance.placement();
@@ -71,6 +84,7 @@ HandlerResult explain_placement(const operations::LocalNode& node, const Request
                            {.use_excluded = cluster::UseExcluded::if_no_other,
                             .by_hash = of_grains == cluster::Strategy::hash,
                             .explains = true});
+  const auto reports = ask_for_work(placement);
   Json items = Json::array();
   for (std::size_t i = 0; i < hosts->size(); ++i) {
     const auto& [rank, reason] = choice.verdicts[i];
@@ -79,6 +93,7 @@ HandlerResult explain_placement(const operations::LocalNode& node, const Request
     item.set("runsHere", (*hosts)[i].id == current).set("verdict", cluster::to_string(rank));
     item.set("reason",
              reason.empty() ? "the node satisfies all constraints and preferences" : reason);
+    add_work_of(item, (*hosts)[i], reports, node);
     items.push_back(std::move(item));
   }
   return json_response(list_json(std::move(items)));

@@ -1,17 +1,21 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/inspection/work.h"
 #include "goakt/actor/lookup.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/mutex.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/resources/actor_filter.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/each_actor.h"
 #include "goakt/server/admin/resources/grain_json.h"
+#include "goakt/server/admin/resources/work_json.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/query.h"
 
 #include <algorithm>
 #include <thread>
+#include <unordered_map>
 #include <unordered_set>
 
 namespace goakt::admin {
@@ -59,6 +63,13 @@ struct TopOptions {
   std::size_t rows = 20;
   std::chrono::milliseconds window{1'000};
   bool system = false;
+  // BusyActor::workers of the busiest grains and top-level actors.
+  std::unordered_map<Pid, double> workers;
+
+  double workers_of(const Pid& pid) const {
+    const auto found = workers.find(pid);
+    return found == workers.end() ? 0 : found->second;
+  }
 };
 
 // Ranks actors by rates, which need two samples of all actors. The second sample of one request is
@@ -94,9 +105,11 @@ class Sampler {
                             : goakt::internal::name_view(a.pid) < goakt::internal::name_view(b.pid);
   }
 
-  static double key_of(const Row& row, const std::string& by) {
+  static double key_of(const Row& row, const TopOptions& options) {
+    const std::string& by = options.by;
     if (by == "rate") return row.rate;
     if (by == "latency") return row.wait;
+    if (by == "work") return options.workers_of(row.pid);
     double value = 0;
     metric_of(row.pid, by, value);
     return value;
@@ -120,7 +133,7 @@ class Sampler {
       // Little's law: queue length divided by throughput. For an actor that has handled nothing,
       // the length of the interval is a lower bound.
       row.wait = static_cast<double>(pid.mailbox_depth()) / std::max(row.rate, 1 / seconds);
-      row.key = key_of(row, options.by);
+      row.key = key_of(row, options);
       keep(*rows, std::move(row), options.rows);
     });
     std::sort(sample->entries.begin(), sample->entries.end(), Sample::before);
@@ -161,6 +174,12 @@ std::vector<Row> by_dead_letters(const operations::LocalNode& node, std::size_t 
   return rows;
 }
 
+Pid find_busy_actor(const BusyActor& actor, const operations::LocalNode& node) {
+  if (!actor.is_grain) return LocalActors(node.system()).find({}, actor.name);
+  const auto grain = GrainId::from_text(actor.name);
+  return grain ? GrainAccess(node.system()).find(*grain) : Pid();
+}
+
 HandlerResult top(const Request& request, const operations::LocalNode& node, Sampler& sampler) {
   const auto rows_wanted = query_number(request, "rows", 20, 1, 1'000);
   if (!rows_wanted) return problem(rows_wanted.error());
@@ -172,10 +191,11 @@ HandlerResult top(const Request& request, const operations::LocalNode& node, Sam
   options.window = std::chrono::milliseconds(*window);
   options.system = query_flag(request, "system");
   if (options.by == "cpu") {
-    return problem(ProblemDetails(Problem::feature_disabled,
-                                  "the processor time of single actors is not measured")
-                       .with_hint("use by=rate or by=latency; with system.metrics, /metrics has "
-                                  "goakt_message_processing_seconds by kind"));
+    return problem(
+        ProblemDetails(Problem::feature_disabled,
+                       "the processor time of single actors is not measured")
+            .with_hint("use by=work, by=rate or by=latency; with system.metrics, /metrics has "
+                       "goakt_message_processing_seconds by kind"));
   }
   const auto base = sampler.base(options.window);
   const auto age = Clock::now() - base->at;
@@ -183,6 +203,9 @@ HandlerResult top(const Request& request, const operations::LocalNode& node, Sam
   // request regularly does not wait.
   if (age < options.window * 9 / 10) std::this_thread::sleep_for(options.window - age);
   const auto measured = Clock::now() - base->at;
+  const WorkReport report = report_work(node.system());
+  for (const BusyActor& actor : report.busiest)
+    if (const Pid pid = find_busy_actor(actor, node)) options.workers[pid] = actor.workers;
   const auto rows = options.by == "deadletters" ? by_dead_letters(node, options.rows)
                                                 : sampler.top(*base, options);
   Json items = Json::array();
@@ -190,13 +213,14 @@ HandlerResult top(const Request& request, const operations::LocalNode& node, Sam
     Json item = actor_summary(row.pid, node);
     if (const auto grain = grain_of(row.pid)) item.set("name", grain->path());
     if (options.by != "deadletters") item.set("waitSeconds", row.wait);
-    item.set("ratePerSecond", row.rate);
+    item.set("ratePerSecond", row.rate).set("workers", rounded_work(options.workers_of(row.pid)));
     if (options.by == "deadletters") item.set("deadLetters", static_cast<std::uint64_t>(row.key));
     items.push_back(std::move(item));
   }
   Json json = list_json(std::move(items));
   json.set("by", options.by).set("node", node.name()).set("actors", node.system().num_actors());
   json.set("grains", GrainAccess(node.system()).count());
+  json.set("work", work_json(report.work).set("workers", report.workers));
   json.set("windowMs", std::chrono::duration_cast<std::chrono::milliseconds>(measured).count());
   return json_response(json);
 }
