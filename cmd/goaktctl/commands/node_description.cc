@@ -4,7 +4,6 @@
 #include "output/text.h"
 
 #include <chrono>
-#include <cmath>
 
 namespace goaktctl {
 
@@ -40,13 +39,10 @@ std::string version_of_node(const Json& node) {
   return text;
 }
 
-std::string work_of_node(const Json& node) {
-  if (!node.find("actors")) return "unknown";
-  std::string text = "actors " + cell_at(node, "actors") + " · grains " + cell_at(node, "grains") +
-                     " · queued messages " + cell_at(node, "mailbox");
-  if (const auto load = node.number("load"))
-    text += " · busy workers " + std::to_string(std::lround(*load * 100)) + "%";
-  return text;
+std::string counts_of_node(const Json& node) {
+  if (!node.find("actors")) return "";
+  return "actors " + cell_at(node, "actors") + " · grains " + cell_at(node, "grains") +
+         " · queued messages " + cell_at(node, "mailbox");
 }
 
 // A table of one of the lists, or a line that tells an empty list from an unknown one.
@@ -59,6 +55,20 @@ std::string section_of_node(const Json& node, const std::string& key, const std:
 }
 
 }  // namespace
+
+std::string describe_work(const Json& node) {
+  const auto cell = [&](const char* path, FieldType type) {
+    return printable(cell_of({"", path, type}, node, {}));
+  };
+  if (node.find("work"))
+    return "load " + cell("work.load", FieldType::number) + " · utilization " +
+           cell("work.utilization", FieldType::percent) +
+           (node.find("work.workers") ? " · workers " + cell_at(node, "work.workers") : "");
+  // Only a node that has responded has a count.
+  if (!node.find("actors")) return "unknown";
+  return "not measured by this release" +
+         (node.find("load") ? " · busy workers now " + cell("load", FieldType::percent) : "");
+}
 
 std::string describe_node(const Json& node, Printer& out) {
   const Now now = out.options().now.value_or(std::chrono::system_clock::now());
@@ -81,7 +91,14 @@ std::string describe_node(const Json& node, Printer& out) {
                     "   Weight: " + cell("weight"));
   line("Version", version_of_node(node));
   const bool has_left = node.text("state") == "left";
-  if (!has_left) line("Work", work_of_node(node));
+  if (!has_left) line("Work", describe_work(node));
+  line("Counts", counts_of_node(node));
+  if (node.find("work.busiest"))
+    text += section_of_node(node, "work.busiest", "Busiest",
+                            {{"NAME", "name", FieldType::text, 1000},
+                             {"KIND", "kind"},
+                             {"WORKERS", "workers", FieldType::number, 200}},
+                            out);
   if (!has_left)
     text += section_of_node(node, "kinds", "Running",
                             {{"KIND", "name", FieldType::text, 1000},

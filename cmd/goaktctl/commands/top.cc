@@ -1,4 +1,5 @@
 #include "command.h"
+#include "commands/node_description.h"
 #include "exit_codes.h"
 #include "output/text.h"
 #include "requests/nodes.h"
@@ -29,17 +30,33 @@ struct Top {
   std::vector<Json> rows;
   std::uint64_t actors = 0;
   std::uint64_t grains = 0;
+  std::string work;     // see work_of_nodes()
   std::string missing;  // a line for each node that has not returned its actors
 };
 
 // The member by which the rows are sorted.
 std::string_view sort_member(std::string_view by) {
   if (by == "rate") return "ratePerSecond";
+  if (by == "work") return "workers";
   if (by == "latency") return "waitSeconds";
   if (by == "deadletters") return "deadLetters";
   if (by == "mailbox") return "metrics.mailbox";
   if (by == "processed") return "metrics.processed";
   return by == "failures" ? "metrics.failures" : "metrics.restarts";
+}
+
+// A line for each of the nodes with the highest loads. More would leave no room for the actors.
+std::string work_of_nodes(std::vector<Json> documents) {
+  constexpr std::size_t kShownNodes = 5;
+  std::ranges::stable_sort(documents, std::greater(),
+                           [](const Json& one) { return one.number("work.load").value_or(-1); });
+  std::string text;
+  for (std::size_t i = 0; i < std::min(documents.size(), kShownNodes); ++i)
+    text += cell_at(documents[i], "node") + ": " + describe_work(documents[i]) + "\n";
+  if (documents.size() > kShownNodes)
+    text +=
+        "and " + std::to_string(documents.size() - kShownNodes) + " more; see goaktctl members\n";
+  return text;
 }
 
 // A node takes two samples with `window` between them, because rates need both, and then responds.
@@ -55,11 +72,12 @@ std::optional<Top> fetch_top(Session& session, const TopOptions& o,
     return Top{{items.begin(), items.end()},
                response->count("actors").value_or(0),
                response->count("grains").value_or(0),
+               work_of_nodes(std::vector<Json>(1, *response)),
                {}};
   }
   const auto responses = get_from_nodes(session, std::move(query), o.nodes, exit);
   if (!responses) return std::nullopt;
-  Top top{responses->items(), 0, 0, missing_text(*responses)};
+  Top top{responses->items(), 0, 0, work_of_nodes(responses->documents), missing_text(*responses)};
   for (const Json& one : responses->documents) {
     top.actors += one.count("actors").value_or(0);
     top.grains += one.count("grains").value_or(0);
@@ -83,6 +101,8 @@ int print_top(Session& session, const TopOptions& o) {
   const auto top =
       fetch_top(session, o, std::min(o.interval, std::chrono::milliseconds(1'000)), exit);
   if (!top) return exit;
+  if (o.by == "work" && session.out().is_table() && session.out().options().headers)
+    session.out().raw(top->work + "\n");
   session.out().list(top_schema(o), top->rows);
   if (!top->missing.empty()) to_stderr(top->missing);
   return exit;
@@ -98,13 +118,14 @@ int watch_top(Session& session, const TopOptions& o) {
   const auto window = std::min(o.interval, std::chrono::milliseconds(4'000));
   const std::string title = "top by " + o.by + "   every " +
                             short_duration(std::chrono::duration<double>(o.interval).count());
-  return watch_text(
-      session, title, o.interval - window, [&](int& exit) -> std::optional<std::string> {
-        const auto top = fetch_top(session, o, window, exit);
-        if (!top) return std::nullopt;
-        return totals_of(*top) + "\n\n" + session.out().table(top_schema(o), top->rows) +
-               (top->missing.empty() ? "" : "\n" + top->missing + "\n");
-      });
+  return watch_text(session, title, o.interval - window,
+                    [&](int& exit) -> std::optional<std::string> {
+                      const auto top = fetch_top(session, o, window, exit);
+                      if (!top) return std::nullopt;
+                      return totals_of(*top) + "\n" + top->work + "\n" +
+                             session.out().table(top_schema(o), top->rows) +
+                             (top->missing.empty() ? "" : "\n" + top->missing + "\n");
+                    });
 }
 
 }  // namespace
@@ -117,11 +138,13 @@ std::vector<Command> top_commands() {
       .http = "GET /v1/top",
       .examples = {"goaktctl top", "goaktctl top --sort mailbox --limit 5 --once",
                    "goaktctl top --sort latency --columns NAME,WAIT,MAILBOX",
-                   "goaktctl top --node self", "goaktctl top --once -o json"},
+                   "goaktctl top --sort work --once", "goaktctl top --node self",
+                   "goaktctl top --once -o json"},
       .flags = {{"--sort", &o->by,
-                 "sort by rate, mailbox, latency (estimated time in the mailbox), processed, "
+                 "sort by rate, work (the time of workers that it takes), mailbox, latency "
+                 "(estimated time in the mailbox), processed, "
                  "failures, restarts or deadletters",
-                 false, "rate|mailbox|latency|processed|failures|restarts|deadletters"},
+                 false, "rate|work|mailbox|latency|processed|failures|restarts|deadletters"},
                 {"--limit", &o->rows, "number of actors to show"},
                 nodes_flag(o->nodes),
                 {"--interval", &o->interval, "refresh interval"},

@@ -40,7 +40,7 @@ std::string name_line(const Schema& schema, const Json& object) {
 }
 
 bool is_right_aligned(FieldType type) {
-  return type == FieldType::number || type == FieldType::seconds;
+  return type == FieldType::number || type == FieldType::seconds || type == FieldType::percent;
 }
 
 }  // namespace

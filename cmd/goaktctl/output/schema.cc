@@ -7,6 +7,7 @@
 #include "output/text.h"
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 
 namespace goaktctl {
@@ -37,6 +38,13 @@ std::string actor_text(const std::string& address) {
   if (const auto grain = goakt::GrainId::from_text(address)) return grain->text();
   const auto parsed = goakt::Address::parse(address);
   return parsed ? std::string(parsed->qualified_name()) : address;
+}
+
+// "grain/cart/7 (0.95)"
+std::string busiest_text(const Json& list) {
+  if (list.items().empty()) return "-";
+  const Json& first = list.items().front();
+  return first.text("name") + " (" + short_number(first.number("workers").value_or(0)) + ")";
 }
 
 // "member failed  node=n2 id=10.0.0.4:3320"
@@ -186,6 +194,10 @@ std::string cell_of(const Field& field, const Json& thing, Now now) {
       return message_text(thing);
     case FieldType::actor:
       return actor_text(cell_text(*value));
+    case FieldType::percent:
+      return number ? short_number(std::round(*number * 100)) + "%" : "-";
+    case FieldType::busiest:
+      return busiest_text(*value);
     case FieldType::number:
       return number && !value->count() ? short_number(*number) : cell_text(*value);
     default:

@@ -30,6 +30,10 @@ enum class FieldType : std::uint8_t {
   message,
   // The name or address of an actor. It is shown as NAME, PARENT/NAME or grain/KIND/NAME.
   actor,
+  // A fraction of 1, which is shown as a percentage.
+  percent,
+  // A list of busy actors, of which the first is shown with its workers.
+  busiest,
 };
 
 // A table column: the path of its value in the JSON and its appearance.

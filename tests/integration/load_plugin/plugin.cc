@@ -1,4 +1,5 @@
-// The actors of tests/integration/test_starvation.py and test_drain_of_tells.py.
+// The actors of tests/integration/test_starvation.py, test_drain_of_tells.py and
+// test_showing_work.py.
 
 #include <goakt/goakt.h>
 
@@ -19,6 +20,7 @@
 namespace {
 
 using goakt::ReceiveContext;
+using google::protobuf::BoolValue;
 using google::protobuf::Empty;
 using google::protobuf::Int64Value;
 
@@ -117,6 +119,25 @@ class Blocker final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Blocker::block);
 };
 
+// Occupies a worker with short turns, from the message true until the message false.
+class Hot final : public goakt::Actor {
+  void set(const BoolValue& is_busy, ReceiveContext& ctx) {
+    is_busy_ = is_busy.value();
+    ctx.tell(ctx.self(), Empty());
+  }
+
+  void work(const Empty&, ReceiveContext& ctx) {
+    if (!is_busy_) return;
+    std::this_thread::sleep_for(std::chrono::milliseconds(2));
+    ctx.tell(ctx.self(), Empty());
+  }
+
+  bool is_busy_ = false;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Hot::set, &Hot::work);
+};
+
 }  // namespace
 
 GOAKT_PLUGIN("load", plugin) {
@@ -126,4 +147,5 @@ GOAKT_PLUGIN("load", plugin) {
   plugin.actor<Source>("load.source");
   plugin.actor<Producer>("load.producer");
   plugin.actor<Blocker>("load.blocker");
+  plugin.grain<Hot>("load.hot", {});
 }

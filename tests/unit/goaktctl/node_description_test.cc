@@ -35,10 +35,22 @@ TEST_CASE("the description of a node says who has cordoned it, and what runs the
   CAPTURE(text);
   CHECK(has(text, "cordoned since 2026-01-02T03:00:00.000Z (4m"));
   CHECK(has(text, "new disk (by ada)\n"));
-  CHECK(has(text, "actors 1 · grains 12 · queued messages 3 · busy workers 25%\n"));
+  CHECK(has(text, "\nWork:        not measured by this release · busy workers now 25%\n"));
+  CHECK(has(text, "\nCounts:      actors 1 · grains 12 · queued messages 3\n"));
+  CHECK_FALSE(has(text, "Busiest"));
   CHECK(has(text, "\ncart  grain "));
   CHECK(has(text, "\nSingletons: none\n"));
   CHECK(has(text, "\nRecent events: unknown: no response\n"));
+}
+
+TEST_CASE("the description of a node has its work and who causes it") {
+  const std::string text = described(R"({
+    "name": "n2", "state": "active", "actors": 0, "load": 1,
+    "work": {"load": 2.5, "utilization": 0.97, "workers": 4,
+             "busiest": [{"name": "grain/cart/7", "kind": "cart", "grain": true, "workers": 0.95}]}})");
+  CAPTURE(text);
+  CHECK(has(text, "\nWork:        load 2.50 · utilization 97% · workers 4\n"));
+  CHECK(has(text, "\nBusiest:\nNAME          KIND  WORKERS\ngrain/cart/7  cart     0.95\n"));
 }
 
 TEST_CASE("the description of a failed node claims neither a former reason nor an idle node") {

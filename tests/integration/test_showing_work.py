@@ -1,0 +1,82 @@
+"""Tests that operators see the work of nodes, who causes it, and why it stays."""
+import contextlib
+import json
+import re
+
+import pytest
+
+from support import build
+from support.admin import metric, request
+from support.cluster import Cluster, rows
+from support.findings import check_says, check_says_healthy
+from support.node import Node
+from support.waiting import DEADLINE, eventually
+
+HOT = "grain/load.hot/a"
+FLAGS = f"--plugin={build.plugin('load_plugin')}", "--system.dispatcher-workers=1", "--demo.kinds=true", "--admin.rate=0"
+
+
+def set_busy(node, is_busy):
+    node.ctl("send", HOT, "--type", "google.protobuf.BoolValue", "--json", json.dumps(is_busy))
+
+
+def work_of(node, member="self"):
+    return request(node, "GET", f"/v1/nodes/{member}")[1]["work"]
+
+
+def wait_until_saturated(node, member="self"):
+    def look():
+        work = work_of(node, member)
+        assert work["utilization"] >= 0.8 and work["load"] >= 0.8 and work["workers"] == 1, work
+        assert [(one["name"], one["kind"], one["grain"]) for one in work["busiest"][:1]] == [(HOT, "load.hot", True)]
+    eventually(look)
+
+
+@contextlib.contextmanager
+def busy_and_idle_node(folder):
+    cluster = Cluster(folder, 2, *FLAGS, "--remoting.insecure=true")
+    with cluster.start(0, "--node.name=n1").ready() as busy, cluster.start(1, "--node.name=n2").ready() as idle:
+        cluster.settled()
+        set_busy(busy, True)
+        wait_until_saturated(idle, "n1")
+        yield busy, idle
+
+
+@pytest.mark.slow
+def test_a_standalone_node_shows_its_work_and_its_busiest_grain(folder):
+    with Node(folder, *FLAGS) as node:
+        node.ready()
+        node.ctl("spawn", "calm", "--kind", "demo.echo")
+        set_busy(node, True)
+        wait_until_saturated(node)
+        assert re.search(rf"^Work: +load .*\n.*\n\nBusiest:\n.*\n{HOT} +load.hot ", node.ctl("members", "self"), re.MULTILINE)
+        hot, calm = rows(node, "top", "--sort", "work", "--interval", "50ms")[0]
+        assert hot["workers"] > 0.5 and (calm["name"], calm["workers"]) == ("calm", 0)
+        assert re.match(rf"\S+: load .* workers 1\n\nNAME .*\n{HOT} ", node.ctl("top", "--sort", "work", "--interval", "50ms"))
+        assert metric(node, "goakt_work_load") > 0.5 and metric(node, "goakt_work_utilization_ratio") > 0.5
+
+        set_busy(node, False)
+        eventually("the node is idle", lambda: work_of(node)["utilization"] < 0.5)
+
+
+@pytest.mark.slow
+def test_each_member_shows_the_work_of_the_others(folder):
+    with busy_and_idle_node(folder) as (_, idle):
+        def status_has_arrived():
+            work = {one["name"]: one["work"] for one in request(idle, "GET", "/v1/nodes")[1]["items"]}
+            assert work["n1"]["utilization"] > 0.5 > work["n2"]["utilization"], work
+        eventually(status_has_arrived)
+
+        def is_explained():
+            assert re.search(rf"^n1 +yes .*% +{HOT} \(", idle.ctl("placement", "explain", HOT), re.MULTILINE)
+        eventually(is_explained)
+        assert rows(idle, "top", "--sort", "work", "--interval", "50ms")[0][0]["node"] == "n1"
+
+
+@pytest.mark.long(minutes=1.5)
+def test_the_check_names_a_grain_that_saturates_its_node(folder):
+    with busy_and_idle_node(folder) as (busy, idle):
+        finding = check_says(idle, {"saturated": "load.hot/a"}, deadline=60 + DEADLINE)["saturated"]
+        assert (finding["subject"], finding["severity"]) == ("n1", "warning")
+        set_busy(busy, False)
+        check_says_healthy(idle)
