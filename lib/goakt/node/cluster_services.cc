@@ -1,6 +1,7 @@
 #include "goakt/node/cluster_services.h"
 
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/inspection/work.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
@@ -19,6 +20,7 @@
 #include "goakt/cluster/members/io/cluster_watch.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/published_work.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
@@ -540,6 +542,7 @@ void ClusterServices::update_status() {
       (database != nullptr && !database->write_health()) || (lease && !last_read.serves());
   const bool reads_primary =
       last_read.error.empty() && !(environment_.router && environment_.router->routing().uses_copy);
+  const NodeWork work = measure_work(system_);
   states_->change_own([&](cluster::MemberStatus& status) {
     // The handlers of a kind never change.
     if (kinds != status.grain_kinds) status.grain_handlers = digests_of_handlers(grains, kinds);
@@ -548,6 +551,7 @@ void ClusterServices::update_status() {
     status.durable_kinds = std::move(durable);
     status.lacks_database = lacks_database;
     status.is_overloaded = grains.is_overloaded();
+    status.work = cluster::work_to_publish(status.work, work);
     status.roles = self_.roles;
     status.store_owner = reads_primary ? last_read.record.datacenter : "";
   });

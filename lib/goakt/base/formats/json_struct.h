@@ -20,8 +20,8 @@
 //     field("y", point.y);
 //   }
 //
-// A field is a bool, an integer, an enumeration, a string, a vector, a map by string or another
-// such struct. A type with to_json_text(value) and from_json_text(text, value) becomes a string.
+// A field is a bool, a number, an enumeration, a string, a vector, a map by string or another such
+// struct. A type with to_json_text(value) and from_json_text(text, value) becomes a string.
 namespace goakt::json_struct {
 
 template <class T, class Struct>
@@ -45,7 +45,7 @@ template <class T>
 Json write(const T& value) {
   if constexpr (Text<T>) {
     return to_json_text(value);
-  } else if constexpr (std::integral<T> || Is<T, std::string>) {
+  } else if constexpr (std::is_arithmetic_v<T> || Is<T, std::string>) {
     return value;
   } else if constexpr (std::is_enum_v<T>) {
     return static_cast<std::underlying_type_t<T>>(value);
@@ -80,6 +80,9 @@ bool read(const Json& json, T& value, MissingKeys missing) {
   } else if constexpr (Is<T, bool>) {
     value = json.is_true();
     return json.is_bool();
+  } else if constexpr (Is<T, double>) {
+    value = json.number().value_or(0);
+    return json.is_number();
   } else if constexpr (std::integral<T>) {
     const auto assign = [&](auto number) {
       value = static_cast<T>(number.value_or(0));

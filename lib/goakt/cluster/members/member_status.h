@@ -62,7 +62,7 @@ struct GOAKT_INTERNAL_API MemberStatus {
   bool lacks_database = false;
   // It is short of memory, or all its workers are stalled.
   bool is_overloaded = false;
-  // Coarse and some seconds old, because each change is sent to all members.
+  // Coarse and some seconds old, because each change is sent to all members; see work_to_publish().
   NodeWork work = {};
 
   // The id of its datacenter, if it has one, and whether that sends its grains to a successor.

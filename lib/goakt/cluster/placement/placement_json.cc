@@ -1,5 +1,6 @@
 #include "goakt/base/formats/json_struct.h"
 #include "goakt/cluster/members/member_status.h"
+#include "goakt/cluster/members/published_work.h"
 #include "goakt/cluster/placement/journal_entry.h"
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/cluster/placement/placement_rules.h"
@@ -9,6 +10,15 @@
 
 // The JSON forms of the values of placement. Nodes of other versions read the keys, so do not
 // rename them. Unknown keys are ignored, and missing ones have their defaults.
+
+namespace goakt {
+
+static void json_fields(json_struct::Is<NodeWork> auto& work, auto field) {
+  field("load", work.load);
+  field("utilization", work.utilization);
+}
+
+}  // namespace goakt
 
 namespace goakt::cluster {
 
@@ -96,6 +106,7 @@ static void json_fields(json_struct::Is<MemberStatus> auto& status, auto field) 
   field("grain_handlers", status.grain_handlers);
   field("lacks_database", status.lacks_database);
   field("is_overloaded", status.is_overloaded);
+  field("work", status.work);
   field("datacenter", status.datacenter);
   field("is_evacuated", status.is_evacuated);
   field("serves_store", status.serves_store);
@@ -195,6 +206,7 @@ std::optional<MemberStatus> MemberStatus::decode(std::string_view text) {
   if (!status || status->id.empty() || status->weight < 0 || status->weight > kMaxWeight ||
       status->since < 0 || status->absences.size() > FailedMembers::kMaxEntries)
     return std::nullopt;
+  status->work = coarse_work(status->work);
   return status;
 }
 
