@@ -60,7 +60,8 @@ struct GrainOptions {
   // are deactivated.
   std::size_t max_active = 1'000'000;
   // Where a grain is activated. `local` chooses the node that receives its first message, or a
-  // random node if that one cannot run the grain.
+  // random node if that one cannot run the grain. A saturated node yields the grains that
+  // `rebalancing` lets move to one that is clearly less busy.
   Placement placement = Placement::local;
   // If true, a grain whose node fails, stops or is drained is activated on another node without
   // waiting for a message.

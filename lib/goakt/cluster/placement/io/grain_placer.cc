@@ -15,6 +15,7 @@
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/less_busy_node.h"
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/grain_calls.h"
@@ -289,7 +290,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   // `go_record` keeps the record with which a Go node has chosen this one in vain. It has the
   // options for the member that activates the grain instead.
   coro::Task<Result<Owner>> find_or_activate(const GrainId& id, ActivationCause cause,
-                                             const MemberId& destination, std::string& go_record,
+                                             MemberId destination, std::string& go_record,
                                              bool claims_first) {
     Result<std::optional<Address>> found = co_await claim_or_find(id, claims_first);
     if (found && !*found) {
@@ -311,8 +312,10 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     cause.needs_newer = (cause.needs_newer || is_unhandled) &&
                         newer_peer_handles(*cluster.view, id.kind(), cause.message_type);
     // A record that names this node is being released, or a Go node has chosen this one with it.
-    if (grains_.find(id) || (admitted && !cause.needs_newer && destination.empty() &&
-                             is_first_choice(view, id, known.has_value()))) {
+    const bool belongs_here = admitted && !cause.needs_newer && destination.empty() &&
+                              is_first_choice(view, id, known.has_value());
+    if (belongs_here && !known) destination = yield_to(view, id);
+    if (grains_.find(id) || (belongs_here && destination.empty())) {
       GOAKT_CO_CHECK(co_await activate_here(id, cause));
       co_return Owner();
     }
@@ -440,12 +443,24 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   // Returns true if this node would activate the grain unless it is active, and a claim does not
   // have to wait for a fence or for other members.
-  bool may_claim_first(const GrainId& id, const ActivationCause& cause) const {
+  bool may_claim_first(const GrainId& id, const ActivationCause& cause) {
     const ClusterView view = cluster.view->get();
     return !cause.needs_newer && cluster.authority->admits_at_once() &&
            grains_.options_of(id.kind()) != nullptr && is_first_choice(view, id, false) &&
            !grains_.is_overloaded() && !grains_.find(id) && view.has_quorum() &&
-           check_can_run(id, cause).has_value();
+           check_can_run(id, cause).has_value() && yield_to(view, id).empty();
+  }
+
+  // Returns the member that gets the grain although this node is_first_choice(), or an empty id.
+  // Requires the strand of the grain.
+  MemberId yield_to(const ClusterView& view, const GrainId& id) {
+    if (!cluster.balances_work || !view.self().status.work.is_saturated()) return {};
+    const Rebalancing rebalancing = grains_.options_of(id.kind())->rebalancing;
+    if (rebalancing == Rebalancing::never ||
+        (rebalancing == Rebalancing::if_durable && !grains_.is_durable(id.kind())))
+      return {};
+    return choose_less_busy_node(placed_grain(id, grains_), view, *cluster.rules->cached(),
+                                 shard_of(id).random);
   }
 
   // Returns true if choose_node() would prefer no other member to this one, which is the obvious
