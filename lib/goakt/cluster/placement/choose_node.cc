@@ -289,7 +289,7 @@ class NodeChooser {
       return load_with(hosts_[i], hosts_[i].actors + 1);
     };
     pick(std::ranges::min(left(), {}, next_load),
-         has_outdated ? "the lowest load of the newest version" : "the lowest load");
+         has_outdated ? "the lowest count of the newest version" : "the lowest count");
   }
 
   const PlacedActor& actor_;

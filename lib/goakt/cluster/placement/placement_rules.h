@@ -75,7 +75,7 @@ struct RebalanceOptions {
   // If it is set, only actors of this kind are moved.
   std::string kind = {};
   std::uint64_t max_moves = UINT64_MAX;
-  // The accepted difference between the highest and the lowest load, in percent of the mean.
+  // The accepted difference between the highest and the lowest count, in percent of the mean.
   std::uint32_t tolerance = 10;
   // The number of actors that move at the same time.
   std::uint32_t concurrency = 32;
@@ -94,7 +94,7 @@ struct RebalanceClaim {
   std::int64_t birthdate = 0;
   // The caller who started it.
   std::string by = {};
-  // `max_moves` is the number that remains.
+  // `max_moves` is the number that remains for a successor.
   RebalanceOptions options = {};
 
   bool operator==(const RebalanceClaim&) const = default;

@@ -5,6 +5,7 @@
 #include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/less_busy_node.h"
 #include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/owner_label.h"
@@ -14,6 +15,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -105,6 +107,44 @@ cluster::MoveJob balance_job(const Dependencies& deps, const RebalanceOptions& o
   return {wishes, take_inventory, {.concurrency = options.concurrency}};
 }
 
+// Has the members that have reported their work, and those of their actors that cause it.
+coro::Task<Result<cluster::Inventory>> take_work_inventory(const Dependencies& deps,
+                                                           std::uint32_t min_age_ms) {
+  auto fetching = deps.rules.fetch();
+  GOAKT_CO_CHECK(co_await fetching);
+  cluster::Inventory inventory;
+  auto finding = deps.placement.find_actors();
+  GOAKT_CO_TRY(inventory.actors, co_await finding);
+  const std::vector<cluster::Host> targets = co_await deps.placement.query_targets();
+  inventory.hosts = co_await deps.placement.query_work();
+  std::set<std::string> busy;
+  for (cluster::Host& host : inventory.hosts) {
+    const auto target = std::ranges::find(targets, host.id, &cluster::Host::id);
+    if (target != targets.end()) host.kinds = target->kinds;
+    for (const BusyActor& actor : host.work.busiest) busy.insert(actor.name);
+  }
+  std::erase_if(inventory.actors, [&](const auto& actor) { return !busy.contains(actor.name); });
+  // A backlog is the reason for these moves, so it exempts no actor.
+  auto asking =
+      deps.placement.find_exempt(inventory.actors, inventory.hosts, {min_age_ms, UINT64_MAX});
+  GOAKT_CO_TRY(inventory.exempt, co_await asking);
+  co_return std::move(inventory);
+}
+
+cluster::MoveJob shed_job(const Dependencies& deps, const RebalanceOptions& options) {
+  const auto take_inventory = [&deps, age = options.min_age_ms](const cluster::MoveProgress&) {
+    return take_work_inventory(deps, age);
+  };
+  return {{.shed = cluster::Shed{options}}, take_inventory, {.concurrency = options.concurrency}};
+}
+
+// Returns the RebalanceOptions::max_moves of the claim. A successor rebalances by count, and a node
+// of release 3.0 would drop a new field from the claim. So a rebalance by work, which is a single
+// round anyway, leaves its successor no moves.
+std::uint64_t moves_of_successor(RebalanceBy measure, std::uint64_t remaining) {
+  return measure == RebalanceBy::count ? remaining : 0;
+}
+
 }  // namespace
 
 Rebalancer::Rebalancer(const Dependencies& deps, OperationRunner& runner)
@@ -113,8 +153,23 @@ Rebalancer::Rebalancer(const Dependencies& deps, OperationRunner& runner)
       is_joining_(deps.settings().get(config::kClusterRebalanceOnJoin)),
       join_deadline_(deps_.clock.now() + kJoinRebalanceTimeout) {}
 
-coro::Task<Result<cluster::Plan>> Rebalancer::plan(const RebalanceOptions& options) const {
-  return cluster::make_plan(deps_.placement, balance_job(deps_, options));
+coro::Task<Result<cluster::Plan>> Rebalancer::plan(const RebalanceOptions& options,
+                                                   RebalanceBy measure) const {
+  return cluster::make_plan(deps_.placement, measure == RebalanceBy::work
+                                                 ? shed_job(deps_, options)
+                                                 : balance_job(deps_, options));
+}
+
+std::vector<std::string> Rebalancer::warn_of_saturation() const {
+  const cluster::ClusterView view = deps_.view.get();
+  if (cluster::is_mixed(view)) return {};
+  for (const cluster::Member& member : view.present())
+    for (const cluster::Member& other : view.present())
+      if (cluster::shares_grains(member) && cluster::can_relieve(other, member))
+        return {member.name +
+                " is saturated, but a rebalance by count moves nothing; try goaktctl placement "
+                "rebalance --by work"};
+  return {};
 }
 
 bool Rebalancer::is_own(const RebalanceClaim& claim) const {
@@ -157,23 +212,25 @@ coro::Task<bool> Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
 }
 
 OrProblem<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const std::string& by,
-                                          const std::string& request_id) {
-  return runner_.block_on(start_if_idle({.by = by, .options = options}, request_id));
+                                          const std::string& request_id, RebalanceBy measure) {
+  return runner_.block_on(start_if_idle({.by = by, .options = options}, request_id, measure));
 }
 
 coro::Task<OrProblem<OperationPtr>> Rebalancer::start_if_idle(RebalanceClaim wanted,
-                                                              std::string request_id) {
+                                                              std::string request_id,
+                                                              RebalanceBy measure) {
   const auto lock = co_await locks_.acquire(kStartLock, coro::Locks::Mode::exclusive);
   if (is_stopped_) co_return problem(Error(ErrorCode::system_shutting_down));
   if (operation_ && !operation_->has_finished())
     co_return problem(Problem::wrong_state, "a rebalance is running",
                       "goaktctl op get --wait " + operation_->id());
-  auto starting = claim_and_start(std::move(wanted), false, std::move(request_id));
+  auto starting = claim_and_start(std::move(wanted), false, std::move(request_id), measure);
   co_return co_await starting;
 }
 
 coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim wanted, bool resumes,
-                                                                std::string request_id) {
+                                                                std::string request_id,
+                                                                RebalanceBy measure) {
   if (!deps_.view.get().has_quorum()) co_return problem(Error(ErrorCode::cluster_quorum));
   const RebalanceClaim known = deps_.rules.cached()->rebalance;
   Result<OwnerState> owner = OwnerState::gone;
@@ -184,6 +241,7 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
     found = rules.rebalance;
     rules.rebalance = {deps_.view.self_id(), deps_.birthdate.time_since_epoch().count(), wanted.by,
                        wanted.options};
+    rules.rebalance.options.max_moves = moves_of_successor(measure, wanted.options.max_moves);
     if (resumes) return found == wanted;
     return found.owner.empty() || is_own(found) ||
            (found == known && cluster::needs_successor(*owner));
@@ -194,8 +252,8 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
     co_return problem(Problem::wrong_state,
                       "a rebalance is running on " + deps_.view.name_of(found.owner),
                       "goaktctl op list --running --node " + deps_.view.name_of(found.owner));
-  const auto work = [this, options = wanted.options](Operation& operation) {
-    return run(operation, options);
+  const auto work = [this, options = wanted.options, measure](Operation& operation) {
+    return run(operation, options, measure);
   };
   auto started = runner_.start({"placement.rebalance", "cluster", wanted.by, request_id}, work);
   if (started) operation_ = *started;
@@ -217,12 +275,20 @@ cluster::SharedRules::Change Rebalancer::release_of_claim() const {
   return [this](PlacementRules& rules) { return is_own(std::exchange(rules.rebalance, {})); };
 }
 
-coro::Task<Status> Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
-  cluster::MoveJob job =
-      balance_job(deps_, options, deps_.clock.now() + kMapSettleTimeout, operation.stop_token());
-  job.may_move = [&](std::uint64_t moves) { return renew_claim(options.max_moves - moves); };
+coro::Task<Status> Rebalancer::run(Operation& operation, const RebalanceOptions& options,
+                                   RebalanceBy measure) {
+  cluster::MoveJob job = measure == RebalanceBy::work
+                             ? shed_job(deps_, options)
+                             : balance_job(deps_, options, deps_.clock.now() + kMapSettleTimeout,
+                                           operation.stop_token());
+  job.may_move = [&](std::uint64_t moves) {
+    return renew_claim(moves_of_successor(measure, options.max_moves - moves));
+  };
   auto moving = run_moves(operation, deps_.placement, std::move(job), {});
   Status ended = co_await moving;
+  if (ended && measure == RebalanceBy::count && operation.status().done == 0)
+    if (const auto warnings = warn_of_saturation(); !warnings.empty())
+      operation.add_result({{"warnings", warnings}});
   // After a failure, tick() tries again.
   auto releasing = deps_.rules.apply(release_of_claim());
   static_cast<void>(co_await releasing);

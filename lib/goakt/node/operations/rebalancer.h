@@ -14,24 +14,32 @@
 #include <atomic>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace goakt::operations {
 
+// What a rebalance levels: with a cluster::Balance, or with one round of cluster::Shed.
+enum class RebalanceBy : std::uint8_t { count, work };
+
 // Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
 // runs one fails or stops working, another one continues with a new operation
-// (cluster::standby_delay). Thread-safe, except that tick() and
-// stop() belong to the runner's strand.
+// (cluster::standby_delay), which moves nothing after a rebalance by work. Thread-safe, except that
+// tick() and stop() belong to the runner's strand.
 class GOAKT_INTERNAL_API Rebalancer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.
   Rebalancer(const Dependencies& deps, OperationRunner& runner);
 
   // Returns what a rebalance would move now. Errors: those of the store and of remoting.
-  coro::Task<Result<cluster::Plan>> plan(const cluster::RebalanceOptions& options) const;
+  coro::Task<Result<cluster::Plan>> plan(const cluster::RebalanceOptions& options,
+                                         RebalanceBy measure) const;
+  // Returns the warnings of a rebalance by count that moves nothing.
+  std::vector<std::string> warn_of_saturation() const;
   // Starts the operation "placement.rebalance". Refusals: wrong_state if another one is running,
   // errors of the store, for which it blocks.
   [[nodiscard]] OrProblem<OperationPtr> start(const cluster::RebalanceOptions& options,
-                                              const std::string& by, const std::string& request_id);
+                                              const std::string& by, const std::string& request_id,
+                                              RebalanceBy measure = RebalanceBy::count);
 
   // Continues an abandoned rebalance, and starts that of cluster.rebalance-on-join. Call it
   // periodically, on the strand.
@@ -54,11 +62,13 @@ class GOAKT_INTERNAL_API Rebalancer {
   // Returns true if the claim has needed a successor for this node's standby_delay().
   coro::Task<bool> is_turn_to_resume(const cluster::RebalanceClaim& claim);
   coro::Task<OrProblem<OperationPtr>> start_if_idle(cluster::RebalanceClaim wanted,
-                                                    std::string request_id);
+                                                    std::string request_id, RebalanceBy measure);
   // With `resumes`, `wanted` must still be the claim in the store. Requires the lock.
   coro::Task<OrProblem<OperationPtr>> claim_and_start(cluster::RebalanceClaim wanted, bool resumes,
-                                                      std::string request_id);
-  coro::Task<Status> run(Operation& operation, const cluster::RebalanceOptions& options);
+                                                      std::string request_id,
+                                                      RebalanceBy measure = RebalanceBy::count);
+  coro::Task<Status> run(Operation& operation, const cluster::RebalanceOptions& options,
+                         RebalanceBy measure);
   // Checks that the rebalance may continue, and records how many moves a successor may make.
   // Error: request_canceled.
   coro::Task<Status> renew_claim(std::uint64_t remaining_moves);

@@ -216,6 +216,9 @@ std::optional<std::uint32_t> read_tolerance(Fields& fields) {
 Prepared rebalance(const operations::LocalNode& node, const Request& request, Fields& fields,
                    operations::Maintenance& maintenance) {
   cluster::RebalanceOptions options{.kind = fields.text("kind").value_or("")};
+  using operations::RebalanceBy;
+  const RebalanceBy measure =
+      fields.word("by", {"count", "work"}) == "work" ? RebalanceBy::work : RebalanceBy::count;
   options.tolerance = read_tolerance(fields).value_or(options.tolerance);
   if (const auto count = fields.integer("maxMoves", 1, INT64_MAX))
     options.max_moves = static_cast<std::uint64_t>(*count);
@@ -227,15 +230,23 @@ Prepared rebalance(const operations::LocalNode& node, const Request& request, Fi
     return problem(ProblemDetails::invalid(std::move(errors)));
   if (const auto known = check_kind_exists(options.kind, node, maintenance.placement()); !known)
     return problem(known.error());
+  if (measure == RebalanceBy::work && cluster::is_mixed(node.view()))
+    return problem(Problem::peer_unsupported,
+                   std::string("a rebalance by work is not possible ") + cluster::kWhileMixed,
+                   "goaktctl members");
   operations::Rebalancer& rebalancer = maintenance.rebalancer();
   PlannedChange change{
-      "placement.rebalance", "cluster", {}, [&rebalancer, &request, options] {
-        return operation_response(rebalancer.start(options, request.caller, request.request_id));
+      "placement.rebalance", "cluster", {}, [&rebalancer, &request, options, measure] {
+        return operation_response(
+            rebalancer.start(options, request.caller, request.request_id, measure));
       }};
   if (request.dry_run) {
-    const auto plan = coro::block_on([&] { return rebalancer.plan(options); });
+    const auto plan = coro::block_on([&] { return rebalancer.plan(options, measure); });
     if (!plan) return problem(plan.error());
     describe_plan(*plan, node, change);
+    if (measure == RebalanceBy::count && plan->moves.empty() && plan->transfers.empty())
+      if (const auto warnings = rebalancer.warn_of_saturation(); !warnings.empty())
+        change.detail->set("warnings", warnings);
   }
   return change;
 }
