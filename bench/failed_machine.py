@@ -109,7 +109,8 @@ async def set_reminders(port, count, due):
 def measure_reminders(stack, options):
     folder = series.folder_on_disk(stack)
     database = stack.enter_context(Postgres(folder))
-    cluster = Cluster(folder, 3, *shop.node_flags(1, database), "--remoting.insecure=true", "--cluster.grain-rebalance-rate=0")
+    cluster = Cluster(folder, 3, *shop.node_flags(1, database), "--remoting.insecure=true", "--cluster.grain-rebalance-rate=0",
+                      "--cluster.balance-work=false")
     ports = free_ports(3)
     *survivors, victim = [stack.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{port}")).ready()
                           for number, port in enumerate(ports)]

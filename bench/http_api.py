@@ -69,7 +69,8 @@ def start_servers(folder, stack):
     nginx = stack.enter_context(subprocess.Popen([shutil.which("nginx") or "/usr/sbin/nginx", "-p", folder, "-c", "nginx.conf"]))
     stack.callback(nginx.terminate)
     eventually("nginx listens", lambda: listens(ports[0]))
-    cluster = Cluster(folder, 2, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db")
+    cluster = Cluster(folder, 2, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db",
+                      "--cluster.balance-work=false")
     cluster.seeds = cluster.gossip[:1]
     nodes = [stack.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{ports[number + 1]}")).ready() for number in (0, 1)]
     for node in nodes:

@@ -128,7 +128,7 @@ def main():
                  (f"--state.sqlite.path={folder}/state.db",))
         # Without rebalancing, a grain stays on the node of its first call.
         cluster = Cluster(folder, 2, f"--plugin={build.plugin('neighbour_plugin')}", *store, "--remoting.insecure=true",
-                          "--cluster.grain-rebalance-rate=0")
+                          "--cluster.grain-rebalance-rate=0", "--cluster.balance-work=false")
         cluster.seeds = cluster.gossip[:1]
         apis = [Api(port) for port in free_ports(2)]
         nodes = [stack.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{api.port}")).ready() for number, api in enumerate(apis)]

@@ -26,7 +26,8 @@ def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_f
     with contextlib.ExitStack() as stack:
         plugins = [flag for workload in WORKLOADS.values() for flag in workload.plugin_flags()]
         # Fewer callers fill a smaller quota.
-        flags = SHORT_LEASE, "--state.timeout=20s", "--cluster.grain-rebalance-rate=0", "--api.max-calls=512", *plugins
+        flags = (SHORT_LEASE, "--state.timeout=20s", "--cluster.grain-rebalance-rate=0", "--cluster.balance-work=false",
+                 "--api.max-calls=512", *plugins)
         cluster = SharedCluster(stack, folder, "etcd", flags)
         plan = Plan(duration=1.5, limit=DEADLINE, load=0.02, rate=30, timeout=DEADLINE / 2)
         # test_crashing_actors.py has the request that ends a node.
