@@ -1,4 +1,4 @@
-import type { Plan } from "../api/types";
+import type { Plan, PlannedMoves, RuleChanges } from "../api/types";
 import { Badge } from "../components/Badge";
 import { Notice } from "../components/Notice";
 import { Table } from "../components/Table";
@@ -8,6 +8,59 @@ import { LostSchedules } from "./LostSchedules";
 
 const MAX_MOVES = 8;
 
+function Moves({ detail }: { detail?: PlannedMoves }) {
+  const { moves = [], movesTruncated = 0 } = detail ?? {};
+  const hidden = Math.max(moves.length - MAX_MOVES, 0) + movesTruncated;
+  return (
+    <>
+      <Losses of={detail} isPlan />
+      {detail?.moves && !detail.losses && (
+        <Notice tone="warning" title="The member runs release 3.0, which does not say what would be lost." />
+      )}
+      <LostSchedules of={detail} />
+      {moves.length > 0 && (
+        <Table
+          rows={moves.slice(0, MAX_MOVES)}
+          rowKey={({ name, from, to }) => [name, from, to].join()}
+          empty=""
+          columns={[
+            { title: "Actor", kind: "prose", cell: (move) => move.name },
+            { title: "From", cell: (move) => move.from },
+            { title: "To", cell: (move) => move.to || <Badge text="stays" tone="warning" /> },
+            { title: "Reason", kind: "prose", cell: (move) => move.reason },
+          ]}
+        />
+      )}
+      {hidden > 0 && <p class="muted">And {count(hidden)} more.</p>}
+    </>
+  );
+}
+
+function ChangedRules({ changes, plan }: RuleChanges) {
+  return (
+    <>
+      {changes && (
+        <Table
+          rows={changes}
+          rowKey={({ rule }) => rule}
+          empty="No rule would change."
+          columns={[
+            { title: "Rule", kind: "prose", cell: ({ rule }) => rule },
+            { title: "Before", kind: "prose", cell: ({ before }) => before || "none" },
+            { title: "After", kind: "prose", cell: ({ after }) => after || "none" },
+          ]}
+        />
+      )}
+      {plan && (
+        <Notice tone="info" title="The change itself moves no running actor.">
+          A rebalance afterwards {plan.summary}.
+        </Notice>
+      )}
+      <Moves detail={plan} />
+    </>
+  );
+}
+
 export function PlanView({ plan }: { plan?: Plan }) {
   if (!plan)
     return (
@@ -15,31 +68,13 @@ export function PlanView({ plan }: { plan?: Plan }) {
         Checking…
       </Notice>
     );
-  const { moves = [], movesTruncated = 0 } = plan.detail ?? {};
-  const hidden = Math.max(moves.length - MAX_MOVES, 0) + movesTruncated;
   return (
     <>
       <Notice tone="info" title="Dry run">
         This {plan.summary}.
       </Notice>
-      <Losses of={plan.detail} isPlan />
-      {plan.detail?.moves && !plan.detail.losses && (
-        <Notice tone="warning" title="The member runs release 3.0, which does not say what would be lost." />
-      )}
-      <LostSchedules of={plan.detail} />
-      {moves.length > 0 && (
-        <Table
-          rows={moves.slice(0, MAX_MOVES)}
-          rowKey={(move) => move.name}
-          empty=""
-          columns={[
-            { title: "Actor", cell: (move) => move.name },
-            { title: "To", cell: (move) => move.to || <Badge text="stays" tone="warning" /> },
-            { title: "Reason", kind: "prose", cell: (move) => move.reason },
-          ]}
-        />
-      )}
-      {hidden > 0 && <p class="muted">And {count(hidden)} more.</p>}
+      <ChangedRules {...plan} />
+      <Moves detail={plan.detail} />
     </>
   );
 }

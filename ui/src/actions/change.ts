@@ -6,7 +6,7 @@ import { flag, type Words } from "../text/shell";
 /** A request that supports dry runs, and the command that does the same. */
 export interface Change {
   /** By default, it is a POST. */
-  method?: "DELETE";
+  method?: "PUT" | "PATCH" | "DELETE";
   path: string;
   query?: Query;
   body?: object;
@@ -17,7 +17,7 @@ export interface Change {
 
 /** The options of its request. */
 export const optionsOf = ({ method, query, body = {}, refusesKey }: Change) =>
-  method ? { method, query } : { method: "POST" as const, query, body, refusesKey };
+  method === "DELETE" ? { method, query } : { method: method ?? ("POST" as const), query, body, refusesKey };
 
 export function maintain(action: "cordon" | "uncordon" | "drain", node: string, reason?: string): Change {
   return {

@@ -23,6 +23,11 @@ export function targetOf(address: string): Target | undefined {
   return parent ? { actor: `${parent}/${name}`, node } : { actor: name };
 }
 
+/** Parses the name of a top-level actor, or grain/KIND/NAME. */
+export function targetOfName(name: string): Target {
+  return name.startsWith("grain/") ? { grain: name.slice("grain/".length) } : { actor: name };
+}
+
 export function splitGrainId(id: string): [kind: string, name: string] {
   const [kind = "", ...name] = id.split("/");
   return [kind, name.join("/")];

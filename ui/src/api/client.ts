@@ -9,7 +9,7 @@ const RATE_LIMIT_PAUSE_MS = 1_000;
 
 interface Options {
   query?: Query;
-  method?: "GET" | "POST" | "DELETE";
+  method?: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   body?: object;
   /** Of a change. By default, it is a new one. */
   key?: string;

@@ -28,6 +28,23 @@ export interface ProblemDocument {
   hint?: string;
 }
 
+/** A grain, whose name is grain/KIND/NAME, or a top-level actor with its descendants. */
+export interface BusyActor {
+  name: string;
+  kind: string;
+  grain: boolean;
+  /** The average number of workers that run it. */
+  workers: number;
+}
+
+export interface Work {
+  /** The number of running and runnable actors for each worker. */
+  load: number;
+  utilization: number;
+  workers?: number;
+  busiest?: BusyActor[];
+}
+
 export interface Member {
   id: string;
   /** Other documents refer to a member by this. */
@@ -46,7 +63,10 @@ export interface Member {
   actors?: number;
   grains?: number;
   mailbox?: number;
-  load?: number;
+  /** Members of release 3.0 omit it too. */
+  work?: Work;
+  weight?: number;
+  nodeZone?: string;
   cordon?: { reason?: string };
 }
 
@@ -135,6 +155,7 @@ export interface Grain {
 export interface TopRow extends Actor {
   ratePerSecond: number;
   waitSeconds?: number;
+  workers?: number;
 }
 
 export interface TreeNode {
@@ -169,11 +190,17 @@ export interface MessageType {
   skeleton: unknown;
 }
 
-export interface PlacementRule {
-  scope: string;
+export interface Policy {
   strategy: string;
   role?: string;
   exclude?: string[];
+  preferNodeZones?: string[];
+  excludeNodeZones?: string[];
+  spreadNodeZones?: boolean;
+}
+
+export interface PlacementRule extends Policy {
+  scope: string;
   node?: string;
   detail?: string;
   version?: number;
@@ -261,13 +288,22 @@ export interface PlannedSchedules {
   schedules?: { ref: string; target: string; to?: string; reason?: string }[];
 }
 
-export interface Plan {
+export interface PlannedMoves extends PlannedSchedules, WithLosses {
+  moves?: { name: string; from: string; to?: string; reason: string }[];
+  movesTruncated?: number;
+}
+
+/** Release 3.0 has neither member. */
+export interface RuleChanges {
+  /** A rule that does not exist is an empty text. */
+  changes?: { rule: string; before: string; after: string }[];
+  /** What a rebalance would do under the changed rules. */
+  plan?: PlannedMoves & { summary: string };
+}
+
+export interface Plan extends RuleChanges {
   summary: string;
-  detail?: PlannedSchedules &
-    WithLosses & {
-      moves?: { name: string; to: string; reason: string }[];
-      movesTruncated?: number;
-    };
+  detail?: PlannedMoves;
 }
 
 export interface Reply {

@@ -5,16 +5,20 @@ import { Command } from "./Command";
 export function Card({
   title,
   command,
+  action,
   children,
 }: {
   title: string;
   command?: Words;
+  /** A button beside the title. */
+  action?: ComponentChildren;
   children: ComponentChildren;
 }) {
   return (
     <section class="card" aria-label={title}>
       <header>
         <h2>{title}</h2>
+        {action}
         {command && <Command words={command} />}
       </header>
       {children}

@@ -1,4 +1,4 @@
-import { targetOf, type Target } from "../api/address";
+import { targetOf, targetOfName, type Target } from "../api/address";
 import { href } from "../state/route";
 
 export function TargetLink({ target, text }: { target: Target; text?: string }) {
@@ -12,6 +12,9 @@ export function TargetLink({ target, text }: { target: Target; text?: string }) 
     </a>
   );
 }
+
+/** A link to a top-level actor, or to grain/KIND/NAME. */
+export const NameLink = ({ name }: { name: string }) => <TargetLink target={targetOfName(name)} />;
 
 /** A link to the actor or grain with an address. Other texts are shown as they are. */
 export function AddressLink({ address = "" }: { address?: string }) {

@@ -36,7 +36,7 @@ export function useMembers(): Polled<Member[]> {
 
   const members = states.data?.items.toSorted(byText((member) => member.name)).map((member) => {
     const known = isUnreachable(member) ? undefined : details.data?.find(({ id }) => id === member.id);
-    return { ...known, cordon: undefined, ...member };
+    return { ...known, cordon: undefined, ...member, work: known?.work ?? member.work };
   });
   useRefreshOnChange(members?.map(({ id, state }) => id + state).join());
   return { data: members, problem: states.problem, slowSince: details.slowSince };

@@ -9,8 +9,8 @@ export function count(value?: number): string {
 const threeDigits = new Intl.NumberFormat("en", { maximumSignificantDigits: 3, notation: "compact" });
 
 /** For measurements: "0.33", "41.5", "1.25K". */
-export function brief(value: number): string {
-  return threeDigits.format(Math.round(100 * value) / 100);
+export function brief(value?: number): string {
+  return value === undefined ? UNKNOWN : threeDigits.format(Math.round(100 * value) / 100);
 }
 
 export function latency(seconds: number): string {

@@ -18,7 +18,10 @@ import { flag } from "../text/shell";
 const SELECTIONS: [types: string, title: string][] = [
   ["", "All events"],
   ["actor.suspended,actor.restarted,actor.quarantined,actor.warning,actor.duplicate", "Failures of actors"],
-  ["actor.started,actor.stopped,actor.passivated,actor.moved,actor.relocated", "Starts, stops and moves"],
+  [
+    "actor.started,actor.stopped,actor.passivated,actor.moved,actor.relocated,grain.moved",
+    "Starts, stops and moves",
+  ],
   ["node.joined,node.left,node.failed,node.forgotten,node.state,node.leader-changed", "Members"],
   ["finding.raised,finding.cleared", "Findings"],
   ["split-brain.paused,split-brain.down,split-brain.resolved,partitions.lost", "Splits and lost partitions"],

@@ -11,7 +11,7 @@ import { AddressLink } from "../components/TargetLink";
 import { useHistory } from "../state/history";
 import { usePoll } from "../state/poll";
 import type { Parameters } from "../state/route";
-import { count, duration } from "../text/format";
+import { brief, count, duration } from "../text/format";
 import { largestFirst } from "../text/order";
 
 const ROWS = 20;
@@ -20,6 +20,7 @@ const WINDOW_MS = 250;
 
 const RANKINGS = [
   { by: "rate", title: "By messages per second", value: (row: TopRow) => row.ratePerSecond },
+  { by: "work", title: "By work", value: (row: TopRow) => row.workers ?? 0 },
   { by: "mailbox", title: "By mailbox", value: (row: TopRow) => row.metrics.mailbox ?? 0 },
   { by: "latency", title: "By waiting time", value: (row: TopRow) => row.waitSeconds ?? 0 },
   { by: "processed", title: "By processed messages", value: (row: TopRow) => row.metrics.processed },
@@ -40,6 +41,7 @@ export function Top(parameters: Parameters) {
     { title: "Member", cell: (row) => <MemberLink name={row.node} /> },
     { title: "Trend", cell: (row) => <Sparkline values={history(row)} /> },
     { title: "Per second", kind: "number", cell: (row) => count(row.ratePerSecond) },
+    { title: "Workers", kind: "number", cell: (row) => brief(row.workers) },
     { title: "Mailbox", kind: "number", cell: (row) => count(row.metrics.mailbox) },
     { title: "Wait", kind: "number", cell: (row) => duration(row.waitSeconds) },
     { title: "Processed", kind: "number", cell: (row) => count(row.metrics.processed) },

@@ -1,6 +1,7 @@
 import { ActionButton } from "../../actions/ActionButton";
 import { MessageButtons } from "../../actions/MessageButtons";
 import { MoveDialog } from "../../actions/MoveDialog";
+import { PinDialog } from "../../actions/PinDialog";
 import type { Actor } from "../../api/types";
 import { path } from "../../api/url";
 import { Badge } from "../../components/Badge";
@@ -47,6 +48,9 @@ export function ActorView({ name = "", node }: Parameters) {
   const actions = actor && (
     <>
       {actor.relocatable && <ActionButton label="Move" opens={<MoveDialog actor={actor} />} />}
+      {actor.relocatable && (
+        <ActionButton label="Pin" opens={<PinDialog name={actor.name} node={actor.node} />} />
+      )}
       <MessageButtons target={{ actor: name, node }} kind={actor.actorKind} />
     </>
   );

@@ -1,4 +1,6 @@
+import { ActionButton } from "../../actions/ActionButton";
 import { MessageButtons } from "../../actions/MessageButtons";
+import { PinDialog } from "../../actions/PinDialog";
 import { splitGrainId } from "../../api/address";
 import { absentIf } from "../../api/problem";
 import type { Grain } from "../../api/types";
@@ -47,8 +49,14 @@ export function GrainView({ id = "" }: Parameters) {
   // The database may have rows for a kind that no member has.
   const isDurable = kinds?.every((one) => one.durable || one.name.toLowerCase() !== kind.toLowerCase());
   const metrics = polled.data?.metrics;
+  const actions = (
+    <>
+      <ActionButton label="Pin" opens={<PinDialog name={`grain/${id}`} node={polled.data?.node} />} />
+      <MessageButtons target={{ grain: id }} kind={kind} />
+    </>
+  );
   return (
-    <Page title={id} summary="Grain" actions={<MessageButtons target={{ grain: id }} kind={kind} />}>
+    <Page title={id} summary="Grain" actions={actions}>
       {metrics && !polled.problem && <Activity key={id} metrics={metrics} />}
       <div class="columns">
         <Card title="Details" command={["get", id]}>

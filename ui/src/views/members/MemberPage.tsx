@@ -9,14 +9,15 @@ import { Restricted } from "../../components/Restricted";
 import { Tabs } from "../../components/Tabs";
 import { hasFailed, useCluster } from "../../state/cluster";
 import { href, type Parameters } from "../../state/route";
-import { count, duration } from "../../text/format";
+import { brief, count, duration } from "../../text/format";
 import { Calls } from "../traffic/Calls";
 import { Messages } from "../traffic/Messages";
 import { Configuration } from "./Configuration";
 import { Log } from "./Log";
 import { MemberActions } from "./MemberActions";
-import { failure, Load, MemberState } from "./MemberState";
+import { failure, MemberState } from "./MemberState";
 import { Resources } from "./Resources";
+import { Busiest, Utilization } from "./Work";
 
 const TABS = { member: "Status", log: "Log", configuration: "Configuration" };
 
@@ -31,12 +32,14 @@ function Details({ member }: { member: Member }) {
         <Facts
           facts={{
             Address: member.id,
+            "Node zone": member.nodeZone,
             Roles: member.roles.join(", "),
             Version: member.version,
             Uptime: member.uptimeSeconds !== undefined && duration(member.uptimeSeconds),
             Actors: link("actors", member.actors),
             Grains: link("grains", member.grains),
-            Load: member.load !== undefined && <Load share={member.load} />,
+            Load: member.work && brief(member.work.load),
+            Busy: member.work && <Utilization work={member.work} />,
             Cordoned: member.cordon?.reason,
             Problem: !hasFailed(member) && member.problem,
           }}
@@ -103,6 +106,7 @@ export function MemberStatus({ name }: Parameters) {
       {(member) => (
         <>
           <Details member={member} />
+          <Busiest member={member} />
           <Resources node={member.name} />
           <Calls nodes={member.name} />
           <Messages nodes={member.name} />

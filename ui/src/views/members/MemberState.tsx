@@ -14,15 +14,3 @@ export function MemberState({ member }: { member: Member }) {
     </span>
   );
 }
-
-/** The share of the worker threads that are running actors. */
-export function Load({ share, label }: { share?: number; label?: string }) {
-  if (share === undefined) return null;
-  return (
-    <span class="load" title="The share of the worker threads that are running actors">
-      {label}
-      <progress value={share} aria-label="Load" />
-      {Math.round(100 * share)} %
-    </span>
-  );
-}

@@ -8,7 +8,8 @@ import { hasFailed, useCluster } from "../../state/cluster";
 import { count, duration, UNKNOWN } from "../../text/format";
 import { Datacenters } from "./Datacenters";
 import { MemberActions } from "./MemberActions";
-import { failure, Load, MemberState } from "./MemberState";
+import { failure, MemberState } from "./MemberState";
+import { nodeZoneColumns, WORK_COLUMNS } from "./Work";
 
 function remarks(member: Member): string {
   const { id, name, roles, cordon, problem } = member;
@@ -16,7 +17,7 @@ function remarks(member: Member): string {
   return [id !== name && id, roles.join(", "), cordon?.reason, trouble].filter(Boolean).join(" · ");
 }
 
-const COLUMNS: Column<Member>[] = [
+const columns = (members: Member[]): Column<Member>[] => [
   {
     title: "Member",
     cell: (member) => (
@@ -29,9 +30,10 @@ const COLUMNS: Column<Member>[] = [
     ),
   },
   { title: "State", cell: (member) => <MemberState member={member} /> },
+  ...nodeZoneColumns(members),
   { title: "Actors", kind: "number", cell: (member) => count(member.actors) },
   { title: "Grains", kind: "number", cell: (member) => count(member.grains) },
-  { title: "Load", cell: (member) => <Load share={member.load} /> },
+  ...WORK_COLUMNS,
   { title: "Version", cell: (member) => member.version ?? UNKNOWN },
   { title: "Uptime", cell: (member) => duration(member.uptimeSeconds) },
   {
@@ -47,7 +49,12 @@ export function Members() {
       <Card title="Members" command={["members", "-o", "wide"]}>
         <Loaded from={useCluster().members}>
           {(members) => (
-            <Table rows={members} rowKey={(member) => member.id} columns={COLUMNS} empty="No members." />
+            <Table
+              rows={members}
+              rowKey={(member) => member.id}
+              columns={columns(members)}
+              empty="No members."
+            />
           )}
         </Loaded>
       </Card>

@@ -1,9 +1,10 @@
 import type { Member } from "../../api/types";
 import { MemberLink } from "../../components/MemberLink";
 import { hasFailed } from "../../state/cluster";
-import { count, duration } from "../../text/format";
+import { brief, count, duration } from "../../text/format";
 import { MemberActions } from "../members/MemberActions";
-import { failure, Load, MemberState } from "../members/MemberState";
+import { failure, MemberState } from "../members/MemberState";
+import { Utilization } from "../members/Work";
 
 function Figures({ member }: { member: Member }) {
   const figures = { Actors: member.actors, Grains: member.grains, Messages: member.mailbox };
@@ -17,7 +18,7 @@ function Figures({ member }: { member: Member }) {
           </div>
         ))}
       </dl>
-      <Load label="Load" share={member.load} />
+      {member.work && <Utilization label={`Load ${brief(member.work.load)} · Busy`} work={member.work} />}
       <small>
         {member.problem ??
           (member.version && `Version ${member.version}, up ${duration(member.uptimeSeconds)}`)}
