@@ -68,7 +68,7 @@ def test_an_operator_works_with_a_cluster(folder, page, port, flags):
         replay_a_dead_letter(page, second)
         second.ctl("node", "set", "self", "--weight", "101")
         page.click("Placement", NAVIGATION)
-        page.shows("weight 101", row_of(cluster.id(1)))
+        page.shows("weight 101", "//section[@aria-label='Weights and cordons']" + row_of(cluster.id(1)))
         drain_while_another_node_is_killed(page, cluster.id(1), third)
 
         page.shows("failed", row_of(cluster.id(2)), CRASH_DETECTION)
