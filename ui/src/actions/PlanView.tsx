@@ -13,6 +13,9 @@ function Moves({ detail }: { detail?: PlannedMoves }) {
   const hidden = Math.max(moves.length - MAX_MOVES, 0) + movesTruncated;
   return (
     <>
+      {detail?.warnings?.map((warning) => (
+        <Notice key={warning} tone="warning" title={warning} />
+      ))}
       <Losses of={detail} isPlan />
       {detail?.moves && !detail.losses && (
         <Notice tone="warning" title="The member runs release 3.0, which does not say what would be lost." />

@@ -291,6 +291,7 @@ export interface PlannedSchedules {
 export interface PlannedMoves extends PlannedSchedules, WithLosses {
   moves?: { name: string; from: string; to?: string; reason: string }[];
   movesTruncated?: number;
+  warnings?: string[];
 }
 
 /** Release 3.0 has neither member. */

@@ -16,8 +16,8 @@ export function TargetLink({ target, text }: { target: Target; text?: string }) 
 /** A link to a top-level actor, or to grain/KIND/NAME. */
 export const NameLink = ({ name }: { name: string }) => <TargetLink target={targetOfName(name)} />;
 
-/** A link to the actor or grain with an address. Other texts are shown as they are. */
+/** A link to the actor or grain with an address, or to grain/KIND/NAME. Other texts are shown as they are. */
 export function AddressLink({ address = "" }: { address?: string }) {
-  const target = targetOf(address);
+  const target = address.startsWith("grain/") ? targetOfName(address) : targetOf(address);
   return target ? <TargetLink target={target} /> : <span class="name">{address}</span>;
 }
