@@ -686,7 +686,7 @@ components:
         tolerance: {type: string, default: "10%"}
         minAgeMs: {type: integer, minimum: 0, maximum: 4294967295, default: 60000, description: actors that have started or moved within this time are skipped}
         concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
-    PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash, default]}, role: {type: string}, exclude: {type: array, items: {type: string}}, reset: {type: array, items: {enum: [strategy, role, exclude]}}, force: {type: boolean}}}
+    PolicyRequest: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash, default]}, role: {type: string}, exclude: {type: array, items: {type: string}}, preferNodeZones: {type: array, items: {type: string}}, excludeNodeZones: {type: array, items: {type: string}}, spreadNodeZones: {type: boolean}, reset: {type: array, items: {enum: [strategy, role, exclude, preferNodeZones, excludeNodeZones, spreadNodeZones]}}, force: {type: boolean}}}
     PinRequest: {type: object, required: [node], properties: {node: {type: string}, force: {type: boolean, description: pin it even if the node lacks its kind or role}}}
     Placement:
       type: object
@@ -697,6 +697,9 @@ components:
         strategy: {type: string, examples: [rr, random, local, least-load, weighted, hash, pin, weight, cordon, schedule]}
         role: {type: string}
         exclude: {type: array, items: {type: string}}
+        preferNodeZones: {type: array, items: {type: string}, description: other node zones are used only if no member of these can be}
+        excludeNodeZones: {type: array, items: {type: string}}
+        spreadNodeZones: {type: boolean, description: each node zone gets the same share of the kind}
         node: {type: string, description: "of a pin, a weight or a cordon"}
         detail: {type: string, description: "describes a weight, a cordon or a schedule"}
         version: {type: integer, minimum: 1, description: "of a policy, for If-Match"}
@@ -706,7 +709,7 @@ components:
       properties:
         kind: {const: PlacementRules}
         revision: {type: integer, minimum: 0}
-        policies: {type: object, description: by kind, additionalProperties: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash, default]}, role: {type: string}, exclude: {type: array, items: {type: string}}}}}
+        policies: {type: object, description: by kind, additionalProperties: {type: object, properties: {strategy: {enum: [rr, random, local, least-load, weighted, hash, default]}, role: {type: string}, exclude: {type: array, items: {type: string}}, preferNodeZones: {type: array, items: {type: string}}, excludeNodeZones: {type: array, items: {type: string}}, spreadNodeZones: {type: boolean}}}}
         pins: {type: object, description: "nodes by the name of an actor, or by grain/KIND/NAME", additionalProperties: {type: string}}
         weights: {type: object, description: by node, additionalProperties: {type: integer, minimum: 0, maximum: 1000}}
         cordons: {type: object, description: by node, additionalProperties: {type: object, properties: {reason: {type: string}, by: {type: string}}}}

@@ -68,6 +68,8 @@ constexpr Source kSources[] = {
     {"@message", "/v1/state/messages?limit=50&fields=id,messageType", "messageType"},
 };
 
+// The description of each member is its zone.
+constexpr Source kZonesOfNodes{"@node", "/v1/nodes?fields=id,name,nodeZone", "nodeZone"};
 constexpr Source kGrainKinds{"@kind", "/v1/kinds?type=grain", "from"};
 
 // The shell quotes a candidate. But that does not help an id that would be taken for a flag or for
@@ -391,6 +393,14 @@ class Completer {
       for (const Candidate& kind : fetcher.fetch(kGrainKinds, begun))
         add(kind.value + (begins_id ? "/" : ""), kind.description);
       out_.no_space = begins_id;
+      return;
+    }
+    if (what == "@node-zone") {
+      std::set<std::string> zones;
+      for (const Candidate& member : fetcher.fetch(kZonesOfNodes, begun))
+        zones.insert(member.description);
+      for (const std::string& zone : zones)
+        if (!zone.empty()) add(zone);
       return;
     }
     for (const Source& source : kSources)

@@ -7,7 +7,9 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <iterator>
 #include <numeric>
+#include <set>
 #include <span>
 #include <string_view>
 #include <type_traits>
@@ -60,6 +62,7 @@ class NodeChooser {
         hosts_(hosts),
         rules_(rules),
         options_(options),
+        zones_(rules.zones_of(actor.kind)),
         is_bound_to_oldest_(is_bound_to_oldest(actor, hosts)),
         pin_(is_bound_to_oldest_ ? std::string_view() : pin_of(actor, rules)) {
     choice_.eligible.resize(hosts.size());
@@ -192,7 +195,41 @@ class NodeChooser {
            [&](const Host& host) { return !actor_.failed_targets.contains(host.id); });
     prefer_able();
     if (use == UseExcluded::if_others_fail) prefer_allowed();
+    if (!zones_.prefer.empty()) prefer_zones();
     return true;
+  }
+
+  // Returns true if weights and policies do not apply to the actor on this host.
+  bool is_exempt(const Host& host) const {
+    return is_bound_to_oldest_ || is_named(host, pin_) || is_named(host, actor_.destination.text());
+  }
+
+  void prefer_zones() {
+    const auto end_of_left = [&] { return choice_.eligible.begin() + std::ssize(left()); };
+    const auto end_of_all_zones = end_of_left();
+    prefer(kPrefersOtherZone,
+           [&](const Host& host) { return is_exempt(host) || is_in_preferred_zone(host, zones_); });
+    if (!options_.tries_all) choice_.eligible.erase(end_of_left(), end_of_all_zones);
+  }
+
+  // A grain has the same hash whether it is named by its text or by its path.
+  std::string hashed_name() const {
+    const auto grain = GrainId::from_text(actor_.name);
+    return grain ? grain->path() : actor_.name;
+  }
+
+  // An actor that moves stays in its zone, because that keeps the spread as it is.
+  std::string_view choose_zone() {
+    std::set<std::string_view> zones;
+    for (const std::size_t i : left()) zones.insert(hosts_[i].node.zone);
+    const auto source = std::ranges::find(hosts_, actor_.node, &Host::id);
+    if (source != hosts_.end() && zones.contains(source->node.zone)) return source->node.zone;
+    if (options_.zone_turn)
+      return *std::next(zones.begin(),
+                        static_cast<std::ptrdiff_t>(*options_.zone_turn % zones.size()));
+    const std::string name = hashed_name();
+    return std::ranges::max(zones, {},
+                            [&](std::string_view zone) { return rendezvous_score(name, zone); });
   }
 
   // If the database itself is away, a grain waits for it on any host.
@@ -223,8 +260,7 @@ class NodeChooser {
       return objection_to_kind(actor_.kind, host, rules_);
     };
     const auto is_allowed = [&](const Host& host) {
-      return is_bound_to_oldest_ || is_named(host, pin_) ||
-             is_named(host, actor_.destination.text()) || objection(host).empty();
+      return is_exempt(host) || objection(host).empty();
     };
     return narrow(Rank::avoided, objection, is_allowed) && is_open;
   }
@@ -278,9 +314,13 @@ class NodeChooser {
            [&](const Host& host) { return is_named(host, actor_.destination.text()); });
     const bool has_outdated = (!actor_.is_grain || actor_.is_eager) && prefer_newest();
 
-    if ((options_.by_hash || strategy == Strategy::hash) && !actor_.name.empty()) {
-      const auto grain = GrainId::from_text(actor_.name);
-      const std::string name = grain ? grain->path() : actor_.name;
+    const bool by_hash = options_.by_hash || strategy == Strategy::hash;
+    // With other strategies, each zone suits a single actor, so an explanation names them all.
+    if (zones_.spreads && !actor_.name.empty() && (by_hash || !options_.explains))
+      prefer("the hash of its name chooses another node zone",
+             [zone = choose_zone()](const Host& host) { return host.node.zone == zone; });
+    if (by_hash && !actor_.name.empty()) {
+      const std::string name = hashed_name();
       std::ranges::sort(left(), std::greater(),
                         [&](std::size_t i) { return rendezvous_score(name, hosts_[i].id.text()); });
       return pick_first("the hash of its name", "the hash of its name chooses another node");
@@ -296,6 +336,7 @@ class NodeChooser {
   const std::vector<Host>& hosts_;
   const PlacementRules& rules_;
   const ChoiceOptions& options_;
+  const ZoneRules& zones_;
   const bool is_bound_to_oldest_;
   const std::string_view pin_;
   bool needs_newer_ = false;
@@ -329,7 +370,10 @@ std::string broken_preference(const PlacedActor& actor, const Member& member,
   const std::string_view pin = pin_of(actor, rules);
   if (is_named(member, pin)) return {};
   if (!pin.empty()) return "it is pinned to " + std::string(pin);
-  return objection_to_kind(actor.kind, member, rules);
+  std::string objection = objection_to_kind(actor.kind, member, rules);
+  if (objection.empty() && !is_in_preferred_zone(member, rules.zones_of(actor.kind)))
+    return kPrefersOtherZone;
+  return objection;
 }
 
 std::optional<Host> choose_substitute(PlacedActor actor, const Member& chosen,

@@ -5,6 +5,7 @@
 #include "goakt/cluster/placement/host.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -53,6 +54,11 @@ struct ChoiceOptions {
   bool by_hash = false;         // as if the policy had the strategy `hash`
   bool ignores_states = false;  // as if all hosts were active
   bool explains = false;        // sets NodeChoice::verdicts
+  // The caller tries the eligible hosts in turn, so those outside the preferred zones stay
+  // eligible.
+  bool tries_all = false;
+  // A round-robin counter that chooses the zone, if the policy spreads the kind over zones.
+  std::optional<std::uint64_t> zone_turn = {};
 };
 
 // What choose_node() has found out about one host.
@@ -97,12 +103,14 @@ struct NodeChoice {
 // 2. Preferences: it is not cordoned, and its weight and the policy allow it unless the actor is
 //    pinned or sent to it. See UseExcluded. A grain for which the allowed hosts are too old or have
 //    no database may use the others.
-// 3. Hosts on which the actor has not failed are preferred.
+// 3. Hosts on which the actor has not failed are preferred. If some of them are in a zone that the
+//    policy prefers, the others are not eligible.
 // 4. Then, in this order: the host of the pin, hosts that keep the state in a live move, hosts that
 //    are not overloaded, the destination of a grain, and hosts whose version is not outdated,
 //    because a rolling update would move the actor again. Grains that are not eager ignore the
 //    versions of the hosts. Otherwise a single canary would get all of them, and with them the
-//    whole load of the cluster.
+//    whole load of the cluster. If the policy spreads the kind over zones, one zone is left: that
+//    of the actor's node, or else that of `zone_turn` or of the hash of its name.
 // 5. The lowest load for the weight wins, and among equals the oldest host. With the strategy
 //    `hash`, the highest hash of the actor's name and the host's id wins (rendezvous hashing), so a
 //    host that comes or goes changes the choice only for the names that it wins.
@@ -121,6 +129,9 @@ GOAKT_INTERNAL_API bool is_bound_to_oldest(const PlacedActor& actor,
 
 // The reason for that, as a clause for people.
 inline constexpr const char* kWhileMixed = "while a member runs GoAkt (Go) or release 3.0";
+
+// Why work avoids a member for which is_in_preferred_zone() is false, as a clause for people.
+inline constexpr const char* kPrefersOtherZone = "the policy prefers another node zone";
 
 // Returns the node to which the actor is pinned, or an empty text.
 GOAKT_INTERNAL_API std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules);

@@ -16,6 +16,8 @@ std::string objection_to(const Member& member, const PlacementPolicy* policy) {
   if (policy == nullptr) return {};
   if (!has_role(member.node.roles, policy->role))
     return "the policy requires the role " + policy->role;
+  if (std::ranges::count(policy->zones.exclude, member.node.zone) != 0)
+    return "the policy excludes the node zone " + member.node.zone;
   const auto is_this = [&](const std::string& node) { return is_named(member, node); };
   return std::ranges::any_of(policy->exclude, is_this) ? "the policy excludes the node" : "";
 }

@@ -87,6 +87,17 @@ inline bool is_named(const Member& member, std::string_view node) {
          (node == member.id.text() || node == member.name || node == member.node.name);
 }
 
+// Returns false if the rules prefer other zones than that of the member.
+inline bool is_in_preferred_zone(const Member& member, const ZoneRules& zones) {
+  return zones.prefer.empty() || std::ranges::count(zones.prefer, member.node.zone) != 0;
+}
+
+// Returns the zone within which the member shares a kind with others by their weights. Unless the
+// kind is spread over zones, that is the same for all members.
+inline std::string_view sharing_zone(const Member& member, const ZoneRules& zones) {
+  return zones.spreads ? std::string_view(member.node.zone) : std::string_view();
+}
+
 // Returns why the policy, which may be null, keeps actors from the member, or an empty text.
 GOAKT_INTERNAL_API std::string objection_to(const Member& member, const PlacementPolicy* policy);
 

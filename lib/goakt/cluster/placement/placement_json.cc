@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 // The JSON forms of the values of placement. Nodes of other versions read the keys, so do not
 // rename them. Unknown keys are ignored, and missing ones have their defaults.
@@ -210,8 +211,38 @@ std::optional<MemberStatus> MemberStatus::decode(std::string_view text) {
   return status;
 }
 
+// Release 3.0 drops unknown keys whenever it rewrites the rules, and keeps their stamps, so no
+// merge would notice the loss. Zone rules are therefore stored in `exclude`, as entries that name
+// no node. Release 3.0 shows and keeps those, and they have no effect on its choices.
+static constexpr std::string_view kPreferredZoneEntry = "node-zone/prefer/";
+static constexpr std::string_view kExcludedZoneEntry = "node-zone/exclude/";
+static constexpr std::string_view kZoneSpreadEntry = "node-zone/spread";
+
+static void pack_zone_rules(PlacementPolicy& policy) {
+  for (const std::string& zone : policy.zones.prefer)
+    policy.exclude.push_back(std::string(kPreferredZoneEntry) + zone);
+  for (const std::string& zone : policy.zones.exclude)
+    policy.exclude.push_back(std::string(kExcludedZoneEntry) + zone);
+  if (policy.zones.spreads) policy.exclude.emplace_back(kZoneSpreadEntry);
+}
+
+static void unpack_zone_rules(PlacementPolicy& policy) {
+  for (std::string& entry : std::exchange(policy.exclude, {})) {
+    if (entry.starts_with(kPreferredZoneEntry))
+      policy.zones.prefer.push_back(entry.substr(kPreferredZoneEntry.size()));
+    else if (entry.starts_with(kExcludedZoneEntry))
+      policy.zones.exclude.push_back(entry.substr(kExcludedZoneEntry.size()));
+    else if (entry == kZoneSpreadEntry)
+      policy.zones.spreads = true;
+    else
+      policy.exclude.push_back(std::move(entry));
+  }
+}
+
 std::string PlacementRules::encode() const {
-  return json_struct::write(*this).dump();
+  PlacementRules stored = *this;
+  for (auto& [kind, policy] : stored.policies) pack_zone_rules(policy);
+  return json_struct::write(stored).dump();
 }
 
 std::optional<PlacementRules> PlacementRules::decode(std::string_view text) {
@@ -222,6 +253,7 @@ std::optional<PlacementRules> PlacementRules::decode(std::string_view text) {
     const auto set = rules->stamps.find("kind/" + kind);
     const bool is_old = set == rules->stamps.end() || set->second.revision == 0;
     if (is_old && policy.strategy == Strategy::round_robin) policy.strategy = Strategy::unset;
+    unpack_zone_rules(policy);
   }
   return rules;
 }

@@ -35,6 +35,9 @@ std::string rule_text(const PlacementPolicy& policy) {
   std::string text = "strategy " + std::string(to_string(policy.strategy));
   if (!policy.role.empty()) text += ", role " + policy.role;
   for (const std::string& node : policy.exclude) text += ", without " + node;
+  for (const std::string& zone : policy.zones.prefer) text += ", prefers node zone " + zone;
+  for (const std::string& zone : policy.zones.exclude) text += ", without node zone " + zone;
+  if (policy.zones.spreads) text += ", spread over node zones";
   return text;
 }
 
@@ -147,6 +150,12 @@ const PlacementPolicy* PlacementRules::policy_of(std::string_view kind) const {
   auto found = policies.find(names::normalize_type(kind));
   if (found == policies.end()) found = policies.find(kDefault);
   return found == policies.end() ? nullptr : &found->second;
+}
+
+const ZoneRules& PlacementRules::zones_of(std::string_view kind) const {
+  static const ZoneRules kNone;
+  const PlacementPolicy* const policy = policies.empty() ? nullptr : policy_of(kind);
+  return policy != nullptr ? policy->zones : kNone;
 }
 
 std::string_view PlacementRules::pin_of(const std::string& actor) const {

@@ -29,6 +29,19 @@ enum class Strategy : std::uint8_t {
 GOAKT_INTERNAL_API std::string_view to_string(Strategy strategy);
 GOAKT_INTERNAL_API std::optional<Strategy> parse_strategy(std::string_view word);
 
+// What a policy says about NodeMeta::zone. The members without a zone form one zone, which no list
+// names.
+struct ZoneRules {
+  // Members of other zones are chosen only if none of these can be.
+  std::vector<std::string> prefer = {};
+  // Like PlacementPolicy::exclude for each member of these zones.
+  std::vector<std::string> exclude = {};
+  // Each zone gets the same share of the kind, however many members it has.
+  bool spreads = false;
+
+  bool operator==(const ZoneRules&) const = default;
+};
+
 // Where the actors or grains of a kind run.
 struct PlacementPolicy {
   // For spawns that name no placement, and for all grains.
@@ -39,6 +52,7 @@ struct PlacementPolicy {
   std::vector<std::string> exclude = {};
   // PlacementRules::revision at the time of the last change.
   std::uint64_t version = 0;
+  ZoneRules zones = {};
 
   bool operator==(const PlacementPolicy&) const = default;
 };
@@ -193,6 +207,8 @@ struct GOAKT_INTERNAL_API PlacementRules {
 
   // Returns null if no policy applies.
   const PlacementPolicy* policy_of(std::string_view kind) const;
+  // Returns those of policy_of(), or empty ones.
+  const ZoneRules& zones_of(std::string_view kind) const;
   // Returns the name of a node, or an empty text if the actor or grain is not pinned.
   std::string_view pin_of(const std::string& actor) const;
 

@@ -19,6 +19,12 @@ namespace goakt::cluster {
                                                               const PlacementPolicy& policy,
                                                               const std::vector<Host>& hosts);
 
+// Checks what is new since `before`, so that a lost zone does not block other changes. Refusals:
+// peer_unsupported in a mixed cluster; node_not_found if no member is in a named zone.
+[[nodiscard]] GOAKT_INTERNAL_API OrProblem<void> check_zone_rules(const ZoneRules& zones,
+                                                                  const ZoneRules& before,
+                                                                  const std::vector<Host>& hosts);
+
 // `target` is a key of PlacementRules::pins: the name of an actor, or GrainId::text(). `kind` and
 // `role` are those of the actor, if it runs. Refusals: node_not_found, kind_not_registered,
 // no_eligible_node.

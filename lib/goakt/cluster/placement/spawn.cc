@@ -23,6 +23,12 @@ namespace goakt::cluster {
 namespace {
 
 constexpr std::string_view kCounterPrefix = "goaktd.round-robin::";
+constexpr const char* kCounterOfZones = "/node-zones";
+
+// Returns true if the caller has chosen the node.
+bool has_named_node(const NewActor& actor) {
+  return !actor.target.empty() || actor.placement == Strategy::local;
+}
 
 bool is_wanted_for(const NewActor& actor, const Member& member) {
   if (!has_role(member.node.roles, actor.role)) return false;
@@ -80,6 +86,8 @@ class Spawn {
     std::vector<Host> members;
     // The number of members at the front whose order is left to the round-robin counter.
     std::size_t rotating = 0;
+    // The suffix of that counter.
+    std::string counter = {};
   };
 
   coro::Task<Status> start_on_first() {
@@ -89,7 +97,7 @@ class Spawn {
       std::size_t index = attempt;
       if (attempt < choice.rotating) {
         // Each attempt takes a turn, so the successor of a refusing member gets no double share.
-        const std::uint64_t turn = co_await next_turn();
+        const std::uint64_t turn = co_await next_turn(choice.counter);
         index = turn % choice.rotating;
         // Concurrent spawns may have taken the turns of all others.
         while (was_tried[index]) index = environment_.random() % choice.rotating;
@@ -105,15 +113,23 @@ class Spawn {
 
   coro::Task<Result<Choice>> choose() {
     const auto rules = environment_.rules();
-    GOAKT_CO_TRY(Candidates nodes, find_candidates(environment_.members(), actor_, *rules));
-    Choice choice{std::move(nodes.members)};
-    if (nodes.preferred == 1) co_return std::move(choice);
-
     Strategy strategy = actor_.placement;
     const PlacementPolicy* const policy = rules->policy_of(actor_.kind);
     if (strategy == Strategy::round_robin && policy != nullptr &&
         policy->strategy != Strategy::unset)
       strategy = policy->strategy;
+    const ZoneRules& zones = rules->zones_of(actor_.kind);
+    // Grains are many, so the hash of their names spreads them without a request to the store.
+    std::optional<std::uint64_t> zone_turn;
+    if (zones.spreads && strategy != Strategy::hash && !actor_.is_grain && !actor_.is_singleton &&
+        !has_named_node(actor_))
+      zone_turn = co_await next_turn(kCounterOfZones);
+    GOAKT_CO_TRY(Candidates nodes,
+                 find_candidates(environment_.members(), actor_, *rules, zone_turn));
+    Choice choice{std::move(nodes.members)};
+    if (nodes.preferred == 1) co_return std::move(choice);
+
+    if (zones.spreads) choice.counter = kCounterOfZones + ("/" + choice.members.front().node.zone);
     if (strategy == Strategy::round_robin) {
       choice.rotating = nodes.preferred;
     } else if (strategy != Strategy::hash) {
@@ -152,9 +168,10 @@ class Spawn {
 
   // Each kind and role has its own round-robin counter. With a single one, as in GoAkt, spawns that
   // alternate between two of them would get every other number, and thus skip half of the members.
-  coro::Task<std::uint64_t> next_turn() {
-    const std::string counter =
-        std::string(kCounterPrefix) + names::normalize_type(actor_.kind) + "/" + actor_.role;
+  // For the same reason, the zones have one, and so have the members of each zone.
+  coro::Task<std::uint64_t> next_turn(std::string suffix) {
+    const std::string counter = std::string(kCounterPrefix) + names::normalize_type(actor_.kind) +
+                                "/" + actor_.role + suffix;
     // Otherwise the first actor of each kind would run on the oldest member.
     const auto first = static_cast<std::uint32_t>(stable_hash(counter));
     if (can_count_in_store_) {
@@ -192,7 +209,8 @@ coro::Task<Status> spawn_actor(SpawnEnvironment environment, NewActor actor) {
 }
 
 Result<Candidates> find_candidates(std::vector<Host> members, const NewActor& actor,
-                                   const PlacementRules& rules) {
+                                   const PlacementRules& rules,
+                                   std::optional<std::uint64_t> zone_turn) {
   std::erase_if(members, [&](const Member& member) {
     return member.standing == Standing::other_store || !is_wanted_for(actor, member);
   });
@@ -200,7 +218,6 @@ Result<Candidates> find_candidates(std::vector<Host> members, const NewActor& ac
   // These would refuse, because they cannot register names now.
   if (std::ranges::any_of(members, &Member::is_working))
     std::erase_if(members, [](const Member& member) { return !member.is_working(); });
-  const bool is_bound = !actor.target.empty() || actor.placement == Strategy::local;
   const auto is_open = [&](const Member& member) {
     return actor.is_grain ? is_in_service(member) : is_active(member);
   };
@@ -214,8 +231,10 @@ Result<Candidates> find_candidates(std::vector<Host> members, const NewActor& ac
   // Members are not asked for their kinds: one without the kind refuses, and the next is tried.
   for (Host& member : members) member.kinds.assign(1, actor.kind);
   ChoiceOptions options{.by_hash = actor.placement == Strategy::hash,
-                        .ignores_states = is_bound_to_oldest(actor, members)};
-  if (is_bound) options.use_excluded = UseExcluded::like_any_other;
+                        .ignores_states = is_bound_to_oldest(actor, members),
+                        .tries_all = true,
+                        .zone_turn = zone_turn};
+  if (has_named_node(actor)) options.use_excluded = UseExcluded::like_any_other;
   // No preference may keep a grain or a singleton from running, or from being found.
   if (actor.is_grain || actor.is_singleton) options.use_excluded = UseExcluded::if_others_fail;
   const NodeChoice choice = choose_node(actor, members, rules, options);

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,7 @@ struct Candidates {
 
 // The first step of a spawn, and all of its dry run. Errors: peer_not_found, no_eligible_node.
 [[nodiscard]] Result<Candidates> find_candidates(std::vector<Host> members, const NewActor& actor,
-                                                 const PlacementRules& rules);
+                                                 const PlacementRules& rules,
+                                                 std::optional<std::uint64_t> zone_turn = {});
 
 }  // namespace goakt::cluster

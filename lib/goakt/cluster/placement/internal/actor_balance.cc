@@ -15,14 +15,16 @@ class GroupBalancer {
  public:
   GroupBalancer(const PlacedActor& example, const std::vector<Host>& hosts,
                 const PlacementRules& rules)
-      : hosts_(hosts), rules_(rules) {
+      : hosts_(hosts), rules_(rules), zones_(rules.zones_of(example.kind)) {
     for (const Host& host : hosts)
-      if (host.can_run(example.kind, example.role)) shares_[host.id] = {&host};
+      if (host.can_run(example.kind, example.role))
+        shares_[host.id] = {&host, sharing_zone(host, zones_)};
     const auto choice = choose_node({.kind = example.kind, .role = example.role}, hosts, rules);
+    std::size_t targets = 0;
     for (const std::size_t index : choice.eligible) {
       Share& share = shares_.at(hosts[index].id);
       share.is_allowed = true;
-      if (targets_.size() < choice.preferred) targets_.push_back(&share);
+      if (targets++ < choice.preferred) targets_[share.zone].push_back(&share);
     }
   }
 
@@ -35,6 +37,7 @@ class GroupBalancer {
     Share& share = here->second;
     ++share.before;
     ++share.count;
+    if (share.is_allowed) ++zone_counts_[share.zone];
     if (is_bound_to_oldest(actor, hosts_) || !actor.is_relocatable) return;
     const std::string_view pin = pin_of(actor, rules_);
     // A singleton moves because of a rule, but never to level the load.
@@ -48,8 +51,10 @@ class GroupBalancer {
   std::vector<PlannedMove> finish(std::uint32_t tolerance) {
     if (!targets_.empty()) {
       clear_excluded_hosts();
+      level_zones(tolerance);
       constexpr double kRoundingError = 1e-9;
-      level(mean_load() * tolerance / 100 + kRoundingError);
+      for (const auto& [zone, targets] : targets_)
+        level(zone, mean_load(zone) * tolerance / 100 + kRoundingError);
     }
     return std::move(moves_);
   }
@@ -58,6 +63,7 @@ class GroupBalancer {
   // The actors of the group on one host.
   struct Share {
     const Host* host = nullptr;
+    std::string_view zone = {};  // its sharing_zone()
     bool is_allowed = false;
     std::uint64_t before = 0;
     std::uint64_t count = 0;  // after the moves that are planned so far
@@ -71,40 +77,77 @@ class GroupBalancer {
   void move(const PlacedActor& actor, Share& from, Share& to, std::string reason) {
     --from.count;
     ++to.count;
+    if (from.is_allowed) --zone_counts_[from.zone];
+    if (to.is_allowed) ++zone_counts_[to.zone];
     moves_.push_back({actor.name, actor.node, to.host->id, std::move(reason)});
   }
 
-  Share& best_target() const { return *std::ranges::min(targets_, {}, &Share::next_load); }
+  Share& best_target(std::string_view zone) const {
+    return *std::ranges::min(targets_.at(zone), {}, &Share::next_load);
+  }
 
-  double mean_load() const {
+  // Returns that of the zone with the fewest actors.
+  Share& best_target() {
+    const auto count = [&](const auto& zone) { return zone_counts_[zone.first]; };
+    return best_target(std::ranges::min_element(targets_, {}, count)->first);
+  }
+
+  double mean_load(std::string_view zone) const {
     double actors = 0;
     double weights = 0;
     for (const auto& [id, share] : shares_) {
-      if (!share.is_allowed) continue;
+      if (!share.is_allowed || share.zone != zone) continue;
       actors += static_cast<double>(share.count);
       weights += share.host->status.weight;
     }
     return actors / weights;
   }
 
+  const char* why_excluded(const Host& host, const PlacedActor& actor) const {
+    if (host.status.weight == 0) return "its node has the weight 0";
+    return objection_to(host, rules_.policy_of(actor.kind)).empty() &&
+                   !is_in_preferred_zone(host, zones_)
+               ? kPrefersOtherZone
+               : "the policy excludes its node";
+  }
+
   void clear_excluded_hosts() {
     for (auto& [id, share] : shares_) {
       if (share.is_allowed) continue;
       for (const PlacedActor* actor : std::exchange(share.movable, {}))
-        move(*actor, share, best_target(),
-             share.host->status.weight == 0 ? "its node has the weight 0"
-                                            : "the policy excludes its node");
+        move(*actor, share, best_target(), why_excluded(*share.host, *actor));
     }
   }
 
-  // Moves actors from the highest load to the lowest, while that reduces the highest.
-  void level(double tolerated) {
+  // Moves actors from the zone with the most to that with the fewest, while that reduces the most.
+  void level_zones(std::uint32_t tolerance) {
+    std::uint64_t actors = 0;
+    for (const auto& [zone, count] : zone_counts_) actors += count;
+    const auto tolerated = std::max<std::uint64_t>(actors * tolerance / 100 / targets_.size(), 1);
+    const auto rank = [&](const Share& one) {
+      return std::pair(zone_counts_[one.zone], one.load());
+    };
     for (;;) {
       Share* from = nullptr;
       for (auto& [id, share] : shares_)
-        if (!share.movable.empty() && (from == nullptr || share.load() > from->load()))
-          from = &share;
+        if (!share.movable.empty() && (from == nullptr || rank(share) > rank(*from))) from = &share;
       Share& to = best_target();
+      if (from == nullptr || zone_counts_[from->zone] <= zone_counts_[to.zone] + tolerated) return;
+      const PlacedActor& actor = *from->movable.back();
+      from->movable.pop_back();
+      move(actor, *from, to, "the policy spreads " + actor.kind + " over the node zones");
+    }
+  }
+
+  // Moves actors from the highest load of the zone to the lowest, while that reduces the highest.
+  void level(std::string_view zone, double tolerated) {
+    for (;;) {
+      Share* from = nullptr;
+      for (auto& [id, share] : shares_)
+        if (share.zone == zone && !share.movable.empty() &&
+            (from == nullptr || share.load() > from->load()))
+          from = &share;
+      Share& to = best_target(zone);
       if (from == nullptr || from->load() - to.load() <= tolerated ||
           to.next_load() >= from->load())
         return;
@@ -118,8 +161,11 @@ class GroupBalancer {
 
   const std::vector<Host>& hosts_;
   const PlacementRules& rules_;
+  const ZoneRules& zones_;
   std::map<MemberId, Share> shares_;
-  std::vector<Share*> targets_;
+  // Both are by Share::zone. The counts are those of the allowed hosts.
+  std::map<std::string_view, std::vector<Share*>> targets_;
+  std::map<std::string_view, std::uint64_t> zone_counts_;
   std::vector<PlannedMove> moves_;
 };
 

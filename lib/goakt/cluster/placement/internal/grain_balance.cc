@@ -19,6 +19,8 @@ struct GrainShare {
   // The even share, rounded down and up.
   std::uint64_t low = 0;
   std::uint64_t high = 0;
+  // The weight of the member, scaled so that all sharing zones have the same sum.
+  double weight = 0;
 };
 
 std::vector<GrainShare> find_shares(const std::string& kind, const std::vector<Host>& hosts,
@@ -37,14 +39,23 @@ std::vector<GrainShare> find_shares(const std::string& kind, const std::vector<H
   std::uint64_t total = 0;
   std::uint64_t weights = 0;
   for (const GrainShare& share : shares) total += share.count;
-  for (const std::size_t i : choice.eligible)
-    weights += static_cast<std::uint64_t>(candidates[i].status.weight);
+  const ZoneRules& zones = rules.zones_of(kind);
+  std::map<std::string_view, std::uint64_t> zone_weights;
+  for (const std::size_t i : choice.eligible) {
+    const auto weight = static_cast<std::uint64_t>(candidates[i].status.weight);
+    weights += weight;
+    if (weight != 0) zone_weights[sharing_zone(candidates[i], zones)] += weight;
+  }
   if (weights == 0) return {};
   for (const std::size_t i : choice.eligible) {
-    const std::uint64_t weighted = total * static_cast<std::uint64_t>(candidates[i].status.weight);
+    const auto weight = static_cast<std::uint64_t>(candidates[i].status.weight);
+    if (weight == 0) continue;
+    const std::uint64_t divisor =
+        zone_weights.size() * zone_weights.at(sharing_zone(candidates[i], zones));
     shares[i].is_allowed = true;
-    shares[i].low = weighted / weights;
-    shares[i].high = (weighted + weights - 1) / weights;
+    shares[i].low = total * weight / divisor;
+    shares[i].high = (total * weight + divisor - 1) / divisor;
+    shares[i].weight = static_cast<double>(weight * weights) / static_cast<double>(divisor);
   }
   return shares;
 }
@@ -56,9 +67,9 @@ bool is_even(const std::vector<GrainShare>& shares, std::uint32_t tolerance) {
   for (const GrainShare& share : shares) {
     if (!share.is_allowed && share.count != 0) return false;
     if (!share.is_allowed) continue;
-    loads.push_back(load_with(*share.host, share.count));
+    loads.push_back(static_cast<double>(share.count) / share.weight);
     grains += static_cast<double>(share.count);
-    weights += share.host->status.weight;
+    weights += share.weight;
   }
   if (loads.empty()) return true;
   const auto [lowest, highest] = std::ranges::minmax(loads);
@@ -126,6 +137,8 @@ void balance_grains(const Balance& wish, const PlacementRules& rules,
         transfer.reason = !from.is_allowed ? "its weight or the policy excludes their node"
                                            : "their node has " + std::to_string(from.load->active) +
                                                  ", the target " + std::to_string(to.load->active);
+        if (!from.is_allowed && !is_in_preferred_zone(*from.host, rules.zones_of(kind)))
+          transfer.reason = kPrefersOtherZone;
         plan.transfers.push_back(std::move(transfer));
       }
     }

@@ -480,7 +480,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       return false;
     const auto rules = cluster.rules->cached();
     return strategy_of_grains(id.kind(), grains_, *rules) == Strategy::local &&
-           is_allowed(own, id, *rules);
+           !rules->zones_of(id.kind()).spreads && is_allowed(own, id, *rules);
   }
 
   // Returns true if this node is active, and no preference keeps the grain from it.

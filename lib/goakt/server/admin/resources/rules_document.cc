@@ -47,6 +47,7 @@ Json entry_of_rule(const PlacementPolicy& policy) {
   Json json = {{"strategy", to_string(policy.strategy)}};
   set_unless_empty(json, "role", policy.role);
   if (!policy.exclude.empty()) json.set("exclude", policy.exclude);
+  write_zone_rules(policy.zones, json);
   return json;
 }
 
@@ -125,6 +126,7 @@ class RulesReader {
       if (std::ranges::count(old.exclude, policy.exclude[i]) == 0)
         check_node(at + "/exclude/" + std::to_string(i), policy.exclude[i]);
     if (is_new || policy != old) check(at, cluster::check_policy(kind, policy, context_.hosts));
+    check(at, cluster::check_zone_rules(policy.zones, old.zones, context_.hosts));
     if (!rules_.policies.emplace(kind, policy).second) refuse(at, "occurs twice");
   }
 
@@ -252,6 +254,20 @@ void read_policy_fields(server::Fields& fields, PlacementPolicy& policy) {
     policy.strategy = *cluster::parse_strategy(*word);
   policy.role = fields.text("role").value_or(policy.role);
   policy.exclude = fields.texts("exclude").value_or(policy.exclude);
+  const auto read_zones = [&](const char* key, std::vector<std::string>& zones) {
+    zones = fields.texts(key).value_or(zones);
+    if (std::ranges::count(zones, std::string()) != 0)
+      fields.add_error(key, "must not contain an empty name");
+  };
+  read_zones("preferNodeZones", policy.zones.prefer);
+  read_zones("excludeNodeZones", policy.zones.exclude);
+  policy.zones.spreads = fields.flag("spreadNodeZones").value_or(policy.zones.spreads);
+}
+
+void write_zone_rules(const cluster::ZoneRules& zones, Json& policy) {
+  if (!zones.prefer.empty()) policy.set("preferNodeZones", zones.prefer);
+  if (!zones.exclude.empty()) policy.set("excludeNodeZones", zones.exclude);
+  if (zones.spreads) policy.set("spreadNodeZones", true);
 }
 
 Json rules_document(const PlacementRules& rules) {

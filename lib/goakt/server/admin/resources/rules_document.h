@@ -21,6 +21,9 @@ Json rules_document(const cluster::PlacementRules& rules);
 // Changes the members of the policy that the object has.
 void read_policy_fields(server::Fields& fields, cluster::PlacementPolicy& policy);
 
+// Adds the members that differ from their defaults.
+void write_zone_rules(const cluster::ZoneRules& zones, Json& policy);
+
 // What the rules of a document are checked against.
 struct RulesContext {
   // Rules that equal these are accepted, so that an absent node does not block other changes.

@@ -33,6 +33,7 @@ Json policy_json(const std::string& kind, const PlacementPolicy& policy,
   json.set("kind", "Placement").set("scope", kind).set("strategy", to_string(policy.strategy));
   if (!policy.role.empty()) json.set("role", policy.role);
   json.set("exclude", std::move(exclude)).set("version", policy.version);
+  write_zone_rules(policy.zones, json);
   return json;
 }
 
@@ -122,9 +123,13 @@ struct PolicyPatch {
   std::vector<std::string> fields = {};  // those of `values` that count
 
   void apply_to(PlacementPolicy& policy) const {
-    if (std::ranges::count(fields, "strategy") != 0) policy.strategy = values.strategy;
-    if (std::ranges::count(fields, "role") != 0) policy.role = values.role;
-    if (std::ranges::count(fields, "exclude") != 0) policy.exclude = values.exclude;
+    const auto has = [&](const char* field) { return std::ranges::count(fields, field) != 0; };
+    if (has("strategy")) policy.strategy = values.strategy;
+    if (has("role")) policy.role = values.role;
+    if (has("exclude")) policy.exclude = values.exclude;
+    if (has("preferNodeZones")) policy.zones.prefer = values.zones.prefer;
+    if (has("excludeNodeZones")) policy.zones.exclude = values.zones.exclude;
+    if (has("spreadNodeZones")) policy.zones.spreads = values.zones.spreads;
   }
 };
 
@@ -132,11 +137,14 @@ PolicyPatch read_policy_patch(const Request& request, Fields& fields) {
   PolicyPatch patch;
   read_policy_fields(fields, patch.values);
   auto reset = fields.texts("reset").value_or(std::vector<std::string>());
-  for (const char* field : {"strategy", "role", "exclude"})
+  for (const char* field :
+       {"strategy", "role", "exclude", "preferNodeZones", "excludeNodeZones", "spreadNodeZones"})
     if (fields.raw(field) || std::erase(reset, field) != 0 || request.method == "PUT")
       patch.fields.emplace_back(field);
   if (!reset.empty())
-    fields.add_error("reset", "must name strategy, role or exclude, and no field that is set");
+    fields.add_error("reset",
+                     "must name strategy, role, exclude, preferNodeZones, excludeNodeZones or "
+                     "spreadNodeZones, and no field that is set");
   return patch;
 }
 
@@ -159,6 +167,10 @@ Prepared set_policy(const operations::LocalNode& node, telemetry::EventLog& even
       return problem(same.error());
     PlacementPolicy policy = rules.policies[kind];
     patch.apply_to(policy);
+    if (const auto valid =
+            cluster::check_zone_rules(policy.zones, rules.policies[kind].zones, hosts);
+        !valid && !is_forced)
+      return problem(valid.error());
     if (const auto valid = cluster::check_policy(kind, policy, hosts); !valid && !is_forced)
       return problem(valid.error());
     policy.version = rules.revision;
