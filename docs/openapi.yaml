@@ -1098,6 +1098,18 @@ components:
         action: {type: string, description: "actor.stop, schedule.cancel, ..."}
         target: {type: string}
         summary: {type: string, description: a description of the change}
+        changes: {type: array, description: "of a change of policies, weights or pins; absent in release 3.0", items: {type: object, properties: {rule: {type: string}, before: {type: string, description: empty for a new rule}, after: {type: string, description: empty for a removed rule}}}}
+        plan:
+          type: object
+          description: "with `changes` that are not empty: what a rebalance of actors of any age would do under the changed rules"
+          required: [summary]
+          properties:
+            summary: {type: string}
+            moves: {type: array, description: absent if no plan could be made, items: {type: object, properties: {name: {type: string}, from: {type: string}, to: {type: string, description: absent if it stays}, reason: {type: string}, count: {type: integer, minimum: 0, description: of grains}}}}
+            movesTruncated: {type: integer, minimum: 0}
+            descendants: {type: integer, minimum: 0}
+            grains: {type: integer, minimum: 0}
+            losses: {type: array, items: {$ref: "#/components/schemas/Loss"}}
         detail:
           type: object
           properties:

@@ -432,6 +432,13 @@ std::optional<Json> Session::plan_of(const Answer& answer, int& exit) {
   return std::nullopt;
 }
 
+void Session::print_rule_differences(std::span<const Json> changes) {
+  for (const Json& change : changes)
+    for (const auto& [sign, side] : {std::pair("- ", "before"), std::pair("+ ", "after")})
+      if (const std::string rule = change.text(side); !rule.empty())
+        out().raw(printable(sign + change.text("rule") + ": " + rule) + "\n");
+}
+
 void Session::show_plan(const Json& plan) {
   static const Schema move{"Move",
                            "actor",
@@ -447,6 +454,8 @@ void Session::show_plan(const Json& plan) {
                                 {"TARGET", "target", FieldType::text, 70},
                                 {"REASON", "reason", FieldType::text, 80}}};
   if (!out().is_plain_table()) return out().object(schema_of("plan"), plan);
+  // Release 3.0 has only the latter.
+  print_rule_differences(plan.items(plan.find("changes") ? "changes" : "detail.rules"));
   if (const auto moves = plan.items("detail.moves"); !moves.empty()) out().list(move, moves);
   if (const auto ending = plan.items("detail.schedules"); !ending.empty())
     out().list(schedule, ending);
@@ -454,6 +463,9 @@ void Session::show_plan(const Json& plan) {
   for (const std::string& line : planned_loss_lines(plan)) out().raw(line + "\n");
   for (const Json& warning : plan.items("detail.warnings"))
     out().raw("warning: " + printable(warning.text()) + "\n");
+  if (const Json* const rebalance = plan.find("plan"))
+    show_plan({{"summary", "a rebalance under these rules " + rebalance->text("summary")},
+               {"detail", *rebalance}});
 }
 
 std::optional<int> Session::print_plan(const Answer& answer) {

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -93,6 +94,8 @@ class Session {
   std::optional<Json> plan_of(const goakt::admin::Answer& answer, int& exit);
   // Prints the summary of a plan, after the actors that it would move.
   void show_plan(const Json& plan);
+  // Prints changes of the placement rules as diff does.
+  void print_rule_differences(std::span<const Json> changes);
   // With --dry-run, prints the plan that the node returned instead of executing the request.
   std::optional<int> print_plan(const goakt::admin::Answer& answer);
   // With --dry-run, prints a plan for something that goaktctl itself would do.

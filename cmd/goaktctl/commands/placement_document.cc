@@ -70,13 +70,6 @@ int report_stale_rules(Session& session, goakt::admin::CallFailure failure, bool
   return session.report(failure);
 }
 
-void print_rule_differences(Session& session, std::span<const Json> changes) {
-  for (const Json& change : changes)
-    for (const auto& [sign, side] : {std::pair("- ", "before"), std::pair("+ ", "after")})
-      if (const std::string rule = change.text(side); !rule.empty())
-        session.out().raw(printable(sign + change.text("rule") + ": " + rule) + "\n");
-}
-
 std::optional<int> confirm_rule_removals(Session& session, std::span<const Json> changes) {
   std::string removed;
   for (const Json& change : changes)
@@ -123,7 +116,6 @@ int apply_placement_rules(Session& session, const std::string& file, bool is_for
   const auto answer = put(/*adds_dry_run=*/!is_dry_run);
   const auto plan = Session::parse(answer);
   if (!plan) return report(plan.error());
-  if (is_dry_run && is_text) print_rule_differences(session, plan->items("detail.rules"));
   if (const auto planned = session.print_plan(*answer)) return *planned;
   if (const auto refused = confirm_rule_removals(session, plan->items("detail.rules")))
     return *refused;
@@ -132,7 +124,7 @@ int apply_placement_rules(Session& session, const std::string& file, bool is_for
   const auto response = Session::parse(put(/*adds_dry_run=*/false));
   if (!response) return report(response.error());
   if (is_text) {
-    print_rule_differences(session, response->items("rules"));
+    session.print_rule_differences(response->items("rules"));
     session.out().raw("the rules have revision " + printable(response->text("revision")) + "\n");
   } else {
     session.out().document(*response);

@@ -53,11 +53,15 @@ void Maintenance::follow_rules() {
   runner_.block_on(placement().announce());
 }
 
+void Maintenance::write_weight(int weight, cluster::PlacementRules& changed) const {
+  deps_.rules.own().erase(changed.weights);
+  if (weight != cluster::MemberStatus().weight)
+    changed.set_weight(deps_.view.name_of(deps_.view.self_id()), weight);
+}
+
 coro::Task<OrProblem<void>> Maintenance::store_weight(int weight) {
   const cluster::SharedRules::Change change = [this, weight](cluster::PlacementRules& changed) {
-    rules().own().erase(changed.weights);
-    if (weight != cluster::MemberStatus().weight)
-      changed.set_weight(deps_.view.name_of(deps_.view.self_id()), weight);
+    write_weight(weight, changed);
     return true;
   };
   const Result<bool> stored = co_await rules().apply(change);

@@ -37,6 +37,8 @@ class GOAKT_INTERNAL_API Maintenance {
   // Stores the weight of this node in the rules, and calls follow_rules(). Errors: those of
   // SharedRules::update.
   [[nodiscard]] OrProblem<void> set_weight(int weight);
+  // Makes that change in a copy of the rules.
+  void write_weight(int weight, cluster::PlacementRules& changed) const;
   // Gives this node the weight and the cordon that the rules have for it, which otherwise takes up
   // to two seconds. Blocks until the other members know them, for a second at most.
   void follow_rules();

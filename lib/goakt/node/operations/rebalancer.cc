@@ -14,6 +14,7 @@
 #include "goakt/node/operations/move_operation.h"
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -67,14 +68,23 @@ coro::Task<> add_grain_loads(const Dependencies& deps, std::vector<cluster::Host
   }
 }
 
+// Gives the hosts the weights and the cordons that they would report under these rules.
+void assume_rules(const PlacementRules& rules, std::vector<cluster::Host>& hosts) {
+  for (cluster::Host& host : hosts) {
+    if (!host.abilities.reports_status) continue;
+    if (is_cordoned(host)) host.status.state = cluster::NodeState::active;
+    cluster::OwnRules{host.id, host.node.name}.adopt(rules, host.status, {});
+  }
+}
+
 // Until `settled_by`, it fails while partitions of the map are moving. A dry run passes nothing,
 // and does not wait for slow members either.
-coro::Task<Result<cluster::Inventory>> take_cluster_inventory(const Dependencies& deps,
-                                                              cluster::Wishes wishes,
-                                                              std::optional<TimePoint> settled_by,
-                                                              std::stop_token stop) {
+coro::Task<Result<cluster::Inventory>> take_cluster_inventory(
+    const Dependencies& deps, cluster::Wishes wishes, std::optional<TimePoint> settled_by,
+    std::stop_token stop, const PlacementRules* proposed = nullptr) {
   if (settled_by && deps.clock.now() < *settled_by) GOAKT_CO_CHECK(check_map_settled(deps.map));
-  GOAKT_CO_TRY(const PlacementRules rules, co_await deps.rules.fetch());
+  GOAKT_CO_TRY(const PlacementRules stored, co_await deps.rules.fetch());
+  const PlacementRules& rules = proposed != nullptr ? *proposed : stored;
   cluster::Inventory inventory;
   auto finding = deps.placement.find_actors();
   GOAKT_CO_TRY(inventory.actors, co_await finding);
@@ -85,6 +95,7 @@ coro::Task<Result<cluster::Inventory>> take_cluster_inventory(const Dependencies
     inventory.actors.insert(inventory.actors.end(), active.begin(), active.end());
   }
   inventory.hosts = co_await deps.placement.query_targets();
+  if (proposed != nullptr) assume_rules(rules, inventory.hosts);
   // This sends all names to their members, which is worthwhile only if some would move.
   const bool moves_actors = !cluster::plan(wishes, rules, inventory).moves.empty();
   if (moves_actors) {
@@ -170,6 +181,16 @@ std::vector<std::string> Rebalancer::warn_of_saturation() const {
                 " is saturated, but a rebalance by count moves nothing; try goaktctl placement "
                 "rebalance --by work"};
   return {};
+}
+
+coro::Task<Result<cluster::Plan>> Rebalancer::plan_under(PlacementRules rules) const {
+  cluster::MoveJob job = balance_job(deps_, {.min_age_ms = 0});
+  job.proposed_rules = std::make_shared<const PlacementRules>(std::move(rules));
+  job.take_inventory = [this, wishes = job.wishes,
+                        proposed = job.proposed_rules](const cluster::MoveProgress&) {
+    return take_cluster_inventory(deps_, wishes, {}, {}, proposed.get());
+  };
+  return cluster::make_plan(deps_.placement, std::move(job));
 }
 
 bool Rebalancer::is_own(const RebalanceClaim& claim) const {

@@ -33,6 +33,8 @@ class GOAKT_INTERNAL_API Rebalancer {
   // Returns what a rebalance would move now. Errors: those of the store and of remoting.
   coro::Task<Result<cluster::Plan>> plan(const cluster::RebalanceOptions& options,
                                          RebalanceBy measure) const;
+  // The same by count, for actors of any age, if the cluster had these rules.
+  coro::Task<Result<cluster::Plan>> plan_under(cluster::PlacementRules rules) const;
   // Returns the warnings of a rebalance by count that moves nothing.
   std::vector<std::string> warn_of_saturation() const;
   // Starts the operation "placement.rebalance". Refusals: wrong_state if another one is running,

@@ -37,6 +37,8 @@ Response plan_response(PlannedChange& change) {
   json.set("kind", "Plan").set("dryRun", true).set("action", change.action);
   json.set("target", change.target).set("summary", change.summary);
   if (change.detail) json.set("detail", *std::move(change.detail));
+  if (change.changes) json.set("changes", *std::move(change.changes));
+  if (change.plan) json.set("plan", *std::move(change.plan));
   Response response = json_response(json);
   response.content_type = kPlanType;
   return response;

@@ -31,6 +31,9 @@ struct PlannedChange {
   std::string summary;  // "would stop order-7 and its 2 children"
   std::function<HandlerResult()> run;
   std::optional<Json> detail = {};  // further data, if any
+  // For a change of the placement rules: the rules that differ, and what a rebalance would then do.
+  std::optional<Json> changes = {};
+  std::optional<Json> plan = {};
 };
 
 using Prepared = tl::expected<PlannedChange, ProblemDetails>;

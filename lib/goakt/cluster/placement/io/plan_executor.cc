@@ -242,7 +242,8 @@ coro::Task<Result<Plan>> make_plan(const PlacementService& placement, MoveJob jo
   if (progress == nullptr) progress = &none;
   GOAKT_CO_TRY(Inventory inventory, co_await job.take_inventory(*progress));
   if (job.wishes.balance) job.wishes.balance->options.max_moves -= progress->moved();
-  Plan planned = plan(job.wishes, *placement.rules(), inventory);
+  const auto rules = job.proposed_rules ? job.proposed_rules : placement.rules();
+  Plan planned = plan(job.wishes, *rules, inventory);
   // Only now, so that the actors that a rebalance leaves alone cost nothing.
   std::map<MemberId, std::vector<std::string>> names;
   for (const auto* list : {&planned.moves, &planned.staying, &planned.blocked})

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <stop_token>
 #include <vector>
@@ -48,6 +49,8 @@ struct MoveJob {
   bool is_drain = false;
   // As a last resort, a tree moves without the children that the target cannot start.
   bool may_lose_children = false;
+  // For a dry run: replaces the rules of the cluster.
+  std::shared_ptr<const PlacementRules> proposed_rules = {};
 };
 
 // Follows an execution, which waits for its coroutines.

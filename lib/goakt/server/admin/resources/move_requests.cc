@@ -1,10 +1,12 @@
 #include "goakt/server/admin/resources/move_requests.h"
 
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/operation_json.h"
+#include "goakt/server/admin/resources/rules_document.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -108,6 +110,25 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
   change.detail->set("descendants", plan.descendants).set("losses", plan.losses.to_json());
   if (moving_grains + deactivated != 0) change.detail->set("grains", moving_grains + deactivated);
+}
+
+void describe_rule_change(const cluster::PlacementRules& before, cluster::PlacementRules after,
+                          const operations::LocalNode& node, PlannedChange& change) {
+  auto differences = after.changes_since(before);
+  // A policy that is set again differs only in its version.
+  std::erase_if(differences, [](const auto& one) { return one.before == one.after; });
+  change.changes = differences_json(differences);
+  if (differences.empty()) return;
+  const operations::Rebalancer& rebalancer = node.registry()->maintenance.rebalancer();
+  const auto plan = coro::block_on([&] { return rebalancer.plan_under(std::move(after)); });
+  // The change would succeed without a plan, so its dry run must not fail either.
+  PlannedChange rebalance{{}, {}, {}, {}};
+  if (plan)
+    describe_plan(*plan, node, rebalance);
+  else
+    rebalance.summary = "cannot be planned: " + plan.error().message();
+  change.plan = std::move(rebalance.detail).value_or(Json());
+  change.plan->set("summary", rebalance.summary);
 }
 
 HandlerResult operation_response(const OrProblem<operations::OperationPtr>& started) {

@@ -34,6 +34,11 @@ OrProblem<void> check_losses(const cluster::Plan& plan, const cluster::MoveLimit
 void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
                    PlannedChange& change);
 
+// For a dry run: sets the `changes` between the rules, and the `plan` of a rebalance under the new
+// ones. Requires a registry. Blocks.
+void describe_rule_change(const cluster::PlacementRules& before, cluster::PlacementRules after,
+                          const operations::LocalNode& node, PlannedChange& change);
+
 // The response to a request that starts an operation.
 HandlerResult operation_response(const OrProblem<operations::OperationPtr>& started);
 

@@ -284,6 +284,14 @@ OrProblem<PlacementRules> read_rules_document(const Json& document, const RulesC
   return RulesReader(context).read(document);
 }
 
+Json differences_json(const std::vector<PlacementRules::Difference>& changes) {
+  Json items = Json::array();
+  for (const auto& [rule, before, after] : changes)
+    items.push_back(
+        {{"rule", PlacementRules::shown_key(rule)}, {"before", before}, {"after", after}});
+  return items;
+}
+
 std::vector<PlacementRules::Difference> replace_rules(PlacementRules& rules,
                                                       PlacementRules wanted) {
   for (auto& [kind, policy] : wanted.policies) {

@@ -40,6 +40,8 @@ struct RulesContext {
 OrProblem<cluster::PlacementRules> read_rules_document(const Json& document,
                                                        const RulesContext& context);
 
+Json differences_json(const std::vector<cluster::PlacementRules::Difference>& changes);
+
 // Makes the rules those of a document, which settles their conflicts. Returns the differences.
 std::vector<cluster::PlacementRules::Difference> replace_rules(cluster::PlacementRules& rules,
                                                                cluster::PlacementRules wanted);

@@ -16,6 +16,7 @@
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/each_actor.h"
 #include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/resources/work_json.h"
@@ -203,7 +204,7 @@ Prepared patch(const OwnNode& own, const Request& request) {
   std::string changes;
   if (weight) changes = "weight " + std::to_string(*weight);
   if (level) changes += (weight ? ", log level " : "log level ") + std::string(to_string(*level));
-  return PlannedChange{"node.change", own.node.name(),
+  PlannedChange change{"node.change", own.node.name(),
                        changes.empty() ? "would change nothing" : "would set " + changes,
                        [weight, level, time, own]() -> HandlerResult {
                          if (weight) {
@@ -218,6 +219,15 @@ Prepared patch(const OwnNode& own, const Request& request) {
                          }
                          return own_node_response(own);
                        }};
+  if (const operations::Registry* const registry = own.node.registry();
+      request.dry_run && weight && registry != nullptr) {
+    const auto current = registry->maintenance.rules().read();
+    if (!current) return problem(current.error());
+    cluster::PlacementRules changed = *current;
+    registry->maintenance.write_weight(static_cast<int>(*weight), changed);
+    describe_rule_change(*current, std::move(changed), own.node, change);
+  }
+  return change;
 }
 
 // Measures the round trip to the runtime's own threads, or to another node.

@@ -82,13 +82,15 @@ struct RuleChange {
   std::function<HandlerResult(PlacementRules&)> apply;
 };
 
-Prepared prepare_rule_change(const RuleChange& change, Fields& fields, telemetry::EventLog& events,
-                             cluster::SharedRules& shared) {
+Prepared prepare_rule_change(const RuleChange& change, const operations::LocalNode& node,
+                             telemetry::EventLog& events, const Request& request, Fields& fields) {
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  auto copy = shared.read();
-  if (!copy) return problem(copy.error());
-  if (auto tried = change.apply(*copy); !tried) return problem(std::move(tried).error());
+  cluster::SharedRules& shared = node.registry()->maintenance.rules();
+  const auto current = shared.read();
+  if (!current) return problem(current.error());
+  PlacementRules copy = *current;
+  if (auto tried = change.apply(copy); !tried) return problem(std::move(tried).error());
   const auto run = [change, &shared, &events]() -> HandlerResult {
     HandlerResult response;
     const auto written = shared.update([&](PlacementRules& rules) {
@@ -99,7 +101,9 @@ Prepared prepare_rule_change(const RuleChange& change, Fields& fields, telemetry
     if (*written) events.add("placement.changed", "", change.text);
     return response;
   };
-  return PlannedChange{change.action, change.target, "would " + change.text, run};
+  PlannedChange planned{change.action, change.target, "would " + change.text, run};
+  if (request.dry_run) describe_rule_change(*current, std::move(copy), node, planned);
+  return planned;
 }
 
 // The version of a policy that does not exist is 0.
@@ -179,13 +183,12 @@ Prepared set_policy(const operations::LocalNode& node, telemetry::EventLog& even
     response.set_header("ETag", policy_tag(rules, kind));
     return response;
   };
-  return prepare_rule_change({"placement.set", kind, "set the policy " + kind, apply}, fields,
-                             events, maintenance.rules());
+  return prepare_rule_change({"placement.set", kind, "set the policy " + kind, apply}, node, events,
+                             request, fields);
 }
 
-Prepared unset_policy(const operations::LocalNode&, telemetry::EventLog& events,
-                      const Request& request, Fields& fields,
-                      operations::Maintenance& maintenance) {
+Prepared unset_policy(const operations::LocalNode& node, telemetry::EventLog& events,
+                      const Request& request, Fields& fields, operations::Maintenance&) {
   const std::string kind = names::normalize_type(request.param("kind"));
   const auto apply = [kind, &request](PlacementRules& rules) -> HandlerResult {
     if (const auto same = check_policy_tag(rules, kind, request); !same)
@@ -193,8 +196,8 @@ Prepared unset_policy(const operations::LocalNode&, telemetry::EventLog& events,
     rules.policies.erase(kind);
     return no_content();
   };
-  return prepare_rule_change({"placement.unset", kind, "remove the policy " + kind, apply}, fields,
-                             events, maintenance.rules());
+  return prepare_rule_change({"placement.unset", kind, "remove the policy " + kind, apply}, node,
+                             events, request, fields);
 }
 
 // Returns the key of a pin: the name of an actor, or the text of a grain in its normal form.
@@ -232,20 +235,20 @@ Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& event
     rules.set_pin(actor, name);
     return json_response(pin_json(actor, name));
   };
-  return prepare_rule_change({"placement.pin", actor, "pin " + actor + " to " + name, apply},
-                             fields, events, maintenance.rules());
+  return prepare_rule_change({"placement.pin", actor, "pin " + actor + " to " + name, apply}, node,
+                             events, request, fields);
 }
 
-Prepared unpin_actor(const operations::LocalNode&, telemetry::EventLog& events,
-                     const Request& request, Fields& fields, operations::Maintenance& maintenance) {
+Prepared unpin_actor(const operations::LocalNode& node, telemetry::EventLog& events,
+                     const Request& request, Fields& fields, operations::Maintenance&) {
   const std::string actor = pinned_target(request);
   const auto apply = [actor](PlacementRules& rules) -> HandlerResult {
     if (rules.pins.erase(actor) == 0)
       return problem(Problem::not_found, actor + " is not pinned", "see goaktctl placement get");
     return no_content();
   };
-  return prepare_rule_change({"placement.unpin", actor, "unpin " + actor, apply}, fields, events,
-                             maintenance.rules());
+  return prepare_rule_change({"placement.unpin", actor, "unpin " + actor, apply}, node, events,
+                             request, fields);
 }
 
 }  // namespace

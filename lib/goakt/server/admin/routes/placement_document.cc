@@ -2,6 +2,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/event_log.h"
+#include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/rules_document.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -27,11 +28,7 @@ HandlerResult get_rules_document(const Request&, const operations::Registry& reg
 }
 
 Json rule_differences_json(const RuleDifferences& changes) {
-  Json items = Json::array();
-  for (const auto& [rule, before, after] : changes)
-    items.push_back(
-        {{"rule", PlacementRules::shown_key(rule)}, {"before", before}, {"after", after}});
-  return {{"rules", std::move(items)}};
+  return {{"rules", differences_json(changes)}};
 }
 
 std::string rule_count_text(const RuleDifferences& changes) {
@@ -79,8 +76,9 @@ HandlerResult write_rules_document(const PlacementRules& wanted,
   return json_response(rule_differences_json(changes).set("revision", revision));
 }
 
-Prepared put_rules_document(const schema::CurrentTypes& types, telemetry::EventLog& events,
-                            const Request& request, const operations::Registry& registry) {
+Prepared put_rules_document(const operations::LocalNode& node, const schema::CurrentTypes& types,
+                            telemetry::EventLog& events, const Request& request,
+                            const operations::Registry& registry) {
   operations::Maintenance& maintenance = registry.maintenance;
   const auto document = Json::parse(request.body, Json::Duplicates::refuse);
   if (!document) return problem(document.error());
@@ -95,11 +93,13 @@ Prepared put_rules_document(const schema::CurrentTypes& types, telemetry::EventL
   // A stale document that changes nothing is accepted, so that a retry succeeds.
   if (wanted->revision != context->current.revision && !changes.empty())
     return stale_document(wanted->revision, context->current.revision);
-  return PlannedChange{
+  PlannedChange change{
       "placement.apply", "revision " + std::to_string(wanted->revision),
       "would change " + rule_count_text(changes),
       std::bind_front(write_rules_document, *wanted, std::ref(maintenance), std::ref(events)),
       rule_differences_json(changes)};
+  if (request.dry_run) describe_rule_change(context->current, *wanted, node, change);
+  return change;
 }
 
 }  // namespace
@@ -111,7 +111,8 @@ void add_placement_document_routes(Router& router, const operations::LocalNode& 
              with_part(node, need_registry, get_rules_document));
   router.change("PUT", "/v1/placement-rules", Role::operate,
                 with_part(node, need_registry,
-                          std::bind_front(put_rules_document, std::cref(types), std::ref(events))));
+                          std::bind_front(put_rules_document, std::cref(node), std::cref(types),
+                                          std::ref(events))));
 }
 
 }  // namespace goakt::admin
