@@ -5,6 +5,7 @@ build_old_release.sh builds that release.
 import asyncio
 import functools
 import itertools
+import json
 import os
 import random
 
@@ -143,6 +144,23 @@ def test_a_singleton_stays_on_the_oldest_member_until_the_last_one_of_the_old_re
             cluster.settled()
             first.ctl("drain", "self", "-y")
             assert (actors_of(first), actors_of(second)) == ([], ["single"])
+
+
+def test_the_old_release_keeps_rules_about_node_zones(folder, old):
+    cluster = Cluster(folder, 2, "--remoting.insecure=true")
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0) as current:
+        current.ready()
+        with cluster.start(1, program=old / "bin/goaktd") as outdated:
+            cluster.settled()
+            spread = ("placement", "set", "--kind", "demo.counter", "--spread-node-zones")
+            assert "release 3.0" in current.ctl(*spread, code=13)
+            current.ctl(*spread, "--force")
+            outdated.ctl("placement", "set", "--kind", "demo.counter", "--strategy", "random")
+            outdated.ctl("spawn", "one", "--kind", "demo.counter", "--placement", "rr")
+            assert "node-zone/spread" in outdated.ctl("placement", "get")
+            [policy] = json.loads(current.ctl("placement", "get", "-o", "json"))["items"]
+            assert (policy["strategy"], policy["exclude"], policy["spreadNodeZones"]) == ("random", [], True)
 
 
 def test_only_the_parent_moves_to_the_old_release(folder, old):

@@ -133,7 +133,8 @@ def make_objects(node):
         replica.write(key, 1)
     node.ctl("data", "delete", "counter-sales", "-y")
     node.ctl("op", "get", "--wait", node.ctl("api", "POST", "/v1/debug/bundle", "-d", "{}", "--jq", ".id").strip())
-    node.ctl("placement", "set", "--kind", "order", "--role", "web", "--force")
+    node.ctl("placement", "set", "--kind", "order", "--role", "web", "--force",
+             "--prefer-node-zone", "east", "--exclude-node-zone", "west", "--spread-node-zones")
     node.ctl("placement", "pin", "a", "self")
     wait_for_state(node, "fra", "active")
     node.ctl("dc", "drain", "fra", "-y", "--reason", "repairs")
