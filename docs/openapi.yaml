@@ -635,6 +635,7 @@ components:
         work: {$ref: "#/components/schemas/Work"}
         weight: {type: integer, minimum: 0, maximum: 1000}
         logLevel: {type: string}
+        nodeZone: {type: string, description: the setting node.zone}
         appVersion: {type: string, description: the setting cluster.app-version}
         cordon: {type: object, properties: {reason: {type: string}, by: {type: string}, since: {$ref: "#/components/schemas/Time"}}}
     Work:

@@ -83,6 +83,7 @@ std::string describe_node(const Json& node, Printer& out) {
   line("Name", cell("name"));
   line("Id", cell("id"));
   line("Datacenter", cell_at(node, "dc", ""));
+  line("Node zone", cell_at(node, "nodeZone", ""));
   line("State", state_of_node(node, now));
   line("Reason", reason_of_node(node));
   line("Problem", cell_at(node, "problem", ""));

@@ -14,6 +14,9 @@ GOAKT_KEY(kActors, "actors", tables,
 GOAKT_KEY(kNodeName, "node.name", text, .form = Form::node_name,
           .doc = "name of this node in tables, events, logs and commands; by default the host "
                  "name, unless the node listens on loopback")
+GOAKT_KEY(kNodeZone, "node.zone", text, .form = Form::node_name,
+          .doc = "availability zone or rack of this node; the map keeps the copies of a record in "
+                 "different zones, and placement policies can refer to them")
 
 // [system]
 GOAKT_KEY(kSystemName, "system.name", text, .default_value = "goakt", .form = Form::system_name,

@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/goakt_version.h"
 #include "goakt/cluster/dmap/entry_group.h"
+#include "goakt/cluster/dmap/member_record.h"
 
 #include <chrono>
 #include <cstddef>
@@ -42,6 +43,8 @@ struct Config {
   GoaktVersion goakt_version = GoaktVersion::v4_4;
   // Null: the entries have no groups.
   GroupOf group_of = nullptr;
+  // Null: the members have no zones.
+  ZoneOf zone_of = nullptr;
 };
 
 }  // namespace goakt::dmap

@@ -575,6 +575,7 @@ MapStatus Member::Impl::status() const {
   if (!core_.members.empty()) status.coordinator = core_.coordinator().name;
   status.epoch = core_.signature;
   status.other_partitions = other_partitions_;
+  status.required_copies = std::max(core_.config.read_quorum, core_.config.write_quorum);
   if (!core_.is_ready()) return status;
   const auto names = [](const std::vector<MemberRecord>& members) {
     std::vector<std::string> result;

@@ -45,6 +45,8 @@ struct MapStatus {
   std::size_t other_partitions = 0;
   // Bytes of memory that the entries on this member occupy.
   std::size_t memory = 0;
+  // The greater of the quorums for reads and writes.
+  std::size_t required_copies = 1;
 };
 
 // A member of a distributed map that is compatible with Olric: it owns partitions, has backups of

@@ -36,4 +36,7 @@ struct GOAKT_INTERNAL_API MemberRecord {
   bool operator==(const MemberRecord&) const = default;
 };
 
+// Returns the zone of a member according to its `meta`, or an empty text.
+using ZoneOf = std::string (*)(const MemberRecord& member);
+
 }  // namespace goakt::dmap

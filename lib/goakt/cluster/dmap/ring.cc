@@ -7,6 +7,7 @@
 #include <numeric>
 #include <string_view>
 #include <tuple>
+#include <utility>
 
 namespace goakt::dmap {
 
@@ -29,7 +30,10 @@ std::uint64_t hash_partition(std::size_t partition) noexcept {
 
 }  // namespace
 
-Ring::Ring(const std::vector<std::string>& names, std::size_t partitions) {
+Ring::Ring(const std::vector<std::string>& names, std::size_t partitions,
+           std::vector<std::string> zones)
+    : zones_(std::move(zones)) {
+  zones_.resize(names.size());
   std::vector<RingPoint> points;
   for (std::size_t member = 0; member < names.size(); ++member)
     for (int i = 0; i < kPointsPerMember; ++i)
@@ -57,13 +61,21 @@ Ring::Ring(const std::vector<std::string>& names, std::size_t partitions) {
 }
 
 std::vector<std::size_t> Ring::backups(std::size_t partition, std::size_t count) const {
-  auto at = std::ranges::find(order_, owner(partition));
-  std::vector<std::size_t> backups(std::min(count, order_.size() - 1));
-  for (std::size_t& backup : backups) {
-    if (++at == order_.end()) at = order_.begin();
-    backup = *at;
+  // The owner and its backups come first, and are followed by the candidates in their order.
+  std::vector<std::size_t> members = order_;
+  std::ranges::rotate(members, std::ranges::find(members, owner(partition)));
+  const auto end =
+      members.begin() + static_cast<std::ptrdiff_t>(std::min(count, order_.size() - 1) + 1);
+  for (auto next = members.begin() + 1; next != end; ++next) {
+    const auto copies_in_zone_of = [&](std::size_t candidate) {
+      return std::count_if(members.begin(), next, [&](std::size_t holder) {
+        return !zones_[holder].empty() && zones_[holder] == zones_[candidate];
+      });
+    };
+    const auto best = std::ranges::min_element(next, members.end(), {}, copies_in_zone_of);
+    std::rotate(next, best, best + 1);
   }
-  return backups;
+  return {members.begin() + 1, end};
 }
 
 }  // namespace goakt::dmap

@@ -29,13 +29,17 @@ void remove(Members& members, const MemberRecord& member) {
 }  // namespace
 
 TablePlan plan_table(const RoutingTable& previous, const Members& members, std::size_t partitions,
-                     std::size_t replicas, const std::unordered_set<std::uint64_t>& leaving) {
+                     std::size_t replicas, const std::unordered_set<std::uint64_t>& leaving,
+                     ZoneOf zone_of) {
   Members staying = members;
   std::erase_if(staying, [&](const MemberRecord& member) { return leaving.contains(member.id); });
   if (staying.empty()) staying = members;
-  std::vector<std::string> names;
-  for (const MemberRecord& member : staying) names.push_back(member.name);
-  const Ring ring(std::move(names), partitions);
+  std::vector<std::string> names, zones;
+  for (const MemberRecord& member : staying) {
+    names.push_back(member.name);
+    if (zone_of != nullptr) zones.push_back(zone_of(member));
+  }
+  const Ring ring(names, partitions, std::move(zones));
 
   TablePlan plan;
   plan.table = previous;

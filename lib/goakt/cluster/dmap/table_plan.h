@@ -31,7 +31,8 @@ struct TablePlan {
 GOAKT_INTERNAL_API TablePlan plan_table(const RoutingTable& previous,
                                         const std::vector<MemberRecord>& members,
                                         std::size_t partitions, std::size_t replicas,
-                                        const std::unordered_set<std::uint64_t>& leaving = {});
+                                        const std::unordered_set<std::uint64_t>& leaving = {},
+                                        ZoneOf zone_of = nullptr);
 
 GOAKT_INTERNAL_API void remove_holder(RoutingTable& table, const FormerHolder& holder);
 

@@ -37,10 +37,13 @@ struct Abilities {
   bool drops_duplicates = true;
   // It can start an actor from a record of GoAkt (Go), whose dependencies are Go types.
   bool runs_go_records = false;
+  // It can have a zone, and as the coordinator of the map it spreads the copies over the zones.
+  bool knows_zones = true;
 
   // Returns those of a member about which nothing is known.
   static constexpr Abilities none() {
-    return {false, false, false, false, false, false, false, false, false, false, false, false};
+    return {false, false, false, false, false, false, false,
+            false, false, false, false, false, false, false};
   }
 
   bool operator==(const Abilities&) const = default;

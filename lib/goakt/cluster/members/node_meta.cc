@@ -44,6 +44,7 @@ std::string NodeMeta::to_json() const {
     if (!goaktd->store.empty()) json += ",\"store\":" + quoted(goaktd->store);
     if (goaktd->has_replicator) json += ",\"data\":1";
     if (!name.empty()) json += ",\"node\":" + quoted(name);
+    if (!zone.empty()) json += ",\"zone\":" + quoted(zone);
     json += "}";
   }
   return json + "}";
@@ -65,6 +66,8 @@ std::optional<NodeMeta> NodeMeta::parse(std::string_view text) {
                        port_of(*mark, "data") != 0};
     if (std::string name = text_of(*mark, "node"); names::is_node_name(name))
       meta.name = std::move(name);
+    if (std::string zone = text_of(*mark, "zone"); names::is_node_name(zone))
+      meta.zone = std::move(zone);
   }
   return meta;
 }

@@ -67,6 +67,7 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
   cluster::NodeMeta meta;
   meta.system = settings.get(config::kSystemName);
   meta.name = configured_name(settings, host);
+  meta.zone = settings.get(config::kNodeZone);
   meta.host = std::move(host);
   meta.discovery_port = port_of(settings, config::kClusterDiscoveryPort);
   meta.peers_port = port_of(settings, config::kClusterPeersPort);

@@ -6,6 +6,7 @@
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/members/io/etcd_authority.h"
 #include "goakt/cluster/members/io/map_authority.h"
+#include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/members/split_brain/split_brain_resolver.h"
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "goakt/cluster/store/io/map_store.h"
@@ -75,6 +76,9 @@ dmap::Config map_config(const config::Settings& settings) {
   config.max_size = number(config::kClusterMaxMapSize);
   config.shares_time = true;
   config.group_of = &cluster::group_of_record;
+  config.zone_of = [](const dmap::MemberRecord& member) {
+    return cluster::NodeMeta::parse(member.meta).value_or(cluster::NodeMeta()).zone;
+  };
   config.goakt_version = config::goakt_version(settings);
   config.replicas = number(config::kClusterReplicaCount);
   config.member_quorum = number(config::kClusterMinimumPeersQuorum);

@@ -23,6 +23,17 @@ TEST_CASE("metadata is encoded like GoAkt's") {
   CHECK(NodeMeta::parse(meta.to_json()) == meta);
 }
 
+TEST_CASE("the zone of a node travels inside the mark, and an invalid one is ignored") {
+  NodeMeta meta{"sys", "127.0.0.1", 1, 2, 3, {}, NodeMeta::Mark{}};
+  meta.zone = "eu-central-1a";
+  CHECK(meta.to_json().ends_with(R"("admin":0,"zone":"eu-central-1a"}})"));
+  CHECK(NodeMeta::parse(meta.to_json()) == meta);
+  for (const std::string& zone : {std::string("a b"), std::string("\x1b"), std::string(64, 'a')}) {
+    meta.zone = zone;
+    CHECK(NodeMeta::parse(meta.to_json())->zone.empty());
+  }
+}
+
 TEST_CASE("the name of a node travels inside the mark, and an invalid one is ignored") {
   NodeMeta meta{"sys", "127.0.0.1", 1, 2, 3, {}, NodeMeta::Mark{}};
   for (const std::string& name : {std::string("web-1.example_org"), std::string(63, 'a')}) {

@@ -168,8 +168,8 @@ Task<RoutingTable> Coordinator::compute() {
       dmap::add_leftovers(previous, member, everything);
     members.push_back(std::move(member));
   }
-  TablePlan plan =
-      plan_table(previous, members, core_.config.partitions, core_.config.replicas, leaving_);
+  TablePlan plan = plan_table(previous, members, core_.config.partitions, core_.config.replicas,
+                              leaving_, core_.config.zone_of);
 
   // Owners and backups have got all entries of those former ones when an epoch has ended. Others
   // have only reported now what they have: they have got a table of another coordinator in between.

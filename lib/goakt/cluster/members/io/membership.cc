@@ -51,11 +51,11 @@ Result<std::string> encode_record(const std::string& id, std::int64_t birthdate,
   if (bytes.size() <= gossip::kMaxMeta) return bytes;
   return unexpected(
       Error(ErrorCode::invalid_argument,
-            "the names of the node and the system and the roles are too long for gossip: the "
-            "node's metadata has " +
+            "the names of the node, its zone, the system and the roles are too long for gossip: "
+            "the node's metadata has " +
                 std::to_string(bytes.size()) + " bytes, the maximum is " +
                 std::to_string(gossip::kMaxMeta))
-          .with_hint("use fewer or shorter roles, or a shorter node.name"));
+          .with_hint("use fewer or shorter roles, or a shorter node.name or node.zone"));
 }
 
 std::int64_t nanoseconds(WallTime time) {

@@ -113,6 +113,7 @@ Json member_json(const cluster::Member& member, const operations::LocalNode& nod
     json.set("peersPort", meta.peers_port).set("remotingPort", meta.remoting_port);
     json.set("system", meta.system).set("impl", cluster::implementation_of(member));
     if (meta.admin_port() != 0) json.set("adminPort", meta.admin_port());
+    if (!meta.zone.empty()) json.set("nodeZone", meta.zone);
     json.set("birthdate", time_text(member.birthdate));
   } else {
     json.set("host", member.gossip.address.host).set("discoveryPort", member.gossip.address.port);

@@ -69,6 +69,7 @@ Json node_json_without_gossip(const operations::LocalNode& node) {
   json.set("remotingPort", address.port).set("roles", Json::array());
   const cluster::ClusterView view = node.view();
   json.set("leader", node.cluster() == nullptr || view.self().is_leader);
+  if (const std::string& zone = view.self().node.zone; !zone.empty()) json.set("nodeZone", zone);
   json.set("impl", "cpp").set("birthdate", time_text(node.birthdate()));
   json.set("state", own_state(node));
   return json;
