@@ -519,6 +519,24 @@ groups:
           description: Run goaktctl cluster check, and give each node its own node.name.
           runbook_url: docs/operations/troubleshooting.md#node-name
 
+      - alert: GoaktZoneMissing
+        expr: count by (job) (goakt_findings{check="zone-missing"} > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Only some members of {{ $labels.job }} have a zone."
+          description: Run goaktctl cluster check, and set node.zone on the members that it names.
+          runbook_url: docs/operations/troubleshooting.md#zone-missing
+
+      - alert: GoaktZoneLossNotSurvivable
+        expr: count by (job) (goakt_findings{check="zone-loss"} > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} would not survive the loss of one of its zones."
+          description: Run goaktctl cluster check, which names the zone and what depends on it.
+          runbook_url: docs/operations/troubleshooting.md#zone-loss
+
       - alert: GoaktUnsafeSetting
         expr: count by (job) (goakt_findings{check="security"} > 0)
         for: 5m

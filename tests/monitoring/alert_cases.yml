@@ -123,6 +123,8 @@ tests:
       - {series: 'goakt_findings{job="goakt", instance="a", check="singleton"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="quarantine"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="node-name"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="zone-missing"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="zone-loss"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="security"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="redundancy"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="clock"}', values: 0 1x11 0}
@@ -166,6 +168,8 @@ tests:
           - {value: 1, labels: '{alertname="GoaktSingletonSuspended", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktQuarantine", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktNodeNameShared", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktZoneMissing", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktZoneLossNotSurvivable", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktUnsafeSetting", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktQuorumAtRisk", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktClockSkew", severity="warning", job="goakt"}'}

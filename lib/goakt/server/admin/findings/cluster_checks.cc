@@ -448,7 +448,8 @@ void inspect_cluster(MemberInspection& in) {
   if (const operations::Registry* const registry = in.node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules}) check(in, *registry);
   if (in.node.registry() != nullptr) inspect_preferences(in);
-  // It blocks, so the probes must have begun.
+  // These block, so the probes must have begun.
+  inspect_zones(in);
   inspect_clock(in);
 }
 

@@ -119,6 +119,9 @@ constexpr std::string_view severity_word(Severity severity) {
     "spawn the missing actors again; raise cluster.replica-count")                                 \
   X(singleton, "singleton", critical, "remove the cause, then run goaktctl restart NAME")          \
   X(node_name, "node-name", warning, "give each node its own node.name")                           \
+  X(zone_missing, "zone-missing", warning, "set node.zone on all members, or on none")             \
+  X(zone_loss, "zone-loss", warning,                                                               \
+    "add members in other zones, or remove the named cause; see docs/operations/zones.md")         \
   X(certificate, "certificate", warning,                                                           \
     "renew it, as with goaktd tls issue or goaktd tls init, and reload that node")                 \
   X(security, "security", warning, "correct that setting; goaktd config check explains it")        \

@@ -79,6 +79,8 @@ void inspect_preferences(Inspection& in);
 // Checks why this node, which is saturated, keeps its work. It blocks for up to two seconds, so the
 // probes must have begun.
 void inspect_saturation(MemberInspection& in);
+// Checks whether the cluster would survive the loss of a zone. Blocks for up to two seconds.
+void inspect_zones(MemberInspection& in);
 // Checks the actors and the application of this node, and their durable state.
 void inspect_workload(Inspection& in);
 

@@ -1,0 +1,29 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/cluster/dmap/member.h"
+#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/server/admin/findings/finding.h"
+
+#include <cstddef>
+#include <vector>
+
+namespace goakt::admin {
+
+// All that decides whether a cluster survives the loss of a zone. Plain value.
+struct ZoneLayout {
+  // The members that are present.
+  std::vector<cluster::Host> members = {};
+  // See Authority::tolerated_failures().
+  std::size_t tolerated_failures = 0;
+  // It has no partitions unless the actor registry is the map.
+  dmap::MapStatus map = {};
+  // The kinds of the members are checked only if this is not null.
+  const cluster::PlacementRules* rules = nullptr;
+};
+
+// Returns the findings `zone-missing` and `zone-loss`. The loss of the only zone is no finding.
+GOAKT_INTERNAL_API Findings find_zone_risks(const ZoneLayout& layout);
+
+}  // namespace goakt::admin
