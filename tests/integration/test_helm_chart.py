@@ -1,5 +1,6 @@
 """Tests the Helm chart with the values of docs/kubernetes/README.md."""
 import json
+import os
 import re
 import signal
 import ssl
@@ -13,7 +14,7 @@ import yaml
 from support import build
 from support.api import Api
 from support.discovery import finds
-from support.helm import CHART, SECRETS, Container, Helm, Pod, read_secret
+from support.helm import CHART, SECRETS, ZONE_LABEL, Container, Helm, Pod, read_secret
 from support.kubernetes import PODS, KubeServer
 from support.postgres import Postgres
 from support.waiting import DEADLINE, eventually, invariant
@@ -27,6 +28,7 @@ PLUGIN_IMAGE = "--set=plugins.image=bank-plugin:1.0.0"
 # A busy machine must not make calls time out.
 PATIENT = "[cluster]\nbootstrap-timeout = '2m'\n[state]\ntimeout = '30s'\n"
 NO_DATABASE = "--set=database.url="
+ZONE_FROM_NODE = "--set=zoneFromNode=true"
 OWN_SECRETS = "--set=tls.nodesSecret=a,tls.apiSecret=b,tokensSecret=c"
 
 
@@ -37,7 +39,8 @@ def values(folder):
 
 
 def test_the_chart_passes_the_linter(folder):
-    for flags in ((), (BANK,), (BANK, MONITORING, PLUGIN_IMAGE), (BANK, NO_DATABASE, OWN_SECRETS, "--set=replicas=1,networkPolicy.enabled=false")):
+    for flags in ((), (BANK,), (BANK, MONITORING, PLUGIN_IMAGE, ZONE_FROM_NODE),
+                  (BANK, NO_DATABASE, OWN_SECRETS, "--set=replicas=1,networkPolicy.enabled=false")):
         Helm(folder).run("lint", "--strict", CHART, *flags)
 
 
@@ -92,7 +95,7 @@ def test_a_changed_configuration_replaces_the_pods_but_scaling_does_not(folder):
 
 
 def test_a_small_release_with_given_secrets_has_only_the_objects_that_it_needs(folder):
-    optional = {"Secret", "Role", "PodDisruptionBudget"}
+    optional = {"Secret", "Role", "ClusterRole", "PodDisruptionBudget"}
     for values, expected in {"replicas=1,database.secret=d": set(), "replicas=2": {"Role", "PodDisruptionBudget"}}.items():
         assert optional & set(Helm(folder).render(BANK, NO_DATABASE, OWN_SECRETS, f"--set={values}")) == expected
 
@@ -129,7 +132,7 @@ class Release:
         return json.loads(self.server.call("GET", f"{api}/namespaces/shop/{plural}/bank"))["spec"]
 
     def start(self, number):
-        return Pod(self.folder / f"{number}-{self.version}", self.server, f"bank-{number}", self.template)
+        return Pod(self.folder / f"{number}-{self.version}", self.server, f"bank-{number}", self.template, f"zone-{number}")
 
     def client(self, port, secret=None):
         """Has the token of that Secret. Verifies the certificate, but not the name, because it connects to 127.0.0.1."""
@@ -216,6 +219,34 @@ def test_the_secrets_of_clients_have_only_the_authority_and_their_own_token(fold
 
 
 @pytest.mark.slow
+def test_a_pod_reads_the_zone_of_its_machine_or_starts_without_one(folder, etcd):
+    with KubeServer(folder, etcd) as server:
+        for name, labels in ("zoned", {ZONE_LABEL: "eu-1a"}), ("plain", {}):
+            server.call("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": labels}})
+        release = Release(folder, server, ZONE_FROM_NODE)
+        release.deploy("install", "1.0.0")
+        check_admission(server, release.template)
+        reader, _ = release.template["spec"]["initContainers"]
+        (node,) = release.template["spec"]["containers"]
+        variables = {each["name"]: each.get("value") for each in node["env"]}
+        assert "GOAKTD_NODE_ZONE" not in variables
+
+        def zone_on(machine):
+            file = folder / f"zone-of-{machine}"
+            command = [word.replace("/var/run/", f"{server.folder}/run/").replace(variables["GOAKTD_NODE_ZONE_FILE"], str(file))
+                       for word in reader["command"]]
+            subprocess.run(command, check=True, timeout=DEADLINE, env={
+                **server.pod_options()["environment"], "MACHINE": machine, "PATH": f"{build.goaktctl().parent}:{os.environ['PATH']}"})
+            return file.read_text(encoding="ascii").strip()
+        eventually("the role takes effect", lambda: zone_on("zoned") == "eu-1a")
+        assert zone_on("plain") == zone_on("unknown") == ""
+
+        objects = release.helm.render(BANK, ZONE_FROM_NODE)
+        assert objects["ClusterRole"]["rules"] == [{"apiGroups": [""], "resources": ["nodes"], "verbs": ["get"]}]
+        assert objects["Pod"] == release.helm.render(BANK)["Pod"], "the check runs before the role exists"
+
+
+@pytest.mark.slow
 def test_the_installed_chart_runs_the_bank_and_updates_it(folder, etcd):
     with KubeServer(folder, etcd) as server, Postgres(folder) as database:
         release = Release(folder, server, f"--set-literal=database.url={database.url}")
@@ -232,6 +263,7 @@ def test_the_installed_chart_runs_the_bank_and_updates_it(folder, etcd):
             wait_until_ready(pod)
         wait_for_versions(pods[0], ["1.0.0"] * 3)
         assert sorted(pods[0].node.ctl("members", "--jq", ".items[].name").split()) == [pod.name for pod in pods]
+        assert sorted(pods[0].node.ctl("members", "--jq", ".items[].nodeZone").split()) == ["zone-0", "zone-1", "zone-2"]
         check_scrape(release, pods[0])
         assert release.client(pods[0].ports["api"]).ask("bank.account/alice", "bank.GetBalance").status == 401
 

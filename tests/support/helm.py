@@ -20,6 +20,7 @@ from support.waiting import DEADLINE
 
 CHART = build.SOURCE / "packaging/helm/goaktd"
 SECRETS = "/api/v1/namespaces/shop/secrets"
+ZONE_LABEL = "topology.kubernetes.io/zone"
 
 
 def read_secret(server, name):
@@ -55,10 +56,10 @@ class Container:
     The folder is its root. The image of the init container has the bank's plugin.
     """
 
-    def __init__(self, folder, server, name, template, address):
+    def __init__(self, folder, server, name, template, address, zone=""):
         self.folder, self.server, self.name = folder, server, name
         self.spec = spec = json.loads(json.dumps(template["spec"]))
-        self.fields = {"metadata.name": name, "status.podIP": address,
+        self.fields = {"metadata.name": name, "status.podIP": address, f"metadata.labels['{ZONE_LABEL}']": zone,
                        **{f"metadata.annotations['{key}']": text for key, text in template["metadata"]["annotations"].items()}}
         (self.container,) = spec["containers"]
         declared = self.container.get("ports", [])
@@ -103,8 +104,8 @@ class Container:
 class Pod(Container):
     """Creates a pod of a StatefulSet in the API server, and starts its node on 127.0.0.1."""
 
-    def __init__(self, folder, server, name, template):
-        super().__init__(folder, server, name, template, "127.0.0.1")
+    def __init__(self, folder, server, name, template, zone=""):
+        super().__init__(folder, server, name, template, "127.0.0.1", zone)
         server.call("POST", PODS, {"metadata": {**template["metadata"], "name": name}, "spec": self.spec})
         server.call("PATCH", f"{PODS}/{name}/status", {"status": {"phase": "Running", "podIP": "127.0.0.1"}})
         self.node = Node(folder, *self.flags, f"--discovery.kubernetes.account-folder={server.account}", admin_flags=False, environment={

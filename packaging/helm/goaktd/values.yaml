@@ -97,6 +97,9 @@ resources:
 
 # If the pods cannot be spread evenly over machines: ScheduleAnyway or DoNotSchedule. Different zones are always preferred.
 spread: ScheduleAnyway
+# Since Kubernetes 1.35, each pod gets the zone of its machine (node.zone) without this. On earlier versions, true lets it read the zone
+# from the API server. The chart then creates a ClusterRole that may get Nodes.
+zoneFromNode: false
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}

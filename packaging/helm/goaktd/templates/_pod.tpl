@@ -21,8 +21,30 @@ securityContext:
   runAsGroup: 10001
   fsGroup: 10001
   seccompProfile: {type: RuntimeDefault}
-{{- if .Values.plugins.image }}
+{{- if or .Values.plugins.image .readsZone }}
 initContainers:
+{{- end }}
+{{- if .readsZone }}
+  # goaktctl serves as the HTTP client, so no further image is needed. After an error, the node starts without a zone.
+  - name: zone
+    image: {{ quote .Values.image }}
+    command:
+      - sh
+      - -c
+      - >-
+        account=/var/run/secrets/kubernetes.io/serviceaccount;
+        goaktctl api "/api/v1/nodes/$MACHINE" --endpoint "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT"
+        --cacert $account/ca.crt --token-file $account/token --jq '.metadata.labels["topology.kubernetes.io/zone"] // ""'
+        >/run/goaktd/zone || : >/run/goaktd/zone
+    env:
+      - name: MACHINE
+        valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+    securityContext: {{ include "goaktd.containerSecurity" . }}
+    resources: {{ toJson .Values.resources }}
+    volumeMounts:
+      - {name: run, mountPath: /run/goaktd}
+{{- end }}
+{{- if .Values.plugins.image }}
   - name: plugins
     image: {{ quote .Values.plugins.image }}
     command: [cp, -R, /plugins/., /usr/lib/goaktd/plugins]
@@ -42,6 +64,13 @@ terminationMessagePolicy: FallbackToLogsOnError
 env:
   - name: GOAKTD_NODE_NAME
     valueFrom: {fieldRef: {fieldPath: metadata.name}}
+  {{- if .readsZone }}
+  - {name: GOAKTD_NODE_ZONE_FILE, value: /run/goaktd/zone}
+  {{- else }}
+  # Since version 1.35, Kubernetes copies this label from the machine to the pod. Without the label, the variable is empty.
+  - name: GOAKTD_NODE_ZONE
+    valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+  {{- end }}
   - name: GOAKTD_REMOTING_BIND
     valueFrom: {fieldRef: {fieldPath: status.podIP}}
   - {name: GOAKTD_CLUSTER_APP_VERSION, value: {{ quote .Values.appVersion }}}

@@ -20,3 +20,24 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote .Relea
 subjects:
   - {kind: ServiceAccount, name: {{ quote .Release.Name }}, namespace: {{ quote .Release.Namespace }}}
 {{- end }}
+{{- if .Values.zoneFromNode }}
+{{- $name := printf "goaktd:%s:%s" .Release.Namespace .Release.Name }}
+---
+# Each pod reads the labels of its machine.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ quote $name }}
+  labels: {{ include "goaktd.labels" . }}
+rules:
+  - {apiGroups: [""], resources: [nodes], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ quote $name }}
+  labels: {{ include "goaktd.labels" . }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ quote $name }}}
+subjects:
+  - {kind: ServiceAccount, name: {{ quote .Release.Name }}, namespace: {{ quote .Release.Namespace }}}
+{{- end }}

@@ -1,4 +1,6 @@
 {{- include "goaktd.checkValues" . -}}
+{{- /* The pod of the check does not read its zone, because it runs before the ClusterRole exists. */ -}}
+{{- $node := merge (dict "readsZone" .Values.zoneFromNode) . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -25,7 +27,7 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: {{ quote .Release.Name }}
-      {{- include "goaktd.pod" . | nindent 6 }}
+      {{- include "goaktd.pod" $node | nindent 6 }}
       # SIGTERM drains the node, so there is no preStop hook. The last 30 seconds are for stop hooks and for leaving the cluster.
       {{- with .Values.shutdown }}
       terminationGracePeriodSeconds: {{ add .drainSeconds .lingerSeconds .stopSeconds 30 }}
@@ -46,7 +48,7 @@ spec:
                 labelSelector:
                   matchLabels: {{ include "goaktd.labels" . }}
       containers:
-        - {{ include "goaktd.container" . | indent 10 | trim }}
+        - {{ include "goaktd.container" $node | indent 10 | trim }}
           ports:
             - {name: api, containerPort: 8443}
             - {name: admin, containerPort: 4258}
