@@ -82,7 +82,7 @@ System::System(std::string system_name, SystemOptions system_options,
       dispatcher({options.workers == 0 ? usable_cpus() : options.workers, options.blocking_threads,
                   options.seed, options.dispatchers}),
       watchdog(
-          dispatcher.normal(), options.stall_warning, options.stall_timeout,
+          dispatcher.normal(), cells, options.stall_warning, options.stall_timeout,
           [this](const Watchdog::Stall& stall) {
             const std::string message =
                 stall.message == nullptr ? std::string("a control message") : stall.message->name;

@@ -14,21 +14,28 @@ namespace {
 constexpr std::chrono::milliseconds kPollingPeriod{1};
 // The period for other pools, and for the measurement of a handler, which asks the kernel.
 constexpr std::chrono::milliseconds kStallPeriod{50};
+// Shorter work is mostly that of waking up, and would be slowed down by its measurement.
+constexpr std::chrono::microseconds kShortestMeasuredWork{100};
 
 }  // namespace
 
-Watchdog::Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
+Watchdog::Watchdog(WorkerPool& pool, CellStore& cells, std::chrono::milliseconds limit,
                    std::chrono::milliseconds stall_timeout,
                    std::function<void(const Stall&)> report)
     : pool_(pool),
+      cells_(cells),
       limit_ms_(limit.count()),
       stall_timeout_(stall_timeout),
       report_(std::move(report)),
-      observed_(pool.size()) {}
+      observed_(pool.size()),
+      meter_(pool.size()) {
+  sample_.actors.reserve(pool.size());
+}
 
 Status Watchdog::start() {
   MutexLock lock(mutex_);
   GOAKT_CHECK(first_check_.open());
+  watched_since_ = Clock::now();
   lock.unlock();
   GOAKT_TRY(thread_, start_thread("goakt-watchdog", ThreadRole::application, [this] { run(); }));
   return {};
@@ -58,10 +65,20 @@ Duration Watchdog::period() const {
 void Watchdog::on_watch(bool is_watched) {
   MutexLock lock(mutex_);
   if (stopping_) return;
-  if (is_watched)
+  if (is_watched) {
     first_check_.set(period());
-  else
+    if (watched_since_.load() == kUnwatched) watched_since_ = Clock::now();
+  } else {
     first_check_.clear();
+    if (awaits_first_check_) end_unsampled_work();
+  }
+}
+
+// Without this, a worker that pauses briefly once in each period would seem idle.
+void Watchdog::end_unsampled_work() {
+  const TimePoint since = watched_since_.exchange(kUnwatched);
+  const TimePoint now = Clock::now();
+  if (since <= now - kShortestMeasuredWork) meter_.add({.running = 1}, since, now);
 }
 
 // Returns false after stop().
@@ -73,9 +90,12 @@ bool Watchdog::wait_for_check() {
                               [this]() GOAKT_REQUIRES(mutex_) { return stopping_; });
   // The pool changes its flag before it calls on_watch(), so the next watch is yet to set the
   // timer.
+  awaits_first_check_ = true;
+  watched_since_ = kUnwatched;
   lock.unlock();
   first_check_.wait();
   lock.lock();
+  awaits_first_check_ = false;
   return !stopping_;
 }
 
@@ -84,6 +104,7 @@ void Watchdog::run() {
   while (wait_for_check()) {
     const Clock::time_point now = Clock::now();
     beat_.fetch_add(1, std::memory_order_relaxed);
+    sample_work(now);
     std::vector<Stall> stalled;
     bool is_active = pool_.has_polled_since(now - period());
     for (std::size_t i = 0; i < observed_.size(); ++i) is_active |= check_worker(i, now, stalled);
@@ -93,6 +114,37 @@ void Watchdog::run() {
       pool_.try_unwatch();
     set_stalled(std::move(stalled));
   }
+}
+
+void Watchdog::sample_work(Clock::time_point now) {
+  sample_.running = 0;
+  sample_.runnable = pool_.queued();
+  sample_.actors.clear();
+  for (std::size_t i = 0; i < pool_.size(); ++i) {
+    const Worker& worker = pool_.worker(i);
+    Cell* const cell = worker.turn.running.load(std::memory_order_acquire);
+    // A worker with short turns is often between two of them.
+    if (cell != nullptr || worker.busy.load(std::memory_order_relaxed)) ++sample_.running;
+    if (worker.lifo.load(std::memory_order_relaxed) != nullptr) ++sample_.runnable;
+    if (cell != nullptr) sample_actor(*cell);
+  }
+  meter_.add(sample_, watched_since_, now);
+}
+
+// The root is found now, because a descendant may have stopped when the meter is read.
+void Watchdog::sample_actor(Cell& running) {
+  const std::uint32_t generation = running.generation.load(std::memory_order_acquire);
+  Cell* root = nullptr;
+  std::uint32_t root_generation = 0;
+  cells_.unless_reused(running, generation, [&] {
+    // Its ancestors then exist, and no cell is reused during this call.
+    if (!running.accepts(generation)) return;
+    root = &running;
+    while (!root->has(kGrain) && !is_top_level(*root)) root = root->parent;
+    root_generation = root->generation.load(std::memory_order_acquire);
+  });
+  if (root != nullptr && !root->has(kSystemActor | kInternal))
+    sample_.actors.push_back({root, root_generation});
 }
 
 std::vector<Watchdog::Stall> Watchdog::stalled_handlers() const {

@@ -1,10 +1,13 @@
 #pragma once
 
+#include "goakt/actor/internal/cell/cell_store.h"
 #include "goakt/actor/internal/dispatch/kernel_timer.h"
+#include "goakt/actor/internal/dispatch/work_meter.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -28,6 +31,9 @@ namespace goakt::internal {
 // A worker is stalled when a single handler has occupied it for the stall timeout. The time in
 // which the worker has waited for a processor, or the process was stopped, does not count.
 //
+// Each check is also a sample for the WorkMeter. Work that ends before the first check counts by
+// its duration, for one worker and for no actor.
+//
 // Uses real time, also if the system has a fake clock. Thread-safe.
 class Watchdog {
  public:
@@ -40,7 +46,7 @@ class Watchdog {
   };
 
   // If `limit` is zero, nothing is reported. If `stall_timeout` is, no worker is ever stalled.
-  Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
+  Watchdog(WorkerPool& pool, CellStore& cells, std::chrono::milliseconds limit,
            std::chrono::milliseconds stall_timeout, std::function<void(const Stall&)> report);
 
   ~Watchdog() { stop(); }
@@ -70,8 +76,15 @@ class Watchdog {
 
   bool are_all_stalled() const { return stalled_count_ == pool_.size(); }
 
+  NodeWork work() const { return meter_.work(idle_until()); }
+
+  // Returns grains and top-level actors of the application, including some that have stopped.
+  std::vector<WorkMeter::Share> busiest() const { return meter_.busiest(idle_until()); }
+
  private:
   using Clock = std::chrono::steady_clock;
+
+  static constexpr TimePoint kUnwatched = TimePoint::max();
 
   // The handler in which a worker was at the last check.
   struct ObservedHandler {
@@ -95,8 +108,15 @@ class Watchdog {
   bool check_worker(std::size_t index, Clock::time_point now, std::vector<Stall>& stalled);
   static void measure(ObservedHandler& handler, const Worker& worker, Clock::time_point now);
   void set_stalled(std::vector<Stall> stalled);
+  void sample_work(Clock::time_point now);
+  void sample_actor(Cell& running);
+  void end_unsampled_work() GOAKT_REQUIRES(mutex_);
+
+  // The time after it is not idle, however late the next check is.
+  TimePoint idle_until() const { return std::min(Clock::now(), watched_since_.load()); }
 
   WorkerPool& pool_;
+  CellStore& cells_;
   std::atomic<std::chrono::milliseconds::rep> limit_ms_;
   const std::chrono::milliseconds stall_timeout_;
   const std::function<void(const Stall&)> report_;
@@ -104,7 +124,12 @@ class Watchdog {
   std::atomic<std::size_t> stalled_count_{0};
   std::atomic<std::uint64_t> stalls_{0};
   std::atomic<std::uint32_t> beat_{0};
+  WorkMeter meter_;
+  WorkMeter::Sample sample_;  // used by the watchdog's thread only
+  // The end of the last idle time that no check has sampled. Changed with the mutex held.
+  std::atomic<TimePoint> watched_since_{kUnwatched};
   mutable Mutex mutex_;
+  bool awaits_first_check_ GOAKT_GUARDED_BY(mutex_) = false;
   std::vector<Stall> stalled_ GOAKT_GUARDED_BY(mutex_);
   CondVar changed_;
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
