@@ -651,4 +651,47 @@ TEST_CASE("with enough workers, grains of one kind are constructed in parallel")
   CHECK(eventually([&] { return meeting.met == kGrains; }));
 }
 
+void offer_speaker(Stage& stage, const std::string& name) {
+  stage.grains().offer(SpeakerId(name),
+                       [&stage](const GrainId& id) { stage.journal.write("leaves:" + id.name()); });
+}
+
+TEST_CASE("an offered grain leaves between two messages, and the others follow it") {
+  Stage stage;
+  stage.ask("a");
+  stage.journal.read();
+  REQUIRE(
+      stage.system->tell(SpeakerId("a"), Run{[&](ReceiveContext&) { offer_speaker(stage, "a"); }}));
+  for (const char* text : {"1", "2", "3"}) stage.tell("a", text);
+  stage.system.run();
+  CHECK(stage.journal.read() == "leaves:a -a +a 1 2 3");
+}
+
+TEST_CASE("an offered grain finishes the handler that is waiting") {
+  Stage stage;
+  REQUIRE(stage.system->tell(SpeakerId("a"), Doze{}));
+  stage.tell("a", "next");
+  stage.system.run();
+  offer_speaker(stage, "a");
+  stage.pass(1500ms);
+  CHECK(stage.journal.read() == "+a woken leaves:a -a +a next");
+}
+
+TEST_CASE("an offered grain stays if its kind forbids a move") {
+  Stage stage({.rebalancing = Rebalancing::never});
+  stage.ask("a");
+  offer_speaker(stage, "a");
+  CHECK(stage.ask("a") == "a:2");
+}
+
+TEST_CASE("an offered grain with a timer leaves only if its kind always may") {
+  for (const Rebalancing rebalancing : {Rebalancing::if_durable, Rebalancing::always}) {
+    Stage stage({.rebalancing = rebalancing});
+    stage.ask("a");
+    stage.run_in("a", [](ReceiveContext& ctx) { ctx.schedule(Say{"tick"}, 1h, "tick"); });
+    offer_speaker(stage, "a");
+    CHECK(stage.ask("a") == (rebalancing == Rebalancing::always ? "a:1" : "a:2"));
+  }
+}
+
 }  // namespace grains_test

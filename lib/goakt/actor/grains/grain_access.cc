@@ -136,6 +136,10 @@ void GrainAccess::offer(std::string_view kind, std::size_t count,
     internal::offer_grains(*found, count, std::move(may_leave), std::move(on_leaving));
 }
 
+void GrainAccess::offer(const GrainId& id, std::function<void(const GrainId&)> on_leaving) const {
+  if (const Pid grain = find(id)) internal::offer_grain(grain, std::move(on_leaving));
+}
+
 bool is_forwarding(ActorSystem& system, Duration period) {
   const internal::System& runtime = internal::System::of(system);
   return forwarders_of(runtime).is_busy(period) || grains_of(runtime).has_waiting_messages();

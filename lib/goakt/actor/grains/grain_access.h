@@ -94,7 +94,7 @@ class GOAKT_INTERNAL_API GrainAccess {
              std::function<bool(const GrainId&)> may_leave,
              std::function<void(const GrainId&)> on_leaving) const;
   // The same for one grain, which need not be idle: it finishes its running handler, and its
-  // waiting messages follow it.
+  // waiting messages follow it. It stays if a handler still awaits something after two seconds.
   void offer(const GrainId& id, std::function<void(const GrainId&)> on_leaving) const;
 
  private:

@@ -22,6 +22,8 @@ namespace goakt::internal {
 namespace {
 
 constexpr auto kHandlerPollInterval = std::chrono::milliseconds(5);
+// A grain that is offered takes no messages for at most this time, so that its handlers can end.
+constexpr auto kOfferPatience = std::chrono::seconds(2);
 
 bool has_running_handlers(const Cell& cell) {
   const CellExtension* const x = extension_or_null(cell);
@@ -89,15 +91,37 @@ std::vector<Pid> next_idle_grains(const GrainKind& kind, std::size_t limit) {
   return grains;
 }
 
-// Call it in the grain's turn.
-bool may_be_rebalanced(Cell& cell) {
-  // A deactivation would make dead letters of a stash.
+// Call it in the grain's turn. With `may_be_busy`, the grain need not have caught up with its
+// database.
+bool may_be_rebalanced(Cell& cell, bool may_be_busy = false) {
+  // A deactivation would make dead letters of a stash, but that of a durable grain is part of its
+  // mailbox.
   const CellExtension* const x = extension_or_null(cell);
-  if (cell.masked != 0 || cell.has(kStopping | kPassivating) || has_running_handlers(cell) ||
-      (x != nullptr && !x->stash.empty()))
+  const bool has_stash = x != nullptr && !x->stash.empty() && !(may_be_busy && cell.has(kDurable));
+  const int harmless = may_be_busy ? kMaskUnconfirmed : 0;
+  if ((cell.masked & ~harmless) != 0 || cell.has(kStopping | kPassivating) ||
+      has_running_handlers(cell) || has_stash)
     return false;
   return grain_kind_of(cell).factory.options.rebalancing == Rebalancing::always ||
          !has_attachments(cell);
+}
+
+// Requires that the offer has set kMaskDeparting. Unlike a drain, it never cancels a handler: the
+// grain stays instead.
+void leave_after_handlers(Cell& cell, TimePoint limit,
+                          std::function<void(const GrainId&)> on_leaving) {
+  if (cell.has(kPassivating)) return;  // The mask now belongs to that deactivation.
+  System& system = *cell.system;
+  if (has_running_handlers(cell) && system.clock.now() < limit) {
+    system.timers.after(kHandlerPollInterval, [grain = pid_of(cell), limit, on_leaving] {
+      post(grain, [=](Cell& in_turn) { leave_after_handlers(in_turn, limit, on_leaving); });
+    });
+    return;
+  }
+  cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
+  if (!may_be_rebalanced(cell, /*may_be_busy=*/true)) return;
+  on_leaving(grain_id_of(cell));
+  begin_deactivation(cell, Duration::zero(), /*activates_again=*/true);
 }
 
 GrainEnd end_of_grain(const Cell& cell) {
@@ -180,6 +204,16 @@ void offer_grains(const GrainKind& kind, std::size_t count,
         offer->on_leaving(grain_id_of(cell));
         begin_deactivation(cell, Duration::zero(), /*activates_again=*/true);
       });
+  });
+}
+
+void offer_grain(const Pid& grain, std::function<void(const GrainId&)> on_leaving) {
+  post(grain, [on_leaving = std::move(on_leaving)](Cell& cell) {
+    if (grain_kind_of(cell).factory.options.rebalancing == Rebalancing::never ||
+        (cell.masked & kMaskDeparting) != 0)
+      return;
+    cell.masked |= kMaskDeparting;
+    leave_after_handlers(cell, time_after(cell.system->clock.now(), kOfferPatience), on_leaving);
   });
 }
 

@@ -39,5 +39,6 @@ std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit);
 void offer_grains(const GrainKind& kind, std::size_t count,
                   std::function<bool(const GrainId&)> may_leave,
                   std::function<void(const GrainId&)> on_leaving);
+void offer_grain(const Pid& grain, std::function<void(const GrainId&)> on_leaving);
 
 }  // namespace goakt::internal
