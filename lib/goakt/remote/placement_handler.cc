@@ -1,6 +1,7 @@
 #include "goakt/remote/placement_handler.h"
 
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/inspection/work.h"
 #include "goakt/actor/message/moving_tree.h"
 #include "goakt/actor/ports/tree_inventory.h"
 #include "goakt/remote/internal/typed_handlers.h"
@@ -79,7 +80,21 @@ RequestResult<SparedActorsResponse> select_exempt(const HandlerContext& node,
   return response;
 }
 
-RequestResult<GrainLoadsResponse> report_grain_loads(const HandlerContext& node) {
+void write_work(const WorkReport& report, GrainLoadsResponse::Work& to) {
+  to.set_load(report.work.load);
+  to.set_utilization(report.work.utilization);
+  to.set_workers(static_cast<std::uint32_t>(report.workers));
+  for (const BusyActor& busy : report.busiest) {
+    GrainLoadsResponse::Work::Actor& actor = *to.add_busiest();
+    actor.set_name(busy.name);
+    actor.set_kind(busy.kind);
+    actor.set_is_grain(busy.is_grain);
+    actor.set_workers(busy.workers);
+  }
+}
+
+RequestResult<GrainLoadsResponse> report_grain_loads(const HandlerContext& node,
+                                                     const GrainLoadsRequest& query) {
   if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
   const GrainAccess grains(node.system);
   GrainLoadsResponse response;
@@ -92,6 +107,7 @@ RequestResult<GrainLoadsResponse> report_grain_loads(const HandlerContext& node)
     load.set_is_movable(rebalancing != Rebalancing::never);
     load.set_needs_consent(rebalancing == Rebalancing::if_durable && !load.is_durable());
   }
+  if (query.asks_for_work()) write_work(report_work(node.system), *response.mutable_work());
   return response;
 }
 
@@ -100,8 +116,13 @@ void serve_hand_over(const HandlerContext& node, const Request& request, Respond
   if (!query.ParseFromArray(request.body.data(), static_cast<int>(request.body.size())))
     return responder.abort();
   if (auto enabled = node.check_enabled(); !enabled) return responder.fail(enabled.error());
+  const int named = std::min(query.names_size(), int{wire::HandOverGrains::kMaxCount});
   node.options.placement->hand_over_grains(
-      {query.kind(), query.target(), query.count(), query.keep()},
+      {query.kind(),
+       query.target(),
+       query.count(),
+       query.keep(),
+       {query.names().begin(), query.names().begin() + named}},
       [shared = std::make_shared<Responder>(std::move(responder))](std::uint64_t moved) {
         HandOverGrainsResponse response;
         response.set_moved(moved);
@@ -224,8 +245,8 @@ void add_placement_requests(Handlers& handlers, HandlerContext& node) {
   handle<SparedActorsRequest>(handlers, [&node](const SparedActorsRequest& query, const Request&) {
     return select_exempt(node, query);
   });
-  handle<GrainLoadsRequest>(handlers, [&node](const GrainLoadsRequest&, const Request&) {
-    return report_grain_loads(node);
+  handle<GrainLoadsRequest>(handlers, [&node](const GrainLoadsRequest& query, const Request&) {
+    return report_grain_loads(node, query);
   });
   handlers.set(HandOverGrainsRequest::descriptor()->full_name(),
                [&node](const Request& request, Responder responder) {

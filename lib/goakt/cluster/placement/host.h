@@ -20,7 +20,7 @@ struct GOAKT_INTERNAL_API Host : Member {
   std::uint64_t actors = 0;
   // False if it has not answered a query, or cannot register names.
   bool responds = true;
-  // Set only by PlacementService::query_grain_loads().
+  // Set only by PlacementService::query_grain_loads() and query_work().
   std::vector<wire::GrainLoad> grain_loads = {};
   // Set only by PlacementService::query_work().
   WorkReport work = {};

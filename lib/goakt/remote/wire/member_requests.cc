@@ -1,14 +1,19 @@
 #include "goakt/remote/wire/member_requests.h"
 
+#include "goakt/base/grain_id.h"
 #include "goakt/base/host_port.h"
+#include "goakt/base/names.h"
 #include "goakt/remote/wire/losses.h"
 
+#include <algorithm>
+#include <functional>
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
 #include <internal/peers.pb.h>
 #include <internal/placement.pb.h>
 #include <internal/remoting.pb.h>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 namespace goakt::wire {
@@ -20,6 +25,48 @@ std::vector<Address> read_children(const internalpb::RemoteChildrenResponse& ans
   for (const std::string& text : answer.addresses())
     if (auto child = Address::parse(text)) children.push_back(*std::move(child));
   return children;
+}
+
+std::vector<GrainLoad> read_grain_loads(const goaktd::v1::GrainLoadsResponse& answer) {
+  std::vector<GrainLoad> loads;
+  for (const auto& one : answer.loads())
+    loads.push_back(
+        {one.kind(), one.active(), one.is_durable(), one.is_movable(), one.needs_consent()});
+  return loads;
+}
+
+// NaN becomes zero.
+double bounded_figure(double figure, double limit) {
+  return figure > 0 ? std::min(figure, limit) : 0;
+}
+
+bool has_plausible_names(const goaktd::v1::GrainLoadsResponse::Work::Actor& actor) {
+  if (actor.kind().size() > TakeOver::kMaxKindBytes) return false;
+  if (!actor.is_grain()) return !actor.name().empty() && actor.name().size() <= names::kMaxLength;
+  const std::optional<GrainId> id = GrainId::from_text(actor.name());
+  return id && id->validate_local() && id->text() == actor.name();
+}
+
+WorkReport read_work(const goaktd::v1::GrainLoadsResponse::Work& from) {
+  if (from.workers() == 0) return {};
+  WorkReport report{
+      {bounded_figure(from.load(), GetWork::kMaxLoad), bounded_figure(from.utilization(), 1)},
+      std::min<std::size_t>(from.workers(), GetWork::kMaxWorkers)};
+  const double utilized = report.work.utilization * static_cast<double>(report.workers);
+  std::unordered_set<std::string_view> listed;
+  double sum = 0;
+  for (const auto& actor : from.busiest()) {
+    if (report.busiest.size() == WorkReport::kMaxBusiest) break;
+    const double workers = bounded_figure(actor.workers(), utilized);
+    if (workers == 0 || !has_plausible_names(actor) || !listed.insert(actor.name()).second)
+      continue;
+    report.busiest.push_back({actor.name(), actor.kind(), actor.is_grain(), workers});
+    sum += workers;
+  }
+  if (sum > utilized)
+    for (BusyActor& actor : report.busiest) actor.workers *= utilized / sum;
+  std::ranges::stable_sort(report.busiest, std::greater(), &BusyActor::workers);
+  return report;
 }
 
 std::vector<MoveResult> read_moves(const std::vector<TakeOver::Actor>& actors,
@@ -101,22 +148,26 @@ Encoded<bool> MovesTrees::encode(const HostPort& node) const {
 }
 
 Encoded<std::vector<GrainLoad>> GetGrainLoads::encode(const HostPort&) const {
-  return expect<Response, goaktd::v1::GrainLoadsResponse>(
-      goaktd::v1::GrainLoadsRequest(), [](const auto& answer) {
-        Response loads;
-        for (const auto& one : answer.loads())
-          loads.push_back(
-              {one.kind(), one.active(), one.is_durable(), one.is_movable(), one.needs_consent()});
-        return loads;
-      });
+  return expect<Response, goaktd::v1::GrainLoadsResponse>(goaktd::v1::GrainLoadsRequest(),
+                                                          &read_grain_loads);
+}
+
+Encoded<GetWork::Response> GetWork::encode(const HostPort&) const {
+  goaktd::v1::GrainLoadsRequest query;
+  query.set_asks_for_work(true);
+  return expect<Response, goaktd::v1::GrainLoadsResponse>(std::move(query), [](const auto& answer) {
+    return Response{read_grain_loads(answer), read_work(answer.work())};
+  });
 }
 
 Encoded<std::uint64_t> HandOverGrains::encode(const HostPort&) const {
   goaktd::v1::HandOverGrainsRequest query;
   query.set_kind(kind);
   query.set_target(target);
-  query.set_count(count);
+  // Release 3.0 ignores the names, and would move that many other grains.
+  query.set_count(names.empty() ? count : 0);
   query.set_keep(keep);
+  for (const std::string& name : names) query.add_names(name);
   return expect<Response, goaktd::v1::HandOverGrainsResponse>(
       std::move(query), [](const auto& answer) -> Response { return answer.moved(); });
 }

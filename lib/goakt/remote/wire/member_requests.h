@@ -3,6 +3,7 @@
 #include "goakt/actor/message/moving_tree.h"
 #include "goakt/base/address.h"
 #include "goakt/base/export.h"
+#include "goakt/base/work_report.h"
 #include "goakt/remote/wire/call.h"
 
 #include <cstdint>
@@ -84,7 +85,22 @@ struct GOAKT_INTERNAL_API GetGrainLoads {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Lets a goaktd hand idle grains over to another member. Gets the number of those that have moved.
+// Gets the same together with the work of the goaktd. Whatever that sends, the figures are finite,
+// not negative and within these limits, the busiest are distinct and in order, and together they
+// occupy no more workers than are utilized. Release 3.0 reports no workers and no work.
+struct GOAKT_INTERNAL_API GetWork {
+  static constexpr std::size_t kMaxWorkers = 4'096;
+  static constexpr double kMaxLoad = 1'000;
+
+  struct Response {
+    std::vector<GrainLoad> grain_loads = {};
+    WorkReport work = {};
+  };
+
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Lets a goaktd hand grains over to another member. Gets the number of those that have moved.
 struct GOAKT_INTERNAL_API HandOverGrains {
   using Response = std::uint64_t;
 
@@ -97,7 +113,7 @@ struct GOAKT_INTERNAL_API HandOverGrains {
   // At least so many grains of the kind stay.
   std::uint64_t keep = 0;
   // If it is set, exactly these `count` grains move, even if they are busy. Each is a
-  // GrainId::text().
+  // GrainId::text(). `kind` and `keep` then do not apply, and release 3.0 moves nothing.
   std::vector<std::string> names = {};
   Encoded<Response> encode(const HostPort& node) const;
 };

@@ -19,17 +19,23 @@ void GrainHandOver::evacuate_some(std::string_view kind, Duration grace) const {
 void GrainHandOver::transfer(const wire::HandOverGrains& request,
                              std::shared_ptr<const PlacementRules> rules, Done done) {
   const auto batch = std::make_shared<Batch>(MemberId(request.target), std::move(done));
-  std::uint64_t count = 0;
-  for (const GrainKindMetric& kind : grains_.metrics())
-    if (kind.kind == request.kind && kind.active > request.keep)
-      count = std::min({request.count, kind.active - request.keep, request.kMaxCount});
-  if (count == 0) return;
   const auto may_leave = [rules = std::move(rules)](const GrainId& id) {
     return rules->pin_of(id.text()).empty();
   };
-  grains_.offer(
-      request.kind, count, may_leave,
-      [self = shared_from_this(), batch](const GrainId& id) { self->add_to_batch(id, batch); });
+  const auto on_leaving = [self = shared_from_this(), batch](const GrainId& id) {
+    self->add_to_batch(id, batch);
+  };
+  if (request.names.empty()) {
+    std::uint64_t count = 0;
+    for (const GrainKindMetric& kind : grains_.metrics())
+      if (kind.kind == request.kind && kind.active > request.keep)
+        count = std::min({request.count, kind.active - request.keep, request.kMaxCount});
+    if (count == 0) return;
+    grains_.offer(request.kind, count, may_leave, on_leaving);
+  }
+  for (const std::string& name : request.names)
+    if (const auto id = GrainId::from_text(name); id && id->validate_local() && may_leave(*id))
+      grains_.offer(*id, on_leaving);
   end_after(kHandOverTime, batch);
 }
 

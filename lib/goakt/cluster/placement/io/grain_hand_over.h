@@ -63,8 +63,8 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
   // of names is behind. Their running handlers have `grace` to end. Call it until none is left.
   // Requires that placement avoids this node.
   void evacuate_some(std::string_view kind, Duration grace) const;
-  // Moves idle grains that are not pinned to a member; see GrainAccess::offer. Calls `done` once,
-  // on any thread.
+  // Moves idle grains, or those that the request names, unless they are pinned to a member; see
+  // GrainAccess::offer. Calls `done` once, on any thread.
   void transfer(const wire::HandOverGrains& request, std::shared_ptr<const PlacementRules> rules,
                 Done done);
   // Moves one grain, even if it is busy, to the member. Errors:

@@ -283,19 +283,32 @@ coro::Task<Result<std::vector<Host>>> PlacementService::query_members() const {
 }
 
 coro::Task<std::vector<Host>> PlacementService::query_grain_loads() const {
+  return query_sharing_members(wire::GetGrainLoads(),
+                               [](Host& host, auto loads) { host.grain_loads = std::move(loads); });
+}
+
+coro::Task<std::vector<Host>> PlacementService::query_work() const {
+  return query_sharing_members(wire::GetWork(), [](Host& host, auto response) {
+    host.grain_loads = std::move(response.grain_loads);
+    host.work = std::move(response.work);
+  });
+}
+
+template <class Request, class Store>
+coro::Task<std::vector<Host>> PlacementService::query_sharing_members(Request request,
+                                                                      Store store) const {
   const auto open = cluster();
   if (!open) co_return std::vector<Host>();
   std::vector<Host> members = hosts_of(open->view.get(), shares_grains);
-  std::vector<coro::Pending<Result<std::vector<wire::GrainLoad>>>> responses;
+  std::vector<coro::Pending<Result<typename Request::Response>>> responses;
   for (const Member& member : members)
-    responses.push_back(
-        open->client.call(member.address(), wire::GetGrainLoads(), kLoadQueryTimeout)
-            .on(coro::Strand::current()));
+    responses.push_back(open->client.call(member.address(), request, kLoadQueryTimeout)
+                            .on(coro::Strand::current()));
   std::vector<Host> hosts;
   for (std::size_t i = 0; i < members.size(); ++i) {
     auto& response = responses[i];
-    auto loads = co_await response;
-    if (loads) hosts.emplace_back(std::move(members[i])).grain_loads = *std::move(loads);
+    auto result = co_await response;
+    if (result) store(hosts.emplace_back(std::move(members[i])), *std::move(result));
   }
   co_return std::move(hosts);
 }

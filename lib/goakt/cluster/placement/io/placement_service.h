@@ -117,7 +117,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // Asks the members that share grains for their Host::grain_loads, and returns those that respond
   // within two seconds.
   coro::Task<std::vector<Host>> query_grain_loads() const;
-  // The same with their Host::work.
+  // The same with their Host::work too. That of a member of release 3.0 has no workers.
   coro::Task<std::vector<Host>> query_work() const;
   // Asks the source to hand the grains over, and returns how many have moved. Errors: those of
   // remoting; request_canceled after a stop.
@@ -156,6 +156,8 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
                         std::function<void(std::uint64_t)> done) override;
 
  private:
+  template <class Request, class Store>  // void(Host&, Request::Response)
+  coro::Task<std::vector<Host>> query_sharing_members(Request request, Store store) const;
   std::shared_ptr<const Cluster> cluster() const;
   // Moves actors and grains of this node.
   coro::Task<Result<std::vector<MoveResult>>> move_own(const MoveBatch& batch, const Member& to,
