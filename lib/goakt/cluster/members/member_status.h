@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/base/work_report.h"
+#include "goakt/base/metrics/work_report.h"
 #include "goakt/cluster/members/failed_members.h"
 #include "goakt/cluster/members/member_id.h"
 #include "goakt/cluster/store/node_address.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/base/work_report.h"
+#include "goakt/base/metrics/work_report.h"
 
 // The figures of MemberStatus::work. Pure.
 

@@ -3,7 +3,7 @@
 #include "goakt/actor/message/moving_tree.h"
 #include "goakt/base/address.h"
 #include "goakt/base/export.h"
-#include "goakt/base/work_report.h"
+#include "goakt/base/metrics/work_report.h"
 #include "goakt/remote/wire/call.h"
 
 #include <cstdint>

@@ -5,7 +5,7 @@ import { Table, type Column } from "../../components/Table";
 import { NameLink } from "../../components/TargetLink";
 import { brief, plural, UNKNOWN } from "../../text/format";
 
-// NodeWork::kSaturation in lib/goakt/base/work_report.h.
+// NodeWork::kSaturation in lib/goakt/base/metrics/work_report.h.
 const SATURATION = 0.8;
 
 export function Utilization({ work: { utilization }, label }: { work: Work; label?: string }) {

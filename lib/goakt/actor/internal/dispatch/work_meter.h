@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/metrics/work_report.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/work_report.h"
 
 #include <chrono>
 #include <compare>
