@@ -30,8 +30,8 @@ bool has_its_partitions(const operations::LocalNode& node) {
   if (map == nullptr) return true;
   const auto partitions = map->status().partitions;
   return std::ranges::all_of(partitions, [](const auto& one) { return one.owners.size() == 1; }) &&
-         std::ranges::any_of(partitions,
-                             [&](const auto& one) { return one.owners.front() == node.id(); });
+         std::ranges::any_of(
+             partitions, [&](const auto& one) { return one.owners.front() == node.id().text(); });
 }
 
 class Cluster {
