@@ -32,7 +32,7 @@ std::vector<Command> event_commands() {
            {"--type", &o->types,
             "only events of this type (actor.started, deadletter, ...); repeatable", false,
             "actor.started|actor.stopped|actor.passivated|actor.restarted|actor.suspended|"
-            "actor.quarantined|actor.held-off|flow.failed|"
+            "actor.quarantined|actor.held-off|flow.failed|grain.moved|"
             "actor.reinstated|actor.child-created|actor.relocated|actor.moved|deadletter|node."
             "joined|"
             "node.left|node.failed|node.forgotten|node.state|node.leader-changed|"

@@ -190,6 +190,10 @@ GOAKT_KEY(kClusterGrainRebalanceRate, "cluster.grain-rebalance-rate", number,
 GOAKT_KEY(kClusterGrainRebalanceDelay, "cluster.grain-rebalance-delay", duration,
           .default_value = "15s", .cluster_only = true,
           .doc = "how long the membership must be stable before grains are rebalanced")
+GOAKT_KEY(kClusterBalanceWork, "cluster.balance-work", flag, .default_value = "true",
+          .cluster_only = true,
+          .doc = "move busy grains from saturated members to members with less work, and let local "
+                 "placement avoid a saturated node; must be the same on all nodes")
 GOAKT_KEY(kClusterSplitBrainStrategy, "cluster.split-brain.strategy", text,
           .default_value = "keep-majority",
           .choices = "keep-majority|static-quorum|keep-oldest|lease|off", .cluster_only = true,

@@ -479,7 +479,8 @@ cluster::PlacementDependencies ClusterServices::placement_dependencies() const {
           .router = environment_.router,
           .make_actor = std::bind_front(&plugin::make_actor, std::cref(kinds_)),
           .log = log_,
-          .on_event = add_event_};
+          .on_event = add_event_,
+          .balances_work = settings_.get(config::kClusterBalanceWork)};
 }
 
 void ClusterServices::open_placement_service() {

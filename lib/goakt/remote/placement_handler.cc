@@ -106,6 +106,7 @@ RequestResult<GrainLoadsResponse> report_grain_loads(const HandlerContext& node,
     load.set_is_durable(grains.is_durable(kind.kind));
     load.set_is_movable(rebalancing != Rebalancing::never);
     load.set_needs_consent(rebalancing == Rebalancing::if_durable && !load.is_durable());
+    load.set_is_placed_by_hash(grains.options_of(kind.kind)->placement == Placement::hash);
   }
   if (query.asks_for_work()) write_work(report_work(node.system), *response.mutable_work());
   return response;

@@ -28,7 +28,8 @@ struct PlannedMove {
   std::vector<LossReport::Item> unreported = {};
 };
 
-// A number of grains of one kind that go to another member. Their source chooses which.
+// A number of grains of one kind that go to another member. Their source chooses which, unless
+// the request names a single one.
 struct GrainTransfer {
   MemberStatus from;
   // Its `keep` is the source's share, so a request that is outdated or sent twice does no harm.

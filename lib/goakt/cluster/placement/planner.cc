@@ -113,13 +113,14 @@ Plan plan(const Wishes& wishes, const PlacementRules& rules, const Inventory& in
   for (const PlacedActor& actor : inventory.actors)
     if (actor.node.empty()) plan_start(actor, rules, hosts, result);
   if (wishes.vacate) plan_vacating(*wishes.vacate, rules, inventory, hosts, result);
+  std::erase_if(hosts, [&](const Host& host) {
+    return !is_active(host) || (wishes.vacate && host.id == wishes.vacate->member);
+  });
   if (wishes.balance) {
-    std::erase_if(hosts, [&](const Host& host) {
-      return !is_active(host) || (wishes.vacate && host.id == wishes.vacate->member);
-    });
     balance_actors(wishes.balance->options, rules, inventory, hosts, result);
     balance_grains(*wishes.balance, rules, hosts, result);
   }
+  if (wishes.shed) shed_work(*wishes.shed, rules, inventory, hosts, result);
   return result;
 }
 

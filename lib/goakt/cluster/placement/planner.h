@@ -57,6 +57,8 @@ struct Balance {
 struct Shed {
   // An operator has asked for it, so spawned actors move too, and these options apply.
   std::optional<RebalanceOptions> options = {};
+  // If there are any, only these members shed.
+  std::set<MemberId> sources = {};
 
   bool operator==(const Shed&) const = default;
 };
@@ -78,7 +80,7 @@ struct Inventory {
   std::vector<PlacedActor> actors = {};
   // Those of the member that plans. No other member can deactivate them.
   std::vector<wire::GrainLoad> own_grains = {};
-  // The actors that are too young or too busy for a Balance.
+  // The actors that are too young or too busy for a Balance or a Shed.
   std::set<std::string> exempt = {};
   // The names of the actors that run in the Vacate::successor.
   std::set<std::string> taken = {};
@@ -93,5 +95,11 @@ GOAKT_INTERNAL_API Plan plan(const Wishes& wishes, const PlacementRules& rules,
 
 // Returns why these grains move only if an operator names each of them, or null.
 GOAKT_INTERNAL_API const char* why_grains_stay(const wire::GrainLoad& load, bool is_kind_named);
+
+// Returns why no work leaves a saturated member by itself, as a clause for people, or nothing if
+// some will. The hosts come from PlacementService::query_work(), and may include `busy`.
+GOAKT_INTERNAL_API std::optional<std::string> why_work_stays(const Host& busy,
+                                                             const std::vector<Host>& hosts,
+                                                             const PlacementRules& rules);
 
 }  // namespace goakt::cluster

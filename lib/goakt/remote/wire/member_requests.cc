@@ -30,8 +30,8 @@ std::vector<Address> read_children(const internalpb::RemoteChildrenResponse& ans
 std::vector<GrainLoad> read_grain_loads(const goaktd::v1::GrainLoadsResponse& answer) {
   std::vector<GrainLoad> loads;
   for (const auto& one : answer.loads())
-    loads.push_back(
-        {one.kind(), one.active(), one.is_durable(), one.is_movable(), one.needs_consent()});
+    loads.push_back({one.kind(), one.active(), one.is_durable(), one.is_movable(),
+                     one.needs_consent(), one.is_placed_by_hash()});
   return loads;
 }
 

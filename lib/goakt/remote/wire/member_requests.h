@@ -77,6 +77,8 @@ struct GrainLoad {
   bool is_movable = true;
   // They would lose their state, so an operator must name the kind.
   bool needs_consent = false;
+  // By the options of the kind, which a policy can override.
+  bool is_placed_by_hash = false;
 };
 
 // Gets the load of each kind of grain that a goaktd has.

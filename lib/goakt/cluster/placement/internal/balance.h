@@ -4,7 +4,7 @@
 
 #include <vector>
 
-// The steps of plan() for a Balance. They add to the plan. All `hosts` are active.
+// The steps of plan() for a Balance and a Shed. They add to the plan. All `hosts` are active.
 
 namespace goakt::cluster {
 
@@ -16,5 +16,10 @@ void balance_actors(const RebalanceOptions& options, const PlacementRules& rules
 // take no part. The moves that the plan has already count towards the limit.
 void balance_grains(const Balance& wish, const PlacementRules& rules,
                     const std::vector<Host>& hosts, Plan& plan);
+
+// Moves the busiest work of saturated members, with a transfer for each grain. Hosts without a
+// report of their work take no part.
+void shed_work(const Shed& wish, const PlacementRules& rules, const Inventory& inventory,
+               const std::vector<Host>& hosts, Plan& plan);
 
 }  // namespace goakt::cluster

@@ -52,6 +52,8 @@ struct PlacementDependencies {
   // node.
   std::function<void(std::string_view type, std::string subject, std::string text)> on_event =
       [](auto&&...) {};
+  // The setting cluster.balance-work.
+  bool balances_work = true;
 };
 
 }  // namespace goakt::cluster

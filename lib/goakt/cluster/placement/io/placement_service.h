@@ -141,6 +141,11 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // Returns true if an actor has moved away from this node, which then forwards its messages.
   bool is_forwarding() const { return is_forwarding_; }
 
+  // The grains that this node, as the coordinator, has moved away from saturated members.
+  std::uint64_t shed_grains() const { return shed_grains_; }
+
+  void count_shed_grain() { ++shed_grains_; }
+
   bool accepts_actors() const override;
   bool accepts_singletons() const override;
   bool is_in_service() const override;
@@ -171,6 +176,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   const std::shared_ptr<KnownSingletons> singletons_ = std::make_shared<KnownSingletons>();
   const std::shared_ptr<void> start_token_ = std::make_shared<char>();
   std::atomic<bool> is_forwarding_{false};
+  std::atomic<std::uint64_t> shed_grains_{0};
   std::stop_source abandons_delegated_;
 
   mutable Mutex mutex_;

@@ -10,6 +10,7 @@
 #include <chrono>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -77,6 +78,8 @@ class PlanExecutor {
         if (pause > Duration::zero()) co_await coro::sleep_unless_stopped(stop_, pause);
       }
       GOAKT_CO_CHECK(co_await move_all(batches));
+      // The figures of another inventory would not show these moves yet.
+      if (job_.wishes.shed) break;
       last_step = strand_.now();
     }
     co_return Status();
@@ -176,12 +179,53 @@ class PlanExecutor {
     if (plan_.transfers.empty() && plan_.staying_grains.empty()) co_return Status();
     observer_.on_transfers(plan_);
     for (const GrainTransfer& staying : plan_.staying_grains) outcomes.push_back({staying});
-    Status ended;
-    for (const GrainTransfer& planned : plan_.transfers) {
-      outcomes.push_back({planned});
-      if (ended) ended = co_await transfer(outcomes.back());
+    for (const GrainTransfer& planned : plan_.transfers) outcomes.push_back({planned});
+    std::vector<TransferOutcome*> named;
+    for (TransferOutcome& outcome : std::span(outcomes).last(plan_.transfers.size())) {
+      if (outcome.transfer.request.names.empty()) {
+        GOAKT_CO_CHECK(co_await transfer(outcome));
+        continue;
+      }
+      named.push_back(&outcome);
+      if (named.size() < job_.limits.concurrency) continue;
+      GOAKT_CO_CHECK(co_await transfer_named(named));
+      named.clear();
     }
-    co_return std::move(ended);
+    if (!named.empty()) GOAKT_CO_CHECK(co_await transfer_named(named));
+    co_return Status();
+  }
+
+  // At the same time, because each of these grains waits for a turn on a saturated node.
+  coro::Task<Status> transfer_named(const std::vector<TransferOutcome*>& batch) {
+    GOAKT_CO_CHECK(co_await admit(batch.size()));
+    std::vector<coro::Pending<Result<std::uint64_t>>> responses;
+    for (const TransferOutcome* outcome : batch)
+      responses.push_back(strand_.spawn(placement_.transfer(outcome->transfer, stop_)));
+    for (std::size_t i = 0; i < batch.size(); ++i) {
+      auto& response = responses[i];
+      const Result<std::uint64_t> moved = co_await response;
+      TransferOutcome& outcome = *batch[i];
+      note_transfer(outcome, moved);
+      if (moved && *moved == 0)
+        outcome.transfer.reason = "it has timers or other pending work, or is no longer active";
+      observer_.on_offered(outcome.transfer, outcome.moved != 0);
+    }
+    if (stop_.stop_requested()) co_return fail(ErrorCode::request_canceled);
+    co_return Status();
+  }
+
+  void note_transfer(TransferOutcome& outcome, const Result<std::uint64_t>& moved) {
+    GrainTransfer& planned = outcome.transfer;
+    if (!moved) {
+      outcome.failure = problem_of(moved.error().code());
+      planned.reason =
+          "moving from " + placement_.name_of(planned.from.id) + ": " + moved.error().message();
+      return;
+    }
+    outcome.moved += *moved;
+    transferred_ += *moved;
+    add_transferred(planned, *moved, losses_);
+    observer_.on_transferred(*moved);
   }
 
   // Fails only if the whole job ends.
@@ -201,16 +245,8 @@ class PlanExecutor {
       GOAKT_CO_CHECK(co_await admit(batch.request.count));
       const Result<std::uint64_t> moved = co_await placement_.transfer(batch, stop_);
       if (!moved && stop_.stop_requested()) co_return fail(ErrorCode::request_canceled);
-      if (!moved) {
-        outcome.failure = problem_of(moved.error().code());
-        planned.reason =
-            "moving from " + placement_.name_of(planned.from.id) + ": " + moved.error().message();
-        break;
-      }
-      outcome.moved += *moved;
-      transferred_ += *moved;
-      add_transferred(planned, *moved, losses_);
-      observer_.on_transferred(*moved);
+      note_transfer(outcome, moved);
+      if (!moved) break;
       fruitless = *moved == 0 ? fruitless + 1 : 0;
     }
     co_return Status();

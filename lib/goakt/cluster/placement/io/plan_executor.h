@@ -69,6 +69,9 @@ class PlanObserver {
   virtual coro::Task<> on_moved(const MoveBatch&, const std::vector<Status>&) { co_return; }
 
   virtual void on_transferred(std::uint64_t /*grains*/) {}
+
+  // A grain that the plan names has been asked to move.
+  virtual void on_offered(const GrainTransfer&, bool /*has_moved*/) {}
 };
 
 // What has become of a transfer. If grains have stayed, its reason says why.
@@ -94,8 +97,9 @@ GOAKT_INTERNAL_API coro::Task<Result<Plan>> make_plan(const PlacementService& pl
                                                       MoveJob job,
                                                       const MoveProgress* progress = nullptr);
 
-// Carries out plans until one has nothing left to try, or a stop is requested. It always ends. The
-// arguments must exist until then. Its losses begin with the `earlier` ones.
+// Carries out plans until one has nothing left to try, or a stop is requested; for a Shed, only one
+// plan. It always ends. The arguments must exist until then. Its losses begin with the `earlier`
+// ones.
 coro::Task<Execution> execute(PlacementService& placement, const MoveJob& job,
                               PlanObserver& observer, std::stop_token stop,
                               LossReport earlier = {});

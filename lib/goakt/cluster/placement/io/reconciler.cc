@@ -69,6 +69,39 @@ class LoggedRun final : public PlanObserver {
   std::uint64_t moved_ = 0;
 };
 
+// Reports and remembers the moves of one round of shedding.
+class ShedRound final : public PlanObserver {
+ public:
+  ShedRound(const PlacementDependencies& cluster, PlacementService& placement, ShedPacer& pacer)
+      : cluster_(cluster), placement_(placement), pacer_(pacer) {}
+
+  void on_offered(const GrainTransfer& transfer, bool has_moved) override {
+    const std::string& grain = transfer.request.names.front();
+    pacer_.note_move(grain, coro::Strand::current().now());
+    ++offered_;
+    if (!has_moved) return;
+    ++moved_;
+    placement_.count_shed_grain();
+    cluster_.on_event("grain.moved", grain,
+                      "from " + placement_.name_of(transfer.from.id) + " to " +
+                          placement_.name_of(MemberId(transfer.request.target)) + ": " +
+                          transfer.reason);
+  }
+
+  void finish() const {
+    if (offered_ != 0)
+      cluster_.log.info("busy grains were moved away from saturated members",
+                        {{"moved", moved_}, {"planned", offered_}});
+  }
+
+ private:
+  const PlacementDependencies& cluster_;
+  PlacementService& placement_;
+  ShedPacer& pacer_;
+  std::uint64_t offered_ = 0;
+  std::uint64_t moved_ = 0;
+};
+
 std::vector<PlacedActor> list_outboxes(ActorSystem& system, const MemberId& self) {
   std::vector<PlacedActor> outboxes;
   for (const reliable::FlowStatus& flow : reliable::Flows::of(system).status()) {
@@ -102,6 +135,7 @@ void Reconciler::reconcile() {
     pursue(durable_grains_, has_lost_database, &Reconciler::evacuate_grains);
     pursue(outboxes_, has_lost_database, &Reconciler::evacuate_outboxes);
     pursue(spread_, is_spread_due(view), &Reconciler::spread_grains);
+    pursue_shedding(view);
   });
 }
 
@@ -143,6 +177,13 @@ bool Reconciler::is_spread_due(const ClusterView& view) {
   if (options_.spread_rate == 0 || current.size() < 2 || standby_delay(view) != Duration::zero())
     spreads_left_ = 0;
   return spreads_left_ != 0;
+}
+
+// Counts are levelled first, and work afterwards. Only a change of the members starts a spread, so
+// the two never take turns.
+bool Reconciler::may_shed(const ClusterView& view) const {
+  return cluster_.balances_work && spreads_left_ == 0 && standby_delay(view) == Duration::zero() &&
+         is_cluster_calm(view) && placement_.rules()->rebalance.owner.empty();
 }
 
 // -- Their wishes
@@ -193,6 +234,14 @@ coro::Task<Result<Inventory>> Reconciler::count_all_grains() const {
   co_return std::move(inventory);
 }
 
+coro::Task<Result<Inventory>> Reconciler::collect_work() const {
+  Inventory inventory;
+  inventory.hosts = co_await placement_.query_work();
+  if (inventory.hosts.size() != participants_.size()) co_return fail(ErrorCode::unreachable);
+  inventory.exempt = pacer_.staying_grains(strand_->now());
+  co_return std::move(inventory);
+}
+
 // -- Their runs
 
 void Reconciler::pursue(Run& run, bool is_wanted, MoveJob (Reconciler::*make_job)() const) {
@@ -214,6 +263,28 @@ coro::Task<> Reconciler::fulfil(Run& run, MoveJob job) {
   // Outboxes that have stayed are tried again after this pause.
   if (!execution.actors.empty()) co_await strand_->sleep(state_client(system_)->options().timeout);
   run.wishes.reset();
+}
+
+void Reconciler::pursue_shedding(const ClusterView& view) {
+  if (!may_shed(view)) {
+    pacer_.pause();
+    shed_.stop.request_stop();
+  } else if (!shed_.wishes) {
+    std::set<MemberId> sources = pacer_.observe(view, strand_->now());
+    if (!sources.empty()) strand_->start(shed(std::move(sources)));
+  }
+}
+
+coro::Task<> Reconciler::shed(std::set<MemberId> sources) {
+  const MoveJob job{{.shed = Shed{.sources = std::move(sources)}},
+                    [this](const MoveProgress&) { return collect_work(); },
+                    {.deadline = Duration::zero()}};  // A failed query waits for the next round.
+  shed_ = {job.wishes, {}};
+  ShedRound round(cluster_, placement_, pacer_);
+  co_await execute(placement_, job, round, shed_.stop.get_token());
+  round.finish();
+  pacer_.rest(strand_->now());
+  shed_.wishes.reset();
 }
 
 }  // namespace goakt::cluster

@@ -5,11 +5,13 @@
 #include "goakt/base/clock.h"
 #include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/placement/io/plan_executor.h"
+#include "goakt/cluster/placement/shed_pacer.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <tuple>
 #include <vector>
@@ -26,7 +28,9 @@ namespace goakt::cluster {
 //   - Grains that belong to another datacenter leave this node.
 //   - Durable grains and outboxes leave it if it has lost the database and another member has not.
 //   - When the members have changed, and then stayed the same for a while, the coordinator spreads
-//     the grains of the whole cluster. It does nothing afterwards.
+//     the grains of the whole cluster.
+//   - After that, it moves busy grains from members that stay saturated to members that have less
+//     work (docs/design/071-balancing-work.md).
 //
 // Thread-safe.
 class Reconciler {
@@ -65,6 +69,7 @@ class Reconciler {
   // These return true while the cause exists.
   bool is_stranded(const ClusterView& view);
   bool is_spread_due(const ClusterView& view);
+  bool may_shed(const ClusterView& view) const;
 
   MoveJob deactivation(Vacate wish) const;
   MoveJob leave_datacenter() const;
@@ -72,10 +77,14 @@ class Reconciler {
   MoveJob evacuate_outboxes() const;
   MoveJob spread_grains() const;
   coro::Task<Result<Inventory>> count_all_grains() const;
+  coro::Task<Result<Inventory>> collect_work() const;
 
   // Begins the job if it is wanted, and stops a run whose wishes no longer hold.
   void pursue(Run& run, bool is_wanted, MoveJob (Reconciler::*make_job)() const);
   coro::Task<> fulfil(Run& run, MoveJob job);
+  // Begins a round if one is due, and stops it when the members are no longer calm.
+  void pursue_shedding(const ClusterView& view);
+  coro::Task<> shed(std::set<MemberId> sources);
 
   const PlacementDependencies cluster_;
   ActorSystem& system_;
@@ -84,13 +93,14 @@ class Reconciler {
   const std::shared_ptr<coro::Strand> strand_;
 
   // The rest belongs to the strand.
-  Run foreign_grains_, durable_grains_, outboxes_, spread_;
+  Run foreign_grains_, durable_grains_, outboxes_, spread_, shed_;
   std::optional<TimePoint> stranded_since_;
   std::vector<Participant> participants_;
   // The end of a drain is a change too, because its grains may have landed unevenly.
   std::ptrdiff_t draining_ = 0;
   TimePoint spread_at_{};
   int spreads_left_ = 0;
+  ShedPacer pacer_;
 };
 
 }  // namespace goakt::cluster

@@ -8,9 +8,11 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/lease_keeper.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remote/peer_client.h"
@@ -174,6 +176,9 @@ void add_discovery_metrics(Exposition& out, const discovery::PeerFinder& finder)
 
 void add_registry_metrics(Exposition& out, const operations::Registry& registry) {
   using operations::MeteredStore;
+  out.counter("goakt_grain_work_moves_total",
+              "Busy grains that this member, as the coordinator, has moved from saturated members.",
+              static_cast<double>(registry.maintenance.placement().shed_grains()));
   const MeteredStore::AllCalls all = registry.store.calls();
   out.family("goakt_store_request_seconds", MetricType::histogram,
              "Duration of requests to the actor registry, including those that have failed.");

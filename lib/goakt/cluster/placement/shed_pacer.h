@@ -1,0 +1,57 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/cluster/members/cluster_view.h"
+
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+
+namespace goakt::cluster {
+
+// Returns false while members join, fail, drain, leave or differ in version, and in a mixed
+// cluster. Their work is then about to change anyway, or cannot be measured or moved.
+GOAKT_INTERNAL_API bool is_cluster_calm(const ClusterView& view);
+
+// Decides when members shed work without an operator, and which grains must stay
+// (docs/design/071-balancing-work.md). It reads no clock. Not thread-safe.
+class GOAKT_INTERNAL_API ShedPacer {
+ public:
+  // For how long a member must have been too busy.
+  static constexpr Duration kPatience = std::chrono::seconds(10);
+  // After a round, the smoothed figures mean nothing for this time.
+  static constexpr Duration kRest = std::chrono::seconds(10);
+  // A grain stays for kStay after a move, and moves at most twice within kMemory.
+  static constexpr Duration kStay = std::chrono::minutes(2);
+  static constexpr Duration kMemory = std::chrono::minutes(30);
+  // A higher load counts as this one.
+  static constexpr double kMaxLoad = 1'000;
+
+  // Takes the MemberStatus::work of the members, and returns those for which a round is due: they
+  // have been saturated, and clearly busier than the mean, in all calls for kPatience.
+  std::set<MemberId> observe(const ClusterView& view, TimePoint now);
+
+  // Forgets what it has observed. Call it instead of observe() while nothing may be shed.
+  void pause() { busy_since_.clear(); }
+
+  // A round has ended.
+  void rest(TimePoint now);
+
+  // Also for a move that has failed, so that the next round tries other grains.
+  void note_move(const std::string& grain, TimePoint now);
+  std::set<std::string> staying_grains(TimePoint now) const;
+
+ private:
+  struct Moves {
+    TimePoint last;
+    TimePoint stays_until;
+  };
+
+  std::map<MemberId, TimePoint> busy_since_;
+  TimePoint rests_until_ = TimePoint::min();
+  std::map<std::string, Moves> moves_;
+};
+
+}  // namespace goakt::cluster
