@@ -227,6 +227,17 @@ TEST_CASE_FIXTURE(Fleet, "grains that may not move by themselves stay, and the r
     reason = "they are not durable and would lose their state; --kind moves them";
     CHECK(after({RebalanceOptions{.kind = "Cart"}}) == Counts{1, 1});
   }
+  SUBCASE("node zones") {
+    hosts[0].node.zone = "a";
+    hosts[1].node.zone = "b";
+    SUBCASE("preferred") {
+      rules.policies["cart"].zones.prefer = {"a"};
+    }
+    SUBCASE("spread") {
+      rules.policies["cart"].zones.spreads = true;
+    }
+    reason = "the policy keeps it in its node zone";
+  }
   SUBCASE("pins") {
     rules.pins = {{cart(0), "0"}, {cart(1), "0"}};
     reason = "it is pinned to 0";

@@ -227,14 +227,23 @@ class WorkBalancer {
     if (inventory_.exempt.contains(actor.name)) return "it has started or moved recently";
     const NodeChoice choice = choose_node(actor, hosts_, rules_, {.is_live_move = true});
     if (choice.eligible.empty()) return choice.reason;
+    const Host& from = *candidate.from->host;
+    const ZoneRules& zones = rules_.zones_of(actor.kind);
+    bool is_held_by_zone = true;
     for (std::size_t i = 0; i < choice.preferred; ++i) {
       WorkAccount& to = accounts_[choice.eligible[i]];
-      const MemberStatus& status = to.host->status;
+      // choose_node() assumes that the actor must leave, and so gives up a zone that has no other
+      // host.
+      if (sharing_zone(*to.host, zones) != sharing_zone(from, zones) ||
+          (is_in_preferred_zone(from, zones) && !is_in_preferred_zone(*to.host, zones)))
+        continue;
+      is_held_by_zone = false;
       // A newer version may have stored a state that the older one cannot read.
-      if (!status.is_impaired(actor.is_durable) &&
-          !status.is_outdated_by(candidate.from->host->status))
+      const MemberStatus& status = to.host->status;
+      if (!status.is_impaired(actor.is_durable) && !status.is_outdated_by(from.status))
         candidate.targets.push_back(&to);
     }
+    if (is_held_by_zone) return "the policy keeps it in its node zone";
     return candidate.targets.empty() ? "all targets are impaired or have an older version" : "";
   }
 
