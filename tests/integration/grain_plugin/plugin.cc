@@ -1,5 +1,6 @@
 // Kinds of grains. The environment selects some of them:
 //   GRAINS_DURABLE   adds grains.durable, for which a cluster needs a shared database
+//   GRAINS_BUSY      adds the durable grains.busy and the actor grains.worker
 //   GRAINS_NONE      leaves only the actor grains.caller
 // Each activation and deactivation is a line of the file `activations` in the working directory.
 #include "goakt/goakt.h"
@@ -11,6 +12,7 @@
 #include <fstream>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 
 namespace {
@@ -19,13 +21,17 @@ using namespace std::chrono_literals;
 using namespace grains;
 using goakt::ReceiveContext;
 
+std::string node_of(const ReceiveContext& ctx) {
+  const std::string path = ctx.self().path();
+  const std::size_t host = path.find('@') + 1;
+  return path.substr(host, path.find('/', host) - host);
+}
+
 Total total_of(std::int32_t value, const ReceiveContext& ctx) {
   Total total;
   total.set_value(value);
   total.set_name(ctx.grain().name());
-  const std::string path = ctx.self().path();
-  const std::size_t host = path.find('@') + 1;
-  total.set_node(path.substr(host, path.find('/', host) - host));
+  total.set_node(node_of(ctx));
   return total;
 }
 
@@ -91,6 +97,35 @@ class DurableCounter final : public goakt::Durable<Total> {
   static constexpr auto handles = goakt::handlers(&DurableCounter::add, &DurableCounter::later);
 };
 
+// It sleeps instead of computing, so that several busy nodes fit on a small machine.
+class Busy final : public goakt::Durable<Total> {
+  Total work(const Work& order, ReceiveContext& ctx) {
+    std::this_thread::sleep_for(order.ms() * 1ms);
+    change().set_value(state().value() + 1);
+    return total_of(state().value(), ctx);
+  }
+
+ public:
+  static constexpr std::string_view kind = "grains.busy";
+  static constexpr auto handles = goakt::handlers(&Busy::work);
+  static constexpr auto exposes = goakt::messages<Work>();
+};
+
+// The same as a spawned actor, which does not count.
+class Worker final : public goakt::Actor {
+  Total work(const Work& order, ReceiveContext& ctx) {
+    std::this_thread::sleep_for(order.ms() * 1ms);
+    Total total;
+    total.set_node(node_of(ctx));
+    return total;
+  }
+
+ public:
+  static constexpr std::string_view kind = "grains.worker";
+  static constexpr auto handles = goakt::handlers(&Worker::work);
+  static constexpr auto exposes = goakt::messages<Work>();
+};
+
 class Caller final : public goakt::Actor {
   goakt::Task<> call(const Call& order, ReceiveContext& ctx) {
     const goakt::GrainId grain(order.grain());
@@ -125,4 +160,8 @@ GOAKT_PLUGIN("grains", plugin) {
                         {.deactivate_after = 0s, .eager = true, .actor = {.role = "backend"}});
   if (std::getenv("GRAINS_DURABLE") != nullptr)
     plugin.grain<DurableCounter>({.deactivate_after = 200ms});
+  if (std::getenv("GRAINS_BUSY") != nullptr) {
+    plugin.grain<Busy>();
+    plugin.actor<Worker>();
+  }
 }
