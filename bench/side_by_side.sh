@@ -29,7 +29,7 @@ done
 build_all() {
   packages build test peers
   say "building (release)"
-  build release goakt_bench caf_bench goaktd goaktctl api_plugin rivals_plugin shop
+  build release goakt_bench caf_bench goaktd goaktctl api_plugin grain_plugin rivals_plugin shop
   install_rivals
   rm -rf "$peers/go"
   mkdir -p "$peers/erlang" "$peers/go"

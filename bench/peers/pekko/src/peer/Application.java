@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -22,8 +24,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
 
 /**
- * A node for bench/application.py. It serves the one route of goaktd that the clients use, with the
- * low-level API of Pekko HTTP, which is cheaper than its routing directives.
+ * A node for bench/application.py and bench/work_balance.py. It serves the one route of goaktd that
+ * the clients use, with the low-level API of Pekko HTTP, which is cheaper than its routing directives.
  */
 final class Application {
   private static final String PREFIX = "/v1/grains/ledger/";
@@ -36,7 +38,10 @@ final class Application {
   private Application(ActorSystem<Void> system) {
     this.system = system;
     sharding = ClusterSharding.get(system);
-    sharding.init(Entity.of(Ledger.KIND, context -> new Ledger(context.getEntityId())));
+    long workMillis = system.settings().config().getLong("peer.work-millis");
+    sharding.init(
+        Entity.of(Ledger.KIND, context -> new Ledger(context.getEntityId(), workMillis))
+            .withEntityProps(workMillis == 0 ? Props.empty() : DispatcherSelector.fromConfig("peer.one-worker")));
   }
 
   /**

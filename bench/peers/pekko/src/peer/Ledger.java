@@ -18,8 +18,20 @@ public final class Ledger extends DurableStateBehavior<Ledger.Add, Ledger.Count>
 
   public record Count(int value) implements Cbor {}
 
-  Ledger(String name) {
+  private final long workMillis;
+
+  /** Each call that changes the count occupies its thread for that time. */
+  Ledger(String name, long workMillis) {
     super(PersistenceId.of(KIND.name(), name));
+    this.workMillis = workMillis;
+  }
+
+  private void work() {
+    try {
+      Thread.sleep(workMillis);
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   @Override
@@ -29,9 +41,10 @@ public final class Ledger extends DurableStateBehavior<Ledger.Add, Ledger.Count>
 
   @Override
   public CommandHandler<Add, Count> commandHandler() {
-    return (count, add) ->
-        add.amount == 0
-            ? Effect().reply(add.replyTo, count)
-            : Effect().persist(new Count(count.value + add.amount)).thenReply(add.replyTo, sum -> sum);
+    return (count, add) -> {
+      if (add.amount == 0) return Effect().reply(add.replyTo, count);
+      if (workMillis != 0) work();
+      return Effect().persist(new Count(count.value + add.amount)).thenReply(add.replyTo, sum -> sum);
+    };
   }
 }
