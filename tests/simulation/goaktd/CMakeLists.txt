@@ -8,9 +8,12 @@ set_source_files_properties(os/heap.cc os/libc.cc os/libc_files.cc PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "-fvisibility=default;-U_FORTIFY_SOURCE")
 goakt_simulation(goaktd)
 
-# The first test runs each scenario once.
+# The first test runs each scenario once, except for the long ones.
 goakt_command_test(NAME sim.goaktd SLOW TIMEOUT 900 COMMAND test_sim_goaktd)
 goakt_command_test(NAME sim.goaktd.fresh LONG TIMEOUT 3600 COMMAND test_sim_goaktd --sweep 120 --fresh)
+foreach(load steady random periodic)
+  goakt_command_test(NAME sim.goaktd.${load}-load LONG TIMEOUT 3600 COMMAND test_sim_goaktd --${load}-load --sweep 1 --fresh)
+endforeach()
 
 # The members of a cluster commit to one server.
 set(agreement cluster/lease/server_agreement.cc)
@@ -96,6 +99,24 @@ goakt_planted_fault(singleton-not-drained cluster/placement/choose_node.cc
   "std::ranges::any_of(hosts, &Host::is_in_mixed_cluster)" "true" --drain-with-failing-target)
 goakt_planted_fault(foreign-grains-kept cluster/placement/io/reconciler.cc
   "cluster_.router != nullptr" "false" --evacuation-of-tree)
+
+# The balancing of work, and node zones.
+set(pacer cluster/placement/shed_pacer.cc)
+set(balancer cluster/placement/internal/work_balance.cc)
+goakt_planted_fault(shed-during-update ${pacer}
+  "status.app_version != *version" "false" --balancing-awaits-update)
+goakt_planted_fault(moved-grain-not-held ${pacer} "now + kStay" "now" --periodic-load)
+goakt_planted_fault(moves-not-limited ${pacer} "earlier->second.last + kMemory" "now" --periodic-load)
+goakt_planted_fault(shed-without-gain ${balancer}
+  "level(to) <= from.utilization() - candidate.share() / 2" "true" --even-and-indivisible-work)
+goakt_planted_fault(shed-moves-not-booked ${balancer}
+  "sign * candidate.time" "std::min(sign, 0.0) * candidate.time" --shifting-hot-spots)
+goakt_planted_fault(shed-without-balancing cluster/placement/io/reconciler.cc
+  "cluster_.balances_work" "true" --balancing-turned-off)
+goakt_planted_fault(yields-without-balancing cluster/placement/io/grain_placer.cc
+  "!cluster.balances_work" "false" --balancing-turned-off)
+goakt_planted_fault(copies-in-one-zone cluster/dmap/ring.cc
+  "zones_[holder] == zones_[candidate]" "false" --loss-of-zone)
 
 # Datacenters and splits.
 goakt_planted_fault(silent-datacenter-forgotten cluster/lease/lease_policy.cc

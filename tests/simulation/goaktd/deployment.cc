@@ -31,6 +31,14 @@ std::string url_of(const std::vector<const PostgresServer*>& servers) {
   return "postgres://" + hosts + "/goakt";
 }
 
+// Returns a random one of those that are not full.
+int choose_zone(const std::map<std::string, int>& chosen, const DeploymentOptions& options) {
+  std::vector<int> places;
+  for (int i = 0; i < options.nodes; ++i) places.push_back(i % options.zones);
+  for (const auto& [node, zone] : chosen) places.erase(std::ranges::find(places, zone));
+  return pick(places);
+}
+
 }  // namespace
 
 Nodes without(Nodes nodes, const Node& node) {
@@ -77,6 +85,10 @@ Node& Deployment::add_machine(const std::string& name, int site,
   if (options.topology == Topology::datacenters)
     add({"--datacenter.enabled=true", std::string("--datacenter.name=") + name_of_site(site),
          "--datacenter.control-plane=etcd", "--etcd.endpoints=" + etcd.url()});
+  if (options.zones != 0) {
+    zones_[name] = choose_zone(zones_, options);
+    add({"--node.zone=zone-" + std::to_string(zones_[name])});
+  }
   return machines_.emplace_back(name, new_host(site, machines_.size() + 1), std::move(flags));
 }
 
@@ -91,6 +103,13 @@ PostgresServer& Deployment::add_server() {
 Nodes Deployment::site(int number) const {
   Nodes found = nodes_;
   std::erase_if(found, [&](const Node* node) { return node->host().site != number; });
+  return found;
+}
+
+Nodes Deployment::zone_of(const Node& node) const {
+  Nodes found = nodes_;
+  std::erase_if(
+      found, [&](const Node* other) { return zones_.at(other->name()) != zones_.at(node.name()); });
   return found;
 }
 

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,7 @@ struct DeploymentOptions {
   int nodes = 3;  // of each datacenter
   bool is_synchronous = false;
   std::vector<std::string> flags = {};  // All other settings have their defaults.
+  int zones = 0;  // The seed divides the nodes evenly among so many node zones; none can be added.
 };
 
 // The machines of a run. It must exist until the end of the simulation.
@@ -59,6 +61,8 @@ class Deployment {
   const Nodes& nodes() const { return nodes_; }
 
   Nodes site(int number) const;
+  // Returns the nodes that are in the same node zone, including that one.
+  Nodes zone_of(const Node& node) const;
 
   // These are Conditions.
   // All grains can be called through each of these nodes.
@@ -81,6 +85,7 @@ class Deployment {
   std::deque<Node> machines_;
   std::deque<PostgresServer> other_servers_;
   Nodes nodes_;
+  std::map<std::string, int> zones_;  // by the name of the node
 };
 
 }  // namespace sim::goaktd

@@ -1,8 +1,8 @@
 // Runs goaktd on a simulated operating system (docs/design/068-simulating-goaktd.md). Besides those
 // of sweep.h, the options are:
 //
-//   --NAME      selects a scenario; without one, the seeds take all of them in turn, by default
-//               once
+//   --NAME      selects a scenario; without one, the seeds take all but the long ones in turn, by
+//               default once
 //   --list      prints their names
 //   --verbose   prints the story of each run, and keeps the logs of its nodes
 
@@ -29,18 +29,19 @@ namespace {
 // Ends a run whose threads keep each other busy, so that its clock hardly advances. A limit of real
 // time would also end runs on a machine that is busy with other things.
 constexpr rlimit kCpuSeconds{.rlim_cur = 120, .rlim_max = 125};
+constexpr rlimit kCpuSecondsOfLongRun{.rlim_cur = 900, .rlim_max = 905};
 
 std::vector<Scenario> all_scenarios() {
   std::vector<Scenario> all;
   for (const auto& some :
        {network_scenarios(), database_scenarios(), datacenter_scenarios(), lease_scenarios(),
-        actor_scenarios(), random_faults(), drain_scenarios()})
+        actor_scenarios(), random_faults(), drain_scenarios(), work_scenarios(), zone_scenarios()})
     all.insert(all.end(), some.begin(), some.end());
   return all;
 }
 
 [[noreturn]] void simulate(const Scenario& scenario, std::uint64_t seed, std::uint64_t& digest) {
-  ::setrlimit(RLIMIT_CPU, &kCpuSeconds);
+  ::setrlimit(RLIMIT_CPU, scenario.is_long ? &kCpuSecondsOfLongRun : &kCpuSeconds);
   ::umask(077);
   if (std::freopen("stderr.log", "w", stderr) == nullptr) std::_Exit(2);
   std::setbuf(stderr, nullptr);
@@ -85,8 +86,10 @@ std::optional<std::uint64_t> run_in_child(const Scenario& scenario, std::uint64_
 int main(int argc, char** argv) {
   using namespace sim::goaktd;
   const std::vector<Scenario> all = all_scenarios();
+  std::vector<Scenario> usual = all;
+  std::erase_if(usual, [](const Scenario& scenario) { return scenario.is_long; });
   std::vector<Scenario> chosen;
-  sim::Sweep sweep(all.size());
+  sim::Sweep sweep(usual.size());
   const auto own_option = [&](std::string_view option, const auto&) {
     if (option == "--list") {
       for (const Scenario& scenario : all) std::cout << scenario.name << "\n";
@@ -99,7 +102,7 @@ int main(int argc, char** argv) {
     return found != all.end();
   };
   if (!sweep.parse(argc, argv, own_option)) return 2;
-  if (chosen.empty()) chosen = all;
+  if (chosen.empty()) chosen = usual;
   return sweep.run(
       [&](std::uint64_t seed) { return run_in_child(chosen[seed % chosen.size()], seed); });
 }

@@ -9,6 +9,7 @@
 #include "tests/simulation/goaktd/actors.h"
 #include "tests/simulation/goaktd/os/network.h"
 #include "tests/simulation/goaktd/tree.h"
+#include "tests/simulation/goaktd/work.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
@@ -58,6 +59,7 @@ int run_goaktd(std::vector<std::string> words) {
                                    plugin.actor<Echo>("echo");
                                    actors::register_kinds(plugin);
                                    tree::register_kind(plugin);
+                                   work::register_kind(plugin);
                                  }};
   program.adapters.discovery_providers["static"] = goakt::discovery::static_from_settings;
   program.adapters.control_planes["etcd"] = goakt::controlplane::etcd_from_settings;
@@ -168,6 +170,13 @@ Reply Node::post(const std::string& target, const goakt::Json& body) const {
   const Reply reply = send_request(host_, kAdminPort, {"POST", target, {}, body.dump(), {}},
                                    std::chrono::minutes(1));
   note("POST " + target + " at " + name_ + ": " + std::to_string(reply.status));
+  return reply;
+}
+
+Reply Node::put(const std::string& target, const goakt::Json& body) const {
+  const Reply reply = send_request(host_, kAdminPort, {"PUT", target, {}, body.dump(), {}},
+                                   std::chrono::minutes(1));
+  note("PUT " + target + " at " + name_ + ": " + std::to_string(reply.status));
   return reply;
 }
 

@@ -44,6 +44,7 @@ class Node {
 
   Reply get(const std::string& target) const;
   Reply post(const std::string& target, const goakt::Json& body = goakt::Json::object()) const;
+  Reply put(const std::string& target, const goakt::Json& body) const;
   Reply remove(const std::string& target) const;
   // Sends a number to the actor or grain at that path of the API for applications.
   Reply ask(const std::string& path, std::int64_t number,

@@ -13,6 +13,7 @@
 #include "tests/simulation/goaktd/os/network.h"
 #include "tests/simulation/goaktd/scenarios.h"
 #include "tests/simulation/goaktd/tree.h"
+#include "tests/simulation/goaktd/work.h"
 
 #include <array>
 #include <chrono>
@@ -56,6 +57,14 @@ template <void (Node::*kBegin)()>
 Repair restart(Deployment&, Node& victim, Node&) {
   (victim.*kBegin)();
   return [&] { victim.start(); };
+}
+
+Repair lose_zone(Deployment& world, Node& victim, Node&) {
+  const Nodes zone = world.zone_of(victim);
+  for (Node* const node : zone) node->power_off();
+  return [zone] {
+    for (Node* const node : zone) node->start();
+  };
 }
 
 Repair freeze(Deployment&, Node& victim, Node&) {
@@ -168,6 +177,7 @@ void run_round(Deployment& world) {
   Node& victim = *pick(world.nodes());
   const Nodes others = without(world.nodes(), victim);
   std::vector<Fault> faults{pick(kFaultsOfNodes)};
+  if (world.options.zones != 0 && os::random().chance(0.5)) faults = {&lose_zone};
   if (os::random().chance(0.5)) faults.push_back(pick(kFaultsOfServers));
   if (os::random().chance(0.5)) std::swap(faults.front(), faults.back());
   std::vector<Repair> repairs;
@@ -212,6 +222,18 @@ void run_rounds(Deployment& world) {
   run_round(world);
 }
 
+// The faults of each round meet the balancing of another hot spot, in any of its steps.
+void run_rounds_with_hot_spots(Deployment& world) {
+  actors::spawn_assortment(world.nodes());
+  for (int round = 0; round < 2; ++round) {
+    const work::Grains hot = work::activate(6, *pick(world.nodes()), world.nodes());
+    work::keep_busy(hot, 100ms);
+    os::sleep_up_to(40s);
+    run_round(world);
+    work::finish(hot);
+  }
+}
+
 }  // namespace
 
 std::vector<Scenario> random_faults() {
@@ -220,7 +242,8 @@ std::vector<Scenario> random_faults() {
           {"etcd", {.topology = Topology::etcd}, run_rounds},
           {"datacenters", {.topology = Topology::datacenters, .nodes = 2}, run_rounds},
           // Members of this size read only samples of the table of nodes until something fails.
-          {"one-url-of-nine", {.nodes = 9}, run_rounds}};
+          {"one-url-of-nine", {.nodes = 9}, run_rounds},
+          {"zones-and-hot-spots", {.nodes = 6, .zones = 3}, run_rounds_with_hot_spots}};
 }
 
 }  // namespace sim::goaktd

@@ -13,6 +13,8 @@ struct Scenario {
   std::string_view name;
   DeploymentOptions deployment;
   void (*run)(Deployment&);
+  // It takes minutes of CPU time, so it runs only if it is named.
+  bool is_long = false;
 };
 
 // Each of these is defined in the file of that name.
@@ -23,5 +25,7 @@ std::vector<Scenario> datacenter_scenarios();
 std::vector<Scenario> actor_scenarios();
 std::vector<Scenario> random_faults();
 std::vector<Scenario> drain_scenarios();
+std::vector<Scenario> work_scenarios();
+std::vector<Scenario> zone_scenarios();
 
 }  // namespace sim::goaktd

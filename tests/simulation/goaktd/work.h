@@ -1,0 +1,52 @@
+#pragma once
+
+#include "tests/simulation/goaktd/node.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace goakt {
+class Plugin;
+}
+
+// Durable grains whose handler occupies a worker, and records where it runs in the memory that all
+// nodes share. Each has one caller, which repeats a call with the same idempotency key until it
+// gets a reply. It is a violation if that is not the number of the call.
+namespace sim::goaktd::work {
+
+// It exists until the end of the simulation.
+struct Grain {
+  std::string name;
+  Duration work{};  // of each call; with zero, the caller waits
+  std::int64_t sent = 0;
+  std::int64_t acknowledged = 0;
+  const os::Host* host = nullptr;     // of the latest call
+  std::vector<TimePoint> moves = {};  // the first call on each later host
+};
+
+using Grains = std::vector<Grain*>;
+
+void register_kind(goakt::Plugin& plugin);
+
+// Makes the first calls of so many new grains through `first`. Later calls go through random
+// `nodes`.
+Grains activate(int count, const Node& first, const std::vector<Node*>& nodes);
+// Lets their callers make one call after the other, each of which takes that time. Zero ends this.
+void keep_busy(const Grains& grains, Duration work);
+// Ends their calls. It is a violation if the last ones get no reply.
+void finish(const Grains& grains);
+
+// Returns those whose latest call has run on that node.
+Grains on(const Node& node, Grains grains);
+
+// These are Conditions.
+// None of the nodes has more than `limit` of them.
+std::string crowded(const Grains& grains, const std::vector<Node*>& nodes, std::size_t limit);
+// None has moved.
+std::string moved(const Grains& grains);
+// None has moved more than twice, or twice within two minutes.
+std::string restless(const Grains& grains);
+
+}  // namespace sim::goaktd::work
