@@ -1,5 +1,7 @@
 #include "goakt/cluster/members/published_work.h"
 
+#include "goakt/base/metrics/plausible_work.h"
+
 #include <algorithm>
 #include <cmath>
 
@@ -15,18 +17,14 @@ constexpr double kEndOfSaturation = 0.7;
 // Smoothed figures only approach 0.
 constexpr double kIdleWork = 0.02;
 
-double in_hundredths(double figure, double highest) {
-  return figure > 0 ? std::round(std::min(figure, highest) * 100) / 100 : 0;
+NodeWork in_hundredths(const NodeWork& work) {
+  return {std::round(work.load * 100) / 100, std::round(work.utilization * 100) / 100};
 }
 
 }  // namespace
 
-NodeWork coarse_work(const NodeWork& work) {
-  return {in_hundredths(work.load, kMaxPublishedLoad), in_hundredths(work.utilization, 1)};
-}
-
 NodeWork work_to_publish(const NodeWork& published, const NodeWork& measured) {
-  const NodeWork now = coarse_work(measured);
+  const NodeWork now = in_hundredths(plausible_work(measured));
   if (std::max(now.load, now.utilization) <= kIdleWork) return {};
   const bool crosses_saturation =
       published.is_saturated() ? now.utilization < kEndOfSaturation : now.is_saturated();

@@ -1,6 +1,6 @@
 #include "goakt/base/formats/json_struct.h"
+#include "goakt/base/metrics/plausible_work.h"
 #include "goakt/cluster/members/member_status.h"
-#include "goakt/cluster/members/published_work.h"
 #include "goakt/cluster/placement/journal_entry.h"
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/cluster/placement/placement_rules.h"
@@ -207,7 +207,7 @@ std::optional<MemberStatus> MemberStatus::decode(std::string_view text) {
   if (!status || status->id.empty() || status->weight < 0 || status->weight > kMaxWeight ||
       status->since < 0 || status->absences.size() > FailedMembers::kMaxEntries)
     return std::nullopt;
-  status->work = coarse_work(status->work);
+  status->work = plausible_work(status->work);
   return status;
 }
 

@@ -23,13 +23,6 @@ struct WorkMargin {
 constexpr WorkMargin kLoadMargin{0.2, 0.5};
 constexpr WorkMargin kUtilizationMargin{0.1, 0.08};
 
-// A figure that is not a number becomes 0.
-NodeWork plausible_work(const Member& member) {
-  const NodeWork& work = member.status.work;
-  return {work.load > 0 ? std::min(work.load, ShedPacer::kMaxLoad) : 0,
-          work.utilization > 0 ? std::min(work.utilization, 1.0) : 0};
-}
-
 }  // namespace
 
 bool is_cluster_calm(const ClusterView& view) {
@@ -53,13 +46,13 @@ std::set<MemberId> ShedPacer::observe(const ClusterView& view, TimePoint now) {
   double count = 0;
   for (const Member& member : view.members()) {
     if (!shares_grains(member)) continue;
-    sum.load += plausible_work(member).load;
-    sum.utilization += plausible_work(member).utilization;
+    sum.load += member.status.work.load;
+    sum.utilization += member.status.work.utilization;
     ++count;
   }
   std::set<MemberId> due;
   for (const Member& member : view.members()) {
-    const NodeWork work = plausible_work(member);
+    const NodeWork& work = member.status.work;
     if (!shares_grains(member) || !work.is_saturated()) continue;
     if (!kLoadMargin.is_exceeded(work.load, sum.load / count) &&
         !kUtilizationMargin.is_exceeded(work.utilization, sum.utilization / count))

@@ -26,8 +26,6 @@ class GOAKT_INTERNAL_API ShedPacer {
   // A grain stays for kStay after a move, and moves at most twice within kMemory.
   static constexpr Duration kStay = std::chrono::minutes(2);
   static constexpr Duration kMemory = std::chrono::minutes(30);
-  // A higher load counts as this one.
-  static constexpr double kMaxLoad = 1'000;
 
   // Takes the MemberStatus::work of the members, and returns those for which a round is due: they
   // have been saturated, and clearly busier than the mean, in all calls for kPatience.

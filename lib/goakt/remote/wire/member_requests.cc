@@ -2,6 +2,7 @@
 
 #include "goakt/base/grain_id.h"
 #include "goakt/base/host_port.h"
+#include "goakt/base/metrics/plausible_work.h"
 #include "goakt/base/names.h"
 #include "goakt/remote/wire/losses.h"
 
@@ -35,11 +36,6 @@ std::vector<GrainLoad> read_grain_loads(const goaktd::v1::GrainLoadsResponse& an
   return loads;
 }
 
-// NaN becomes zero.
-double bounded_figure(double figure, double limit) {
-  return figure > 0 ? std::min(figure, limit) : 0;
-}
-
 bool has_plausible_names(const goaktd::v1::GrainLoadsResponse::Work::Actor& actor) {
   if (actor.kind().size() > TakeOver::kMaxKindBytes) return false;
   if (!actor.is_grain()) return !actor.name().empty() && actor.name().size() <= names::kMaxLength;
@@ -49,15 +45,14 @@ bool has_plausible_names(const goaktd::v1::GrainLoadsResponse::Work::Actor& acto
 
 WorkReport read_work(const goaktd::v1::GrainLoadsResponse::Work& from) {
   if (from.workers() == 0) return {};
-  WorkReport report{
-      {bounded_figure(from.load(), GetWork::kMaxLoad), bounded_figure(from.utilization(), 1)},
-      std::min<std::size_t>(from.workers(), GetWork::kMaxWorkers)};
+  WorkReport report{plausible_work({from.load(), from.utilization()}),
+                    std::min<std::size_t>(from.workers(), GetWork::kMaxWorkers)};
   const double utilized = report.work.utilization * static_cast<double>(report.workers);
   std::unordered_set<std::string_view> listed;
   double sum = 0;
   for (const auto& actor : from.busiest()) {
     if (report.busiest.size() == WorkReport::kMaxBusiest) break;
-    const double workers = bounded_figure(actor.workers(), utilized);
+    const double workers = plausible_figure(actor.workers(), utilized);
     if (workers == 0 || !has_plausible_names(actor) || !listed.insert(actor.name()).second)
       continue;
     report.busiest.push_back({actor.name(), actor.kind(), actor.is_grain(), workers});

@@ -87,12 +87,12 @@ struct GOAKT_INTERNAL_API GetGrainLoads {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets the same together with the work of the goaktd. Whatever that sends, the figures are finite,
-// not negative and within these limits, the busiest are distinct and in order, and together they
-// occupy no more workers than are utilized. Release 3.0 reports no workers and no work.
+// Gets the same together with the work of the goaktd. Whatever that sends, the figures are those of
+// plausible_work(), the workers are within this limit, the busiest are distinct and in order, and
+// together they occupy no more workers than are utilized. Release 3.0 reports no workers and no
+// work.
 struct GOAKT_INTERNAL_API GetWork {
   static constexpr std::size_t kMaxWorkers = 4'096;
-  static constexpr double kMaxLoad = 1'000;
 
   struct Response {
     std::vector<GrainLoad> grain_loads = {};

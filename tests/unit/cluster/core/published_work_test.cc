@@ -1,5 +1,6 @@
 #include "goakt/cluster/members/published_work.h"
 
+#include "goakt/base/metrics/plausible_work.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/members/member_status.h"
 
@@ -36,10 +37,11 @@ TEST_CASE("the work in a status is read as it was written, and is 0 in a status 
 
 TEST_CASE("absurd figures of work are brought into their ranges") {
   CHECK((received(R"({"load":-3,"utilization":-0.5})") == NodeWork()));
-  CHECK((received(R"({"load":1e308,"utilization":7})") == NodeWork{kMaxPublishedLoad, 1}));
+  CHECK((received(R"({"load":1e308,"utilization":7})") == NodeWork{kMaxPlausibleLoad, 1}));
   CHECK_FALSE(MemberStatus::decode(R"({"id":"a","work":{"load":"NaN"}})"));
   using Limits = std::numeric_limits<double>;
-  CHECK((coarse_work({Limits::quiet_NaN(), Limits::infinity()}) == NodeWork{0, 1}));
+  CHECK((plausible_work({Limits::quiet_NaN(), Limits::infinity()}) ==
+         NodeWork{kMaxPlausibleLoad, 1}));
 }
 
 TEST_CASE("steady work with noise is published once, or twice at the limit of saturation") {

@@ -44,11 +44,11 @@ TEST_CASE("a member of release 3.0 reports no work") {
 
 TEST_CASE("absurd figures of work are bounded") {
   using Limits = std::numeric_limits<double>;
-  for (const double none : {Limits::quiet_NaN(), -Limits::infinity(), -1.0}) {
+  for (const double none : {-Limits::infinity(), -1.0}) {
     CHECK(received({{none, none}, 1, {{"a", "k", false, 1}}}) == WorkReport{{}, 1});
     CHECK(received({{1, 1}, 1, {{"a", "k", false, none}}}).busiest.empty());
   }
-  for (const double huge : {Limits::infinity(), Limits::max()})
+  for (const double huge : {Limits::quiet_NaN(), Limits::infinity(), Limits::max()})
     CHECK(received(
               {{huge, huge}, 4'000'000'000, {{"a", "k", false, huge}, {"b", "k", false, huge}}}) ==
           WorkReport{{1'000, 1}, 4'096, {{"a", "k", false, 2'048}, {"b", "k", false, 2'048}}});

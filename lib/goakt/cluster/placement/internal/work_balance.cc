@@ -1,11 +1,10 @@
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/base/metrics/plausible_work.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/placement/internal/balance.h"
-#include "goakt/cluster/placement/shed_pacer.h"
 
 #include <algorithm>
-#include <cmath>
 #include <deque>
 #include <functional>
 #include <map>
@@ -33,10 +32,6 @@ constexpr double kMaxQueueShift = 0.2;
 constexpr double kMaxWorkersRatio = 4;
 // For each member and round, as a source and as a target.
 constexpr std::size_t kMaxShedMoves = WorkReport::kMaxBusiest;
-
-double figure_up_to(double limit, double figure) {
-  return std::isnan(figure) ? limit : std::clamp(figure, 0.0, limit);
-}
 
 std::string as_percent(double fraction) {
   return format_fixed(100 * fraction, fraction > 0 && fraction < 0.01 ? 2 : 0) + " %";
@@ -164,10 +159,8 @@ class WorkBalancer {
     for (const Host& host : hosts_) {
       const WorkReport& report = host.work;
       const auto takes_time = [](const BusyActor& actor) { return actor.workers >= kMinActorWork; };
-      accounts_.push_back({&host,
-                           std::min(static_cast<double>(report.workers), most),
-                           {figure_up_to(ShedPacer::kMaxLoad, report.work.load),
-                            figure_up_to(1, report.work.utilization)},
+      accounts_.push_back({&host, std::min(static_cast<double>(report.workers), most),
+                           plausible_work(report.work),
                            static_cast<double>(std::ranges::count_if(report.busiest, takes_time))});
     }
   }
