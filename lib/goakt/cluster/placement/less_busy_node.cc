@@ -1,5 +1,7 @@
 #include "goakt/cluster/placement/less_busy_node.h"
 
+#include "goakt/cluster/placement/shed_pacer.h"
+
 #include <algorithm>
 #include <cstddef>
 #include <vector>
@@ -28,12 +30,9 @@ MemberId choose_less_busy_node(const PlacedActor& grain, const ClusterView& view
   const auto relieves = [&](const Member& other) {
     return can_relieve(other, self) && !other.status.is_impaired(grain.is_durable);
   };
-  const auto has_own_version = [&](const Member& other) {
-    return other.status.has_reported() && other.status.app_version == self.status.app_version;
-  };
   // These checks spare a cluster that is evenly busy the list of hosts.
-  if (std::ranges::none_of(view.peers(), relieves) || !view.is_settled() || is_mixed(view) ||
-      !std::ranges::all_of(view.peers(), has_own_version) || !pin_of(grain, rules).empty())
+  if (std::ranges::none_of(view.peers(), relieves) || !is_cluster_calm(view) ||
+      !pin_of(grain, rules).empty())
     return {};
 
   const std::vector<Host> hosts = hosts_of(view, shares_grains);

@@ -10,8 +10,8 @@ namespace goakt::cluster {
 GOAKT_INTERNAL_API bool can_relieve(const Member& other, const Member& member);
 
 // Returns the member to which this node yields a new grain with `local` placement, or an empty id.
-// It is one that can_relieve() this node, and that choose_node() prefers. Nothing is yielded while
-// a member is joining or has just failed, or if the members differ in version.
+// It is one that can_relieve() this node, and that choose_node() prefers. Nothing is yielded unless
+// is_cluster_calm().
 //
 // All nodes have the same old figures, so they would all choose the same least busy member. It
 // takes the less busy of two random ones instead. Only that choice depends on `random`.

@@ -97,7 +97,8 @@ GOAKT_INTERNAL_API Plan plan(const Wishes& wishes, const PlacementRules& rules,
 GOAKT_INTERNAL_API const char* why_grains_stay(const wire::GrainLoad& load, bool is_kind_named);
 
 // Returns why no work leaves a saturated member by itself, as a clause for people, or nothing if
-// some will. The hosts come from PlacementService::query_work(), and may include `busy`.
+// some will once is_cluster_calm(). The hosts come from PlacementService::query_work(), and may
+// include `busy`.
 GOAKT_INTERNAL_API std::optional<std::string> why_work_stays(const Host& busy,
                                                              const std::vector<Host>& hosts,
                                                              const PlacementRules& rules);

@@ -98,6 +98,11 @@ TEST_CASE_FIXTURE(Fleet, "no grain is yielded to a member that should not get it
   SUBCASE("excluded") {
     rules.policies["cart"].exclude = {"1"};
   }
+  SUBCASE("outside the preferred zone") {
+    members[0].node.zone = "a";
+    other.node.zone = "b";
+    rules.policies["cart"].zones.prefer = {"a"};
+  }
   SUBCASE("pinned") {
     rules.pins["grain/cart/7"] = "0";
   }
@@ -113,6 +118,12 @@ TEST_CASE_FIXTURE(Fleet, "no grain is yielded while members join, fail or differ
   }
   SUBCASE("failed") {
     is_settled = false;
+  }
+  SUBCASE("suspect") {
+    third.gossip.liveness = Liveness::suspect;
+  }
+  SUBCASE("without a session") {
+    third.standing = Standing::no_session;
   }
   SUBCASE("another application") {
     third.status.app_version = "2";

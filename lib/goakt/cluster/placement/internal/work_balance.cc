@@ -345,10 +345,6 @@ std::optional<std::string> why_work_stays(const Host& busy, const std::vector<Ho
   if (auto reason = WorkBalancer(wish, rules, inventory, active).why_nothing_moves(busy.id))
     return reason;
   if (busy.is_in_mixed_cluster) return std::string("work is not balanced ") + kWhileMixed;
-  if (std::ranges::any_of(active, [&](const Host& host) {
-        return host.status.app_version != busy.status.app_version;
-      }))
-    return "work is not balanced while the members differ in version";
   return std::nullopt;
 }
 

@@ -1,5 +1,6 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
+#include "goakt/cluster/placement/shed_pacer.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/findings/inspection.h"
@@ -112,7 +113,9 @@ void inspect_saturation(MemberInspection& in) {
   const auto hosts = ask_for_work(placement);
   const auto self = std::ranges::find_if(hosts, &cluster::Host::is_self);
   if (self == hosts.end()) return;
-  const auto reason = cluster::why_work_stays(*self, hosts, *placement.rules());
+  auto reason = cluster::why_work_stays(*self, hosts, *placement.rules());
+  if (!reason && !cluster::is_cluster_calm(in.view))
+    reason = "work is not balanced while members join, fail, drain or differ in version";
   if (!reason) return;
   const std::string name = in.node.name();
   in.add(FindingKind::saturated, name,
