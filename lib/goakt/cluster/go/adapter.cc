@@ -6,7 +6,8 @@ Abilities abilities_of(const NodeMeta& node) {
   if (node.goaktd)
     return {.moves_trees = node.goaktd->version >= 2,
             .replicates = node.goaktd->has_replicator,
-            .knows_zones = node.goaktd->version >= 2};
+            .knows_zones = node.goaktd->version >= 2,
+            .reports_work = node.goaktd->version >= 2};
   Abilities go = Abilities::none();
   go.replicates = true;  // Its metadata does not say, so the replicator has to ask.
   go.runs_go_records = true;

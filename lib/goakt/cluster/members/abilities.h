@@ -39,10 +39,12 @@ struct Abilities {
   bool runs_go_records = false;
   // It can have a zone, and as the coordinator of the map it spreads the copies over the zones.
   bool knows_zones = true;
+  // It measures its work, and has it in its status.
+  bool reports_work = true;
 
   // Returns those of a member about which nothing is known.
   static constexpr Abilities none() {
-    return {false, false, false, false, false, false, false,
+    return {false, false, false, false, false, false, false, false,
             false, false, false, false, false, false, false};
   }
 

@@ -46,7 +46,7 @@ TEST_CASE("a member without current figures is not taken for an idle one") {
   CHECK(has_known_work(member));
 
   cluster::Member of_older_release = member;
-  of_older_release.abilities.moves_trees = false;
+  of_older_release.abilities.reports_work = false;
   CHECK_FALSE(has_known_work(of_older_release));
 
   member.gossip.liveness = cluster::Liveness::failed;

@@ -46,7 +46,7 @@ Json work_json(const WorkReport& report) {
 }
 
 bool has_known_work(const cluster::Member& member) {
-  return member.gossip.liveness == cluster::Liveness::alive && member.abilities.moves_trees &&
+  return member.gossip.liveness == cluster::Liveness::alive && member.abilities.reports_work &&
          member.status.has_reported();
 }
 
