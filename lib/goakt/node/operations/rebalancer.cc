@@ -118,23 +118,27 @@ cluster::MoveJob balance_job(const Dependencies& deps, const RebalanceOptions& o
   return {wishes, take_inventory, {.concurrency = options.concurrency}};
 }
 
-// Has the members that have reported their work, and those of their actors that cause it.
+// Has the members that have reported their work, and the busy actors of the saturated ones.
 coro::Task<Result<cluster::Inventory>> take_work_inventory(const Dependencies& deps,
                                                            std::uint32_t min_age_ms) {
   auto fetching = deps.rules.fetch();
   GOAKT_CO_CHECK(co_await fetching);
   cluster::Inventory inventory;
-  auto finding = deps.placement.find_actors();
-  GOAKT_CO_TRY(inventory.actors, co_await finding);
-  const std::vector<cluster::Host> targets = co_await deps.placement.query_targets();
   inventory.hosts = co_await deps.placement.query_work();
   std::set<std::string> busy;
+  for (const cluster::Host& host : inventory.hosts)
+    for (const BusyActor& actor : host.work.busiest)
+      if (!actor.is_grain && host.work.work.is_saturated()) busy.insert(actor.name);
+  // Only spawned actors need the registry, and the kinds that the members can start.
+  if (busy.empty()) co_return std::move(inventory);
+  auto finding = deps.placement.find_actors();
+  GOAKT_CO_TRY(inventory.actors, co_await finding);
+  std::erase_if(inventory.actors, [&](const auto& actor) { return !busy.contains(actor.name); });
+  const std::vector<cluster::Host> targets = co_await deps.placement.query_targets();
   for (cluster::Host& host : inventory.hosts) {
     const auto target = std::ranges::find(targets, host.id, &cluster::Host::id);
     if (target != targets.end()) host.kinds = target->kinds;
-    for (const BusyActor& actor : host.work.busiest) busy.insert(actor.name);
   }
-  std::erase_if(inventory.actors, [&](const auto& actor) { return !busy.contains(actor.name); });
   // A backlog is the reason for these moves, so it exempts no actor.
   auto asking =
       deps.placement.find_exempt(inventory.actors, inventory.hosts, {min_age_ms, UINT64_MAX});
