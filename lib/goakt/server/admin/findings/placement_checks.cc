@@ -113,13 +113,17 @@ void inspect_saturation(MemberInspection& in) {
   const auto hosts = ask_for_work(placement);
   const auto self = std::ranges::find_if(hosts, &cluster::Host::is_self);
   if (self == hosts.end()) return;
-  auto reason = cluster::why_work_stays(*self, hosts, *placement.rules());
-  if (!reason && !cluster::is_cluster_calm(in.view))
-    reason = "work is not balanced while members join, fail, drain or differ in version";
-  if (!reason) return;
+  // The planner knows neither the coordinator's settings and memory nor what a grain would answer.
+  const std::string reason =
+      cluster::why_work_stays(*self, hosts, *placement.rules())
+          .value_or(
+              cluster::is_cluster_calm(in.view)
+                  ? "its busiest grains have timers or children, or have moved recently, or "
+                    "cluster.balance-work is off"
+                  : "work is not balanced while members join, fail, drain or differ in version");
   const std::string name = in.node.name();
   in.add(FindingKind::saturated, name,
-         name + " is saturated while other members have room: " + *reason)
+         name + " is saturated while other members have room: " + reason)
       .caused_by(FindingKind::stalled, name)
       .links_to("member", name);
 }
