@@ -96,6 +96,14 @@ TEST_CASE_FIXTURE(ZonedMembers, "a preferred node zone yields to pins, and to it
   CHECK(actors_after({4, 0, 0, 0, 0}) == Counts{1, 1, 1, 0, 1});
 }
 
+TEST_CASE_FIXTURE(ZonedMembers, "a lost preferred node zone lets no drain use an excluded one") {
+  for (Host& host : hosts) host.kinds = {"list"};
+  zones = {.prefer = {"lost"}, .exclude = {"a"}};
+  CHECK(check_drain_of_grains(hosts[3].id, hosts, rules).has_value());
+  zones.exclude.emplace_back("c");
+  CHECK_FALSE(check_drain_of_grains(hosts[3].id, hosts, rules).has_value());
+}
+
 TEST_CASE_FIXTURE(ZonedMembers, "new work is spread over node zones of any size") {
   zones.spreads = true;
   std::string in_turn;

@@ -15,10 +15,11 @@ class GroupBalancer {
  public:
   GroupBalancer(const PlacedActor& example, const std::vector<Host>& hosts,
                 const PlacementRules& rules)
-      : hosts_(hosts), rules_(rules), zones_(rules.zones_of(example.kind)) {
+      : hosts_(hosts), rules_(rules) {
+    const ZoneRules& zones = rules.zones_of(example.kind);
     for (const Host& host : hosts)
       if (host.can_run(example.kind, example.role))
-        shares_[host.id] = {&host, sharing_zone(host, zones_)};
+        shares_[host.id] = {&host, sharing_zone(host, zones)};
     const auto choice = choose_node({.kind = example.kind, .role = example.role}, hosts, rules);
     std::size_t targets = 0;
     for (const std::size_t index : choice.eligible) {
@@ -105,8 +106,7 @@ class GroupBalancer {
 
   const char* why_excluded(const Host& host, const PlacedActor& actor) const {
     if (host.status.weight == 0) return "its node has the weight 0";
-    return objection_to(host, rules_.policy_of(actor.kind)).empty() &&
-                   !is_in_preferred_zone(host, zones_)
+    return broken_preference(actor, host, rules_) == kPrefersOtherZone
                ? kPrefersOtherZone
                : "the policy excludes its node";
   }
@@ -161,7 +161,6 @@ class GroupBalancer {
 
   const std::vector<Host>& hosts_;
   const PlacementRules& rules_;
-  const ZoneRules& zones_;
   std::map<MemberId, Share> shares_;
   // Both are by Share::zone. The counts are those of the allowed hosts.
   std::map<std::string_view, std::vector<Share*>> targets_;

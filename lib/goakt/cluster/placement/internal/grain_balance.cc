@@ -137,7 +137,8 @@ void balance_grains(const Balance& wish, const PlacementRules& rules,
         transfer.reason = !from.is_allowed ? "its weight or the policy excludes their node"
                                            : "their node has " + std::to_string(from.load->active) +
                                                  ", the target " + std::to_string(to.load->active);
-        if (!from.is_allowed && !is_in_preferred_zone(*from.host, rules.zones_of(kind)))
+        if (!from.is_allowed &&
+            broken_preference({.kind = kind}, *from.host, rules) == kPrefersOtherZone)
           transfer.reason = kPrefersOtherZone;
         plan.transfers.push_back(std::move(transfer));
       }
