@@ -42,6 +42,7 @@ def dry_run(node, method, path, body=None):
 def test_a_policy_spreads_over_prefers_and_excludes_node_zones(nodes):
     first = nodes[0]
     assert "no member is in the node zone north" in first.ctl("placement", "set", "--prefer-node-zone", "north", code=3)
+    first.ctl("placement", "set", "--prefer-node-zone", "no zone", "--force", code=2)
     first.ctl("placement", "set", "--kind", KIND, "--spread-node-zones")
     for number in range(8):
         first.ctl("spawn", f"c{number}", "--kind", KIND, "--placement", "rr")

@@ -256,8 +256,8 @@ void read_policy_fields(server::Fields& fields, PlacementPolicy& policy) {
   policy.exclude = fields.texts("exclude").value_or(policy.exclude);
   const auto read_zones = [&](const char* key, std::vector<std::string>& zones) {
     zones = fields.texts(key).value_or(zones);
-    if (std::ranges::count(zones, std::string()) != 0)
-      fields.add_error(key, "must not contain an empty name");
+    if (!std::ranges::all_of(zones, names::is_node_name))
+      fields.add_error(key, "must contain only names that are valid for node.zone");
   };
   read_zones("preferNodeZones", policy.zones.prefer);
   read_zones("excludeNodeZones", policy.zones.exclude);
