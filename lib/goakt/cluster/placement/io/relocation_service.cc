@@ -13,12 +13,14 @@
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/placement/planner.h"
 #include "goakt/cluster/placement/relocator.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -113,28 +115,33 @@ void RelocationService::stop() {
 }
 
 void RelocationService::hand_over_singletons() {
-  std::vector<Pid> singletons = system_.actors();
-  // One whose move has no result yet may run on another node, and a stop would follow it there.
-  std::erase_if(singletons,
-                [](const Pid& actor) { return !actor.is_singleton() || is_moving(actor); });
+  const MemberId self = cluster_.view->self_id();
+  std::map<std::string, Pid> singletons;
+  Inventory inventory;
+  for (const Pid& actor : system_.actors()) {
+    // One whose move has no result yet may run on another node, and a stop would follow it there.
+    if (!actor.is_singleton() || is_moving(actor)) continue;
+    singletons.emplace(actor.name(), actor);
+    inventory.actors.push_back({.name = actor.name(),
+                                .kind = actor.kind(),
+                                .node = self,
+                                .role = LocalActors::role_of(actor),
+                                .is_singleton = true});
+  }
   if (singletons.empty()) return;
-  const std::vector<Host> hosts = *coro::block_on([&] {
+  inventory.hosts = *coro::block_on([&] {
     return query_targets(*cluster_.client, hosts_of(cluster_.view->get()),
                          kRelocationLoadQueryTimeout);
   });
+  const Vacate wish{
+      .member = self, .moves_pinned = true, .moves_singletons = true, .may_break_rules = true};
+  const Plan planned = plan({wish}, *cluster_.rules->cached(), inventory);
   // At the same time, so that a slow start delays no other.
   BlockingPool transfers("goakt-placement", singletons.size());
-  for (const Pid& actor : singletons) {
-    const PlacedActor singleton{.name = actor.name(),
-                                .kind = actor.kind(),
-                                .node = cluster_.view->self_id(),
-                                .role = LocalActors::role_of(actor),
-                                .is_singleton = true};
-    const NodeChoice choice = choose_node(
-        singleton, hosts, *cluster_.rules->cached(),
-        {.use_excluded = UseExcluded::if_no_other, .is_live_move = true, .moves_pinned = true});
-    if (choice.eligible.empty()) continue;
-    transfers.submit([this, actor, target = hosts[choice.best]] { hand_over(actor, target); });
+  for (const PlannedMove& move : planned.moves) {
+    const Host& target = *std::ranges::find(inventory.hosts, move.to, &Host::id);
+    transfers.submit(
+        [this, actor = singletons.at(move.name), target] { hand_over(actor, target); });
   }
   transfers.finish();
 }
