@@ -56,6 +56,7 @@ void plan_move(const PlacedActor& actor, const Vacate& wish, const PlacementRule
     how.use_excluded = wish.to.empty() ? UseExcluded::if_no_other : UseExcluded::like_any_other;
   const bool is_bound = is_bound_to_oldest(actor, hosts);
   if (is_bound && !wish.moves_singletons) {
+    // `goaktctl cluster roll` recognises the end of this reason, which release 3.0 sends too.
     plan.staying.push_back(
         leave_in_place(actor, std::string(kWhileMixed) + ", a singleton moves when its node leaves",
                        Problem::singleton_not_movable));

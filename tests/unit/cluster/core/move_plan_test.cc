@@ -135,6 +135,8 @@ TEST_CASE_FIXTURE(Fleet, "an evacuation says why actors do not move") {
   CHECK(plan.blocked[2].reason == "it is pinned to its node");
   REQUIRE(plan.staying.size() == 2);
   CHECK(plan.staying[1].reason.starts_with(kWhileMixed));
+  // `goaktctl cluster roll` depends on these words.
+  CHECK(plan.staying[1].reason.ends_with("a singleton moves when its node leaves"));
 
   hosts[1].actors = 100;
   CHECK(targets(evacuation({.moves_pinned = true})) == "c=1");
