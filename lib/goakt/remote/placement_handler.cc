@@ -133,29 +133,29 @@ void serve_hand_over(const HandlerContext& node, const Request& request, Respond
 
 MoveActorsResponse write_outcomes(const std::vector<MoveResult>& results) {
   MoveActorsResponse response;
-  for (const MoveResult& result : results) {
+  for (const auto& [status, losses] : results) {
     MoveActorsResponse::Outcome& outcome = *response.add_outcomes();
-    if (result) {
-      for (const Loss& loss : *result) wire::write_loss(loss, *outcome.add_losses());
-      continue;
-    }
-    outcome.set_error(std::string(error_name(result.error().code())));
-    const std::string& hint = result.error().hint();
-    outcome.set_message(result.error().message() + (hint.empty() ? "" : "; " + hint));
+    for (const Loss& loss : losses) wire::write_loss(loss, *outcome.add_losses());
+    if (status) continue;
+    outcome.set_error(std::string(error_name(status.error().code())));
+    const std::string& hint = status.error().hint();
+    outcome.set_message(status.error().message() + (hint.empty() ? "" : "; " + hint));
   }
   return response;
 }
 
-MoveResult read_outcome(const MoveActorsResponse::Outcome& outcome) {
-  if (outcome.error().empty()) {
-    std::vector<Loss> losses;
-    for (const auto& loss : outcome.losses()) losses.push_back(wire::read_loss(loss));
-    return shorten(std::move(losses));
-  }
+Status read_move_status(const MoveActorsResponse::Outcome& outcome) {
+  if (outcome.error().empty()) return {};
   for (std::size_t i = 0; i < kErrorCodes; ++i)
     if (const auto code = static_cast<ErrorCode>(i); error_name(code) == outcome.error())
       return fail(code, outcome.message());
   return fail(ErrorCode::internal, outcome.message());
+}
+
+MoveResult read_outcome(const MoveActorsResponse::Outcome& outcome) {
+  std::vector<Loss> losses;
+  for (const auto& loss : outcome.losses()) losses.push_back(wire::read_loss(loss));
+  return {read_move_status(outcome), shorten(std::move(losses))};
 }
 
 }  // namespace

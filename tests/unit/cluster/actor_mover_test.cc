@@ -313,9 +313,9 @@ struct Member {
   // Moves "x", and returns the kind and the path of each loss.
   std::string losses_of_move(const NodeMeta& target) {
     const auto results = try_moves({"x"}, target, {kLong, kLong});
-    REQUIRE(results.at(0));
+    REQUIRE(results.at(0).status);
     std::string text;
-    for (const Loss& loss : *results[0])
+    for (const Loss& loss : results[0].losses)
       text.append(to_string(loss.kind)).append(" ").append(loss.what).append(";");
     return text;
   }
@@ -690,6 +690,16 @@ TEST_CASE_FIXTURE(Trio, "a tree whose move fails continues on the source with it
   CHECK_FALSE(b.runs("child"));
 }
 
+TEST_CASE_FIXTURE(Trio, "a failed move names what the restart on the source has lost") {
+  REQUIRE(internal::spawn_child(x, "plain", internal::spec_of<Agent>({}), {}));
+  b.script.fails_to_restore = true;
+  const auto results = a.try_moves({"x"}, b.meta, {kLong, kLong});
+  CHECK_FALSE(results.at(0).status);
+  REQUIRE(results[0].losses.size() == 1);
+  CHECK(results[0].losses[0].what == "x/plain");
+  CHECK(results[0].losses[0].kind == Loss::Kind::state);
+}
+
 TEST_CASE_FIXTURE(Trio, "a child that asks its parent while the tree stops gets its reply") {
   send(2);
   REQUIRE(count() == 2);
@@ -756,9 +766,9 @@ TEST_CASE_FIXTURE(Trio, "a target on which the address of a descendant is taken 
 
   const auto forced = a.try_moves(
       {"x"}, b.meta, {.grace = kLong, .start_timeout = kLong, .may_lose_children = {"x"}});
-  REQUIRE(forced.at(0));
-  REQUIRE(forced[0]->size() == 1);
-  CHECK(forced[0]->front().what == "x/items/first");
+  REQUIRE(forced.at(0).status);
+  REQUIRE(forced[0].losses.size() == 1);
+  CHECK(forced[0].losses.front().what == "x/items/first");
 }
 
 TEST_CASE_FIXTURE(Trio, "the summary of a tree names the descendants that are too deep") {

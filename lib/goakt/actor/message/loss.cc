@@ -46,8 +46,8 @@ std::string describe_losses(const std::vector<Loss>& losses) {
 
 std::vector<Status> statuses_of(const std::vector<MoveResult>& results) {
   std::vector<Status> statuses;
-  for (const MoveResult& result : results)
-    statuses.push_back(result ? Status() : Status(unexpected(result.error().clone())));
+  for (const auto& [status, losses] : results)
+    statuses.push_back(status ? Status() : Status(unexpected(status.error().clone())));
   return statuses;
 }
 

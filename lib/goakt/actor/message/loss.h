@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace goakt {
@@ -29,8 +30,18 @@ struct Loss {
   bool operator==(const Loss&) const = default;
 };
 
-// The outcome of the move of one top-level actor. If it has moved, it has a list of its losses.
-using MoveResult = Result<std::vector<Loss>>;
+// The outcome of the move of one top-level actor.
+struct MoveResult {
+  MoveResult(Status moved, std::vector<Loss> lost)
+      : status(std::move(moved)), losses(std::move(lost)) {}
+
+  // Converts from a failure that has lost nothing, as a Result does.
+  MoveResult(tl::unexpected<Error> failure) : status(std::move(failure)) {}
+
+  Status status;
+  // After a failure, these are the losses of restarting the tree on its own node.
+  std::vector<Loss> losses;
+};
 
 // Returns the name of the enumerator.
 GOAKT_INTERNAL_API std::string_view to_string(Loss::Kind kind);

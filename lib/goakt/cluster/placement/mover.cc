@@ -12,7 +12,6 @@
 #include <cstddef>
 #include <deque>
 #include <map>
-#include <string_view>
 #include <utility>
 
 namespace goakt::cluster {
@@ -22,8 +21,6 @@ namespace {
 // Actors are not added to a request beyond this size.
 constexpr std::size_t kMoveBytesPerRequest = std::size_t{256} * 1024;
 
-constexpr std::string_view kRestartedWithout = "the actor has restarted on its node, without ";
-
 // Returns true if the target has certainly not started the actor.
 bool is_refused_by_target(const Error& error) {
   return error.is(ErrorCode::init_failure) || error.is(ErrorCode::unreachable) ||
@@ -31,13 +28,6 @@ bool is_refused_by_target(const Error& error) {
 }
 
 }  // namespace
-
-std::string lost_by_failed_move(const Error& error) {
-  // The response to a delegated move has the hint at the end of the message.
-  const std::string text = error.message() + error.hint();
-  const std::size_t found = text.find(kRestartedWithout);
-  return found == text.npos ? "" : text.substr(found + kRestartedWithout.size());
-}
 
 // An actor that has stopped for its move.
 struct Mover::Stopped {
@@ -60,9 +50,7 @@ struct Mover::Stopped {
   // Lets it continue here, and returns the result of its move.
   MoveResult resume(MovableActor& actor, Error why) const {
     actor.resume();
-    if (certain_losses.empty()) return unexpected(std::move(why));
-    return unexpected(
-        std::move(why).with_hint(std::string(kRestartedWithout) + describe_losses(certain_losses)));
+    return {unexpected(std::move(why)), certain_losses};
   }
 };
 
@@ -257,7 +245,7 @@ coro::Task<MoveResult> Mover::move_actor(BatchPtr batch, std::string name) {
 
   Address address = moving->record.address.on_node(batch->node().text()).value_or(Address());
   ++batch->transferring;
-  MoveResult started = co_await transfer(batch, *moving, *stopped);
+  Result<std::vector<Loss>> started = co_await transfer(batch, *moving, *stopped);
   --batch->transferring;
   if (!started) {
     GOAKT_CO_TRY(const std::optional<Address> elsewhere, co_await settle(*moving));
@@ -280,7 +268,7 @@ coro::Task<MoveResult> Mover::move_actor(BatchPtr batch, std::string name) {
   auto forwarded =
       strand_->call<void>(std::bind_front(&MovableActor::forward, actor.get(), address));
   GOAKT_CO_CHECK(co_await forwarded);
-  co_return std::move(losses);
+  co_return MoveResult(Status(), std::move(losses));
 }
 
 Result<std::unique_ptr<MovableActor>> Mover::find_movable(const Batch& batch,
@@ -328,7 +316,8 @@ coro::Task<Result<Mover::Stopped>> Mover::stop(Batch& batch, const std::string& 
   co_return std::move(*stopped);
 }
 
-coro::Task<MoveResult> Mover::transfer(BatchPtr batch, const MovingName& moving, Stopped& stopped) {
+coro::Task<Result<std::vector<Loss>>> Mover::transfer(BatchPtr batch, const MovingName& moving,
+                                                      Stopped& stopped) {
   const std::string name(moving.record.address.name());
   std::vector<Loss> losses = stopped.tree.losses;
   if (!batch->target->abilities.moves_actors) {
@@ -396,7 +385,7 @@ coro::Task<MoveResult> Mover::emigrate(BatchPtr batch, std::string name, Movable
 
   const Address address = batch->foreign->address_of(name);
   ++batch->transferring;
-  MoveResult started = co_await transfer(batch, *moving, stopped);
+  Result<std::vector<Loss>> started = co_await transfer(batch, *moving, stopped);
   --batch->transferring;
   if (!started && !is_refused_by_target(started.error())) {
     const Result<bool> is_there = co_await has_arrived(address);
@@ -415,7 +404,7 @@ coro::Task<MoveResult> Mover::emigrate(BatchPtr batch, std::string name, Movable
   // The messages wait until the record is gone. After an error, the registry tries again.
   static_cast<void>(co_await registry().call(&Claims::release, name, Claims::Reason::stopped));
   GOAKT_CO_CHECK(std::move(has_left));
-  co_return std::move(started);
+  co_return MoveResult(Status(), *std::move(started));
 }
 
 coro::Task<Result<bool>> Mover::has_arrived(Address actor) {

@@ -39,10 +39,6 @@ struct MoveOptions {
   std::set<std::string> may_lose_children = {};
 };
 
-// Returns what a move that has failed with this error has lost by restarting the tree on its node,
-// as describe_losses() words it, or an empty string.
-GOAKT_INTERNAL_API std::string lost_by_failed_move(const Error& error);
-
 // A top-level actor of this node, for the duration of one move. actor/ports/move.h describes the
 // steps. No function blocks, and callbacks may come on any thread.
 class MovableActor {
@@ -127,7 +123,8 @@ class Mover {
   Result<std::unique_ptr<MovableActor>> find_movable(const Batch& batch, const std::string& name);
   coro::Task<Result<Stopped>> stop(Batch& batch, const std::string& name, MovableActor& actor);
   // Lets the target start the actor, and returns the losses of the tree.
-  coro::Task<MoveResult> transfer(BatchPtr batch, const MovingName& moving, Stopped& stopped);
+  coro::Task<Result<std::vector<Loss>>> transfer(BatchPtr batch, const MovingName& moving,
+                                                 Stopped& stopped);
   // Sends the actors that wait for the target, one request at a time, until there are no more.
   coro::Task<> send_waiting(BatchPtr batch);
   // After a refusal or a timeout, the request may still arrive at the target, so only the store can

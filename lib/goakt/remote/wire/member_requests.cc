@@ -64,8 +64,8 @@ WorkReport read_work(const goaktd::v1::GrainLoadsResponse::Work& from) {
   return report;
 }
 
-std::vector<MoveResult> read_moves(const std::vector<TakeOver::Actor>& actors,
-                                   const internalpb::RelocateBatchResponse& answer) {
+TakeOver::Response read_moves(const std::vector<TakeOver::Actor>& actors,
+                              const internalpb::RelocateBatchResponse& answer) {
   // Null for an actor that has started.
   std::unordered_map<std::string_view, const internalpb::RelocationFailure*> failures;
   for (const std::string& name : answer.moved()) failures.emplace(name, nullptr);
@@ -73,9 +73,9 @@ std::vector<MoveResult> read_moves(const std::vector<TakeOver::Actor>& actors,
   std::unordered_map<std::string, std::vector<Loss>> losses;
   for (const auto& loss : answer.losses())
     losses[loss.what().substr(0, loss.what().find('/'))].push_back(read_loss(loss));
-  std::vector<MoveResult> outcomes;
+  TakeOver::Response outcomes;
   for (const TakeOver::Actor& actor : actors) {
-    MoveResult& outcome = outcomes.emplace_back(shorten(std::move(losses[actor.name])));
+    auto& outcome = outcomes.emplace_back(shorten(std::move(losses[actor.name])));
     const auto failure = failures.find(actor.name);
     if (failure == failures.end())
       outcome =
@@ -184,7 +184,7 @@ Encoded<std::vector<NotRelocated>> Relocate::encode(const HostPort&) const {
   return exchange;
 }
 
-Encoded<std::vector<MoveResult>> TakeOver::encode(const HostPort&) const {
+Encoded<TakeOver::Response> TakeOver::encode(const HostPort&) const {
   internalpb::RelocateBatchRequest query;
   query.set_departed_node(source);
   for (const Actor& actor : actors) {

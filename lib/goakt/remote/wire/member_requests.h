@@ -156,7 +156,7 @@ struct GOAKT_INTERNAL_API TakeOver {
     bool may_lose_children = false;
   };
 
-  using Response = std::vector<MoveResult>;
+  using Response = std::vector<Result<std::vector<Loss>>>;
   std::string source;
   std::vector<Actor> actors = {};
   // As in Relocate.

@@ -170,20 +170,16 @@ coro::Task<Status> stop_and_start(const std::string& name, const Member& from, c
       "the actor of kind " + record->kind + " was stopped, and neither node could start it"));
 }
 
-MoveResult with_losses(Status moved, std::vector<Loss> losses) {
-  GOAKT_CHECK(std::move(moved));
-  return losses;
-}
-
 // Returns a result for each of the `count` actors of a batch, also if it has failed as a whole.
 std::vector<MoveResult> results_by_actor(Result<std::vector<MoveResult>> tried, std::size_t count,
                                          bool is_cancelled) {
-  std::vector<MoveResult> results = tried ? *std::move(tried) : std::vector<MoveResult>(count);
-  for (MoveResult& result : results) {
-    if (!tried) result = unexpected(tried.error().clone());
+  std::vector<MoveResult> results;
+  if (tried) results = *std::move(tried);
+  while (!tried && results.size() < count) results.emplace_back(unexpected(tried.error().clone()));
+  for (auto& [status, losses] : results) {
     // Only a cancellation by the caller does not count as an attempt (MoveProgress::finish).
-    if (!result && result.error().is(ErrorCode::request_canceled) && !is_cancelled)
-      result = fail(ErrorCode::system_shutting_down);
+    if (!status && status.error().is(ErrorCode::request_canceled) && !is_cancelled)
+      status = fail(ErrorCode::system_shutting_down);
   }
   return results;
 }
@@ -458,7 +454,7 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::move_own(const Mov
     // A grain may take its whole grace period, for which a node that stops must not wait.
     auto waiting = coro::unless_stopped(abandons_delegated_.get_token(), std::move(arrival));
     Status arrived = co_await waiting;
-    results.push_back(with_losses(std::move(arrived), {}));
+    results.emplace_back(std::move(arrived), std::vector<Loss>());
   }
   co_return std::move(results);
 }
@@ -486,7 +482,8 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::try_move(const Mov
   if (from.is_self) {
     auto moving = move_own(batch, to, grace, stop, requires_lossless);
     GOAKT_CO_TRY(results, co_await moving);
-    if (std::ranges::any_of(results, &MoveResult::has_value)) is_forwarding_ = true;
+    if (std::ranges::any_of(results, &Status::has_value, &MoveResult::status))
+      is_forwarding_ = true;
   } else if (from.abilities.moves_actors) {
     const remote::MoveRequest request{batch.names, batch.to.text(), grace, requires_lossless};
     auto moving = coro::unless_stopped(
@@ -499,9 +496,11 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::try_move(const Mov
   } else {
     for (const std::string& name : batch.names) {
       Status moved = co_await stop_and_start(name, from, to, *open);
-      results.push_back(with_losses(
-          std::move(moved),
-          {{name, Loss::Kind::state, "it was stopped and started, without its children"}}));
+      std::vector<Loss> losses;
+      if (moved)
+        losses.push_back(
+            {name, Loss::Kind::state, "it was stopped and started, without its children"});
+      results.emplace_back(std::move(moved), std::move(losses));
     }
   }
   co_return std::move(results);

@@ -4,7 +4,6 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/loss_forecast.h"
-#include "goakt/cluster/placement/mover.h"
 
 #include <algorithm>
 #include <chrono>
@@ -159,16 +158,16 @@ class PlanExecutor {
   void note_losses(const MoveBatch& batch, const std::vector<MoveResult>& results) {
     for (std::size_t i = 0; i < results.size(); ++i) {
       const std::string& name = batch.names[i];
-      if (results[i]) {
-        for (const Loss& loss : *results[i]) losses_.add(loss);
+      const auto& [status, losses] = results[i];
+      if (status) {
+        for (const Loss& loss : losses) losses_.add(loss);
         // What both attempts have lost is reported once.
         if (const auto earlier = lost_by_failures_.find(name);
-            earlier != lost_by_failures_.end() && earlier->second == describe_losses(*results[i]))
+            earlier != lost_by_failures_.end() && earlier->second == describe_losses(losses))
           lost_by_failures_.erase(earlier);
-      } else if (std::string lost = lost_by_failed_move(results[i].error()); !lost.empty()) {
-        lost_by_failures_.try_emplace(name, std::move(lost));
-      } else if (job_.limits.requires_lossless &&
-                 results[i].error().is(ErrorCode::invalid_argument)) {
+      } else if (!losses.empty()) {
+        lost_by_failures_.try_emplace(name, describe_losses(losses));
+      } else if (job_.limits.requires_lossless && status.error().is(ErrorCode::invalid_argument)) {
         // Another attempt would only pause the actor again.
         progress_.give_up(name);
       }
@@ -264,7 +263,7 @@ class PlanExecutor {
   MoveProgress progress_{std::min(job_.limits.concurrency, remote::MoveRequest::kMaxNames),
                          std::bind_front(&PlacementService::name_of, &placement_)};
   std::set<std::string> deactivated_;  // kinds
-  // By actor, the first lost_by_failed_move().
+  // By actor, what the first of its failed moves with losses has lost.
   std::map<std::string, std::string> lost_by_failures_;
   std::uint64_t transferred_ = 0;
   TimePoint next_batch_at_ = TimePoint::min();
