@@ -78,6 +78,10 @@ def test_a_dry_run_shows_what_a_rebalance_would_do_and_changes_nothing(nodes):
     assert dry_run(first, "PATCH", f"/v1/placement/{KIND}", {"preferNodeZones": ["west"]}) == ([f"kind/{KIND}"], {"a": "n3", "b": "n3"})
     assert dry_run(first, "PUT", "/v1/placement-rules", {**before, "weights": {"n1": 0, "n2": 0}}) == (
         ["weight/n1", "weight/n2"], {"a": "n3", "b": "n3"})
+    status, brief = request(first, "PUT", "/v1/placement-rules?dryRun=true&skipPlan=true", {**before, "weights": {"n1": 0}})
+    assert (status, "plan" in brief, [one["rule"] for one in brief["detail"]["rules"]]) == (200, False, ["weight/n1"])
+    printed = first.ctl("placement", "apply", "-f", "-", "--dry-run", stdin=yaml.safe_dump({**before, "weights": {"n1": 0}}))
+    assert "a rebalance under these rules would move" in printed
     changes, moves = dry_run(first, "PATCH", "/v1/nodes/n2", {"weight": 0})
     assert (changes, list(moves)) == (["weight/n2"], ["b"])
     changes, moves = dry_run(first, "PUT", "/v1/placement/pins/a", {"node": "n2"})

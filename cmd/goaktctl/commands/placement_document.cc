@@ -103,6 +103,8 @@ int apply_placement_rules(Session& session, const std::string& file, bool is_for
   const auto put = [&](bool adds_dry_run) {
     Query query("/v1/placement-rules");
     query.add_switch("force", is_forced).add_switch("dryRun", adds_dry_run);
+    // The dry run before a change only looks for removals, so it need not plan a rebalance.
+    query.add_switch("skipPlan", adds_dry_run);
     return session.client().call({"PUT", query.target(), rules.dump(), "application/json", {}});
   };
   const auto report = [&](const goakt::admin::CallFailure& failure) {

@@ -98,7 +98,8 @@ Prepared put_rules_document(const operations::LocalNode& node, const schema::Cur
       "would change " + rule_count_text(changes),
       std::bind_front(write_rules_document, *wanted, std::ref(maintenance), std::ref(events)),
       rule_differences_json(changes)};
-  if (request.dry_run) describe_rule_change(context->current, *wanted, node, change);
+  if (request.dry_run && !query_flag(request, "skipPlan"))
+    describe_rule_change(context->current, *wanted, node, change);
   return change;
 }
 
