@@ -38,11 +38,22 @@ OrProblem<void> check_policy(const std::string& kind, const PlacementPolicy& pol
   if (kind != PlacementRules::kDefault) able = find_able_hosts(kind, {}, hosts);
   if (!able) return problem(able.error());
   const auto satisfies = [&](const Host& host) { return objection_to(host, &policy).empty(); };
-  if (std::ranges::any_of(*able, satisfies)) return {};
-  std::string detail = "no member satisfies the policy for " + kind;
-  if (!able->empty())
-    detail += " (" + able->front().name + ": " + objection_to(able->front(), &policy) + ")";
-  return problem(Problem::no_eligible_node, std::move(detail), kForceRuleHint);
+  if (std::ranges::none_of(*able, satisfies)) {
+    std::string detail = "no member satisfies the policy for " + kind;
+    if (!able->empty())
+      detail += " (" + able->front().name + ": " + objection_to(able->front(), &policy) + ")";
+    return problem(Problem::no_eligible_node, std::move(detail), kForceRuleHint);
+  }
+  // Zones without members are left to check_zone_rules(), which tells a lost one from a new one.
+  const auto is_preferred = [&](const Host& host) {
+    return is_in_preferred_zone(host, policy.zones);
+  };
+  const auto is_usable = [&](const Host& host) { return is_preferred(host) && satisfies(host); };
+  if (std::ranges::none_of(hosts, is_preferred) || std::ranges::any_of(*able, is_usable)) return {};
+  return problem(
+      Problem::no_eligible_node,
+      "no member of the preferred node zones has the kind and satisfies the policy for " + kind,
+      kForceRuleHint);
 }
 
 OrProblem<void> check_zone_rules(const ZoneRules& zones, const ZoneRules& before,

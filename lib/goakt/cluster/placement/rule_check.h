@@ -14,7 +14,8 @@
 
 namespace goakt::cluster {
 
-// Refusals: kind_not_registered; no_eligible_node if no member that has the kind satisfies it.
+// Refusals: kind_not_registered; no_eligible_node if no member that has the kind satisfies it, or
+// if the preferred zones have members, but none of those does.
 [[nodiscard]] GOAKT_INTERNAL_API OrProblem<void> check_policy(const std::string& kind,
                                                               const PlacementPolicy& policy,
                                                               const std::vector<Host>& hosts);

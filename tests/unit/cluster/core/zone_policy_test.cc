@@ -156,6 +156,16 @@ TEST_CASE_FIXTURE(ZonedMembers, "a new rule needs known node zones, and members 
   CHECK(check_zone_rules({}, zones, hosts).has_value());
 }
 
+TEST_CASE_FIXTURE(ZonedMembers, "a preferred node zone needs a member that can run the kind") {
+  CHECK(check_policy("cart", {.zones = {.prefer = {"b"}}}, hosts).has_value());
+  CHECK_FALSE(
+      check_policy("cart", {.exclude = {"3"}, .zones = {.prefer = {"b"}}}, hosts).has_value());
+  hosts[3].kinds = {"other"};
+  CHECK_FALSE(check_policy("cart", {.zones = {.prefer = {"b"}}}, hosts).has_value());
+  CHECK(check_policy("cart", {.zones = {.prefer = {"b", "c"}}}, hosts).has_value());
+  CHECK(check_policy("cart", {.zones = {.prefer = {"lost"}}}, hosts).has_value());
+}
+
 TEST_CASE("rules about node zones are stored in the keys that release 3.0 keeps") {
   PlacementRules rules;
   rules.set_policy("cart", {.exclude = {"n1"}, .zones = {{"a", "b"}, {"c"}, true}});
