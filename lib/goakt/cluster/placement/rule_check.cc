@@ -58,17 +58,20 @@ OrProblem<void> check_policy(const std::string& kind, const PlacementPolicy& pol
 
 OrProblem<void> check_zone_rules(const ZoneRules& zones, const ZoneRules& before,
                                  const std::vector<Host>& hosts) {
-  if (zones == before || zones == ZoneRules()) return {};
+  std::vector<std::string> added;
+  for (const auto list : {&ZoneRules::prefer, &ZoneRules::exclude})
+    for (const std::string& zone : zones.*list)
+      if (std::ranges::count(before.*list, zone) == 0) added.push_back(zone);
+  const bool adds_spreading = zones.spreads && !before.spreads;
+  if (added.empty() && !adds_spreading) return {};
   if (std::ranges::any_of(hosts, &Host::is_in_mixed_cluster))
     return problem(Problem::peer_unsupported,
                    std::string("not all members follow rules about node zones ") + kWhileMixed,
                    "update all members first, or set the rule anyway with --force");
-  for (const auto list : {&ZoneRules::prefer, &ZoneRules::exclude})
-    for (const std::string& zone : zones.*list)
-      if (std::ranges::count(before.*list, zone) == 0 &&
-          std::ranges::none_of(hosts, [&](const Host& host) { return host.node.zone == zone; }))
-        return problem(Problem::node_not_found, "no member is in the node zone " + zone,
-                       kForceRuleHint);
+  for (const std::string& zone : added)
+    if (std::ranges::none_of(hosts, [&](const Host& host) { return host.node.zone == zone; }))
+      return problem(Problem::node_not_found, "no member is in the node zone " + zone,
+                     kForceRuleHint);
   return {};
 }
 

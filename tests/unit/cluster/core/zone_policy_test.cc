@@ -154,6 +154,10 @@ TEST_CASE_FIXTURE(ZonedMembers, "a new rule needs known node zones, and members 
   CHECK_FALSE(check_zone_rules({.spreads = true}, {}, hosts).has_value());
   CHECK(check_zone_rules(zones, zones, hosts).has_value());
   CHECK(check_zone_rules({}, zones, hosts).has_value());
+  const ZoneRules several{.prefer = {"a", "b"}, .exclude = {"c"}, .spreads = true};
+  CHECK(check_zone_rules({.prefer = {"a"}, .spreads = true}, several, hosts).has_value());
+  CHECK(check_zone_rules({.exclude = {"c"}}, several, hosts).has_value());
+  CHECK_FALSE(check_zone_rules({.exclude = {"a"}}, several, hosts).has_value());
 }
 
 TEST_CASE_FIXTURE(ZonedMembers, "a preferred node zone needs a member that can run the kind") {
