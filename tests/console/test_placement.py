@@ -59,7 +59,7 @@ def exclude_a_zone_and_rebalance(page, node):
 
     page.click("Rebalance", "//main")
     page.click("Also actors that have started or moved in the last minute")
-    page.shows("goaktctl placement rebalance --by count --min-age 0s", DIALOG)
+    page.shows("goaktctl placement rebalance --min-age 0s", DIALOG)
     plan_shows(page, "ash", DIALOG + row_of("visits"))
     confirm(page, "Rebalance", SUCCEEDED)
     eventually("the actor has left the zone", lambda: node_of(node, "visits") in ("birch", "cedar"))

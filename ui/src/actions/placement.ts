@@ -82,19 +82,19 @@ export function unpin(name: string): Change {
 }
 
 export function rebalance(by: string, kind: string, movesNew: boolean): Change {
+  // Release 3.0 refuses `by`, so its default is omitted.
+  const unlessDefault = by === "count" ? undefined : by;
   return {
     path: "/v1/placement/rebalance",
-    // Release 3.0 refuses the member `by`.
     body: {
-      by: by === "count" ? undefined : by,
+      by: unlessDefault,
       kind: kind || undefined,
       minAgeMs: movesNew ? 0 : undefined,
     },
     command: [
       "placement",
       "rebalance",
-      "--by",
-      by,
+      ...flag("by", unlessDefault),
       ...flag("kind", kind),
       ...flag("min-age", movesNew ? "0s" : ""),
     ],
