@@ -178,9 +178,9 @@ TEST_CASE("the work of a descendant counts for its root, as long as that runs") 
   CHECK(listed(*system, "child") == BusyActor());
 
   latch.is_open = true;
-  CHECK(child.stop());
+  CHECK(child.stop_blocking());
   CHECK(listed(*system, "root").workers > 0);
-  CHECK(root.stop());
+  CHECK(root.stop_blocking());
   CHECK(report_work(*system).busiest.empty());
 }
 
