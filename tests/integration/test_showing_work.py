@@ -1,4 +1,4 @@
-"""Tests that operators see the work of nodes, who causes it, and why it stays."""
+"""Tests that operators see the work of nodes, and who causes it."""
 import contextlib
 import json
 import re
@@ -8,9 +8,8 @@ import pytest
 from support import build
 from support.admin import metric, request
 from support.cluster import Cluster, rows
-from support.findings import check_says, check_says_healthy
 from support.node import Node
-from support.waiting import DEADLINE, eventually
+from support.waiting import eventually
 
 HOT = "grain/load.hot/a"
 FLAGS = f"--plugin={build.plugin('load_plugin')}", "--system.dispatcher-workers=1", "--demo.kinds=true", "--admin.rate=0"
@@ -71,12 +70,3 @@ def test_each_member_shows_the_work_of_the_others(folder):
             assert re.search(rf"^n1 +yes .*% +{HOT} \(", idle.ctl("placement", "explain", HOT), re.MULTILINE)
         eventually(is_explained)
         assert rows(idle, "top", "--sort", "work", "--interval", "50ms")[0][0]["node"] == "n1"
-
-
-@pytest.mark.long(minutes=1.5)
-def test_the_check_names_a_grain_that_saturates_its_node(folder):
-    with busy_and_idle_node(folder) as (busy, idle):
-        finding = check_says(idle, {"saturated": "load.hot/a"}, deadline=60 + DEADLINE)["saturated"]
-        assert (finding["subject"], finding["severity"]) == ("n1", "warning")
-        set_busy(busy, False)
-        check_says_healthy(idle)

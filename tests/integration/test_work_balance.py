@@ -3,7 +3,7 @@ import pytest
 
 from support import busy
 from support.admin import create_actor, request
-from support.findings import check_says
+from support.findings import check_says, check_says_healthy
 from support.postgres import Postgres
 from support.waiting import eventually
 
@@ -43,16 +43,19 @@ def test_busy_grains_are_spread_without_an_operator_and_keyed_calls_stay_exact(f
 
 
 # The finding requires a minute of saturation.
-@pytest.mark.long
+@pytest.mark.long(minutes=1.5)
 def test_the_check_names_a_grain_that_saturates_its_node_alone(folder, database):
     with busy.BusyCluster(folder, 2, database, "--cluster.grain-rebalance-delay=1s") as cluster, busy.Callers() as callers:
         nodes = cluster.grow(2)
         callers.call_once(cluster.api[0], GRAINS, {})
         # With several callers, the grain always has a message waiting.
         callers.keep_busy(cluster.api, GRAINS[:1] * 4, WORK)
-        check_says(nodes[1], {"saturated": f"{busy.GRAIN}/{NAMES[0]}"}, deadline=180)
+        finding = check_says(nodes[1], {"saturated": f"{busy.GRAIN}/{NAMES[0]}"}, deadline=180)["saturated"]
+        assert finding["severity"] == "warning"
         assert callers.division(cluster, GRAINS) == [6, 0]
         assert not moves(*nodes)
+        callers.stop()
+        check_says_healthy(nodes[1])
 
 
 @pytest.mark.slow

@@ -146,6 +146,33 @@ TEST_CASE("as many busy actors as workers do not starve the others") {
   stop = true;
 }
 
+TEST_CASE("an actor that another thread wakes waits for one round of long turns") {
+  constexpr int kBacklog = 5000;
+  std::atomic<int> handled{0};
+  std::atomic<bool> is_slow{true};
+  auto system = threaded_system({.workers = 1});
+  const Pid newcomer = spawn_scripted(*system, "newcomer", {});
+  const Pid busy = spawn_scripted(*system, "busy", {});
+  const Do work{[&](ReceiveContext&) {
+    ++handled;
+    if (is_slow) std::this_thread::sleep_for(5ms);
+  }};
+  // The actor fills its own mailbox, so that nothing is left in the lane of this thread.
+  CHECK(busy.tell(Do{[&](ReceiveContext& ctx) {
+    for (int i = 0; i < kBacklog; ++i) ctx.tell(ctx.self(), Do(work));
+  }}));
+  REQUIRE(eventually([&] { return handled > 0; }));
+
+  std::atomic<int> handled_before{0};
+  CHECK(newcomer.tell(Do{[&](ReceiveContext&) { handled_before = handled.load(); }}));
+  const int handled_at_send = handled;
+  CHECK(eventually([&] { return handled_before > 0; }));
+  // A turn has 32 messages. A worker with short turns looks outside after 61 of them.
+  CHECK(handled_before - handled_at_send < 20 * 32);
+  is_slow = false;
+  CHECK(system->stop());
+}
+
 TEST_CASE("blocking actors have threads of their own") {
   Gate gate;
   auto system = threaded_system({.workers = 1});

@@ -331,7 +331,8 @@ bool Runner::handle_due(Cell& cell, Transactions& transactions) {
   handle_durable(cell, transactions, transactions.begin_due_message());
   gives_way_ = !this_thread.gone && transactions.has_used_due_slice();
   // The worker then looks first at the actors that other threads have made ready.
-  if (gives_way_ && this_thread.worker != nullptr) this_thread.worker->until_global = 1;
+  if (gives_way_ && this_thread.worker != nullptr)
+    this_thread.worker->until_global.store(1, std::memory_order_relaxed);
   return true;
 }
 

@@ -49,7 +49,8 @@ void continue_in_next_turn(const Pid& actor, std::uint64_t origin, std::uint32_t
     // Actors that the stream has woken may run in parallel, and this worker looks at its sockets
     // and at the actors that other threads have made ready.
     WorkerPool::hand_over();
-    if (this_thread.worker != nullptr) this_thread.worker->until_global = 1;
+    if (this_thread.worker != nullptr)
+      this_thread.worker->until_global.store(1, std::memory_order_relaxed);
   });
 }
 

@@ -129,6 +129,10 @@ void WorkerPool::redistribute(std::size_t index) {
       push_global({&cell, 1});
   // Other workers can steal from the ring, if one is awake.
   if (!worker.ring.empty()) published();
+  // kGlobalEvery long turns can take many seconds. An earlier check could starve the ring.
+  const std::uint32_t round = worker.ring.size() + 1;
+  if (worker.until_global.load(std::memory_order_relaxed) > round)
+    worker.until_global.store(round, std::memory_order_relaxed);
 }
 
 void WorkerPool::schedule_behind(Cell& cell) {
@@ -191,8 +195,11 @@ void WorkerPool::wake_one() {
 }
 
 Cell* WorkerPool::next(Worker& worker) {
-  if (GOAKT_UNLIKELY(--worker.until_global == 0)) {
-    worker.until_global = kGlobalEvery;
+  const std::uint32_t picks = worker.until_global.load(std::memory_order_relaxed) - 1;
+  if (GOAKT_LIKELY(picks != 0)) {
+    worker.until_global.store(picks, std::memory_order_relaxed);
+  } else {
+    worker.until_global.store(kGlobalEvery, std::memory_order_relaxed);
     if (is_serving()) run_jobs_between_turns(worker);
     if (with_lanes_) drain_some_lane(worker, kLaneBatchBusy);
     if (Cell* cell = take_global(worker)) return cell;

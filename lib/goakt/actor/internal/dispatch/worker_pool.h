@@ -44,8 +44,10 @@ class WorkerPool;
 struct alignas(64) Worker {
   WorkerPool* pool = nullptr;
   std::uint32_t index = 0;
-  std::uint32_t until_global = 1;  // picks until it checks the global queue
-  std::uint32_t lifo_runs = 0;     // actors taken from `lifo` in a row
+  // Picks until it checks the global queue, the lanes and its jobs; never 0. The watchdog lowers
+  // it, and an update that is lost in a race is harmless.
+  std::atomic<std::uint32_t> until_global{1};
+  std::uint32_t lifo_runs = 0;  // actors taken from `lifo` in a row
   std::uint32_t next_lane = 0;
   std::uint64_t random = 0;
   // False from when it has no actor to run until it has found one. A busy worker comes back to the
@@ -154,8 +156,8 @@ class WorkerPool final : private polling::Scheduler {
   // thread only. Returns false if there is nothing to run.
   bool run_one(Worker& worker);
 
-  // Makes the actors that are queued at a worker available to the others. For a worker whose
-  // current turn takes long.
+  // Makes the actors that are queued at a worker available to the others, and lets work from
+  // outside wait for at most one turn of each of them. For a worker whose current turn takes long.
   void redistribute(std::size_t index);
 
   // Call before a wait. If the thread is a worker, the other workers of its pool take over its
