@@ -241,10 +241,11 @@ Command actor_spawn_command() {
            {"--if-absent", &o->if_absent, "succeed if an actor of the same name and kind exists"},
            {"--placement", &o->placement,
             "how to choose the node: rr (round robin), random, least-load, hash (of the name) or "
-            "local (the default: the node that the endpoint belongs to)",
+            "local (the node that the endpoint belongs to; the default unless placement rules "
+            "apply)",
             false, "rr|random|local|least-load|hash", true},
            {"--region", &o->region, "only datacenters in this region", false, "", true},
-           {"--zone", &o->zone, "only datacenters in this zone", false, "", true},
+           {"--zone", &o->zone, "only datacenters in this zone (not a node zone)", false, "", true},
            {"--dc-label", &o->dc_labels, "only datacenters with this label, KEY=VALUE; repeatable",
             false, "", true},
            {"--singleton", &o->singleton, "spawn the actor as a cluster singleton", false, "",

@@ -254,8 +254,16 @@ void read_policy_fields(server::Fields& fields, PlacementPolicy& policy) {
     policy.strategy = *cluster::parse_strategy(*word);
   policy.role = fields.text("role").value_or(policy.role);
   policy.exclude = fields.texts("exclude").value_or(policy.exclude);
+  // The stored list uses such entries for the rules about zones.
+  const auto has_slash = [](const std::string& node) {
+    return node.find('/') != std::string::npos;
+  };
+  if (std::ranges::any_of(policy.exclude, has_slash))
+    fields.add_error("exclude", "must contain only names and addresses of nodes");
   const auto read_zones = [&](const char* key, std::vector<std::string>& zones) {
     zones = fields.texts(key).value_or(zones);
+    std::ranges::sort(zones);
+    zones.erase(std::unique(zones.begin(), zones.end()), zones.end());
     if (!std::ranges::all_of(zones, names::is_node_name))
       fields.add_error(key, "must contain only names that are valid for node.zone");
   };

@@ -237,8 +237,13 @@ tl::expected<operations::SpawnRequest, ProblemDetails> read_spawn(
   spawn.if_absent = fields.flag("ifAbsent").value_or(false);
   read_place(fields, request, spawn, node);
   read_datacenter(fields, request, spawn, node);
-  if (!spawn.datacenter.empty())
-    if (const auto others = need_datacenters(node); !others) return problem(others.error());
+  if (auto others = need_datacenters(node); !others && !spawn.datacenter.empty()) {
+    if (spawn.datacenter.zone.empty()) return problem(others.error());
+    return problem(
+        std::move(others.error())
+            .with_hint("this zone selects datacenters; for node zones, use goaktctl placement set "
+                       "--prefer-node-zone"));
+  }
   if (spawn.singleton && node.cluster() == nullptr) return problem(unsupported("singletons", node));
   if (spawn.singleton && node.registry() == nullptr)
     return problem(
