@@ -44,7 +44,7 @@ def test_a_policy_spreads_over_prefers_and_excludes_node_zones(nodes):
     assert "no member is in the node zone north" in first.ctl("placement", "set", "--prefer-node-zone", "north", code=3)
     first.ctl("placement", "set", "--prefer-node-zone", "no zone", "--force", code=2)
     first.ctl("placement", "set", "--exclude", "node-zone/spread", "--force", code=2)
-    assert "--prefer-node-zone" in first.ctl("spawn", "c", "--kind", KIND, "--zone", "west", code=4)
+    assert "--prefer-node-zone" in first.ctl("spawn", "c", "--kind", KIND, "--zone", "west", code=13)
     first.ctl("placement", "set", "--kind", KIND, "--spread-node-zones")
     for number in range(8):
         first.ctl("spawn", f"c{number}", "--kind", KIND, "--placement", "rr")
