@@ -61,8 +61,8 @@ enum class ThreadPool : std::uint8_t {
   requests,
   // Relocations and moves.
   placement,
-  // One thread for short tasks that pass on messages. They may run serializers and callbacks of
-  // applications.
+  // One thread for short tasks that pass on messages, including the turns of forwarders. They may
+  // run serializers and callbacks of applications.
   delivery,
   // One thread for the measurement of the memory, and the choice of the actors to evict.
   eviction,

@@ -183,6 +183,28 @@ class Agent final : public Actor {
   std::string moved_to_;
 };
 
+// Occupies its worker when an actor that it watches has left the node.
+class Occupier final : public Actor {
+ public:
+  struct Watch {
+    Pid actor;
+  };
+
+  explicit Occupier(Gate* gate) : gate_(*gate) {}
+
+  std::string watch(const Watch& request, ReceiveContext& ctx) {
+    ctx.watch(request.actor);
+    return {};
+  }
+
+  void ended(const Terminated&) { gate_.pass(); }
+
+  static constexpr auto handles = handlers(&Occupier::watch, &Occupier::ended);
+
+ private:
+  Gate& gate_;
+};
+
 NodeMeta meta_of(std::uint16_t port) {
   return {"sys", "127.0.0.1", 0, port, port, {}, NodeMeta::Mark{}};
 }
@@ -539,6 +561,29 @@ TEST_CASE_FIXTURE(Trio, "a stash and more messages than remoting can queue move 
   b.script.before_start.open();
   REQUIRE(moved.get());
   CHECK(count() == 70'005);
+}
+
+TEST_CASE_FIXTURE(Trio, "a forwarder passes on its messages while handlers occupy all workers") {
+  Script& script = a.script;
+  for (Gate* gate : {&script.in_handler, &script.before_claim}) {
+    gate->is_closed = true;
+    const Pid occupier =
+        *a.system->spawn<Occupier>(gate == &script.in_handler ? "first" : "second", {}, gate);
+    REQUIRE(occupier.ask<std::string>(Occupier::Watch{x}, kLong));
+  }
+  b.script.before_start.is_closed = true;
+  auto moved = a.move_later(b);
+  b.script.before_start.await();
+  send(2000);
+  b.script.before_start.open();
+  REQUIRE(moved.get());
+  script.in_handler.await();
+  script.before_claim.await();
+  await_handled(2000);
+  // So do the messages that reach it later.
+  send(1000);
+  await_handled(3000);
+  CHECK(count_of(b.find()) == 3000);
 }
 
 TEST_CASE_FIXTURE(Trio, "a bounded mailbox refuses messages during a move, and loses none") {

@@ -28,14 +28,22 @@ Status refuse(const Pid& to, Envelope* message, Error error, Refused then) {
   return unexpected(std::move(error));
 }
 
-// Delivers control messages, and messages for remote actors.
+// Delivers control messages, and messages for remote actors and for forwarders.
 Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, Refused then) {
   Cell& cell = *PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
   if ((flags & kRemote) != 0 && cell.is(generation))
     return cell.system->hooks.remote->deliver(to, message, then);
-  if (!message->type->is_control)
-    return refuse(to, message, Error(refusal_of(cell, generation)), then);
+  if (!message->type->is_control) {
+    if ((flags & kAcceptMask) != kRunning || !cell.is(generation))
+      return refuse(to, message, Error(refusal_of(cell, generation)), then);
+    // A lane would schedule the forwarder on the workers. It may still have earlier messages of
+    // this thread, which kDirectTell would let this one overtake.
+    cell.system->dispatcher.normal().flush_lane();
+    if (Status sent = enqueue(cell, generation, message); !sent)
+      return refuse(to, message, std::move(sent).error(), then);
+    return {};
+  }
   // A suspended actor takes control messages; that is how it comes back.
   if ((flags & kRunning) == 0 || !cell.is(generation)) {
     delete_envelope(message);
@@ -49,7 +57,7 @@ Status deliver_specially(const Pid& to, std::uint32_t flags, Envelope* message, 
   Cell* cell = PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
   const std::uint32_t flags = cell->flags.load(std::memory_order_acquire);
-  if (GOAKT_UNLIKELY((flags & kAcceptMask) != kRunning || !cell->is(generation) ||
+  if (GOAKT_UNLIKELY((flags & (kAcceptMask | kMoved)) != kRunning || !cell->is(generation) ||
                      message->type->is_control))
     return deliver_specially(to, flags, message, then);
   if (this_thread.worker == nullptr && (flags & kDirectTell) == 0) {

@@ -508,7 +508,11 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
       if (!is_alive) break;
       if (GOAKT_UNLIKELY(ends_turn)) {
         settle();
-        end = TurnEnd::yielded;
+        // The caller would keep a new forwarder in the pool of its former actor.
+        if (cell.has(kMoved))
+          system.dispatcher.schedule(cell);
+        else
+          end = TurnEnd::yielded;
         break;
       }
       if (system.pause.is_immediate()) system.pause.hold(cell);

@@ -113,7 +113,10 @@ void Forwarders::convert(Cell& cell, const std::string& address,
   cell.actor = new Forwarder(cell, address, std::move(route));
   cell.behaviour = &behaviour_of<Forwarder>();
   cell.masked = 0;
-  cell.flags.fetch_or(kMoved, std::memory_order_release);
+  // On the workers, each turn would wait for the handlers of all other busy actors.
+  cell.flags.fetch_or(kMoved | kBlockingPool, std::memory_order_release);
+  // A message that is left in a lane would bring the cell back to the workers.
+  system_.dispatcher.normal().drain_lanes();
   cell.flags.fetch_and(~std::uint32_t{kCountPassivation}, std::memory_order_release);
   return_stash(cell);
   Pid oldest;
@@ -155,6 +158,7 @@ void Forwarders::add(Cell& cell, const std::string& address, std::shared_ptr<Rem
   departure->descendants = {};
   convert(cell, address, std::move(route));
   leave_after_move(cell);
+  this_thread.ends_turn = true;
   if (!departure->forwards_stop) return;
   if (x.completions.empty()) x.completions.emplace_back();
   for (auto& completion : std::exchange(x.completions, {}))

@@ -22,7 +22,8 @@ namespace goakt::internal {
 
 // The cells of actors that have moved to other nodes (kMoved). Such a cell is neither in the tree
 // nor in the table of names, but keeps its mailbox and sends on each message. So the handles and
-// the address of the actor stay valid, and messages keep their order. Thread-safe.
+// the address of the actor stay valid, and messages keep their order. Its turns run in
+// ThreadPool::delivery. Thread-safe.
 class Forwarders {
  public:
   // Beyond this number the oldest forwarder stops.
@@ -30,7 +31,8 @@ class Forwarders {
 
   explicit Forwarders(System& system) : system_(system) {}
 
-  // Makes a forwarder of an actor that has been stopped for its move. Call it in the actor's turn.
+  // Makes a forwarder of an actor that has been stopped for its move. Call it in a control task
+  // of the actor. The turn then ends.
   void add(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route);
 
   // The same for an actor that was to move here from `source`, but has not started. Other nodes may

@@ -48,7 +48,7 @@ enum Flag : std::uint32_t {
   // Not in GoAkt:
   kDirectTell = 1u << 10,         // tells bypass lanes (shared queues, actors of other pools)
   kSystemPool = 1u << 11,         // runs on the runtime's own threads
-  kBlockingPool = 1u << 12,       // runs on a thread of Cell::pool
+  kBlockingPool = 1u << 12,       // runs in Cell::pool, or with kMoved in ThreadPool::delivery
   kAdmission = 1u << 13,          // bounded: sends reserve room first
   kInternal = 1u << 14,           // not a system actor, but not counted as a user actor either
   kInlineAsk = 1u << 15,          // a thread outside the runtime that asks may run the turn

@@ -80,7 +80,7 @@ void Dispatcher::schedule_specially(Cell& cell) {
   if (cell.has(kSystemPool))
     system_->schedule(cell);
   else
-    run_turns_in(pool(cell.pool), cell);
+    run_turns_in(pool(cell.has(kMoved) ? ThreadPool::delivery : cell.pool), cell);
 }
 
 void Dispatcher::submit(ThreadPool which, std::function<void()> task) {
