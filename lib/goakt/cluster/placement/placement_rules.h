@@ -108,7 +108,7 @@ struct RebalanceClaim {
   std::int64_t birthdate = 0;
   // The caller who started it.
   std::string by = {};
-  // `max_moves` is the number that remains for a successor.
+  // `max_moves` is the number that remains for a successor. With 0, there is no successor.
   RebalanceOptions options = {};
 
   bool operator==(const RebalanceClaim&) const = default;

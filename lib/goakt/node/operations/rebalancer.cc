@@ -155,7 +155,7 @@ cluster::MoveJob shed_job(const Dependencies& deps, const RebalanceOptions& opti
 
 // Returns the RebalanceOptions::max_moves of the claim. A successor rebalances by count, and a node
 // of release 3.0 would drop a new field from the claim. So a rebalance by work, which is a single
-// round anyway, leaves its successor no moves.
+// round anyway, leaves no moves, and tick() then starts no successor.
 std::uint64_t moves_of_successor(RebalanceBy measure, std::uint64_t remaining) {
   return measure == RebalanceBy::count ? remaining : 0;
 }
@@ -338,6 +338,13 @@ coro::Task<> Rebalancer::tick() {
   } else if (!claim.owner.empty()) {
     const bool is_turn = co_await is_turn_to_resume(claim);
     if (!is_turn) co_return;
+    if (claim.options.max_moves == 0) {
+      // Nothing is left to continue, but the claim would keep the members from shedding work.
+      auto removing = deps_.rules.apply(
+          [&](PlacementRules& rules) { return std::exchange(rules.rebalance, {}) == claim; });
+      static_cast<void>(co_await removing);
+      co_return;
+    }
     auto resuming = claim_and_start(claim, true, {});
     static_cast<void>(co_await resuming);
   }

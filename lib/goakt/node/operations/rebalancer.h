@@ -23,8 +23,8 @@ enum class RebalanceBy : std::uint8_t { count, work };
 
 // Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
 // runs one fails or stops working, another one continues with a new operation
-// (cluster::standby_delay), which moves nothing after a rebalance by work. Thread-safe, except that
-// tick() and stop() belong to the runner's strand.
+// (cluster::standby_delay), or only removes the claim of a rebalance by work. Thread-safe, except
+// that tick() and stop() belong to the runner's strand.
 class GOAKT_INTERNAL_API Rebalancer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.
