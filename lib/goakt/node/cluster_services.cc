@@ -487,7 +487,7 @@ void ClusterServices::open_placement_service() {
   mover_ =
       std::make_unique<cluster::ActorMover>(system_, environment_.bulk, placement_dependencies());
   placement_->open({*view_, *environment_.client, *environment_.store, *rules_, *directory_,
-                    *mover_, *grain_hand_over_});
+                    *mover_, *grain_hand_over_, settings_.get(config::kClusterBalanceWork)});
 }
 
 void ClusterServices::relay_events() {

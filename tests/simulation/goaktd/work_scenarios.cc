@@ -1,6 +1,7 @@
 // The balancing of work among nodes with one worker each. The callers check that keyed calls stay
 // exact.
 
+#include "tests/simulation/goaktd/operation.h"
 #include "tests/simulation/goaktd/scenarios.h"
 #include "tests/simulation/goaktd/work.h"
 
@@ -154,6 +155,57 @@ void balancing_awaits_update(Deployment& cluster) {
   work::finish(grains);
 }
 
+// Three nodes have equal work, but two of them also have idle grains, when the fourth one joins.
+void spread_keeps_busy_grains(Deployment& cluster) {
+  Node& late = *cluster.nodes().back();
+  const Nodes early = without(cluster.nodes(), late);
+  late.stop();
+  outwait_spread();
+  work::Grains busy, idle;
+  for (const Node* node : early) {
+    for (work::Grain* const grain : work::activate(4, *node, early)) busy.push_back(grain);
+    if (node == early.front()) continue;
+    for (work::Grain* const grain : work::activate(13, *node, early)) idle.push_back(grain);
+  }
+  work::keep_busy(busy, kHandlerTime);
+  late.start();
+  // The spread begins after 15 seconds, and a round of shedding at least 10 seconds later.
+  expect_no_move(24s, busy);
+  await_division(90s, busy, cluster.nodes(), 3);
+  within(0s, "the grains stay", [&] { return work::restless(busy); });
+  work::finish(busy);
+  // Only a call shows where a grain runs.
+  work::keep_busy(idle, 1ms);
+  within(5s, "idle grains were spread",
+         [&] { return work::on(*early.front(), idle).empty() ? "none is on the first node" : ""; });
+  work::finish(idle);
+}
+
+// The grains wait for their turns on the busy node, so the rebalance is running when its node
+// fails.
+void rebalance_by_work_has_no_successor(Deployment& cluster) {
+  outwait_spread();
+  Node& busy = *pick(cluster.nodes());
+  Node& owner = *pick(without(cluster.nodes(), busy));
+  const work::Grains grains = activate_on(busy, 6, cluster);
+  work::keep_busy(grains, kLongHandlerTime);
+  os::sleep(8s);
+  const Operation rebalance(owner, "/v1/placement/rebalance", {{"by", "work"}, {"minAgeMs", 0}});
+  owner.kill();
+  os::sleep(30s);
+  owner.start();
+  // Shedding pauses for as long as the claim of the rebalance exists.
+  await_division(90s, grains, cluster.nodes(), 3);
+  for (const Node* node : cluster.nodes()) {
+    const Reply reply = node->get("/v1/operations?type=placement.rebalance");
+    if (reply.status != 200) violation("the operations are not listed: " + reply.text());
+    for (const goakt::Json& operation : reply.body.items("items"))
+      if (operation.text("state") != "failed")
+        violation(node->name() + " has continued the rebalance: " + reply.text());
+  }
+  work::finish(grains);
+}
+
 // -- Loads of 30 minutes
 
 // Changes the load of twelve grains, and returns for how long it stays.
@@ -198,18 +250,21 @@ void run_load(Deployment& cluster) {
 std::vector<Scenario> work_scenarios() {
   const std::string one_worker = "--system.dispatcher-workers=1";
   const DeploymentOptions usual{.flags = {one_worker}};
-  return {{"shifting-hot-spots", usual, shifting_hot_spots},
-          {"even-and-indivisible-work", usual, even_and_indivisible_work},
-          {"waiting-is-no-work", usual, waiting_is_no_work},
-          {"balancing-turned-off",
-           {.flags = {one_worker, "--cluster.balance-work=false"}},
-           balancing_turned_off},
-          {"balancing-keeps-rules", usual, balancing_keeps_rules},
-          {"balancing-awaits-members", usual, balancing_awaits_members},
-          {"balancing-awaits-update", usual, balancing_awaits_update},
-          {"steady-load", usual, run_load<steady_load>, true},
-          {"random-load", usual, run_load<random_load>, true},
-          {"periodic-load", usual, run_load<periodic_load>, true}};
+  return {
+      {"shifting-hot-spots", usual, shifting_hot_spots},
+      {"even-and-indivisible-work", usual, even_and_indivisible_work},
+      {"waiting-is-no-work", usual, waiting_is_no_work},
+      {"balancing-turned-off",
+       {.flags = {one_worker, "--cluster.balance-work=false"}},
+       balancing_turned_off},
+      {"balancing-keeps-rules", usual, balancing_keeps_rules},
+      {"balancing-awaits-members", usual, balancing_awaits_members},
+      {"balancing-awaits-update", usual, balancing_awaits_update},
+      {"spread-keeps-busy-grains", {.nodes = 4, .flags = {one_worker}}, spread_keeps_busy_grains},
+      {"rebalance-by-work-has-no-successor", usual, rebalance_by_work_has_no_successor},
+      {"steady-load", usual, run_load<steady_load>, true},
+      {"random-load", usual, run_load<random_load>, true},
+      {"periodic-load", usual, run_load<periodic_load>, true}};
 }
 
 }  // namespace sim::goaktd

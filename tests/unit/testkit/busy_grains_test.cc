@@ -133,7 +133,7 @@ TEST_CASE("a named grain stays if it is pinned") {
   rules->pins[pinned.text()] = "n1";
   const auto hand_over = std::make_shared<goakt::cluster::GrainHandOver>(cluster.node(0).system());
   hand_over->transfer({"turnstile", "member", 2, 0, {pinned.text(), unpinned.text()}}, rules,
-                      [](std::uint64_t) {});
+                      /*keeps_busiest=*/true, [](std::uint64_t) {});
   cluster.advance(1s);
   CHECK(hand_over->take_batch(pinned) == nullptr);
   CHECK(hand_over->take_batch(unpinned) != nullptr);

@@ -89,7 +89,7 @@ class GOAKT_INTERNAL_API GrainAccess {
   void evacuate_some(std::string_view kind, Duration grace) const;
   // Deactivates at most `count` idle grains that GrainOptions::rebalancing and `may_leave` let
   // move, and has them activated again. Each of them first calls `on_leaving`, which is destroyed
-  // after the last call.
+  // after the last call. `may_leave` is called with a spin lock held.
   void offer(std::string_view kind, std::size_t count,
              std::function<bool(const GrainId&)> may_leave,
              std::function<void(const GrainId&)> on_leaving) const;

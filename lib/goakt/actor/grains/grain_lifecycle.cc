@@ -73,14 +73,15 @@ bool has_attachments(Cell& cell) {
   return cell.first_child != nullptr;
 }
 
-// Returns about `limit` grains with empty mailboxes. Each call continues where the last has ended,
-// so that grains which cannot move do not hide the others. Call it in the turn of the kind's
-// parent.
-std::vector<Pid> next_idle_grains(const GrainKind& kind, std::size_t limit) {
+// Returns about `limit` grains with empty mailboxes that `may_leave`. Each call continues where the
+// last has ended, so that grains which cannot move do not hide the others. Call it in the turn of
+// the kind's parent.
+std::vector<Pid> next_idle_grains(const GrainKind& kind, std::size_t limit,
+                                  const std::function<bool(const GrainId&)>& may_leave) {
   const Cell* const parent = PidAccess::cell(kind.parent);
   std::vector<Pid> grains;
   const auto take = [&](Cell& cell) {
-    if (cell.parent != parent || cell.depth() != 0) return false;
+    if (cell.parent != parent || cell.depth() != 0 || !may_leave(grain_id_of(cell))) return false;
     grains.push_back(pid_of(cell));
     return true;
   };
@@ -196,11 +197,9 @@ void offer_grains(const GrainKind& kind, std::size_t count,
   offer->on_leaving = std::move(on_leaving);
   post(kind.parent, [&kind, count, offer](Cell&) {
     // Only a grain's own turn can tell whether it may leave, so more are asked than are needed.
-    for (const Pid& grain : next_idle_grains(kind, 2 * count + 32))
+    for (const Pid& grain : next_idle_grains(kind, 2 * count + 32, offer->may_leave))
       post(grain, [count, offer](Cell& cell) {
-        if (!may_be_rebalanced(cell) || !offer->may_leave(grain_id_of(cell)) ||
-            offer->taken++ >= count)
-          return;
+        if (!may_be_rebalanced(cell) || offer->taken++ >= count) return;
         offer->on_leaving(grain_id_of(cell));
         begin_deactivation(cell, Duration::zero(), /*activates_again=*/true);
       });

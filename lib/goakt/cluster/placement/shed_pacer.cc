@@ -1,6 +1,7 @@
 #include "goakt/cluster/placement/shed_pacer.h"
 
 #include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/less_busy_node.h"
 
 #include <algorithm>
 #include <utility>
@@ -54,8 +55,11 @@ std::set<MemberId> ShedPacer::observe(const ClusterView& view, TimePoint now) {
   for (const Member& member : view.members()) {
     const NodeWork& work = member.status.work;
     if (!shares_grains(member) || !work.is_saturated()) continue;
+    // One idle member among many hardly lowers the mean, and a spread gives it only idle grains.
+    const auto relieves = [&](const Member& other) { return can_relieve(other, member); };
     if (!kLoadMargin.is_exceeded(work.load, sum.load / count) &&
-        !kUtilizationMargin.is_exceeded(work.utilization, sum.utilization / count))
+        !kUtilizationMargin.is_exceeded(work.utilization, sum.utilization / count) &&
+        std::ranges::none_of(view.members(), relieves))
       continue;
     const auto known = before.find(member.id);
     const TimePoint since = known == before.end() ? now : known->second;

@@ -28,7 +28,8 @@ class GOAKT_INTERNAL_API ShedPacer {
   static constexpr Duration kMemory = std::chrono::minutes(30);
 
   // Takes the MemberStatus::work of the members, and returns those for which a round is due: they
-  // have been saturated, and clearly busier than the mean, in all calls for kPatience.
+  // have been saturated, and clearly busier than the mean or than a member that can_relieve() them,
+  // in all calls for kPatience.
   std::set<MemberId> observe(const ClusterView& view, TimePoint now);
 
   // Forgets what it has observed. Call it instead of observe() while nothing may be shed.

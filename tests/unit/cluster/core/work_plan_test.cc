@@ -359,6 +359,18 @@ TEST_CASE_FIXTURE(Fleet, "a round is due when a saturated member has stayed abov
   CHECK_FALSE(is_due(31s));
 }
 
+TEST_CASE_FIXTURE(Fleet, "a round is due for one idle member among many saturated ones") {
+  set_members(20);
+  for (Host& host : hosts) host.status.work = {8, 1};
+  ShedPacer pacer;
+  const TimePoint start;
+  pacer.observe(view(), start);
+  CHECK(pacer.observe(view(), start + 10s).empty());
+  hosts.back().status.work = {};
+  pacer.observe(view(), start + 11s);
+  CHECK(pacer.observe(view(), start + 21s).size() == 19);
+}
+
 TEST_CASE("a grain stays for two minutes, and after a second move for the rest of half an hour") {
   ShedPacer pacer;
   const TimePoint start;

@@ -1,11 +1,13 @@
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 
+#include "goakt/actor/inspection/work.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <cstddef>
+#include <set>
 
 namespace goakt::cluster {
 
@@ -17,10 +19,17 @@ void GrainHandOver::evacuate_some(std::string_view kind, Duration grace) const {
 }
 
 void GrainHandOver::transfer(const wire::HandOverGrains& request,
-                             std::shared_ptr<const PlacementRules> rules, Done done) {
+                             std::shared_ptr<const PlacementRules> rules, bool keeps_busiest,
+                             Done done) {
   const auto batch = std::make_shared<Batch>(MemberId(request.target), std::move(done));
-  const auto may_leave = [rules = std::move(rules)](const GrainId& id) {
-    return rules->pin_of(id.text()).empty();
+  // An empty mailbox does not show that a grain is idle: a busy one has it between two calls.
+  std::set<std::string> kept;
+  if (keeps_busiest && request.names.empty())
+    for (const BusyActor& actor : report_work(runtime_.system(), WorkReport::kMaxBusiest).busiest)
+      if (actor.is_grain && actor.kind == request.kind && kept.size() < request.keep)
+        kept.insert(actor.name);
+  const auto may_leave = [rules = std::move(rules), kept = std::move(kept)](const GrainId& id) {
+    return rules->pin_of(id.text()).empty() && !kept.contains(id.text());
   };
   const auto on_leaving = [self = shared_from_this(), batch](const GrainId& id) {
     self->add_to_batch(id, batch);

@@ -64,9 +64,10 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
   // Requires that placement avoids this node.
   void evacuate_some(std::string_view kind, Duration grace) const;
   // Moves idle grains, or those that the request names, unless they are pinned to a member; see
-  // GrainAccess::offer. Calls `done` once, on any thread.
+  // GrainAccess::offer. With `keeps_busiest`, the share that stays consists of the busiest grains,
+  // except those that the request names. Calls `done` once, on any thread.
   void transfer(const wire::HandOverGrains& request, std::shared_ptr<const PlacementRules> rules,
-                Done done);
+                bool keeps_busiest, Done done);
   // Moves one grain, even if it is busy, to the member. Errors:
   // actor_not_found; no_eligible_node if it has not arrived there.
   void move(const GrainId& id, const Member& target, Duration grace,

@@ -345,7 +345,10 @@ void PlacementService::hand_over_grains(const wire::HandOverGrains& request,
                                         std::function<void(std::uint64_t)> done) {
   const auto open = cluster();
   if (!open) return done(0);
-  open->hand_over.transfer(request, open->rules.cached(), std::move(done));
+  // A move by count must not undo the balancing of work. Without that balancing, it is the only way
+  // in which a new member gets busy grains.
+  const bool keeps_busiest = open->balances_work && !is_mixed(open->view.get());
+  open->hand_over.transfer(request, open->rules.cached(), keeps_busiest, std::move(done));
 }
 
 coro::Task<Result<std::vector<PlacedActor>>> PlacementService::find_actors(std::string name) const {

@@ -52,6 +52,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
     Directory& directory;
     ActorMover& mover;
     GrainHandOver& hand_over;
+    bool balances_work;  // as in PlacementDependencies
   };
 
   explicit PlacementService(std::shared_ptr<MemberStates> states) : states_(std::move(states)) {}
