@@ -646,7 +646,7 @@ components:
         load: {type: number, minimum: 0, description: "running and runnable actors for each worker; it can exceed 1"}
         utilization: {type: number, minimum: 0, maximum: 1, description: "share of the workers' time in which they ran actors; a node is saturated from 0.8 on"}
         workers: {type: integer, minimum: 0, description: the number of worker threads}
-        busiest: {type: array, items: {$ref: "#/components/schemas/BusyActor"}, description: "at most 10, the busiest first"}
+        busiest: {type: array, items: {$ref: "#/components/schemas/BusyActor"}, description: "at most 10, the busiest first; none whose workers round to 0"}
     BusyActor:
       type: object
       description: "A grain, or a top-level actor together with its descendants"
@@ -681,7 +681,8 @@ components:
     RebalanceRequest:
       type: object
       properties:
-        by: {enum: [count, work], default: count, description: "with work, saturated members hand their busiest actors and grains to less busy ones, in one round; that gets peer-unsupported while a member runs GoAkt (Go) or release 3.0, and release 3.0 refuses the member. If a rebalance by count moves nothing although a member is saturated, its result or the `detail` of its plan has `warnings`"}
+        by: {enum: [count, work], default: count, description: "with work, saturated members hand their busiest actors and grains to less busy ones, in one round; that gets peer-unsupported while a member runs GoAkt (Go) or release 3.0, and release 3.0 refuses the member. If a rebalance by count moves nothing although a member is saturated, or the plan of a rebalance by work has no moves, its result or the `detail` of its plan has `warnings`"}
+        requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; if the node fails, no member continues the moves; release 3.0 refuses the member"}
         kind: {type: string, description: "only actors or grains of this kind; grains that are not durable move only if it is set, and lose their state"}
         maxMoves: {type: integer, minimum: 1, description: of actors and grains together}
         tolerance: {type: string, default: "10%"}
@@ -1461,5 +1462,5 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}
         failuresTruncated: {type: integer, minimum: 0}
         problem: {$ref: "#/components/schemas/ShortProblem"}
-        result: {type: object, description: "If a drain, leave, move, rebalance or evacuation has lost something, `losses` is an array of Loss. The result of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, or a rebalance has found them uneven, `grains` is the number of those that have left their node; the rebalance also has `grainMoves`, each with kind, from, to, planned, moved and reason. If a drain has waited for tells, `waitingTells` is the number of those that still depend on the node. A drain or leave of a node has up to 1,000 `schedules` that end with it, each with ref, target and reason; `schedulesTruncated` counts the others. The `detail` of its plan has the same two members. A dc.evacuate has `actors`, `remaining` and `grains` as a drain does, `successor`, and `store` once the successor serves it. A dc.promote has `store`, `formerOwner` and, if the datacenter was drained, `activated`. Both have `warnings`, as the `detail` of their plans does"}
+        result: {type: object, description: "If a drain, leave, move, rebalance or evacuation has lost something, `losses` is an array of Loss. The result of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, or a rebalance has found them uneven, `grains` is the number of those that have left their node; the rebalance also has `grainMoves`, each with kind, from, to, planned, moved and reason, and by work with the name of the grain. If a drain has waited for tells, `waitingTells` is the number of those that still depend on the node. A drain or leave of a node has up to 1,000 `schedules` that end with it, each with ref, target and reason; `schedulesTruncated` counts the others. The `detail` of its plan has the same two members. A dc.evacuate has `actors`, `remaining` and `grains` as a drain does, `successor`, and `store` once the successor serves it. A dc.promote has `store`, `formerOwner` and, if the datacenter was drained, `activated`. Both have `warnings`, as the `detail` of their plans does"}
     OperationList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Operation"}}}}

@@ -65,6 +65,36 @@ def test_a_rebalance_by_work_moves_actors_with_a_backlog_although_the_counts_are
 
 
 @pytest.mark.slow
+def test_a_plan_by_work_names_its_grains(folder):
+    with saturated_and_idle_node(folder, "--cluster.balance-work=false") as (first, second):
+        grains = {f"grain/grains.busy/{number}" for number in range(3)}
+        for grain in grains:
+            first.ctl("send", grain, "--type", "grains.Work", "--json", '{"ms":10}', "--count", "3000")
+
+        def planned():
+            plan = rebalance(second, "--by", "work", "--kind", "grains.busy", "--dry-run")
+            return {move["name"] for move in plan["detail"]["moves"] if "to" in move}
+        assert eventually("the plan has moves", planned) <= grains
+
+
+def test_a_rebalance_lists_staying_grains_once_and_can_refuse_to_lose_them(folder):
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('grain_plugin')}", f"--state.sqlite.path={folder}/state.db",
+                      "--remoting.insecure=true", "--admin.rate=0")
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0, "--node.name=n1").ready() as first, cluster.start(1).ready(), cluster.start(2).ready():
+        cluster.settled()
+        assert [activate(first, f"grains.counter/{number}") for number in range(6)] == ["n1"] * 6
+
+        def two_shares_stay_in_one_row():
+            rows = rebalance(first, "--dry-run")["detail"]["moves"]
+            assert [(row["name"], row["count"]) for row in rows] == [("grain/grains.counter/*", 4)]
+        eventually(two_shares_stay_in_one_row)
+        assert "would lose" in first.ctl("placement", "rebalance", "--kind", "grains.counter", "--require-lossless", "-y", code=4)
+        assert rebalance(first, "--require-lossless")["progress"]["done"] == 0
+        assert "no active member is saturated" in rebalance(first, "--by", "work")["result"]["warnings"][0]
+
+
+@pytest.mark.slow
 def test_a_saturated_node_yields_only_grains_that_may_move(folder):
     with saturated_and_idle_node(folder) as (first, _):
         assert [activate(first, f"grains.busy/{number}") for number in range(3)] == ["n2"] * 3

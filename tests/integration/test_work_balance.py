@@ -41,6 +41,10 @@ def test_busy_grains_are_spread_without_an_operator_and_keyed_calls_stay_exact(f
                     assert any(event["actor"].endswith(name) and event["reason"] for event in events), (name, events)
         eventually(each_node_has_work_and_each_move_an_event, deadline=120)
 
+        moved = moves(*nodes)[0]["actor"]
+        for name in moved, moved.removeprefix("grain/"):
+            assert moved in nodes[-1].ctl("events", "--type", "grain.moved", "--actor", name)
+
 
 # The finding requires a minute of saturation.
 @pytest.mark.long(minutes=1.5)

@@ -109,9 +109,13 @@ std::string staying_grain_lines(const Json& operation) {
   for (const Json& transfer : operation.items("result.grainMoves")) {
     const auto planned = transfer.count("planned").value_or(0);
     const auto moved = transfer.count("moved").value_or(0);
+    const std::string grains =
+        transfer.find("name") != nullptr
+            ? cell_at(transfer, "name")
+            : std::to_string(planned - moved) + " of " + cell_at(transfer, "kind");
     if (moved < planned && shown++ < kFailuresShown)
-      text += "\n  " + std::to_string(planned - moved) + " of " + cell_at(transfer, "kind") +
-              " did not move to " + cell_at(transfer, "to") + ": " + cell_at(transfer, "reason");
+      text += "\n  " + grains + " did not move to " + cell_at(transfer, "to") + ": " +
+              cell_at(transfer, "reason");
   }
   return text;
 }

@@ -60,6 +60,8 @@ struct Plan {
   std::vector<PlannedMove> staying = {};
   // What an even spread would need, but the options of the kind forbid.
   std::vector<GrainTransfer> staying_grains = {};
+  // Why a Shed that an operator has asked for moves nothing; for people.
+  std::vector<std::string> warnings = {};
 
   // -- Set by forecast_losses().
   LossReport losses = {};

@@ -38,6 +38,7 @@ class OperationObserver final : public cluster::PlanObserver {
 
   coro::Task<> on_moves(const cluster::Plan& plan, std::size_t actors) override {
     co_await journal_.add_plan(plan);
+    if (!plan.warnings.empty()) operation_.add_result({{"warnings", plan.warnings}});
     operation_.set_total(actors);
     operation_.set_phase("moving-actors");
   }
@@ -169,9 +170,11 @@ void report_transfers(Operation& operation, const cluster::PlacementService& pla
   for (const auto& [transfer, moved, failure] : outcomes) {
     const auto& [from, request, reason] = transfer;
     all_moved += moved;
-    if (failure) operation.item_failed({request.kind, "grain", *failure, reason});
+    const std::string& name = request.names.empty() ? request.kind : request.names.front();
+    if (failure) operation.item_failed({name, "grain", *failure, reason});
     operation.item_skipped(request.count - moved - (failure ? 1 : 0));
     Json json;
+    if (!request.names.empty()) json.set("name", name);
     json.set("kind", request.kind).set("from", placement.name_of(from.id));
     json.set("to", placement.name_of(MemberId(request.target))).set("planned", request.count);
     transfers.push_back(std::move(json.set("moved", moved).set("reason", reason)));

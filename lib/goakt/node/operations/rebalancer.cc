@@ -153,11 +153,10 @@ cluster::MoveJob shed_job(const Dependencies& deps, const RebalanceOptions& opti
   return {{.shed = cluster::Shed{options}}, take_inventory, {.concurrency = options.concurrency}};
 }
 
-// Returns the RebalanceOptions::max_moves of the claim. A successor rebalances by count, and a node
-// of release 3.0 would drop a new field from the claim. So a rebalance by work, which is a single
-// round anyway, leaves no moves, and tick() then starts no successor.
-std::uint64_t moves_of_successor(RebalanceBy measure, std::uint64_t remaining) {
-  return measure == RebalanceBy::count ? remaining : 0;
+// Returns the RebalanceOptions::max_moves of the claim. A successor has the default mode, so a
+// rebalance in any other mode leaves no moves, and tick() then starts no successor.
+std::uint64_t moves_of_successor(RebalanceMode mode, std::uint64_t remaining) {
+  return mode.measure == RebalanceBy::count && !mode.requires_lossless ? remaining : 0;
 }
 
 }  // namespace
@@ -237,25 +236,25 @@ coro::Task<bool> Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
 }
 
 OrProblem<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const std::string& by,
-                                          const std::string& request_id, RebalanceBy measure) {
-  return runner_.block_on(start_if_idle({.by = by, .options = options}, request_id, measure));
+                                          const std::string& request_id, RebalanceMode mode) {
+  return runner_.block_on(start_if_idle({.by = by, .options = options}, request_id, mode));
 }
 
 coro::Task<OrProblem<OperationPtr>> Rebalancer::start_if_idle(RebalanceClaim wanted,
                                                               std::string request_id,
-                                                              RebalanceBy measure) {
+                                                              RebalanceMode mode) {
   const auto lock = co_await locks_.acquire(kStartLock, coro::Locks::Mode::exclusive);
   if (is_stopped_) co_return problem(Error(ErrorCode::system_shutting_down));
   if (operation_ && !operation_->has_finished())
     co_return problem(Problem::wrong_state, "a rebalance is running",
                       "goaktctl op get --wait " + operation_->id());
-  auto starting = claim_and_start(std::move(wanted), false, std::move(request_id), measure);
+  auto starting = claim_and_start(std::move(wanted), false, std::move(request_id), mode);
   co_return co_await starting;
 }
 
 coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim wanted, bool resumes,
                                                                 std::string request_id,
-                                                                RebalanceBy measure) {
+                                                                RebalanceMode mode) {
   if (!deps_.view.get().has_quorum()) co_return problem(Error(ErrorCode::cluster_quorum));
   const RebalanceClaim known = deps_.rules.cached()->rebalance;
   Result<OwnerState> owner = OwnerState::gone;
@@ -266,7 +265,7 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
     found = rules.rebalance;
     rules.rebalance = {deps_.view.self_id(), deps_.birthdate.time_since_epoch().count(), wanted.by,
                        wanted.options};
-    rules.rebalance.options.max_moves = moves_of_successor(measure, wanted.options.max_moves);
+    rules.rebalance.options.max_moves = moves_of_successor(mode, wanted.options.max_moves);
     if (resumes) return found == wanted;
     return found.owner.empty() || is_own(found) ||
            (found == known && cluster::needs_successor(*owner));
@@ -277,8 +276,8 @@ coro::Task<OrProblem<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim w
     co_return problem(Problem::wrong_state,
                       "a rebalance is running on " + deps_.view.name_of(found.owner),
                       "goaktctl op list --running --node " + deps_.view.name_of(found.owner));
-  const auto work = [this, options = wanted.options, measure](Operation& operation) {
-    return run(operation, options, measure);
+  const auto work = [this, options = wanted.options, mode](Operation& operation) {
+    return run(operation, options, mode);
   };
   auto started = runner_.start({"placement.rebalance", "cluster", wanted.by, request_id}, work);
   if (started) operation_ = *started;
@@ -301,17 +300,18 @@ cluster::SharedRules::Change Rebalancer::release_of_claim() const {
 }
 
 coro::Task<Status> Rebalancer::run(Operation& operation, const RebalanceOptions& options,
-                                   RebalanceBy measure) {
-  cluster::MoveJob job = measure == RebalanceBy::work
+                                   RebalanceMode mode) {
+  cluster::MoveJob job = mode.measure == RebalanceBy::work
                              ? shed_job(deps_, options)
                              : balance_job(deps_, options, deps_.clock.now() + kMapSettleTimeout,
                                            operation.stop_token());
+  job.limits.requires_lossless = mode.requires_lossless;
   job.may_move = [&](std::uint64_t moves) {
-    return renew_claim(moves_of_successor(measure, options.max_moves - moves));
+    return renew_claim(moves_of_successor(mode, options.max_moves - moves));
   };
   auto moving = run_moves(operation, deps_.placement, std::move(job), {});
   Status ended = co_await moving;
-  if (ended && measure == RebalanceBy::count && operation.status().done == 0)
+  if (ended && mode.measure == RebalanceBy::count && operation.status().done == 0)
     if (const auto warnings = warn_of_saturation(); !warnings.empty())
       operation.add_result({{"warnings", warnings}});
   // After a failure, tick() tries again.

@@ -21,10 +21,16 @@ namespace goakt::operations {
 // What a rebalance levels: with a cluster::Balance, or with one round of cluster::Shed.
 enum class RebalanceBy : std::uint8_t { count, work };
 
+// The options that a cluster::RebalanceClaim lacks, because a node of release 3.0 would drop them.
+struct RebalanceMode {
+  RebalanceBy measure = RebalanceBy::count;
+  bool requires_lossless = false;
+};
+
 // Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
 // runs one fails or stops working, another one continues with a new operation
-// (cluster::standby_delay), or only removes the claim of a rebalance by work. Thread-safe, except
-// that tick() and stop() belong to the runner's strand.
+// (cluster::standby_delay), or only removes the claim of a rebalance by work or a lossless one.
+// Thread-safe, except that tick() and stop() belong to the runner's strand.
 class GOAKT_INTERNAL_API Rebalancer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.
@@ -41,7 +47,7 @@ class GOAKT_INTERNAL_API Rebalancer {
   // errors of the store, for which it blocks.
   [[nodiscard]] OrProblem<OperationPtr> start(const cluster::RebalanceOptions& options,
                                               const std::string& by, const std::string& request_id,
-                                              RebalanceBy measure = RebalanceBy::count);
+                                              RebalanceMode mode = {});
 
   // Continues an abandoned rebalance, and starts that of cluster.rebalance-on-join. Call it
   // periodically, on the strand.
@@ -64,13 +70,13 @@ class GOAKT_INTERNAL_API Rebalancer {
   // Returns true if the claim has needed a successor for this node's standby_delay().
   coro::Task<bool> is_turn_to_resume(const cluster::RebalanceClaim& claim);
   coro::Task<OrProblem<OperationPtr>> start_if_idle(cluster::RebalanceClaim wanted,
-                                                    std::string request_id, RebalanceBy measure);
+                                                    std::string request_id, RebalanceMode mode);
   // With `resumes`, `wanted` must still be the claim in the store. Requires the lock.
   coro::Task<OrProblem<OperationPtr>> claim_and_start(cluster::RebalanceClaim wanted, bool resumes,
                                                       std::string request_id,
-                                                      RebalanceBy measure = RebalanceBy::count);
+                                                      RebalanceMode mode = {});
   coro::Task<Status> run(Operation& operation, const cluster::RebalanceOptions& options,
-                         RebalanceBy measure);
+                         RebalanceMode mode);
   // Checks that the rebalance may continue, and records how many moves a successor may make.
   // Error: request_canceled.
   coro::Task<Status> renew_claim(std::uint64_t remaining_moves);

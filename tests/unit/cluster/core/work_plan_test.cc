@@ -122,6 +122,30 @@ TEST_CASE_FIXTURE(Fleet, "one round divides the work of a saturated member among
   CHECK(after({.sources = {member_id(1)}}) == Counts{4, 2, 4, 2});
 }
 
+TEST_CASE_FIXTURE(Fleet, "the reason of a move has utilizations in whole percent") {
+  set({12, 0});
+  hosts[1].work.work.utilization = 0.0001;
+  CHECK(shed().transfers.at(0).reason.ends_with("the target has load 0.00, 0 % busy"));
+}
+
+TEST_CASE_FIXTURE(Fleet, "a rebalance by work without moves says why") {
+  using Texts = std::vector<std::string>;
+  const Shed asked{RebalanceOptions()};
+  set({12, 0});
+  CHECK(shed(asked).warnings.empty());
+  hosts[0].name = "n1";
+  hosts[0].work.work = {0.76, 0.76};
+  CHECK(shed(asked).warnings == Texts{"no active member is saturated, so no work moves; the "
+                                      "busiest is n1, with load 0.76, 76 % busy"});
+
+  set({1, 1, 0});
+  hosts[0].name = "n1";
+  hosts[1].name = "n2";
+  const std::string dominant = " alone takes 100 % of a worker, and cannot be divided";
+  CHECK(shed(asked).warnings == Texts{"n1 is saturated, but " + cart(0) + dominant,
+                                      "n2 is saturated, but " + cart(1) + dominant});
+}
+
 TEST_CASE_FIXTURE(Fleet, "between saturated members, a round moves little") {
   set({6, 3, 3});
   CHECK(after() == Counts{4, 4, 4});

@@ -39,6 +39,12 @@ TEST_CASE("the document of a report has rounded figures and the ten busiest") {
         R"({"name":"grain/cart/0","kind":"cart","grain":true,"workers":0.25})");
 }
 
+TEST_CASE("a trace of earlier work is not among the busiest") {
+  WorkReport report{.workers = 1};
+  report.busiest.push_back({"grain/cart/7", "cart", true, 0.001});
+  CHECK(work_json(report).items("busiest").empty());
+}
+
 TEST_CASE("a member without current figures is not taken for an idle one") {
   cluster::Member member;
   CHECK_FALSE(has_known_work(member));

@@ -64,8 +64,8 @@ struct WorkAccount {
   }
 
   std::string describe() const {
-    return "load " + format_fixed(measured.load, 2) + ", " + as_percent(measured.utilization) +
-           " busy";
+    return "load " + format_fixed(measured.load, 2) + ", " +
+           format_fixed(100 * measured.utilization, 0) + " % busy";
   }
 };
 
@@ -120,14 +120,17 @@ class WorkBalancer {
       else
         plan.moves.push_back({actor.name, from.id, to, std::move(reason)});
     }
+    if (wish_.options && std::ranges::none_of(candidates_, is_worth_moving))
+      plan.warnings = explain_empty_plan();
   }
 
-  // Requires that `source` is the only one.
   std::optional<std::string> why_nothing_moves(const MemberId& source) const {
     if (std::ranges::any_of(candidates_, is_worth_moving)) return std::nullopt;
-    if (!candidates_.empty() && candidates_.front().share() > 2.0 / 3)
-      return candidates_.front().actor->name + " alone takes " +
-             as_percent(candidates_.front().time) + " of a worker, and cannot be divided";
+    std::vector<ShedCandidate> own = candidates_;
+    std::erase_if(own, [&](const ShedCandidate& one) { return one.from->host->id != source; });
+    if (!own.empty() && own.front().share() > 2.0 / 3)
+      return own.front().actor->name + " alone takes " + as_percent(own.front().time) +
+             " of a worker, and cannot be divided";
     if (std::ranges::all_of(accounts_, [&](const WorkAccount& account) {
           return account.host->id == source || account.measured.is_saturated();
         }))
@@ -135,11 +138,11 @@ class WorkBalancer {
 
     // The obstacle that holds the most work.
     std::map<std::string_view, double> held;
-    for (const ShedCandidate& candidate : candidates_)
+    for (const ShedCandidate& candidate : own)
       if (!candidate.obstacle.empty()) held[candidate.obstacle] += candidate.share();
     const auto most = std::ranges::max_element(held, {}, [](auto& one) { return one.second; });
     if (most != held.end() && most->second >= kMinRelief)
-      return std::ranges::find(candidates_, most->first, &ShedCandidate::obstacle)->actor->name +
+      return std::ranges::find(own, most->first, &ShedCandidate::obstacle)->actor->name +
              " stays: " + std::string(most->first);
     return "no move of one of its busiest grains would clearly lower the load";
   }
@@ -148,6 +151,19 @@ class WorkBalancer {
   static bool is_worth_moving(const ShedCandidate& candidate) {
     return candidate.to != nullptr &&
            -candidate.from->added_time >= kMinRelief * candidate.from->workers;
+  }
+
+  std::vector<std::string> explain_empty_plan() const {
+    if (accounts_.empty()) return {"no active member has reported its work"};
+    std::vector<std::string> reasons;
+    for (const Host& host : hosts_)
+      if (host.work.work.is_saturated())
+        reasons.push_back(host.name + " is saturated, but " + why_nothing_moves(host.id).value());
+    if (!reasons.empty()) return reasons;
+    const WorkAccount& busiest =
+        *std::ranges::max_element(accounts_, {}, &WorkAccount::utilization);
+    return {"no active member is saturated, so no work moves; the busiest is " +
+            busiest.host->name + ", with " + busiest.describe()};
   }
 
   void open_accounts() {

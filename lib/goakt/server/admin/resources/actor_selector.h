@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/lookup.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/server/admin/rest.h"
 
 #include <set>
@@ -16,7 +17,8 @@ namespace goakt::admin {
 
 // Selects the records of one actor, such as its events or dead letters. The actor may have stopped,
 // and another one may have the same short name, so a name is resolved among the running actors and
-// those of the records. Immutable and thread-safe.
+// those of the records. So is KIND/NAME, which means a grain unless it is PARENT/NAME of an actor.
+// Immutable and thread-safe.
 class ActorSelector {
  public:
   // Selects all records.
@@ -28,23 +30,34 @@ class ActorSelector {
   [[nodiscard]] static tl::expected<ActorSelector, ProblemDetails> of(
       std::string_view name, const operations::LocalNode& node, const std::vector<Record>& records,
       std::string Record::*address) {
-    if (!is_short(name)) return ActorSelector(name);
+    if (name.empty()) return ActorSelector();
+    const GrainId grain(name);
+    const std::string grain_path = grain.validate() ? grain.path() : std::string();
     std::set<std::string, std::less<>> known;
     for (const Record& record : records) {
-      const std::string_view other = exact_name(record.*address);
+      const std::string other = path_of(record.*address);
       if (other == name) return ActorSelector(name);
-      if (other.ends_with(name) && other[other.size() - name.size() - 1] == '/')
+      if (is_short(name) ? other.ends_with(name) && other[other.size() - name.size() - 1] == '/'
+                         : !other.empty() && other == grain_path)
         known.emplace(other);
     }
+    if (!is_short(name) && known.empty()) return ActorSelector(name);
     return resolve(name, node, std::move(known));
   }
 
   bool matches(std::string_view address) const {
-    return name_.empty() || address == name_ || exact_name(address) == name_;
+    return name_.empty() || address == name_ || path_of(address) == name_;
   }
 
  private:
-  explicit ActorSelector(std::string_view name) : name_(name) {}
+  explicit ActorSelector(std::string_view name)
+      : name_(name.starts_with(GrainId::kTextPrefix) ? path_of(name) : std::string(name)) {}
+
+  // As exact_name(), but also for the records of placement, which have grain/KIND/NAME.
+  static std::string path_of(std::string_view address) {
+    const auto grain = GrainId::from_text(address);
+    return grain && grain->validate() ? grain->path() : std::string(exact_name(address));
+  }
 
   static bool is_short(std::string_view name) {
     return !name.empty() && name.find('/') == std::string_view::npos;

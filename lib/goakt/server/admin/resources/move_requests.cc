@@ -24,6 +24,19 @@ std::string grains_text(std::uint64_t count) {
   return std::to_string(count) + (count == 1 ? " grain" : " grains");
 }
 
+// Grains that stay have no target, so the transfers of one kind from one source are one entry.
+std::vector<cluster::GrainTransfer> merge_targets(const std::vector<cluster::GrainTransfer>& all) {
+  std::vector<cluster::GrainTransfer> merged;
+  for (const cluster::GrainTransfer& one : all) {
+    if (!merged.empty() && merged.back().from.id == one.from.id &&
+        merged.back().request.kind == one.request.kind)
+      merged.back().request.count += one.request.count;
+    else
+      merged.push_back(one);
+  }
+  return merged;
+}
+
 }  // namespace
 
 Preparer with_maintenance(
@@ -95,14 +108,17 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
       actors.push_back(std::move(actor.set("reason", move.reason)));
     }
   }
-  for (const auto* list : {&plan.staying_grains, &plan.transfers}) {
+  const auto staying_grains = merge_targets(plan.staying_grains);
+  for (const auto* list : {&staying_grains, &plan.transfers}) {
     for (const auto& [from, request, reason] : *list) {
       if (++total > kMaxPlannedActors) continue;
+      const bool is_named = !request.names.empty();
       Json some;
-      some.set("name", std::string(GrainId::kTextPrefix) + request.kind + "/*");
+      some.set("name", is_named ? request.names.front()
+                                : std::string(GrainId::kTextPrefix) + request.kind + "/*");
       some.set("from", node.name_of(from.id));
       if (list == &plan.transfers) some.set("to", node.name_of(request.target));
-      some.set("reason", grains_text(request.count) + ": " + reason);
+      some.set("reason", is_named ? reason : grains_text(request.count) + ": " + reason);
       actors.push_back(std::move(some.set("count", request.count)));
     }
   }
@@ -110,6 +126,7 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
   change.detail->set("descendants", plan.descendants).set("losses", plan.losses.to_json());
   if (moving_grains + deactivated != 0) change.detail->set("grains", moving_grains + deactivated);
+  if (!plan.warnings.empty()) change.detail->set("warnings", plan.warnings);
 }
 
 void describe_rule_change(const cluster::PlacementRules& before, cluster::PlacementRules after,

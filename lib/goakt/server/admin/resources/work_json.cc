@@ -35,6 +35,8 @@ Json work_json(const WorkReport& report) {
   Json busiest = Json::array();
   for (std::size_t i = 0; i < std::min(report.busiest.size(), kShownBusiest); ++i) {
     const BusyActor& actor = report.busiest[i];
+    // An idle node still has traces of its earlier work.
+    if (rounded_work(actor.workers) == 0) continue;
     Json item;
     item.set("name", actor.name).set("kind", actor.kind).set("grain", actor.is_grain);
     item.set("workers", rounded_work(actor.workers));

@@ -219,6 +219,7 @@ Prepared rebalance(const operations::LocalNode& node, const Request& request, Fi
   using operations::RebalanceBy;
   const RebalanceBy measure =
       fields.word("by", {"count", "work"}) == "work" ? RebalanceBy::work : RebalanceBy::count;
+  const operations::RebalanceMode mode{measure, fields.flag("requireLossless").value_or(false)};
   options.tolerance = read_tolerance(fields).value_or(options.tolerance);
   if (const auto count = fields.integer("maxMoves", 1, INT64_MAX))
     options.max_moves = static_cast<std::uint64_t>(*count);
@@ -236,13 +237,15 @@ Prepared rebalance(const operations::LocalNode& node, const Request& request, Fi
                    "goaktctl members");
   operations::Rebalancer& rebalancer = maintenance.rebalancer();
   PlannedChange change{
-      "placement.rebalance", "cluster", {}, [&rebalancer, &request, options, measure] {
+      "placement.rebalance", "cluster", {}, [&rebalancer, &request, options, mode] {
         return operation_response(
-            rebalancer.start(options, request.caller, request.request_id, measure));
+            rebalancer.start(options, request.caller, request.request_id, mode));
       }};
-  if (request.dry_run) {
+  if (request.dry_run || mode.requires_lossless) {
     const auto plan = coro::block_on([&] { return rebalancer.plan(options, measure); });
     if (!plan) return problem(plan.error());
+    if (const auto kept = check_losses(*plan, {.requires_lossless = mode.requires_lossless}); !kept)
+      return problem(kept.error());
     describe_plan(*plan, node, change);
     if (measure == RebalanceBy::count && plan->moves.empty() && plan->transfers.empty())
       if (const auto warnings = rebalancer.warn_of_saturation(); !warnings.empty())

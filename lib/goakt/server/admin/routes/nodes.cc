@@ -109,6 +109,8 @@ void add_details(Json& json, const Response& response) {
   const auto received = Json::parse(response.body);
   if (response.status != 200 || !received) {
     json.set("problem", received ? received->text("detail") : "its response is invalid");
+    // The figures in its status are as old as its silence.
+    json.erase("work");
     return;
   }
   Fields fields(*received);

@@ -60,9 +60,10 @@ void add_work_of(Json& verdict, const cluster::Member& member,
   const auto asked = std::ranges::find(reports, member.id, &cluster::Host::id);
   if (member.is_self)
     verdict.set("work", work_json(report_work(node.system(), kShownBusiest)));
-  else if (has_known_work(member))
-    verdict.set("work",
-                asked != reports.end() ? work_json(asked->work) : work_json(member.status.work));
+  else if (has_known_work(member) && asked != reports.end())
+    verdict.set("work", work_json(asked->work));
+  else if (has_known_work(member) && !cluster::shares_grains(member))
+    verdict.set("work", work_json(member.status.work));
 }
 
 HandlerResult explain_placement(const operations::LocalNode& node, const Request& request,
