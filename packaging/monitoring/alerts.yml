@@ -436,7 +436,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is saturated, and its work cannot move to the members that have room."
-          description: Run goaktctl cluster check for the grain or the reason. Split that grain, or let the work move.
+          description: Run goaktctl cluster check for the grain or the reason. docs/guides/busy-node.md has the cure for each.
           runbook_url: docs/operations/troubleshooting.md#saturated
 
       - alert: GoaktActorCongested

@@ -48,6 +48,13 @@ void expect_no_move(Duration period, const work::Grains& grains) {
   throughout(period, "no grain moves", [&] { return work::moved(grains); });
 }
 
+void await_finding(Duration limit, const Node& node, const std::string& text) {
+  within(limit, "the check says: " + text, [&] {
+    const std::string report = node.get("/v1/cluster/check").text();
+    return report.find(text) == std::string::npos ? report : "";
+  });
+}
+
 // The counts are equal at first, and each node becomes the hot spot in turn.
 void shifting_hot_spots(Deployment& cluster) {
   outwait_spread();
@@ -72,10 +79,7 @@ void even_and_indivisible_work(Deployment& cluster) {
   work::Grain* const dominant = pick(all);
   work::keep_busy({dominant}, kHandlerTime);
   expect_no_move(60s, all);
-  within(90s, "the check names " + dominant->name, [&] {
-    const std::string report = pick(cluster.nodes())->get("/v1/cluster/check").text();
-    return report.find("/" + dominant->name + " alone") == std::string::npos ? report : "";
-  });
+  await_finding(90s, *pick(cluster.nodes()), "/" + dominant->name + " alone");
   work::finish(all);
 }
 
@@ -96,6 +100,7 @@ void balancing_turned_off(Deployment& cluster) {
   const work::Grains grains = activate_on(node, 12, cluster);
   work::keep_busy(grains, kHandlerTime);
   expect_no_move(60s, grains);
+  await_finding(60s, node, "have room: cluster.balance-work is off");
   activate_on(node, 6, cluster);
   work::finish(grains);
 }
@@ -120,7 +125,28 @@ void balancing_keeps_rules(Deployment& cluster) {
   work::finish(grains);
 }
 
-// In this scenario and the next, the grains are too few to be spread by their counts.
+// In this scenario and the next two, the grains are too few to be spread by their counts.
+void check_explains_cordons(Deployment& cluster) {
+  outwait_spread();
+  const Node& busy = *pick(cluster.nodes());
+  const Nodes idle = without(cluster.nodes(), busy);
+  const auto cordon = [](const Node& node) {
+    if (const Reply reply = node.post("/v1/nodes/self/cordon"); reply.status != 200)
+      violation("a cordon was refused: " + reply.text());
+  };
+  const work::Grains grains = activate_on(busy, 6, cluster);
+  for (const Node* node : idle) cordon(*node);
+  work::keep_busy(grains, kHandlerTime);
+  await_finding(120s, busy, " is cordoned, and no other member with room takes work");
+  uncordon(*idle.front());
+  await_finding(14s, busy, "have room: the active members have changed");
+  cordon(busy);
+  await_finding(30s, busy, "have room: it is cordoned");
+  uncordon(busy);
+  await_division(75s, grains, cluster.nodes(), 4);
+  work::finish(grains);
+}
+
 void balancing_awaits_members(Deployment& cluster) {
   outwait_spread();
   Node& busy = *pick(cluster.nodes());
@@ -258,6 +284,7 @@ std::vector<Scenario> work_scenarios() {
        {.flags = {one_worker, "--cluster.balance-work=false"}},
        balancing_turned_off},
       {"balancing-keeps-rules", usual, balancing_keeps_rules},
+      {"check-explains-cordons", usual, check_explains_cordons},
       {"balancing-awaits-members", usual, balancing_awaits_members},
       {"balancing-awaits-update", usual, balancing_awaits_update},
       {"spread-keeps-busy-grains", {.nodes = 4, .flags = {one_worker}}, spread_keeps_busy_grains},

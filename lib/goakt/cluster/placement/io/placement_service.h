@@ -147,6 +147,12 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
 
   void count_shed_grain() { ++shed_grains_; }
 
+  // Why no member sheds work at present, as a clause for people, or null. The Reconciler of each
+  // member sets it, to a literal. Only that of the coordinator knows of a spread that has begun.
+  const char* shed_pause() const { return shed_pause_; }
+
+  void set_shed_pause(const char* reason) { shed_pause_ = reason; }
+
   bool accepts_actors() const override;
   bool accepts_singletons() const override;
   bool is_in_service() const override;
@@ -178,6 +184,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   const std::shared_ptr<void> start_token_ = std::make_shared<char>();
   std::atomic<bool> is_forwarding_{false};
   std::atomic<std::uint64_t> shed_grains_{0};
+  std::atomic<const char*> shed_pause_{nullptr};
   std::stop_source abandons_delegated_;
 
   mutable Mutex mutex_;

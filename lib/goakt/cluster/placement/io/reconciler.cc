@@ -172,6 +172,7 @@ bool Reconciler::is_spread_due(const ClusterView& view) {
     spread_.stop.request_stop();
     spread_at_ = time_after(strand_->now(), options_.spread_delay);
     spreads_left_ = kSpreadsPerChange;
+    has_spread_failed_ = false;
   }
   if (strand_->now() < spread_at_) return false;
   if (options_.spread_rate == 0 || current.size() < 2 || standby_delay(view) != Duration::zero())
@@ -180,10 +181,17 @@ bool Reconciler::is_spread_due(const ClusterView& view) {
 }
 
 // Counts are levelled first, and work afterwards. Only a change of the members starts a spread, so
-// the two never take turns.
-bool Reconciler::may_shed(const ClusterView& view) const {
-  return cluster_.balances_work && spreads_left_ == 0 && standby_delay(view) == Duration::zero() &&
-         is_cluster_calm(view) && placement_.rules()->rebalance.owner.empty();
+// the two never take turns. A failed spread is not awaited, because one member can make it fail for
+// ever.
+const char* Reconciler::why_shedding_pauses(const ClusterView& view) const {
+  if (!cluster_.balances_work) return "cluster.balance-work is off";
+  if (!is_cluster_calm(view))
+    return "balancing pauses while members join, fail, drain or differ in version";
+  if (!placement_.rules()->rebalance.owner.empty()) return "balancing pauses during a rebalance";
+  if (spreads_left_ != 0 && !has_spread_failed_)
+    return "the active members have changed, so balancing pauses for "
+           "cluster.grain-rebalance-delay and until the grains are spread";
+  return nullptr;
 }
 
 // -- Their wishes
@@ -230,6 +238,7 @@ MoveJob Reconciler::spread_grains() const {
 coro::Task<Result<Inventory>> Reconciler::count_all_grains() const {
   Inventory inventory;
   inventory.hosts = co_await placement_.query_grain_loads();
+  warn_of_missing(inventory.hosts, "grains are not spread, because a member does not respond");
   if (inventory.hosts.size() != participants_.size()) co_return fail(ErrorCode::unreachable);
   co_return std::move(inventory);
 }
@@ -237,9 +246,17 @@ coro::Task<Result<Inventory>> Reconciler::count_all_grains() const {
 coro::Task<Result<Inventory>> Reconciler::collect_work() const {
   Inventory inventory;
   inventory.hosts = co_await placement_.query_work();
-  if (inventory.hosts.size() != participants_.size()) co_return fail(ErrorCode::unreachable);
+  // Unlike a share of the count, a move by work depends only on its source and its target.
+  warn_of_missing(inventory.hosts, "work is balanced without a member that does not respond");
   inventory.exempt = pacer_.staying_grains(strand_->now());
   co_return std::move(inventory);
+}
+
+void Reconciler::warn_of_missing(const std::vector<Host>& hosts, const char* warning) const {
+  for (const Participant& participant : participants_)
+    if (const auto& id = std::get<MemberId>(participant);
+        std::ranges::count(hosts, id, &Host::id) == 0)
+      cluster_.log.warn(warning, {{"member", placement_.name_of(id)}});
 }
 
 // -- Their runs
@@ -259,6 +276,7 @@ coro::Task<> Reconciler::fulfil(Run& run, MoveJob job) {
     spread_at_ =
         time_after(strand_->now(), execution.status ? kGrainPlanInterval : options_.spread_delay);
     if (execution.status) spreads_left_ = has_spread ? spreads_left_ - 1 : 0;
+    has_spread_failed_ = !execution.status;
   }
   // Outboxes that have stayed are tried again after this pause.
   if (!execution.actors.empty()) co_await strand_->sleep(state_client(system_)->options().timeout);
@@ -266,7 +284,9 @@ coro::Task<> Reconciler::fulfil(Run& run, MoveJob job) {
 }
 
 void Reconciler::pursue_shedding(const ClusterView& view) {
-  if (!may_shed(view)) {
+  const char* const pause = why_shedding_pauses(view);
+  placement_.set_shed_pause(pause);
+  if (pause != nullptr || standby_delay(view) != Duration::zero()) {
     pacer_.pause();
     shed_.stop.request_stop();
   } else if (!shed_.wishes) {
@@ -278,7 +298,7 @@ void Reconciler::pursue_shedding(const ClusterView& view) {
 coro::Task<> Reconciler::shed(std::set<MemberId> sources) {
   const MoveJob job{{.shed = Shed{.sources = std::move(sources)}},
                     [this](const MoveProgress&) { return collect_work(); },
-                    {.deadline = Duration::zero()}};  // A failed query waits for the next round.
+                    {.deadline = Duration::zero()}};
   shed_ = {job.wishes, {}};
   ShedRound round(cluster_, placement_, pacer_);
   co_await execute(placement_, job, round, shed_.stop.get_token());

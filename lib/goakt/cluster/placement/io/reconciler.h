@@ -69,7 +69,8 @@ class Reconciler {
   // These return true while the cause exists.
   bool is_stranded(const ClusterView& view);
   bool is_spread_due(const ClusterView& view);
-  bool may_shed(const ClusterView& view) const;
+  // See PlacementService::shed_pause().
+  const char* why_shedding_pauses(const ClusterView& view) const;
 
   MoveJob deactivation(Vacate wish) const;
   MoveJob leave_datacenter() const;
@@ -78,6 +79,8 @@ class Reconciler {
   MoveJob spread_grains() const;
   coro::Task<Result<Inventory>> count_all_grains() const;
   coro::Task<Result<Inventory>> collect_work() const;
+  // Logs the warning for each participant that is not among the hosts.
+  void warn_of_missing(const std::vector<Host>& hosts, const char* warning) const;
 
   // Begins the job if it is wanted, and stops a run whose wishes no longer hold.
   void pursue(Run& run, bool is_wanted, MoveJob (Reconciler::*make_job)() const);
@@ -100,6 +103,7 @@ class Reconciler {
   std::ptrdiff_t draining_ = 0;
   TimePoint spread_at_{};
   int spreads_left_ = 0;
+  bool has_spread_failed_ = false;
   ShedPacer pacer_;
 };
 

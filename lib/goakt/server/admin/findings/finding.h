@@ -104,7 +104,7 @@ constexpr std::string_view severity_word(Severity severity) {
     "check data.dir")                                                                              \
   X(congested, "congested", warning, "speed up that actor, or limit the rate of its senders")      \
   X(saturated, "saturated", warning,                                                               \
-    "split that grain, or let the work move; goaktctl top --sort work shows the busiest")          \
+    "look up that reason in docs/guides/busy-node.md; goaktctl top --sort work shows the busiest") \
   X(limit, "limit", warning, "look up that limit in docs/reference/limits.md")                     \
   X(cordoned, "cordoned", critical, "goaktctl uncordon NODE, or add a node")                       \
   X(rules_unsaved, "rules-unsaved", warning,                                                       \

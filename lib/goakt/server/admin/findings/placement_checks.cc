@@ -1,6 +1,5 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
-#include "goakt/cluster/placement/shed_pacer.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/findings/inspection.h"
@@ -93,8 +92,44 @@ class MisplacedSearch {
 // The margin below NodeWork::kSaturation keeps the finding from flapping in a cluster that is busy
 // everywhere.
 bool has_room_for_work(const cluster::Member& member) {
-  return !member.is_self && cluster::shares_grains(member) && has_known_work(member) &&
-         member.status.work.utilization <= 0.5;
+  return !member.is_self && member.is_working() && is_in_service(member) &&
+         has_known_work(member) && member.status.work.utilization <= 0.5;
+}
+
+// Returns why none of the members that have room gets any work, or an empty text if one can.
+std::string why_room_is_unused(const MemberInspection& in,
+                               const std::vector<cluster::Host>& hosts) {
+  std::string first;
+  std::size_t count = 0;
+  for (const cluster::Member& member : in.members) {
+    if (!has_room_for_work(member)) continue;
+    const char* obstacle = nullptr;
+    if (is_cordoned(member))
+      obstacle = " is cordoned";
+    else if (member.status.weight == 0)
+      obstacle = " has the weight 0";
+    else if (std::ranges::count(hosts, member.id, &cluster::Host::id) == 0)
+      obstacle = " does not respond";
+    else
+      return {};
+    if (count++ == 0) first = in.node.name_of(member.id) + obstacle;
+  }
+  return count > 1 ? first + ", and no other member with room takes work" : first;
+}
+
+// Obstacles that last come before a pause, whose end would not remove them.
+std::string explain_saturation(const MemberInspection& in) {
+  if (is_cordoned(in.view.self())) return "it is cordoned, and so keeps its grains";
+  const cluster::PlacementService& placement = in.node.registry()->maintenance.placement();
+  const auto hosts = ask_for_work(placement);
+  const auto self = std::ranges::find_if(hosts, &cluster::Host::is_self);
+  if (self == hosts.end()) return "it does not respond to the query for its busiest actors";
+  if (std::string reason = why_room_is_unused(in, hosts); !reason.empty()) return reason;
+  if (auto reason = cluster::why_work_stays(*self, hosts, *placement.rules())) return *reason;
+  if (const char* const pause = placement.shed_pause()) return pause;
+  // The planner knows neither the coordinator's memory of moves nor what a grain would answer.
+  return "no rule keeps its busiest grains there, so a coming round of balancing moves them, "
+         "unless they have timers or children or have moved recently";
 }
 
 }  // namespace
@@ -108,19 +143,10 @@ void inspect_preferences(Inspection& in) {
 }
 
 void inspect_saturation(MemberInspection& in) {
-  if (in.node.registry() == nullptr || std::ranges::none_of(in.members, has_room_for_work)) return;
-  const cluster::PlacementService& placement = in.node.registry()->maintenance.placement();
-  const auto hosts = ask_for_work(placement);
-  const auto self = std::ranges::find_if(hosts, &cluster::Host::is_self);
-  if (self == hosts.end()) return;
-  // The planner knows neither the coordinator's settings and memory nor what a grain would answer.
-  const std::string reason =
-      cluster::why_work_stays(*self, hosts, *placement.rules())
-          .value_or(
-              cluster::is_cluster_calm(in.view)
-                  ? "its busiest grains have timers or children, or have moved recently, or "
-                    "cluster.balance-work is off"
-                  : "work is not balanced while members join, fail, drain or differ in version");
+  if (in.node.registry() == nullptr || !is_in_service(in.view.self()) ||
+      std::ranges::none_of(in.members, has_room_for_work))
+    return;
+  const std::string reason = explain_saturation(in);
   const std::string name = in.node.name();
   in.add(FindingKind::saturated, name,
          name + " is saturated while other members have room: " + reason)
