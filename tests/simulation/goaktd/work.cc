@@ -65,6 +65,17 @@ void call(Grain& grain, const Nodes& nodes) {
   }
 }
 
+// Returns the reasons of the grain's events `grain.moved`, the oldest first.
+std::vector<std::string> reported_moves(const Grain& grain, const Nodes& nodes) {
+  std::vector<std::string> reasons;
+  for (const Node* node : nodes) {
+    const Reply reply = node->get("/v1/events?type=grain.moved&limit=1000");
+    for (const goakt::Json& event : reply.body.items("items"))
+      if (event.text("actor").ends_with("/" + grain.name)) reasons.push_back(event.text("reason"));
+  }
+  return reasons;
+}
+
 }  // namespace
 
 void register_kind(goakt::Plugin& plugin) {
@@ -122,13 +133,29 @@ std::string moved(const Grains& grains) {
   return {};
 }
 
-std::string restless(const Grains& grains) {
-  for (const Grain* grain : grains) {
+std::string restless(const Grains& grains, const Nodes& nodes) {
+  for (Grain* const grain : grains) {
     const std::vector<TimePoint>& moves = grain->moves;
     if (moves.size() > 2) return grain->name + " has moved three times";
-    if (moves.size() == 2 && moves[1] - moves[0] < kShortestStay)
-      return grain->name + " has moved twice within two minutes";
+    if (moves.size() < 2 || moves[1] - moves[0] >= kShortestStay || grain->has_missed_target)
+      continue;
+    const std::vector<std::string> reasons = reported_moves(*grain, nodes);
+    grain->has_missed_target =
+        !reasons.empty() && reasons.front().find("(the target was ") != std::string::npos;
+    if (!grain->has_missed_target) return grain->name + " has moved twice within two minutes";
   }
+  return {};
+}
+
+std::string misreported(const Grains& grains, const Nodes& nodes) {
+  for (const Node* node : nodes)
+    for (const Grain* grain : on(*node, grains)) {
+      if (grain->moves.empty()) continue;
+      const std::vector<std::string> reasons = reported_moves(*grain, nodes);
+      const std::string latest = reasons.empty() ? "nothing" : reasons.back();
+      if (latest.substr(0, latest.find(':')).find(" to " + node->name()) == std::string::npos)
+        return grain->name + " runs on " + node->name() + ", but its event says " + latest;
+    }
   return {};
 }
 

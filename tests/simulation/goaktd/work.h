@@ -24,6 +24,7 @@ struct Grain {
   std::int64_t acknowledged = 0;
   const os::Host* host = nullptr;     // of the latest call
   std::vector<TimePoint> moves = {};  // the first call on each later host
+  bool has_missed_target = false;     // in its first move; set by restless()
 };
 
 using Grains = std::vector<Grain*>;
@@ -46,7 +47,9 @@ Grains on(const Node& node, Grains grains);
 std::string crowded(const Grains& grains, const std::vector<Node*>& nodes, std::size_t limit);
 // None has moved.
 std::string moved(const Grains& grains);
-// None has moved more than twice, or twice within two minutes.
-std::string restless(const Grains& grains);
+// None has moved more than twice, or twice within two minutes unless it had missed its target.
+std::string restless(const Grains& grains, const std::vector<Node*>& nodes);
+// The latest event of each one that has moved names the node on which it runs.
+std::string misreported(const Grains& grains, const std::vector<Node*>& nodes);
 
 }  // namespace sim::goaktd::work

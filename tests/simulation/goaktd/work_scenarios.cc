@@ -66,7 +66,19 @@ void shifting_hot_spots(Deployment& cluster) {
     os::sleep_up_to(10s);
     work::finish(hot);
   }
-  within(0s, "the grains stay", [&] { return work::restless(all); });
+  within(0s, "the grains stay", [&] { return work::restless(all, cluster.nodes()); });
+}
+
+// All calls enter through one idle node, whose `local` placement competes with the targets.
+void callers_on_one_node(Deployment& cluster) {
+  outwait_spread();
+  const Nodes& nodes = cluster.nodes();
+  const work::Grains grains = work::activate(12, *nodes[1], {nodes[2]});
+  work::keep_busy(grains, kLongHandlerTime);
+  await_division(90s, grains, nodes, 5);
+  within(30s, "the events are true", [&] { return work::misreported(grains, nodes); });
+  within(0s, "the grains stay", [&] { return work::restless(grains, nodes); });
+  work::finish(grains);
 }
 
 // All nodes are saturated, and then only one, by a single grain.
@@ -265,7 +277,7 @@ void run_load(Deployment& cluster) {
   for (std::size_t step = 0; os::now() < end; ++step) {
     const Duration period = kStep(grains, cluster.nodes(), step);
     throughout(std::min<Duration>(period, end - os::now()), "the grains stay",
-               [&] { return work::restless(grains); });
+               [&] { return work::restless(grains, cluster.nodes()); });
   }
   if (work::moved(grains).empty()) violation("no grain has moved at all");
   work::finish(grains);
@@ -278,6 +290,7 @@ std::vector<Scenario> work_scenarios() {
   const DeploymentOptions usual{.flags = {one_worker}};
   return {
       {"shifting-hot-spots", usual, shifting_hot_spots},
+      {"callers-on-one-node", usual, callers_on_one_node},
       {"even-and-indivisible-work", usual, even_and_indivisible_work},
       {"waiting-is-no-work", usual, waiting_is_no_work},
       {"balancing-turned-off",

@@ -75,8 +75,8 @@ void ShedPacer::rest(TimePoint now) {
   std::erase_if(moves_, [&](const auto& grain) { return now - grain.second.last >= kMemory; });
 }
 
-void ShedPacer::note_move(const std::string& grain, TimePoint now) {
-  Moves moves{now, now + kStay};
+void ShedPacer::note_move(const std::string& grain, TimePoint now, bool is_misplaced) {
+  Moves moves{now, is_misplaced ? now : now + kStay};
   if (const auto earlier = moves_.find(grain); earlier != moves_.end())
     moves.stays_until = std::max(moves.stays_until, earlier->second.last + kMemory);
   moves_.insert_or_assign(grain, moves);

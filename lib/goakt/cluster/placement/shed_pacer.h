@@ -38,8 +38,9 @@ class GOAKT_INTERNAL_API ShedPacer {
   // A round has ended.
   void rest(TimePoint now);
 
-  // Also for a move that has failed, so that the next round tries other grains.
-  void note_move(const std::string& grain, TimePoint now);
+  // Also for a move that has failed, so that the next round tries other grains. A grain that
+  // `is_misplaced` has arrived elsewhere than planned: the move counts, but kStay does not apply.
+  void note_move(const std::string& grain, TimePoint now, bool is_misplaced = false);
   std::set<std::string> staying_grains(TimePoint now) const;
 
  private:

@@ -409,6 +409,16 @@ TEST_CASE("a grain stays for two minutes, and after a second move for the rest o
   CHECK(pacer.staying_grains(start + 34min).contains("a"));
 }
 
+TEST_CASE("a grain that has missed its target may move again at once, but not a third time") {
+  ShedPacer pacer;
+  const TimePoint start;
+  pacer.note_move("a", start, /*is_misplaced=*/true);
+  CHECK(pacer.staying_grains(start + ShedPacer::kRest).empty());
+  pacer.note_move("a", start + 20s, /*is_misplaced=*/true);
+  CHECK(pacer.staying_grains(start + 29min).contains("a"));
+  CHECK(pacer.staying_grains(start + 31min).empty());
+}
+
 TEST_CASE_FIXTURE(Fleet, "the members are not calm while they change or differ") {
   set_members(3);
   hosts[1].status.state = NodeState::cordoned;

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -24,6 +25,19 @@ constexpr std::chrono::milliseconds kDeactivationInterval{5};
 // For a grain's post_stop and its last commit.
 constexpr std::chrono::seconds kGrainStopTimeout{10};
 constexpr std::chrono::milliseconds kBusyGrainsDelay{100};
+
+// Transfers a named grain, and returns the `arrival` of PlanObserver::on_offered. The target may
+// refuse the grain or lose the claim against a caller, and the source reports only that it has
+// left.
+coro::Task<Result<std::optional<MemberId>>> offer_named_grain(const PlacementService& placement,
+                                                              GrainTransfer planned,
+                                                              std::stop_token stop) {
+  GOAKT_CO_TRY(const std::uint64_t moved, co_await placement.transfer(planned, stop));
+  if (moved == 0) co_return std::nullopt;
+  auto lookup = placement.find_actors(planned.request.names.front());
+  const Result<std::vector<PlacedActor>> found = co_await lookup;
+  co_return std::optional(found && !found->empty() ? found->front().node : MemberId());
+}
 
 class PlanExecutor {
  public:
@@ -197,17 +211,21 @@ class PlanExecutor {
   // At the same time, because each of these grains waits for a turn on a saturated node.
   coro::Task<Status> transfer_named(const std::vector<TransferOutcome*>& batch) {
     GOAKT_CO_CHECK(co_await admit(batch.size()));
-    std::vector<coro::Pending<Result<std::uint64_t>>> responses;
+    std::vector<coro::Pending<Result<std::optional<MemberId>>>> responses;
     for (const TransferOutcome* outcome : batch)
-      responses.push_back(strand_.spawn(placement_.transfer(outcome->transfer, stop_)));
+      responses.push_back(strand_.spawn(offer_named_grain(placement_, outcome->transfer, stop_)));
     for (std::size_t i = 0; i < batch.size(); ++i) {
       auto& response = responses[i];
-      const Result<std::uint64_t> moved = co_await response;
+      Result<std::optional<MemberId>> offered = co_await response;
+      const std::optional<MemberId> arrival = offered ? *offered : std::nullopt;
       TransferOutcome& outcome = *batch[i];
+      const Result<std::uint64_t> moved =
+          std::move(offered).map([](const auto& to) -> std::uint64_t { return to ? 1 : 0; });
       note_transfer(outcome, moved);
       if (moved && *moved == 0)
         outcome.transfer.reason = "it has timers or other pending work, or is no longer active";
-      observer_.on_offered(outcome.transfer, outcome.moved != 0);
+      observer_.on_offered(outcome.transfer, arrival);
+      if (arrival && !arrival->empty()) outcome.transfer.request.target = arrival->text();
     }
     if (stop_.stop_requested()) co_return fail(ErrorCode::request_canceled);
     co_return Status();

@@ -70,11 +70,13 @@ class PlanObserver {
 
   virtual void on_transferred(std::uint64_t /*grains*/) {}
 
-  // A grain that the plan names has been asked to move.
-  virtual void on_offered(const GrainTransfer&, bool /*has_moved*/) {}
+  // A grain that the plan names has been asked to move. If it has, `arrival` is the member that
+  // runs it now, which need not be the target. That id is empty if the registry names no member.
+  virtual void on_offered(const GrainTransfer&, const std::optional<MemberId>& /*arrival*/) {}
 };
 
-// What has become of a transfer. If grains have stayed, its reason says why.
+// What has become of a transfer. If grains have stayed, its reason says why. If a named grain has
+// arrived on another member than planned, that member is its target.
 struct TransferOutcome {
   GrainTransfer transfer;
   std::uint64_t moved = 0;

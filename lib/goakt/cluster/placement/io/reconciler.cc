@@ -15,6 +15,7 @@
 #include "goakt/remote/reliable/flows.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -75,17 +76,20 @@ class ShedRound final : public PlanObserver {
   ShedRound(const PlacementDependencies& cluster, PlacementService& placement, ShedPacer& pacer)
       : cluster_(cluster), placement_(placement), pacer_(pacer) {}
 
-  void on_offered(const GrainTransfer& transfer, bool has_moved) override {
+  void on_offered(const GrainTransfer& transfer, const std::optional<MemberId>& arrival) override {
     const std::string& grain = transfer.request.names.front();
-    pacer_.note_move(grain, coro::Strand::current().now());
+    const MemberId target(transfer.request.target);
+    const bool is_misplaced = arrival && *arrival != target;
+    pacer_.note_move(grain, coro::Strand::current().now(), is_misplaced);
     ++offered_;
-    if (!has_moved) return;
+    if (!arrival) return;
     ++moved_;
     placement_.count_shed_grain();
-    cluster_.on_event("grain.moved", grain,
-                      "from " + placement_.name_of(transfer.from.id) + " to " +
-                          placement_.name_of(MemberId(transfer.request.target)) + ": " +
-                          transfer.reason);
+    std::string to = arrival->empty() ? "an unknown member" : placement_.name_of(*arrival);
+    if (is_misplaced) to += " (the target was " + placement_.name_of(target) + ")";
+    cluster_.on_event(
+        "grain.moved", grain,
+        "from " + placement_.name_of(transfer.from.id) + " to " + to + ": " + transfer.reason);
   }
 
   void finish() const {
