@@ -210,7 +210,7 @@ void spread_keeps_busy_grains(Deployment& cluster) {
   // The spread begins after 15 seconds, and a round of shedding at least 10 seconds later.
   expect_no_move(24s, busy);
   await_division(90s, busy, cluster.nodes(), 3);
-  within(0s, "the grains stay", [&] { return work::restless(busy); });
+  within(0s, "the grains stay", [&] { return work::restless(busy, cluster.nodes()); });
   work::finish(busy);
   // Only a call shows where a grain runs.
   work::keep_busy(idle, 1ms);
