@@ -86,7 +86,7 @@ class Run:
         paths = grains("even", 12)
         self.activate_evenly(paths)
         # As in the case itself, two thirds of the calls come through another node.
-        self.callers.keep_busy([port for port in self.ports for _ in range(4)], paths, WORK)
+        self.callers.keep_busy([self.ports[(number + number // 4) % 3] for number in range(12)], paths, WORK)
         time.sleep(WINDOW + 2)
         measured = rate(self.callers)
         self.callers.stop()
@@ -125,15 +125,18 @@ def hot_node(stack, idle_counts):
     run.callers.call_once(run.ports[0], paths, {})
     assert run.callers.division(run.cluster, paths) == [12, 0, 0]
     run.callers.keep_busy(run.ports, paths, WORK)
-    rates = []
+    rates, most = [], []
 
     def is_divided():
         rates.append(rate(run.callers))
-        return max(run.callers.division(run.cluster, paths)) <= 5 and rates[-1] >= 0.9 * even
+        most.append(max(run.callers.division(run.cluster, paths)))
+        return most[-1] <= 5 and rates[-1] >= 0.9 * even
     since = run.watch(60, is_divided)
+    moved = next((second for second, count in enumerate(most, 1) if count <= 5), None)
     return run, since is not None, (
-        f"at most five busy grains on a node and 90 % of the even rate: {time_text(since)}; {rates[WINDOW]:.0f} calls/s at first, "
-        f"{rates[-1]:.0f} at the end, {even:.0f} if even; busy grains {run.callers.division(run.cluster, paths)}")
+        f"at most five busy grains on a node: {time_text(moved)}; also 90 % of the even rate: {time_text(since)}; "
+        f"{rates[WINDOW]:.0f} calls/s at first, {rates[-1]:.0f} at the end, {even:.0f} if even; "
+        f"busy grains {run.callers.division(run.cluster, paths)}")
 
 
 def fourth_node(stack):
