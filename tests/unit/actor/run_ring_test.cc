@@ -4,8 +4,11 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <array>
+#include <atomic>
 #include <memory>
+#include <thread>
 
 namespace run_ring_test {
 
@@ -94,6 +97,21 @@ TEST_CASE("peek shows the actors behind the next one without removing them") {
   CHECK(f->ring.peek(1) == &f->cells[1]);
   CHECK(f->ring.peek(2) == nullptr);
   CHECK(f->ring.size() == 2);
+}
+
+TEST_CASE("another thread never sees more actors than a run ring can hold") {
+  const auto f = std::make_unique<Fixture>();
+  std::atomic<bool> is_done{false};
+  std::jthread owner([&] {
+    for (int i = 0; i < 1'000'000; ++i) {
+      f->ring.push(&f->cells[0]);
+      f->ring.pop();
+    }
+    is_done = true;
+  });
+  std::uint32_t most = 0;
+  while (!is_done) most = std::max(most, f->ring.size());
+  CHECK(most <= RunRing::kCapacity);
 }
 
 }  // namespace run_ring_test

@@ -75,8 +75,11 @@ class RunRing {
     return head_.load(std::memory_order_relaxed) == tail_.load(std::memory_order_relaxed);
   }
 
+  // For other threads than the owner, this is an estimate. The head is read first, because it could
+  // pass a tail that was read earlier.
   std::uint32_t size() const {
-    return tail_.load(std::memory_order_relaxed) - head_.load(std::memory_order_relaxed);
+    const std::uint32_t head = head_.load(std::memory_order_acquire);
+    return std::min(tail_.load(std::memory_order_relaxed) - head, kCapacity);
   }
 
   // The numbers of items that have entered and left the ring, modulo 2^32.
