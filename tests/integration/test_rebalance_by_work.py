@@ -39,8 +39,8 @@ def saturated_and_idle_node(folder, *flags):
             first.ctl("spawn", name, "--kind", "grains.worker")
             second.ctl("spawn", f"not-{name}", "--kind", "grains.worker")
         assert activate(first, "grains.busy/early") == "n1"
-        for name in BUSY:
-            first.ctl("send", name, "--type", "grains.Work", "--json", '{"ms":10}', "--count", "3000")
+        lines = "".join(json.dumps({"to": name, "type": "grains.Work", "message": {"ms": 10}}) + "\n" for name in BUSY)
+        first.ctl("send", "-f", "-", stdin=lines * 3000)
         eventually("n2 sees the saturation", lambda: HINT in second.ctl("placement", "rebalance", "--dry-run", *ANY_AGE))
         yield first, second
 
@@ -65,18 +65,6 @@ def test_a_rebalance_by_work_moves_actors_with_a_backlog_although_the_counts_are
 
 
 @pytest.mark.slow
-def test_a_plan_by_work_names_its_grains(folder):
-    with saturated_and_idle_node(folder, "--cluster.balance-work=false") as (first, second):
-        grains = {f"grain/grains.busy/{number}" for number in range(3)}
-        for grain in grains:
-            first.ctl("send", grain, "--type", "grains.Work", "--json", '{"ms":10}', "--count", "3000")
-
-        def planned():
-            plan = rebalance(second, "--by", "work", "--kind", "grains.busy", "--dry-run")
-            return {move["name"] for move in plan["detail"]["moves"] if "to" in move}
-        assert eventually("the plan has moves", planned) <= grains
-
-
 def test_a_rebalance_lists_staying_grains_once_and_can_refuse_to_lose_them(folder):
     cluster = Cluster(folder, 3, f"--plugin={build.plugin('grain_plugin')}", f"--state.sqlite.path={folder}/state.db",
                       "--remoting.insecure=true", "--admin.rate=0")

@@ -1,4 +1,6 @@
 """Tests that placement follows the work. tests/simulation/goaktd/work_scenarios.cc has the cases in which nothing may move for a long time."""
+import json
+
 import pytest
 
 from support import busy
@@ -83,3 +85,16 @@ def test_without_balancing_only_an_operator_moves_work_and_that_includes_spawned
 
         first.ctl("placement", "rebalance", "--by", "work", "--min-age", "0s", "-y")
         eventually("the second node has busy actors", lambda: callers.division(cluster, actors)[1] in (1, 2))
+
+
+@pytest.mark.slow
+def test_a_plan_by_work_names_its_grains(folder, database):
+    with busy.BusyCluster(folder, 2, database, "--cluster.balance-work=false") as cluster, busy.Callers() as callers:
+        _, second = cluster.grow(2)
+        callers.call_once(cluster.api[0], GRAINS, {})
+        callers.keep_busy(cluster.api, GRAINS, WORK)
+
+        def planned():
+            output = second.ctl("placement", "rebalance", "--by", "work", "--dry-run", "-o", "json")
+            return {move["name"] for move in json.JSONDecoder().raw_decode(output)[0]["detail"]["moves"] if "to" in move}
+        assert eventually("the plan has moves", planned) <= {f"grain/{busy.GRAIN}/{name}" for name in NAMES}

@@ -232,6 +232,7 @@ void rebalance_by_work_has_no_successor(Deployment& cluster) {
   owner.kill();
   os::sleep(30s);
   owner.start();
+  within(60s, "the node has returned", [&] { return owner.unreadiness(); });
   // Shedding pauses for as long as the claim of the rebalance exists.
   await_division(90s, grains, cluster.nodes(), 3);
   for (const Node* node : cluster.nodes()) {
