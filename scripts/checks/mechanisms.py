@@ -80,9 +80,7 @@ RULES = [
 
     # Moves (docs/design/011-one-planner.md)
     Rule(r"\.is_live_move = ", "state a wish, and let cluster::plan choose the targets",
-         ("cluster/placement/planner.cc", "cluster/placement/internal/work_balance.cc",
-          # A node that stops offers its remaining singletons.
-          "cluster/placement/io/relocation_service.cc")),
+         ("cluster/placement/planner.cc", "cluster/placement/internal/work_balance.cc")),
     Rule(r"(?:\.|->)evacuate_some\(|\bplacement(?:_|\(\))?(?:\.|->)(?:move|transfer)\(|&ActorMover::begin_move|\bkHandOverTimeout\)\s*\.",
          "let cluster::execute carry out the steps of a plan",
          ("cluster/placement/io/plan_executor.cc",
