@@ -113,7 +113,7 @@ def topic(node):
 def busy_node(folder):
     compile_proto(folder)
     with NatsPlane(folder) as plane:
-        flags = ("--demo.kinds=true", plugin_flag(), "--cluster.roles=web", "--cluster.app-version=1.0",
+        flags = ("--demo.kinds=true", plugin_flag(), "--cluster.roles=web", "--cluster.app-version=1.0", "--node.zone=east",
                  f"--plugins.proto-dir={folder}/proto", f"--admin.audit-file={folder}/audit.log",
                  "--datacenter.enabled=true", "--datacenter.name=fra", "--datacenter.region=eu", "--datacenter.zone=a")
         with Cluster(folder, 1, *flags, *plane.flags).start(0) as node:

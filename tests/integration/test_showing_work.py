@@ -13,6 +13,7 @@ from support.waiting import eventually
 
 HOT = "grain/load.hot/a"
 FLAGS = f"--plugin={build.plugin('load_plugin')}", "--system.dispatcher-workers=1", "--demo.kinds=true", "--admin.rate=0"
+ENVIRONMENT = {"LOAD_HOT": "1"}
 
 
 def set_busy(node, is_busy):
@@ -34,6 +35,7 @@ def wait_until_saturated(node, member="self"):
 @contextlib.contextmanager
 def busy_and_idle_node(folder):
     cluster = Cluster(folder, 2, *FLAGS, "--remoting.insecure=true")
+    cluster.environment = ENVIRONMENT
     with cluster.start(0, "--node.name=n1").ready() as busy, cluster.start(1, "--node.name=n2").ready() as idle:
         cluster.settled()
         set_busy(busy, True)
@@ -43,7 +45,7 @@ def busy_and_idle_node(folder):
 
 @pytest.mark.slow
 def test_a_standalone_node_shows_its_work_and_its_busiest_grain(folder):
-    with Node(folder, *FLAGS) as node:
+    with Node(folder, *FLAGS, environment=ENVIRONMENT) as node:
         node.ready()
         node.ctl("spawn", "calm", "--kind", "demo.echo")
         set_busy(node, True)

@@ -147,5 +147,6 @@ GOAKT_PLUGIN("load", plugin) {
   plugin.actor<Source>("load.source");
   plugin.actor<Producer>("load.producer");
   plugin.actor<Blocker>("load.blocker");
-  plugin.grain<Hot>("load.hot", {});
+  // Other tests need a plugin without grains.
+  if (std::getenv("LOAD_HOT") != nullptr) plugin.grain<Hot>("load.hot", {});
 }
