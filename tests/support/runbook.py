@@ -27,7 +27,7 @@ NAMES = {
     r"KIND/NAME": ACCOUNT,
     r"\bNAME\b": "order-7",
     r"\bSYSTEM\b": "goakt",
-    r"--kind order\b": "--kind demo.counter",
+    r"--kind (order|report|gateway)\b": "--kind demo.counter",
     r"\b(account|cart)\b": COUNTER,
     r"\.balance\b": ".value",
     r"shop\.AddItem --json '.*'": "durable.Add --json '{}'",
@@ -127,9 +127,9 @@ def plugins(*names):
 
 
 def named_nodes(folder, *flags):
-    """Returns a function that starts n1, n2 or n3."""
+    """Returns a function that starts n1, n2 or n3, each in a zone of its own."""
     cluster = cluster_that_crashes(folder, 3, "--demo.kinds=true", "--admin.rate=0", "--cluster.roles=api", *flags)
-    return lambda number: cluster.start(number, f"--node.name=n{number + 1}")
+    return lambda number: cluster.start(number, f"--node.name=n{number + 1}", f"--node.zone=eu-1{'abc'[number]}")
 
 
 @contextlib.contextmanager
