@@ -419,6 +419,12 @@ Status ClusterServices::await_same_store() {
   const TimePoint deadline = clock_.now() + kStoreChangeTimeout;
   return await("the members to use the same etcd", [&](std::string& reason) -> Result<bool> {
     const cluster::ClusterView view = view_->get();
+    // Until the view has this node's announcement, it compares the peers only with each other.
+    const auto has_store = [](const cluster::Member& one) { return !one.node.store().empty(); };
+    reason = "this node has not announced its session yet";
+    if (!has_store(view.self()) && std::ranges::any_of(view.peers(), has_store) &&
+        clock_.now() < deadline)
+      return false;
     std::string other;
     for (const cluster::Member& peer : view.peers()) {
       if (!peer.abilities.coordinates) continue;
