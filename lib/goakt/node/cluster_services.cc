@@ -419,20 +419,17 @@ Status ClusterServices::await_same_store() {
   const TimePoint deadline = clock_.now() + kStoreChangeTimeout;
   return await("the members to use the same etcd", [&](std::string& reason) -> Result<bool> {
     const cluster::ClusterView view = view_->get();
-    // Until the view has this node's announcement, it compares the peers only with each other.
-    const auto has_store = [](const cluster::Member& one) { return !one.node.store().empty(); };
-    reason = "this node has not announced its session yet";
-    if (!has_store(view.self()) && std::ranges::any_of(view.peers(), has_store) &&
-        clock_.now() < deadline)
-      return false;
+    // Empty until the view has this node's announcement, so that it equals no peer's.
+    const std::string own(view.self().node.store());
     std::string other;
     for (const cluster::Member& peer : view.peers()) {
-      if (!peer.abilities.coordinates) continue;
-      if (peer.is_working()) return true;
-      if (peer.standing == cluster::Standing::other_store && other.empty()) other = peer.name;
+      if (!peer.abilities.coordinates || peer.node.store().empty()) continue;
+      if (peer.node.store() == own) return true;
+      if (other.empty()) other = peer.name;
     }
-    reason = "the member " + other + " uses another etcd";
-    if (other.empty() || clock_.now() < deadline) return other.empty();
+    reason =
+        own.empty() ? "this node has no session" : "the member " + other + " uses another etcd";
+    if (other.empty() || own.empty() || clock_.now() < deadline) return other.empty();
     return unexpected(Error(ErrorCode::invalid_argument,
                             "etcd.endpoints: " + reason + ", so names could exist twice")
                           .with_hint("configure the same etcd for all members"));
@@ -492,8 +489,7 @@ cluster::PlacementDependencies ClusterServices::placement_dependencies() const {
 void ClusterServices::open_placement_service() {
   mover_ =
       std::make_unique<cluster::ActorMover>(system_, environment_.bulk, placement_dependencies());
-  placement_->open({*view_, *environment_.client, *environment_.store, *rules_, *directory_,
-                    *mover_, *grain_hand_over_, settings_.get(config::kClusterBalanceWork)});
+  placement_->open(placement_dependencies(), *mover_);
 }
 
 void ClusterServices::relay_events() {

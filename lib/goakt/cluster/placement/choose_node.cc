@@ -19,6 +19,8 @@ namespace goakt::cluster {
 
 namespace {
 
+constexpr const char* kPrefersOtherZone = "the policy prefers another node zone";
+
 // Returns the newest of the hosts that report a handler for the message of a grain, or null.
 const MemberStatus* newest_with_handler(const PlacedActor& grain, const std::vector<Host>& hosts) {
   const MemberStatus* newest = nullptr;
@@ -365,15 +367,17 @@ std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules) {
   return rules.pin_of(grain ? grain->text() : actor.name);
 }
 
-std::string broken_preference(const PlacedActor& actor, const Member& member,
-                              const PlacementRules& rules) {
+BrokenPreference broken_preference(const PlacedActor& actor, const Member& member,
+                                   const PlacementRules& rules) {
+  using Rule = BrokenPreference::Rule;
   const std::string_view pin = pin_of(actor, rules);
   if (is_named(member, pin)) return {};
-  if (!pin.empty()) return "it is pinned to " + std::string(pin);
-  std::string objection = objection_to_kind(actor.kind, member, rules);
-  if (objection.empty() && !is_in_preferred_zone(member, rules.zones_of(actor.kind)))
-    return kPrefersOtherZone;
-  return objection;
+  if (!pin.empty()) return {Rule::pin, "it is pinned to " + std::string(pin)};
+  if (std::string objection = objection_to_kind(actor.kind, member, rules); !objection.empty())
+    return {member.status.weight == 0 ? Rule::weight : Rule::policy, std::move(objection)};
+  if (!is_in_preferred_zone(member, rules.zones_of(actor.kind)))
+    return {Rule::zone, kPrefersOtherZone};
+  return {};
 }
 
 std::optional<Host> choose_substitute(PlacedActor actor, const Member& chosen,

@@ -130,16 +130,23 @@ GOAKT_INTERNAL_API bool is_bound_to_oldest(const PlacedActor& actor,
 // The reason for that, as a clause for people.
 inline constexpr const char* kWhileMixed = "while a member runs GoAkt (Go) or release 3.0";
 
-// Why work avoids a member for which is_in_preferred_zone() is false, as a clause for people.
-inline constexpr const char* kPrefersOtherZone = "the policy prefers another node zone";
-
 // Returns the node to which the actor is pinned, or an empty text.
 GOAKT_INTERNAL_API std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules);
 
-// Returns the pin, the weight or the policy against which the actor would run on the member, as a
-// clause for people, or an empty text.
-GOAKT_INTERNAL_API std::string broken_preference(const PlacedActor& actor, const Member& member,
-                                                 const PlacementRules& rules);
+// The rule against which an actor would run on a member.
+struct BrokenPreference {
+  // If several are broken, the first of these is reported.
+  enum class Rule { none, pin, weight, policy, zone };
+
+  Rule rule = Rule::none;
+  std::string reason = {};  // a clause for people
+
+  explicit operator bool() const { return rule != Rule::none; }
+};
+
+GOAKT_INTERNAL_API BrokenPreference broken_preference(const PlacedActor& actor,
+                                                      const Member& member,
+                                                      const PlacementRules& rules);
 
 // Chooses the node for an actor that a GoAkt (Go) node has placed on `chosen`, which cannot run it.
 // GoAkt's SpawnOn does not send the role that it requires, so hosts that have all roles of `chosen`

@@ -107,8 +107,9 @@ OrProblem<void> check_drain_of_grains(const MemberId& id, std::vector<Host> host
           "start a member that has the kind and its role, or use goaktctl drain --force");
     const Verdict& verdict = choice.verdicts[choice.best];
     // Grains outside their preferred zones would still be worse off on an avoided host.
-    const std::string broken = broken_preference(grain, *source, rules);
-    if (verdict.rank == Verdict::Rank::avoided && (broken.empty() || broken == kPrefersOtherZone))
+    const BrokenPreference broken = broken_preference(grain, *source, rules);
+    if (verdict.rank == Verdict::Rank::avoided &&
+        (!broken || broken.rule == BrokenPreference::Rule::zone))
       return problem(Problem::no_eligible_node,
                      "the grains of the kind " + kind + " would run against a preference (" +
                          hosts[choice.best].name + ": " + verdict.reason + ")",

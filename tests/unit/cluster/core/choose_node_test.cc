@@ -102,7 +102,7 @@ TEST_CASE_FIXTURE(Fleet, "a singleton gets the oldest host that the rules allow"
   rules.policies["cart"].exclude = {"c"};
   CHECK(choose() == "d");
   CHECK(choose_node(actor, hosts, rules).preferred == 1);
-  CHECK(broken_preference(actor, hosts[2], rules) == "the policy excludes the node");
+  CHECK(broken_preference(actor, hosts[2], rules).reason == "the policy excludes the node");
   rules.policies["cart"].strategy = Strategy::weighted;
   CHECK(choose() == "e");
   rules.pins["x"] = "f";
@@ -263,7 +263,7 @@ TEST_CASE_FIXTURE(Fleet, "an activation gives up one preference after another, b
   SUBCASE("the hosts are drained") {
     for (auto host = hosts.rbegin(); host != hosts.rend(); ++host) {
       CHECK(choose({UseExcluded::if_others_fail}) == host->id.text());
-      CHECK(broken_preference(actor, *host, rules).empty() == (host->id == "d"));
+      CHECK(broken_preference(actor, *host, rules).reason.empty() == (host->id == "d"));
       host->status.state = NodeState::drained;
     }
     CHECK(choose({UseExcluded::if_others_fail}) == NodeChoice::kNoTarget);

@@ -84,8 +84,8 @@ TEST_CASE_FIXTURE(ZonedMembers, "a preferred node zone yields to pins, and to it
   const NodeChoice of_spawn = choose({.tries_all = true});
   CHECK(of_spawn.eligible == Indexes{3, 0, 1, 2, 4});
   CHECK(of_spawn.preferred == 1);
-  CHECK(broken_preference({"x", "cart"}, hosts[0], rules) == std::string(kPrefersOtherZone));
-  CHECK(broken_preference({"x", "cart"}, hosts[3], rules).empty());
+  CHECK(broken_preference({"x", "cart"}, hosts[0], rules).rule == BrokenPreference::Rule::zone);
+  CHECK(!broken_preference({"x", "cart"}, hosts[3], rules));
   CHECK(actors_after({1, 1, 0, 0, 1}) == Counts{0, 0, 0, 3, 0});
   CHECK(grains_after({5, 5, 0, 0, 5}) == Counts{0, 0, 0, 15, 0});
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <optional>
 #include <utility>
 
 namespace goakt::cluster {
@@ -73,6 +74,12 @@ class GroupBalancer {
     double load() const { return load_with(*host, count); }
 
     double next_load() const { return load_with(*host, count + 1); }
+
+    const PlacedActor& take_movable() {
+      const PlacedActor& actor = *movable.back();
+      movable.pop_back();
+      return actor;
+    }
   };
 
   void move(const PlacedActor& actor, Share& from, Share& to, std::string reason) {
@@ -104,11 +111,25 @@ class GroupBalancer {
     return actors / weights;
   }
 
-  const char* why_excluded(const Host& host, const PlacedActor& actor) const {
-    if (host.status.weight == 0) return "its node has the weight 0";
-    return broken_preference(actor, host, rules_) == kPrefersOtherZone
-               ? kPrefersOtherZone
-               : "the policy excludes its node";
+  std::string why_excluded(const Host& host, const PlacedActor& actor) const {
+    const BrokenPreference broken = broken_preference(actor, host, rules_);
+    if (broken.rule == BrokenPreference::Rule::weight) return "its node has the weight 0";
+    return broken.rule == BrokenPreference::Rule::zone ? broken.reason
+                                                       : "the policy excludes its node";
+  }
+
+  // Among the shares that have a movable actor, returns the one with the highest load in the
+  // fullest zone, or in the given one. Returns null if there is none.
+  Share* fullest(std::optional<std::string_view> zone = {}) {
+    const auto rank = [&](const Share& one) {
+      return std::pair(zone_counts_[one.zone], one.load());
+    };
+    Share* from = nullptr;
+    for (auto& [id, share] : shares_)
+      if (share.zone == zone.value_or(share.zone) && !share.movable.empty() &&
+          (from == nullptr || rank(share) > rank(*from)))
+        from = &share;
+    return from;
   }
 
   void clear_excluded_hosts() {
@@ -124,35 +145,20 @@ class GroupBalancer {
     std::uint64_t actors = 0;
     for (const auto& [zone, count] : zone_counts_) actors += count;
     const auto tolerated = std::max<std::uint64_t>(actors * tolerance / 100 / targets_.size(), 1);
-    const auto rank = [&](const Share& one) {
-      return std::pair(zone_counts_[one.zone], one.load());
-    };
-    for (;;) {
-      Share* from = nullptr;
-      for (auto& [id, share] : shares_)
-        if (!share.movable.empty() && (from == nullptr || rank(share) > rank(*from))) from = &share;
+    while (Share* const from = fullest()) {
       Share& to = best_target();
-      if (from == nullptr || zone_counts_[from->zone] <= zone_counts_[to.zone] + tolerated) return;
-      const PlacedActor& actor = *from->movable.back();
-      from->movable.pop_back();
+      if (zone_counts_[from->zone] <= zone_counts_[to.zone] + tolerated) return;
+      const PlacedActor& actor = from->take_movable();
       move(actor, *from, to, "the policy spreads " + actor.kind + " over the node zones");
     }
   }
 
   // Moves actors from the highest load of the zone to the lowest, while that reduces the highest.
   void level(std::string_view zone, double tolerated) {
-    for (;;) {
-      Share* from = nullptr;
-      for (auto& [id, share] : shares_)
-        if (share.zone == zone && !share.movable.empty() &&
-            (from == nullptr || share.load() > from->load()))
-          from = &share;
+    while (Share* const from = fullest(zone)) {
       Share& to = best_target(zone);
-      if (from == nullptr || from->load() - to.load() <= tolerated ||
-          to.next_load() >= from->load())
-        return;
-      const PlacedActor& actor = *from->movable.back();
-      from->movable.pop_back();
+      if (from->load() - to.load() <= tolerated || to.next_load() >= from->load()) return;
+      const PlacedActor& actor = from->take_movable();
       move(actor, *from, to,
            "its node has " + std::to_string(from->before) + " of " + actor.kind + ", the target " +
                std::to_string(to.before));

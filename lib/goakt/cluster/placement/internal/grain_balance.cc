@@ -137,9 +137,9 @@ void balance_grains(const Balance& wish, const PlacementRules& rules,
         transfer.reason = !from.is_allowed ? "its weight or the policy excludes their node"
                                            : "their node has " + std::to_string(from.load->active) +
                                                  ", the target " + std::to_string(to.load->active);
-        if (!from.is_allowed &&
-            broken_preference({.kind = kind}, *from.host, rules) == kPrefersOtherZone)
-          transfer.reason = kPrefersOtherZone;
+        if (const auto broken = broken_preference({.kind = kind}, *from.host, rules);
+            !from.is_allowed && broken.rule == BrokenPreference::Rule::zone)
+          transfer.reason = broken.reason;
         plan.transfers.push_back(std::move(transfer));
       }
     }

@@ -11,6 +11,28 @@
 
 namespace goakt::cluster {
 
+namespace {
+
+// Returns how many grains a request without names moves.
+std::uint64_t count_surplus(const GrainAccess& grains, const wire::HandOverGrains& request) {
+  for (const GrainKindMetric& kind : grains.metrics())
+    if (kind.kind == request.kind && kind.active > request.keep)
+      return std::min({request.count, kind.active - request.keep, request.kMaxCount});
+  return 0;
+}
+
+// Returns the busiest grains of the kind, at most as many as stay. An empty mailbox does not show
+// that a grain is idle, because a busy one has it between two calls.
+std::set<std::string> busiest_share(ActorSystem& system, const wire::HandOverGrains& request) {
+  std::set<std::string> kept;
+  for (const BusyActor& actor : report_work(system, WorkReport::kMaxBusiest).busiest)
+    if (actor.is_grain && actor.kind == request.kind && kept.size() < request.keep)
+      kept.insert(actor.name);
+  return kept;
+}
+
+}  // namespace
+
 void GrainHandOver::evacuate_some(std::string_view kind, Duration grace) const {
   // Deactivations that are faster than the store would fill its queues, so that the claims of the
   // next activations time out.
@@ -22,28 +44,23 @@ void GrainHandOver::transfer(const wire::HandOverGrains& request,
                              std::shared_ptr<const PlacementRules> rules, bool keeps_busiest,
                              Done done) {
   const auto batch = std::make_shared<Batch>(MemberId(request.target), std::move(done));
-  // An empty mailbox does not show that a grain is idle: a busy one has it between two calls.
-  std::set<std::string> kept;
-  if (keeps_busiest && request.names.empty())
-    for (const BusyActor& actor : report_work(runtime_.system(), WorkReport::kMaxBusiest).busiest)
-      if (actor.is_grain && actor.kind == request.kind && kept.size() < request.keep)
-        kept.insert(actor.name);
-  const auto may_leave = [rules = std::move(rules), kept = std::move(kept)](const GrainId& id) {
-    return rules->pin_of(id.text()).empty() && !kept.contains(id.text());
+  const auto is_unpinned = [rules = std::move(rules)](const GrainId& id) {
+    return rules->pin_of(id.text()).empty();
   };
   const auto on_leaving = [self = shared_from_this(), batch](const GrainId& id) {
     self->add_to_batch(id, batch);
   };
   if (request.names.empty()) {
-    std::uint64_t count = 0;
-    for (const GrainKindMetric& kind : grains_.metrics())
-      if (kind.kind == request.kind && kind.active > request.keep)
-        count = std::min({request.count, kind.active - request.keep, request.kMaxCount});
+    const std::uint64_t count = count_surplus(grains_, request);
     if (count == 0) return;
+    auto kept = keeps_busiest ? busiest_share(runtime_.system(), request) : std::set<std::string>();
+    const auto may_leave = [is_unpinned, kept = std::move(kept)](const GrainId& id) {
+      return is_unpinned(id) && !kept.contains(id.text());
+    };
     grains_.offer(request.kind, count, may_leave, on_leaving);
   }
   for (const std::string& name : request.names)
-    if (const auto id = GrainId::from_text(name); id && id->validate_local() && may_leave(*id))
+    if (const auto id = GrainId::from_text(name); id && id->validate_local() && is_unpinned(*id))
       grains_.offer(*id, on_leaving);
   end_after(kHandOverTime, batch);
 }

@@ -487,7 +487,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   bool is_allowed(const MemberStatus& own, const GrainId& id, const PlacementRules& rules) const {
     if (own.state != NodeState::active || own.weight == 0) return false;
     return (rules.policies.empty() && rules.pins.empty()) ||
-           broken_preference(placed_grain(id, grains_), self_, rules).empty();
+           !broken_preference(placed_grain(id, grains_), self_, rules);
   }
 
   // Returns true if this node can run the grain, and no rival satisfies the preferences better.

@@ -9,6 +9,7 @@
 #include "goakt/base/names.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/go_requests.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/names/owners.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/choose_node.h"
@@ -16,6 +17,7 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
+#include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/store/keys.h"
@@ -186,7 +188,10 @@ std::vector<MoveResult> results_by_actor(Result<std::vector<MoveResult>> tried, 
 
 }  // namespace
 
-void PlacementService::open(const Cluster& cluster) {
+void PlacementService::open(const PlacementDependencies& dependencies, ActorMover& mover) {
+  const Cluster cluster{*dependencies.view,      *dependencies.client,      *dependencies.store,
+                        *dependencies.rules,     *dependencies.directory,   mover,
+                        *dependencies.hand_over, dependencies.balances_work};
   const auto released = std::make_shared<Completion<>>();
   MutexLock lock(mutex_);
   released_ = released;

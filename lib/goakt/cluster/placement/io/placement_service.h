@@ -32,6 +32,7 @@ namespace goakt::cluster {
 
 class ActorMover;
 class GrainHandOver;
+struct PlacementDependencies;
 class SharedRules;
 class Store;
 
@@ -48,7 +49,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
     const CurrentView& view;
     remote::Client& client;
     Store& store;
-    SharedRules& rules;
+    const SharedRules& rules;
     Directory& directory;
     ActorMover& mover;
     GrainHandOver& hand_over;
@@ -57,7 +58,8 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
 
   explicit PlacementService(std::shared_ptr<MemberStates> states) : states_(std::move(states)) {}
 
-  void open(const Cluster& cluster);
+  // Keeps references to the objects of `dependencies`, and to the mover.
+  void open(const PlacementDependencies& dependencies, ActorMover& mover);
   // Waits for calls that are in progress. Actors that have not yet stopped for a move stay.
   void close();
 

@@ -219,10 +219,11 @@ class PlanExecutor {
       Result<std::optional<MemberId>> offered = co_await response;
       const std::optional<MemberId> arrival = offered ? *offered : std::nullopt;
       TransferOutcome& outcome = *batch[i];
-      const Result<std::uint64_t> moved =
-          std::move(offered).map([](const auto& to) -> std::uint64_t { return to ? 1 : 0; });
-      note_transfer(outcome, moved);
-      if (moved && *moved == 0)
+      if (!offered)
+        note_failure(outcome, offered.error());
+      else if (arrival)
+        note_moved(outcome, 1);
+      else
         outcome.transfer.reason = "it has timers or other pending work, or is no longer active";
       observer_.on_offered(outcome.transfer, arrival);
       if (arrival && !arrival->empty()) outcome.transfer.request.target = arrival->text();
@@ -231,18 +232,17 @@ class PlanExecutor {
     co_return Status();
   }
 
-  void note_transfer(TransferOutcome& outcome, const Result<std::uint64_t>& moved) {
-    GrainTransfer& planned = outcome.transfer;
-    if (!moved) {
-      outcome.failure = problem_of(moved.error().code());
-      planned.reason =
-          "moving from " + placement_.name_of(planned.from.id) + ": " + moved.error().message();
-      return;
-    }
-    outcome.moved += *moved;
-    transferred_ += *moved;
-    add_transferred(planned, *moved, losses_);
-    observer_.on_transferred(*moved);
+  void note_failure(TransferOutcome& outcome, const Error& error) const {
+    outcome.failure = problem_of(error.code());
+    outcome.transfer.reason =
+        "moving from " + placement_.name_of(outcome.transfer.from.id) + ": " + error.message();
+  }
+
+  void note_moved(TransferOutcome& outcome, std::uint64_t grains) {
+    outcome.moved += grains;
+    transferred_ += grains;
+    add_transferred(outcome.transfer, grains, losses_);
+    observer_.on_transferred(grains);
   }
 
   // Fails only if the whole job ends.
@@ -262,8 +262,11 @@ class PlanExecutor {
       GOAKT_CO_CHECK(co_await admit(batch.request.count));
       const Result<std::uint64_t> moved = co_await placement_.transfer(batch, stop_);
       if (!moved && stop_.stop_requested()) co_return fail(ErrorCode::request_canceled);
-      note_transfer(outcome, moved);
-      if (!moved) break;
+      if (!moved) {
+        note_failure(outcome, moved.error());
+        break;
+      }
+      note_moved(outcome, *moved);
       fruitless = *moved == 0 ? fruitless + 1 : 0;
     }
     co_return Status();

@@ -43,7 +43,7 @@ class MisplacedSearch {
   static constexpr std::size_t kPageSize = 1'000;
 
   bool avoids(const std::string& kind) const {
-    return is_cordoned(self_) || !cluster::broken_preference({.kind = kind}, self_, rules_).empty();
+    return is_cordoned(self_) || cluster::broken_preference({.kind = kind}, self_, rules_);
   }
 
   void scan(const auto& read_page) {
@@ -77,7 +77,7 @@ class MisplacedSearch {
     const cluster::PlacedActor placed{grain ? grain->text() : actor.name(), actor.kind()};
     const std::string reason = has_started_despite_cordon(actor)
                                    ? "the node is cordoned"
-                                   : cluster::broken_preference(placed, self_, rules_);
+                                   : cluster::broken_preference(placed, self_, rules_).reason;
     if (!reason.empty() && actor.is_running())
       found_ = placed.name + " runs on " + node_.name() + " although " + reason;
   }
