@@ -16,12 +16,12 @@ SHORT_LEASE = "--cluster.etcd.ttl=5s"
 class Etcd(Server):
     """One member, on loopback or on a host of a Network. It keeps its data when it is started again."""
 
-    def __init__(self, folder, *flags, name="etcd", scheme="http", host=None):
+    def __init__(self, folder, *flags, name="etcd", scheme="http", host=None, ctl_flags=()):
         requires("etcd", "apt-get install etcd-server")
         requires("etcdctl", "apt-get install etcd-client")
         client, peer = (f"{host.address if host else '127.0.0.1'}:{port}" for port in free_ports(2))
         self.endpoint, self.member = f"{scheme}://{client}", f"{name}=http://{peer}"
-        self.host, self.data = host, folder / name
+        self.host, self.data, self.ctl_flags = host, folder / name, ctl_flags
         self.identity = (f"--name={name}", f"--data-dir={self.data}", f"--initial-advertise-peer-urls=http://{peer}",
                          f"--initial-cluster={self.member}")
         # The flags of nodes that keep their names here.
@@ -48,8 +48,9 @@ class Etcd(Server):
         eventually("etcd is healthy", lambda: self.succeeds("endpoint", "health"))
 
     def ctl(self, *words, stdin=None, text=True):
-        return subprocess.run(["etcdctl", f"--endpoints={self.endpoint}", *words], check=False, input=stdin, **self.options,
-                              env={"ETCDCTL_API": "3", "PATH": "/usr/bin:/bin"}, capture_output=True, text=text, timeout=DEADLINE)
+        return subprocess.run(["etcdctl", f"--endpoints={self.endpoint}", *self.ctl_flags, *words], check=False, input=stdin,
+                              **self.options, env={"ETCDCTL_API": "3", "PATH": "/usr/bin:/bin"}, capture_output=True, text=text,
+                              timeout=DEADLINE)
 
     def succeeds(self, *words, stdin=None):
         return self.ctl(*words, stdin=stdin).returncode == 0
@@ -79,11 +80,17 @@ class Etcd(Server):
         return [SESSIONS + key for key in self.keys(SESSIONS) if key.startswith(f"{address}/")]
 
 
+def join_etcd_members(members):
+    """Makes them one cluster. They have not been started yet."""
+    for each in members:
+        each.command.append("--initial-cluster=" + ",".join(other.member for other in members))
+
+
 def start_etcd_members(folder, size, *flags):
     """Returns the running members of one etcd."""
     members = [Etcd(folder, *flags, name=f"etcd{number}") for number in range(size)]
+    join_etcd_members(members)
     for each in members:
-        each.command.append("--initial-cluster=" + ",".join(other.member for other in members))
         each.start()
     for each in members:
         each.wait_until_ready()

@@ -1,6 +1,10 @@
-"""A real NATS server."""
+"""Real NATS servers."""
 import json
+import shutil
 import socket
+import ssl
+import urllib.request
+import uuid
 
 from support.ports import free_ports, listens
 from support.server import Server, requires
@@ -19,7 +23,38 @@ class Nats(Server):
     def is_ready(self):
         return listens(self.port)
 
-    def request(self, subject):
+    def request(self, subject, body=None):
         with socket.create_connection(("127.0.0.1", self.port), 20) as connection:
-            connection.sendall(f"CONNECT {{}}\r\nSUB reply 1\r\nPUB {subject} reply 0\r\n\r\n".encode())
-            return next((json.loads(line) for line in connection.makefile() if line.startswith("{")), None)
+            return exchange(connection, {}, subject, body)
+
+
+class NatsMember(Server):
+    """A server of a cluster, with TLS and the user `admin`. Write the file `configuration` before it starts."""
+
+    def __init__(self, folder, program, certificate, admin_password, environment):
+        requires(program, "apt-get install nats-server")
+        folder.mkdir()
+        self.name, self.data, self.configuration = folder.name, folder / "data", folder / "nats-server.conf"
+        self.port, self.monitor = free_ports(2)
+        self.tls, self.admin_password = ssl.create_default_context(cafile=certificate), admin_password
+        super().__init__([shutil.which(program), "--config", self.configuration, "--http_port", str(self.monitor)], folder / "nats.log",
+                         env=environment)
+
+    def is_ready(self):
+        """The server is healthy when JetStream has a leader, and its own replicas are current."""
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.monitor}/healthz", timeout=5):
+            return True
+
+    def request(self, subject, body=None):
+        with socket.create_connection(("127.0.0.1", self.port), 5) as plain:
+            plain.makefile("rb", buffering=0).readline()
+            with self.tls.wrap_socket(plain, server_hostname="127.0.0.1") as connection:
+                return exchange(connection, {"user": "admin", "pass": self.admin_password}, subject, body)
+
+
+def exchange(connection, credentials, subject, body):
+    """Sends a request to JetStream, and returns its response. `body` is bytes, or what becomes JSON."""
+    data = body if isinstance(body, bytes) else json.dumps(body).encode() if body else b""
+    inbox = f"_INBOX.{uuid.uuid4().hex}"
+    connection.sendall(f"CONNECT {json.dumps(credentials)}\r\nSUB {inbox} 1\r\nPUB {subject} {inbox} {len(data)}\r\n".encode() + data + b"\r\n")
+    return next((json.loads(line) for line in connection.makefile() if line.startswith("{")), None)
