@@ -18,8 +18,8 @@ namespace {
 // Consul responds to a blocking query up to a sixteenth later than it was asked to.
 constexpr Duration kBlockingGrace = std::chrono::seconds(5);
 
-// A registration is listed a moment later.
-constexpr unsigned kMaxEmptyAnswers = 3;
+// The agent accepts a registration at once, and copies it to the catalog a moment later.
+constexpr unsigned kMaxAnswersWithoutSelf = 3;
 
 Error consul_error(const http::Response& response) {
   const std::string text =
@@ -38,6 +38,7 @@ class ConsulProvider final : public Provider {
   ConsulProvider(Self self, ConsulOptions options)
       : self_(std::move(self)),
         options_(std::move(options)),
+        id_(self_.system + "@" + self_.address),
         calls_(options_.agents, options_.tls) {}
 
   std::string_view name() const override { return "consul"; }
@@ -57,15 +58,20 @@ class ConsulProvider final : public Provider {
   std::string search_target() const;
   // Returns the body that registers this node.
   std::string registration() const;
+  // Registers this node, unless the agent has its record.
+  Status register_with_agent(Duration timeout);
 
   const Self self_;
   const ConsulOptions options_;
+  // The id of the service. GoAkt uses the address alone, but the agent may still have that id from
+  // a crashed node of another system, and a token for this system may not replace that record.
+  const std::string id_;
   HttpCalls calls_;
   Cancellation cancellation_;
   // Identifies the state of the service that find() has seen. Empty: none.
   std::string index_;
-  // Number of empty answers in a row.
-  unsigned empty_answers_ = 0;
+  // Number of answers in a row that have not listed this node.
+  unsigned answers_without_self_ = 0;
 };
 
 http::Request ConsulProvider::request(std::string method, std::string target) const {
@@ -94,7 +100,7 @@ std::string ConsulProvider::registration() const {
                       {"Timeout", "3s"},
                       {"Status", "passing"},
                       {"DeregisterCriticalServiceAfter", "1m"}};
-  return Json{{"ID", self_.address},
+  return Json{{"ID", id_},
               {"Name", self_.system},
               {"Tags", std::vector<std::string>{self_.system}},
               {"Address", address.host},
@@ -104,11 +110,25 @@ std::string ConsulProvider::registration() const {
 }
 
 Status ConsulProvider::publish(Duration timeout) {
-  timeout = std::min(timeout, options_.timeout);
+  GOAKT_CHECK(register_with_agent(std::min(timeout, options_.timeout)));
+  // Only the catalog shows that other nodes can find this one. The agent does not report that the
+  // servers have refused the record, and Consul silently omits what a token may not read.
+  if (answers_without_self_ <= kMaxAnswersWithoutSelf) return {};
+  std::string hint =
+      "the token in discovery.consul.token needs read access to nodes, and the agent needs a token "
+      "of its own with write access to its node";
+  if (options_.only_passing)
+    hint += "; with discovery.consul.only-passing, the agent must also reach " + self_.address;
+  return unexpected(Error(ErrorCode::permission_denied,
+                          "Consul: the agent has registered this node, but the service \"" +
+                              self_.system + "\" does not list it")
+                        .with_hint(std::move(hint)));
+}
+
+Status ConsulProvider::register_with_agent(Duration timeout) {
   // An agent that was restarted without its data does not know the node any more.
-  GOAKT_TRY(
-      const http::Response known,
-      calls_.send(request("GET", "/v1/agent/service/" + percent_encode(self_.address)), timeout));
+  GOAKT_TRY(const http::Response known,
+            calls_.send(request("GET", "/v1/agent/service/" + percent_encode(id_)), timeout));
   if (known.status == 200) return {};
   if (known.status != 404) return unexpected(consul_error(known));
   http::Request registering =
@@ -137,14 +157,14 @@ Result<std::vector<std::string>> ConsulProvider::find(Duration timeout) {
     const auto port = static_cast<std::int64_t>(service->count("Port").value_or(0));
     addresses.push_back(port > 0 ? join_host_port(host, port) : host);
   }
-  // Consul omits what the token may not read. With the filter, an empty list proves nothing.
-  if (!addresses.empty() || options_.only_passing)
-    empty_answers_ = 0;
-  else if (++empty_answers_ > kMaxEmptyAnswers)
-    return unexpected(Error(ErrorCode::permission_denied, "Consul: the service \"" + self_.system +
-                                                              "\" has no nodes, not even this one")
-                          .with_hint("the token in discovery.consul.token needs read access to the "
-                                     "service and to nodes"));
+  // A node that has changed its agent has a record in both.
+  std::ranges::sort(addresses);
+  addresses.erase(std::unique(addresses.begin(), addresses.end()), addresses.end());
+  // The catalog of another datacenter does not have this node.
+  const bool is_listed = options_.datacenter.empty()
+                             ? std::ranges::binary_search(addresses, self_.address)
+                             : !addresses.empty();
+  answers_without_self_ = is_listed ? 0 : answers_without_self_ + 1;
   return addresses;
 }
 
@@ -162,8 +182,7 @@ Status ConsulProvider::remove(Duration timeout) {
   HttpCalls last({calls_.servers().front()}, options_.tls);
   GOAKT_TRY(
       const http::Response response,
-      last.send(request("PUT", "/v1/agent/service/deregister/" + percent_encode(self_.address)),
-                timeout));
+      last.send(request("PUT", "/v1/agent/service/deregister/" + percent_encode(id_)), timeout));
   if (response.status != 200 && response.status != 404) return unexpected(consul_error(response));
   return {};
 }

@@ -145,14 +145,15 @@ TEST_CASE("a node is registered in Consul as GoAkt does it, and again if the age
   const auto provider = consul(server, "127.0.0.1:17947");
   for (int i = 0; i < 3; ++i) REQUIRE(provider->publish(kTimeout));
   REQUIRE(server.requests.size() == 5);
-  CHECK(server.requests[0].target == "/v1/agent/service/127.0.0.1%3A17947");
+  CHECK(server.requests[0].target == "/v1/agent/service/goakt-sys%40127.0.0.1%3A17947");
   CHECK(server.requests[0].get_header_value("X-Consul-Token") == "secret");
   for (const int i : {1, 4}) {
     const httplib::Request& request = server.requests[i];
     CHECK(request.method == "PUT");
     CHECK(request.path == recorded["target"].get<std::string>());
     const Json sent = Json::parse(request.body);
-    for (const char* const key : {"ID", "Name", "Tags", "Port", "Address"})
+    CHECK(sent["ID"] == "goakt-sys@127.0.0.1:17947");
+    for (const char* const key : {"Name", "Tags", "Port", "Address"})
       CHECK(sent[key] == recorded["sent"][key]);
     for (const char* const key : {"TCP", "Interval", "Timeout"})
       CHECK(sent["Check"][key] == recorded["sent"]["Check"][key]);
@@ -161,7 +162,8 @@ TEST_CASE("a node is registered in Consul as GoAkt does it, and again if the age
   provider->cancel();
   CHECK(!provider->publish(kTimeout));
   CHECK(provider->remove(kTimeout));
-  CHECK(server.requests.back().target == "/v1/agent/service/deregister/127.0.0.1%3A17947");
+  CHECK(server.requests.back().target ==
+        "/v1/agent/service/deregister/goakt-sys%40127.0.0.1%3A17947");
 }
 
 TEST_CASE("the nodes that Consul lists are found") {
@@ -193,7 +195,8 @@ TEST_CASE("a service without an address has that of its machine, in the chosen d
 TEST_CASE("missing rights in Consul are errors that name the setting, without the token") {
   const Json denied = vector_of("consul.jsonl", "denied");
   const Json empty = vector_of("consul.jsonl", "unknown service");
-  RecordedServer server({denied, empty, empty, empty, empty});
+  const Json known = {{"status", 200}, {"body", Json::object()}};
+  RecordedServer server({denied, empty, empty, empty, known, empty, known});
   const auto provider = consul(server, "127.0.0.1:17947");
   const Status published = provider->publish(kTimeout);
   REQUIRE(!published);
@@ -203,7 +206,11 @@ TEST_CASE("missing rights in Consul are errors that name the setting, without th
   CHECK(published.error().message().find("secret") == std::string::npos);
   // A token that may not read the service gets an empty list.
   for (int i = 0; i < 3; ++i) CHECK(provider->find(kTimeout)->empty());
-  CHECK(!provider->find(kTimeout));
+  CHECK(provider->publish(kTimeout));
+  CHECK(provider->find(kTimeout)->empty());
+  const Status unlisted = provider->publish(kTimeout);
+  REQUIRE(!unlisted);
+  CHECK(unlisted.error().hint().find("discovery.consul.token") != std::string::npos);
 }
 
 TEST_CASE("pods with an address and the named port are found, ready or not, on all pages") {
