@@ -20,6 +20,7 @@ class EtcdProvider final : public Provider, etcd::WatchListener {
   EtcdProvider(Self self, EtcdOptions options)
       : self_(std::move(self)),
         prefix_(self_.system + "/"),
+        key_(prefix_ + self_.address),
         ttl_(std::max(options.ttl, std::chrono::seconds(1))),
         client_(std::move(options.client)) {}
 
@@ -67,6 +68,7 @@ class EtcdProvider final : public Provider, etcd::WatchListener {
 
   const Self self_;
   const std::string prefix_;
+  const std::string key_;
   const std::chrono::seconds ttl_;
   // 0: none.
   etcd::LeaseId lease_ = 0;
@@ -99,8 +101,7 @@ Status EtcdProvider::publish(Duration timeout) {
   }
   if (is_written_) return {};
   const etcd::Transaction record{
-      .conditions = {},
-      .writes = {{.key = prefix_ + self_.address, .value = self_.address, .lease = lease_}}};
+      .conditions = {}, .writes = {{.key = key_, .value = self_.address, .lease = lease_}}};
   GOAKT_CHECK(wait_for<etcd::TransactionResult>(
       timeout, [&](auto done) { client_.commit(record, std::move(done)); }));
   is_written_ = true;
@@ -120,8 +121,11 @@ Result<std::vector<std::string>> EtcdProvider::find(Duration timeout) {
   for (const etcd::KeyValue& record : records)
     // Other programs may have keys with the same prefix.
     if (parse_host_port(record.value)) addresses.push_back(record.value);
-  // Somebody may have deleted the record.
-  is_written_ = std::find(addresses.begin(), addresses.end(), self_.address) != addresses.end();
+  // The record may have been deleted. One with another lease is that of a predecessor at this
+  // address, and will expire.
+  is_written_ = std::ranges::any_of(records, [this](const etcd::KeyValue& record) {
+    return record.key == key_ && record.value == self_.address && record.lease == lease_;
+  });
   return addresses;
 }
 

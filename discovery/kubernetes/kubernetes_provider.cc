@@ -110,7 +110,11 @@ Error kubernetes_error(const http::Response& response, const std::string& resour
     return Error(ErrorCode::permission_denied, text)
         .with_hint("bind a role with the verbs list and watch for " + resource +
                    " to the service account");
-  if (response.status == 401) return Error(ErrorCode::permission_denied, text);
+  if (response.status == 401)
+    return Error(ErrorCode::permission_denied, text)
+        .with_hint(
+            "the file token in discovery.kubernetes.account-folder must have a valid token of a "
+            "service account");
   const bool is_temporary =
       response.status >= 500 || response.status == 429 || response.status == 410;
   return Error(is_temporary ? ErrorCode::connection_lost : ErrorCode::invalid_argument, text);
