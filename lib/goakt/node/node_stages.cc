@@ -198,7 +198,17 @@ Status Node::start_discovery() {
 
 Status Node::join() {
   if (lease_) return lease_->join(*membership_, keep_waiting_);
-  return membership_->join(reloader_.settings().get(config::kClusterBootstrapTimeout));
+  GOAKT_CHECK(membership_->join(reloader_.settings().get(config::kClusterBootstrapTimeout)));
+  if (services_->view()->get().size() > 1) return {};
+  // Only a provider that works shows that this node is the first one.
+  for (const discovery::ProviderStatus& status : peer_finder_->status()) {
+    if (status.last_success && !status.failing_since) continue;
+    const std::string error = status.failing_since ? status.last_error : "no response yet";
+    options_.log.named("cluster").warn(
+        "discovery does not work, so this node starts alone and may be a separate cluster",
+        {{"provider", status.provider}, {"error", error}});
+  }
+  return {};
 }
 
 void Node::follow_members() {

@@ -323,11 +323,13 @@ void inspect_placement_rules(MemberInspection& in, const operations::Registry& r
 }
 
 void inspect_discovery(MemberInspection& in) {
+  const char* const effect =
+      in.node.view().size() > 1 ? "" : "; this node is alone, and may be a separate cluster";
   for (const discovery::ProviderStatus& one : in.node.cluster()->peer_finder.status()) {
     if (!one.failing_since) continue;
     Finding& finding = in.add(FindingKind::discovery, one.provider,
                               one.provider + " has failed since " + time_text(*one.failing_since) +
-                                  ": " + one.last_error);
+                                  ": " + one.last_error + effect);
     if (one.provider == "postgres") finding.caused_by(FindingKind::state_store);
     if (one.provider == "etcd" && !need_map(in.node)) finding.caused_by(FindingKind::store);
   }
