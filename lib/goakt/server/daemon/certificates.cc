@@ -2,13 +2,13 @@
 
 #include "goakt/base/replace_file.h"
 #include "goakt/config/tls_directory.h"
+#include "goakt/net/endpoint.h"
 
 #include <openssl/ec.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
-#include <arpa/inet.h>
 #include <cerrno>
 #include <cstring>
 #include <memory>
@@ -106,10 +106,8 @@ std::string common_name_in(const X509* certificate) {
 std::string alternative_names(const std::vector<std::string>& hosts) {
   std::string names = std::string("IP:127.0.0.1,IP:::1,DNS:") + config::tls_directory::kNodeHost;
   for (const std::string& host : hosts) {
-    in6_addr address{};
-    const bool is_address = ::inet_pton(AF_INET, host.c_str(), &address) == 1 ||
-                            ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
-    names += (is_address ? ",IP:" : ",DNS:") + host;
+    const auto address = net::Endpoint::parse(host, 0);
+    names += address ? ",IP:" + address->ip() : ",DNS:" + host;
   }
   return names;
 }

@@ -27,7 +27,7 @@ struct CommandLine {
   std::string role;                // token new --role, tls issue --role
   std::string name;                // token new --name
   std::string authority;           // tls issue --ca
-  std::vector<std::string> hosts;  // tls issue --host
+  std::vector<std::string> hosts;  // tls issue --host; each is a list
   std::optional<int> days;         // tls init --days, tls issue --days
   // Set if the process should end now. The help or an error has been printed.
   std::optional<int> exit;

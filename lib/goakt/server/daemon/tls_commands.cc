@@ -3,11 +3,13 @@
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/text.h"
 #include "goakt/config/tls_directory.h"
+#include "goakt/net/endpoint.h"
 #include "goakt/server/daemon/certificates.h"
 #include "goakt/server/daemon/error_report.h"
 #include "goakt/server/daemon/exit_codes.h"
 
 #include <algorithm>
+#include <arpa/inet.h>
 
 namespace goakt::daemon {
 
@@ -33,6 +35,51 @@ bool is_word_with(std::string_view punctuation, std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [&](char c) {
     return is_letter_or_digit(c) || punctuation.find(c) != punctuation.npos;
   });
+}
+
+// Unlike config::parse_list(), keeps the empty parts.
+std::vector<std::string> parts_between(char separator, std::string_view text) {
+  std::vector<std::string> parts(1);
+  for (const char c : text) {
+    if (c == separator)
+      parts.emplace_back();
+    else
+      parts.back() += c;
+  }
+  return parts;
+}
+
+// The rules of RFC 1123, but with underscores, which the names of containers have, and a wildcard.
+bool is_certifiable_name(const std::string& host) {
+  constexpr std::size_t kMaxName = 253;
+  constexpr std::size_t kMaxLabel = 63;
+  const auto is_label = [](const std::string& label) {
+    return is_word_with("-_", label) && label.size() <= kMaxLabel && label.front() != '-' &&
+           label.back() != '-';
+  };
+  const auto labels = parts_between('.', host.starts_with("*.") ? host.substr(2) : host);
+  // Clients take a text that ends in a number for an address, and never compare it with a name.
+  in_addr ignored{};
+  return host.size() <= kMaxName && std::ranges::all_of(labels, is_label) &&
+         !std::ranges::all_of(labels.back(), is_digit) &&
+         ::inet_aton(labels.back().c_str(), &ignored) == 0;
+}
+
+Result<std::vector<std::string>> certifiable_hosts(const std::vector<std::string>& lists) {
+  std::vector<std::string> hosts;
+  for (const std::string& list : lists)
+    for (const std::string& host : parts_between(',', list)) {
+      // A certificate has no place for the zone of an IPv6 address.
+      const bool is_address = net::Endpoint::parse(host, 0) && host.find('%') == host.npos;
+      if (!is_address && !is_certifiable_name(host))
+        return unexpected(
+            Error(ErrorCode::invalid_argument,
+                  "--host: \"" + host + "\" is neither a host name nor an IP address")
+                .with_hint("list the hosts without a scheme, a port, brackets or a zone, as in "
+                           "--host n1.example,*.nodes.example,10.0.0.1,2001:db8::1"));
+      hosts.push_back(host);
+    }
+  return hosts;
 }
 
 Status certify(const CertificateFiles& files, const CertificateRequest& request,
@@ -68,10 +115,7 @@ Result<CertificateRequest> certificate_request(const fs::path& directory, const 
       (!is_node && std::ranges::count(tls_directory::kClientRoles, line.role) == 0))
     return invalid("tls issue requires --ca DIR and --role node|admin|operator|viewer|caller");
   if (!is_node && !line.hosts.empty()) return invalid("--host requires --role node");
-  for (const std::string& host : line.hosts)
-    if (!is_word_with(".-_*", host) &&
-        !(is_word_with(".:", host) && std::ranges::count(host, ':') > 1))
-      return invalid("--host: \"" + host + "\" is neither a host name nor an IP address");
+  GOAKT_TRY(const auto hosts, certifiable_hosts(line.hosts));
   std::error_code ignored;
   // The keys must not travel to the holder, and their certificates must not be overwritten.
   if (fs::exists(authority_files(directory / tls_directory::kNodeAuthority).key, ignored) ||
@@ -89,7 +133,7 @@ Result<CertificateRequest> certificate_request(const fs::path& directory, const 
   return CertificateRequest{
       .use = is_node ? CertificateRequest::Use::node : CertificateRequest::Use::client,
       .common_name = tls_directory::common_name(line.role, holder),
-      .hosts = line.hosts,
+      .hosts = hosts,
       .expiry = after_days(line.days.value_or(kCertificateDays))};
 }
 
