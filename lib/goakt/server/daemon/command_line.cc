@@ -29,26 +29,27 @@ constexpr int kDevSeeds = 3;
 // GoAkt's default is among the ephemeral ports, which Linux may give to any outgoing connection.
 constexpr int kDevRemotingPort = 3321;
 
-std::string value_placeholder(const config::Key& key) {
-  switch (key.type) {
-    case config::KeyType::number:
-    case config::KeyType::real:
-      return "N";
-    case config::KeyType::duration:
-      return "DUR";
-    case config::KeyType::size:
-      return "SIZE";
-    case config::KeyType::list:
-      return "A,B";
-    case config::KeyType::map:
-      return "A=1,B=2";
-    case config::KeyType::flag:
-      return "true|false";
-    case config::KeyType::tables:
-      return "JSON";
-    default:
-      return key.choices.empty() ? "TEXT" : std::string(key.choices);
-  }
+constexpr const char* kSettingsGroup = "Settings";
+
+constexpr const char* kHelpFooter = R"(Settings:
+  `goaktd config defaults` describes all settings, with --plugin also those of a plugin.
+  Each is also a flag and a variable: the key `listen` in the table [admin] of the
+  configuration file is --admin.listen and GOAKTD_ADMIN_LISTEN.
+
+Examples:
+  goaktd
+  goaktd --plugin ./bank.so --system.name bank
+  goaktd --dev 1 --cluster
+  goaktd --cluster --database "$DATABASE_URL" --tls node --admin.listen 0.0.0.0:4258
+  goaktd config defaults > goaktd.toml
+  goaktd -c goaktd.toml config check
+
+Run "goaktd SUBCOMMAND --help" for the flags of a command.)";
+
+// Requires: the grammar has the flag.
+std::string flag_doc(std::string_view flag) {
+  const auto& flags = grammar().flags;
+  return std::ranges::find_if(flags, [flag](const auto& one) { return one.first == flag; })->second;
 }
 
 // Returns a port, shifted for node N of --dev.
@@ -153,17 +154,13 @@ void add_short_flag(CommandLine& line, const std::string& flag, const std::strin
 
 void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& keys) {
   for (const config::Key& key : keys) {
-    std::string help(key.doc);
-    if (!key.default_value.empty()) help += " (default: " + std::string(key.default_value) + ")";
     app.add_option_function<std::vector<std::string>>(
            "--" + std::string(key.name),
            [&line, name = std::string(key.name)](const std::vector<std::string>& values) {
              for (const std::string& value : values) line.flags.emplace_back(name, value);
-           },
-           help)
-        ->option_text(value_placeholder(key))
+           })
         ->allow_extra_args(false)
-        ->group(config::section_of(key.name));
+        ->group(kSettingsGroup);
   }
   // A switch, whose callback also gets the value of --cluster=false.
   app.add_option_function<bool>(
@@ -171,44 +168,39 @@ void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& key
          [&line](bool on) {
            add_short_flag(line, "--cluster", "cluster.enabled", on ? "true" : "false");
          },
-         "short for --cluster.enabled true")
+         flag_doc("--cluster"))
       ->take_last()
       ->expected(0)
-      ->type_name("")
-      ->group("cluster");
+      ->type_name("");
   app.add_option_function<std::string>(
          "--database",
          [&line](const std::string& url) {
            add_short_flag(line, "--database", "state.postgres.url", url);
          },
-         "short for --state.postgres.url")
-      ->type_name("URL")
-      ->group("state");
+         flag_doc("--database"))
+      ->type_name("URL");
   app.add_option_function<std::vector<std::string>>(
          "--peer",
          [&line](const std::vector<std::string>& values) {
            for (const std::string& value : values)
              line.flags.emplace_back("discovery.static.hosts", value);
          },
-         "short for --discovery.static.hosts")
+         flag_doc("--peer"))
       ->type_name("IP:PORT")
-      ->allow_extra_args(false)
-      ->group("discovery");
+      ->allow_extra_args(false);
   app.add_option_function<std::vector<std::string>>(
          "--plugin",
          [&line](const std::vector<std::string>& values) {
            for (const std::string& value : values) line.flags.emplace_back("plugins.load", value);
          },
-         "short for --plugins.load")
+         flag_doc("--plugin"))
       ->type_name("A,B")
-      ->allow_extra_args(false)
-      ->group("plugins");
+      ->allow_extra_args(false);
   app.add_option_function<std::string>(
          "--tls",
          [&line](const std::string& value) { add_short_flag(line, "--tls", "tls.dir", value); },
-         "short for --tls.dir")
-      ->type_name("DIR")
-      ->group("tls");
+         flag_doc("--tls"))
+      ->type_name("DIR");
 }
 
 void add_tls_flags(CLI::App& command, CommandLine& line) {
@@ -230,7 +222,6 @@ void add_tls_flags(CLI::App& command, CommandLine& line) {
       .add_option("--host", line.hosts,
                   "host name or IP address of the node, for HTTPS clients other than goaktctl")
       ->option_text("A,B")
-      ->delimiter(',')
       ->allow_extra_args(false);
 }
 
@@ -325,37 +316,28 @@ CommandLine parse_words(std::vector<std::string> words, const config::KeyTable& 
                         std::string& output) {
   CommandLine line;
   CLI::App app{"Runs a node of the GoAkt actor system.", "goaktd"};
-  app.set_help_flag("-h,--help", "print this help");
+  app.set_help_flag("-h,--help", flag_doc("--help"));
   app.allow_extras();
   app.fallthrough();
   app.require_subcommand(0, 1);  // inherited by the commands
   bool version = false;
   bool dry_run = false;
   int dev = 0;
-  app.add_flag("--version", version, "print version and build id");
-  app.add_option("-c,--config", line.config_file,
-                 "configuration file (default: $GOAKTD_CONFIG or /etc/goaktd/goaktd.toml)")
-      ->type_name("FILE");
-  app.add_flag("--config-permissive", line.permissive,
-               "report unknown settings in files as warnings");
-  app.add_option("--dev", dev,
-                 "run as node N of several on this machine: its admin port is 4258 + 100 N")
-      ->option_text("N")
-      ->check(CLI::Range(1, 99));
-  app.add_flag("--dry-run", dry_run,
-               "validate the configuration without starting, like `config check`");
+  app.add_flag("--version", version, flag_doc("--version"));
+  app.add_option("-c,--config", line.config_file, flag_doc("--config"))->type_name("FILE");
+  app.add_flag("--config-permissive", line.permissive, flag_doc("--config-permissive"));
+  app.add_option("--dev", dev, flag_doc("--dev"))->option_text("N")->check(CLI::Range(1, 99));
+  app.add_flag("--dry-run", dry_run, flag_doc("--dry-run"));
   add_key_flags(app, line, keys);
   add_commands(app, line);
-  app.footer(
-      "Each setting can also be set by a variable or in the configuration file: --admin.listen is\n"
-      "GOAKTD_ADMIN_LISTEN, or the key `listen` in the table [admin].\n"
-      "Examples:\n  goaktd\n  goaktd --plugin ./bank.so --system.name bank\n"
-      "  goaktd --dev 1 --cluster\n"
-      "  goaktd config defaults > goaktd.toml\n  goaktd -c goaktd.toml config check");
+  app.footer(kHelpFooter);
   try {
     std::reverse(words.begin(), words.end());  // as CLI11 expects them
     app.parse(std::move(words));
   } catch (const CLI::CallForHelp&) {
+    // They are hidden only now, because CLI11 omits the name of a hidden flag from its errors.
+    for (CLI::Option* option : app.get_options())
+      if (option->get_group() == kSettingsGroup) option->group("");
     output = app.help();
     line.exit = kOk;
     return line;
@@ -412,15 +394,15 @@ const Grammar& grammar() {
           {"docs", "print the reference, man pages or shell completion"},
       },
       {
-          {"--config", "configuration file"},
+          {"--config", "settings file (default: $GOAKTD_CONFIG or /etc/goaktd/goaktd.toml)"},
           {"--config-permissive", "report unknown settings in files as warnings"},
-          {"--cluster", "short for --cluster.enabled true"},
-          {"--database", "short for --state.postgres.url"},
-          {"--dev", "run as node N of several on this machine"},
+          {"--cluster", "join a cluster; short for --cluster.enabled true"},
+          {"--database", "PostgreSQL database; short for --state.postgres.url"},
+          {"--dev", "run as node N of several on this machine, with admin port 4258 + 100 N"},
           {"--dry-run", "validate the configuration without starting, like `config check`"},
-          {"--peer", "short for --discovery.static.hosts"},
-          {"--plugin", "short for --plugins.load"},
-          {"--tls", "short for --tls.dir"},
+          {"--peer", "member to join; short for --discovery.static.hosts"},
+          {"--plugin", "plugins to load; short for --plugins.load"},
+          {"--tls", "directory that tls issue has written; short for --tls.dir"},
           {"--version", "print version and build id"},
           {"--help", "print this help"},
       },
