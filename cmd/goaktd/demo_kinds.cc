@@ -175,7 +175,7 @@ void demo_kinds(goakt::Plugin& plugin) {
   plugin.actor<Tree>("demo.tree");
 }
 
-void dev_kinds(goakt::Plugin& plugin) {
+void durable_demo_kinds(goakt::Plugin& plugin) {
   demo_kinds(plugin);
   // By default, all tallies would run on the node to which goaktctl connects.
   plugin.grain<Tally>({.placement = goakt::Placement::round_robin});

@@ -18,7 +18,8 @@ namespace goaktd {
 //   demo.tree     spawns an Int64Value of children of the same kind
 void demo_kinds(goakt::Plugin& plugin);
 
-// Registers the demo kinds and demo.tally, a durable grain with the messages of demo.counter.
-void dev_kinds(goakt::Plugin& plugin);
+// Registers the demo kinds and demo.tally, a durable grain with the messages of demo.counter. It
+// exposes none of them, so that callers of the API for applications cannot fill the database.
+void durable_demo_kinds(goakt::Plugin& plugin);
 
 }  // namespace goaktd

@@ -33,5 +33,5 @@ int goakt::run_node(int argc, char** argv, std::string name, std::function<void(
   };
   return daemon::run(argc, argv,
                      {std::move(adapters), std::move(name), std::move(body), goaktd::demo_kinds,
-                      goaktd::dev_kinds});
+                      goaktd::durable_demo_kinds});
 }

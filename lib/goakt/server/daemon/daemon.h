@@ -19,9 +19,8 @@ struct Program {
   Registrar body = {};
   // The setting demo.kinds decides whether these are available.
   Registrar demo_kinds = {};
-  // Replaces demo_kinds with --dev. Only these may be durable: such a kind makes the node open a
-  // database, which the members of other clusters would first have to configure.
-  Registrar dev_kinds = {};
+  // Replaces demo_kinds on a node that has a database for them. Only these may be durable.
+  Registrar durable_demo_kinds = {};
 };
 
 // Runs goaktd: reads the configuration, loads the plugins, starts the node with its admin API, and

@@ -27,6 +27,13 @@ bool has_demo_kinds(const config::Settings& settings, const Program& program) {
   return !program.body;
 }
 
+// A durable kind makes a node open a database, which all members must share. --dev provides one.
+// PostgreSQL is opened anyway, but holds the data of production, so "auto" does not suffice.
+bool has_database_for_demo(const config::Settings& settings, const CommandLine& line) {
+  return line.is_dev || (settings.get(config::kDemoKinds) == "true" &&
+                         settings.get(config::kStateEngine) == "postgres");
+}
+
 }  // namespace
 
 Result<Kinds> register_kinds(const CommandLine& line, const Program& program) {
@@ -42,7 +49,9 @@ Result<Kinds> register_kinds(const CommandLine& line, const Program& program) {
   Kinds kinds(program.adapters);
   GOAKT_CHECK(register_with(kinds, program.name, program.body));
   if (has_demo_kinds(settings, program))
-    GOAKT_CHECK(register_with(kinds, "demo", line.is_dev ? program.dev_kinds : program.demo_kinds));
+    GOAKT_CHECK(register_with(
+        kinds, "demo",
+        has_database_for_demo(settings, line) ? program.durable_demo_kinds : program.demo_kinds));
   for (const std::string& name : settings.get(config::kPluginsLoad))
     GOAKT_CHECK(load_plugin(plugin_path(name, settings.get(config::kPluginsDir)), kinds));
   return kinds;
