@@ -98,6 +98,16 @@ GivenNames given_names(const CLI::App& parsed, const Command& command) {
   return given;
 }
 
+// Returns the flags that can be the cause of an error about a field of a request.
+GivenNames flags_of_request(const Command& command, GivenNames given, const GivenFlags& global) {
+  // An omitted flag may be required, unless the fields come from a file.
+  if (!given.contains("--file"))
+    for (const std::string_view name : long_names(command.flags)) given.insert(name);
+  for (const SettingRow& row : setting_rows())
+    if (global.contains(row.key)) given.insert(long_name(row.flags));
+  return given;
+}
+
 // The type of a result is known only when it is printed, but a typo should prevent the change.
 std::optional<int> check_columns_of_change(const Command& command, Session& session) {
   if (!command.parsed_uses().makes_changes) return std::nullopt;
@@ -166,6 +176,7 @@ class CommandLine {
     const GivenNames given = given_names(*chosen, *leaf->second);
     if (const auto exit = refuse_unused_flags(*leaf->second, given, session)) return *exit;
     read_name_words(*leaf->second);
+    session.set_flag_names(flags_of_request(*leaf->second, given, given_));
     if (const auto exit = check_datacenter_flag(*leaf->second, given, session)) return *exit;
     if (const auto exit = check_self(*leaf->second, session)) return *exit;
     const auto run = [&command = *leaf->second](Session& in) {
@@ -330,8 +341,16 @@ int run_command_line(int argc, char** argv) {
   // The words to complete are incomplete, so CLI11 must not validate them.
   if (argc > 1 && std::string_view(argv[1]) == "__complete")
     return complete({argv + 2, argv + argc});
-  CommandLine line(argc, argv);
-  return line.run(argc, argv);
+  // Without a command, --version is short for `version --client`.
+  char noun[] = "version";
+  char flag[] = "--client";
+  std::vector<char*> words(argv, argv + argc);
+  const auto is_version = [](std::string_view word) { return word == "--version"; };
+  if (leading_words(argc, argv).front().empty() && std::erase_if(words, is_version) != 0)
+    words.insert(words.begin() + 1, {noun, flag});
+  const int count = static_cast<int>(words.size());
+  CommandLine line(count, words.data());
+  return line.run(count, words.data());
 }
 
 }  // namespace goaktctl

@@ -325,6 +325,7 @@ class Completer {
     for (const SettingRow& row : setting_rows())
       if (!command_ || applies(row, command_->uses())) add(long_name(row.flags), row.help);
     add("--help", "show examples and flags");
+    if (!command_ && noun_.empty()) add("--version", "show the version of goaktctl");
   }
 
   void offer_argument() {

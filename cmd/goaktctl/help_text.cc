@@ -286,7 +286,7 @@ std::string noun_help(const std::string& noun, const std::vector<Command>& comma
 
 std::string root_help() {
   std::string text = "Operate goaktd nodes through their admin API\n\nUsage:\n  goaktctl ";
-  text.append(kSynopsis).append("\n");
+  text.append(kSynopsis).append("\n  goaktctl --version\n");
   for (const TaskLine& line : kTasks)
     text += *line.commands == '\0' ? "\n" + std::string(line.text) + ":\n"
                                    : "  " + padded(line.commands, 33) + line.text + "\n";

@@ -1,6 +1,7 @@
 #include "session.h"
 
 #include "exit_codes.h"
+#include "flag_names.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
@@ -252,13 +253,19 @@ bool Session::errors_as_json() const {
                       printer_->format() == Format::yaml);
 }
 
+std::string Session::error_line(std::string_view code, const std::string& detail) const {
+  return "goaktctl: " +
+         (code == "invalid-argument" ? with_flag_names(detail, flag_names_) : detail);
+}
+
 int Session::report(const CallFailure& failure) {
   if (result_ != nullptr) (*result_)["problem"] = Json::parse(failure.document).value_or(Json());
   if (errors_as_json()) {
     to_stderr(failure.document);
     return failure.exit;
   }
-  std::string text = "goaktctl: " + (failure.detail.empty() ? failure.title : failure.detail);
+  std::string text =
+      error_line(failure.code, failure.detail.empty() ? failure.title : failure.detail);
   text += " (" + failure.code + ")";
   if (!failure.hint.empty()) text += "\n  hint: " + failure.hint;
   if (failure.exit == Exit::outcome_unknown && !failure.request_id.empty())
@@ -273,7 +280,7 @@ int Session::fail(int exit, std::string_view code, std::string_view error, std::
   Json document = {{"title", code}, {"code", code}, {"detail", detail}};
   if (!hint.empty()) document["hint"] = hint;
   if (result_ != nullptr) (*result_)["problem"] = document;
-  std::string text = "goaktctl: " + detail;
+  std::string text = error_line(code, detail);
   if (!hint.empty()) text += "\n  hint: " + std::string(hint);
   to_stderr(errors_as_json() ? document.dump() : text);
   return exit;
@@ -386,6 +393,7 @@ void Session::use_datacenter(std::string name) {
 
 Session Session::for_datacenter(std::string name, Json& result) const {
   Session part(given_);
+  part.flag_names_ = flag_names_;
   part.settings_ = settings_;
   part.endpoints_ = endpoints_;
   part.options_ = options_;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "contexts.h"
+#include "flag_rules.h"
 #include "goakt/server/admin/client/admin_client.h"
 #include "output/printer.h"
 #include "settings.h"
@@ -102,6 +103,9 @@ class Session {
   std::optional<int> print_plan(std::string_view action, std::string_view target,
                                 std::string_view summary);
 
+  // Sets the flags that the text of an error names instead of their fields in the admin API.
+  void set_flag_names(GivenNames flags) { flag_names_ = std::move(flags); }
+
   // Prints the failure of a request to stderr, as a problem document in JSON formats, and returns
   // its exit code.
   int report(const goakt::admin::CallFailure& failure);
@@ -130,8 +134,10 @@ class Session {
   std::optional<int> prepare_client();
   std::optional<int> read_token();
   bool errors_as_json() const;
+  std::string error_line(std::string_view code, const std::string& detail) const;
 
   GivenFlags given_;
+  GivenNames flag_names_;
   ContextFile contexts_;
   std::string context_name_;
   Settings settings_;

@@ -64,7 +64,8 @@ std::vector<Command> version_commands() {
       .http = "GET /v1/version",
       .examples = {"goaktctl version", "goaktctl version --nodes all",
                    "goaktctl version --client -o json"},
-      .flags = {{"--client", &o->client_only, "show the version of goaktctl only", false, "", true},
+      .flags = {{"--client", &o->client_only,
+                 "show the version of goaktctl only, as goaktctl --version does", false, "", true},
                 nodes_flag(o->nodes, DefaultNodes::endpoint)},
       .alternatives = {{"--client"}, {"--nodes"}},
       .run = [o](Session& session) -> int {
