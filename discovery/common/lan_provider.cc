@@ -1,6 +1,7 @@
 #include "discovery/common/lan_provider.h"
 
 #include "goakt/base/async/thread.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 
 #include <algorithm>
@@ -250,6 +251,15 @@ void LanProvider::cancel() {
 }
 
 }  // namespace
+
+Status check_lan_address(std::string_view provider, const Self& self) {
+  const std::string host = parse_host_port(self.address).value_or(HostPort()).host;
+  if (!is_ipv6(host)) return {};
+  return unexpected(Error(ErrorCode::invalid_argument,
+                          "discovery.providers: " + std::string(provider) +
+                              " works only over IPv4, but this node has the IPv6 address " + host)
+                        .with_hint("use another provider, such as postgres, static or dns"));
+}
 
 std::unique_ptr<Provider> make_lan_provider(std::unique_ptr<LanProtocol> protocol, Self self) {
   return std::make_unique<LanProvider>(std::move(protocol), std::move(self));

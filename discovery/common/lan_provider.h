@@ -54,6 +54,9 @@ class LanProtocol {
   virtual LanMessage read(std::string_view datagram) const = 0;
 };
 
+// Refuses a node with an IPv6 address, because a LanSocket has only IPv4. Error: invalid_argument.
+[[nodiscard]] Status check_lan_address(std::string_view provider, const Self& self);
+
 // Returns a provider that announces this node to its local networks and listens to others, on a
 // thread of its own.
 std::unique_ptr<Provider> make_lan_provider(std::unique_ptr<LanProtocol> protocol, Self self);

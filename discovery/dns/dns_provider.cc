@@ -11,6 +11,8 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <cstdlib>
+#include <cstring>
 #include <memory>
 #include <netdb.h>
 #include <resolv.h>
@@ -22,15 +24,31 @@ namespace {
 
 constexpr int kInternetClass = 1;
 
-Result<sockaddr_in> name_server_address(const std::string& server) {
-  const auto parsed = parse_host_port(server);
-  sockaddr_in address{};
-  if (!parsed || ::inet_pton(AF_INET, parsed->host.c_str(), &address.sin_addr) != 1)
+// Makes `server` the only name server of the resolver.
+Status use_name_server(struct __res_state& resolver, const std::string& server) {
+  const auto endpoint = net::Endpoint::parse(server);
+  if (!endpoint)
     return fail(ErrorCode::invalid_argument,
-                "the name server \"" + server + "\" is not an IPv4 address with a port");
-  address.sin_family = AF_INET;
-  address.sin_port = htons(parsed->port);
-  return address;
+                "the name server \"" + server + "\" is not an IP address with a port");
+  // glibc keeps IPv6 servers apart, in memory that res_nclose() frees, and uses such an entry if
+  // the one in nsaddr_list has no family.
+  for (sockaddr_in6*& entry : resolver._u._ext.nsaddrs) std::free(std::exchange(entry, nullptr));
+  resolver.nscount = 1;
+  sockaddr_in& v4 = resolver.nsaddr_list[0] = sockaddr_in{};
+  if (!endpoint->is_v6()) {
+    v4.sin_family = AF_INET;
+    v4.sin_port = htons(endpoint->port());
+    std::memcpy(&v4.sin_addr, endpoint->bytes().data(), sizeof v4.sin_addr);
+    return {};
+  }
+  auto* const v6 = static_cast<sockaddr_in6*>(std::calloc(1, sizeof(sockaddr_in6)));
+  if (v6 == nullptr) return fail(ErrorCode::unreachable, "cannot start the resolver");
+  v6->sin6_family = AF_INET6;
+  v6->sin6_port = htons(endpoint->port());
+  v6->sin6_scope_id = endpoint->scope();
+  std::memcpy(&v6->sin6_addr, endpoint->bytes().data(), sizeof v6->sin6_addr);
+  resolver._u._ext.nsaddrs[0] = v6;
+  return {};
 }
 
 // One call of find(), which may consist of many queries.
@@ -59,10 +77,7 @@ Result<std::vector<DnsRecord>> query_records(const std::string& name, DnsType ty
 
   if (::res_ninit(&resolver) != 0) return fail(ErrorCode::unreachable, "cannot start the resolver");
   const std::unique_ptr<struct __res_state, void (*)(res_state)> closer(&resolver, ::res_nclose);
-  if (!server.empty()) {
-    GOAKT_TRY(resolver.nsaddr_list[0], name_server_address(server));
-    resolver.nscount = 1;
-  }
+  if (!server.empty()) GOAKT_CHECK(use_name_server(resolver, server));
   // A query cannot be interrupted, and the resolver counts in whole seconds.
   const auto seconds_left = std::chrono::ceil<std::chrono::seconds>(search.time_left()).count();
   resolver.retrans =

@@ -14,7 +14,7 @@ struct DnsOptions {
   std::string domain;
   // Uses only IPv6 addresses.
   bool ipv6 = false;
-  // IPV4:PORT of the name server. Empty: those of the operating system.
+  // IP:PORT of the name server. Empty: those of the operating system.
   std::string server = {};
 };
 

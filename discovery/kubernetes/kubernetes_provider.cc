@@ -39,11 +39,7 @@ Result<http::Address> api_server_of_pod() {
     return unexpected(Error(ErrorCode::invalid_argument,
                             "KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set")
                           .with_hint("the provider kubernetes works only in a pod"));
-  return http::Address::parse("https://" +
-                              (std::string(host).find(':') == std::string::npos
-                                   ? std::string(host)
-                                   : "[" + std::string(host) + "]") +
-                              ":" + port);
+  return http::Address::parse("https://" + join_host_port(host, std::atoi(port)));
 }
 
 // Returns the member `field` of the port with that name, or 0.
@@ -53,11 +49,12 @@ std::int64_t named_port(std::span<const Json> ports, const std::string& name, co
   return 0;
 }
 
-// Returns the gossip address of a pod. A node listens only on IPv4, so that family is preferred.
+// Returns the gossip address of a pod. Of a dual-stack pod's addresses, only the one with this
+// node's version of IP can belong to a member.
 std::optional<std::string> pod_address(const Json& pod, const KubernetesOptions& options) {
   std::string ip = pod.text("status.podIP");
   for (const Json& other : pod.items("status.podIPs"))
-    if (other.text("ip").find('.') != std::string::npos) ip = other.text("ip");
+    if (is_ipv6(other.text("ip")) == options.prefers_ipv6) ip = other.text("ip");
   if (ip.empty()) return {};
   for (const Json& container : pod.items("spec.containers")) {
     const auto port = named_port(container.items("ports"), options.port_name, "containerPort");
@@ -285,7 +282,7 @@ std::unique_ptr<Provider> make_kubernetes(KubernetesOptions options) {
   return std::make_unique<KubernetesProvider>(std::move(options));
 }
 
-Result<std::unique_ptr<Provider>> kubernetes_from_settings(const Self&,
+Result<std::unique_ptr<Provider>> kubernetes_from_settings(const Self& self,
                                                            const config::Settings& settings) {
   KubernetesOptions options;
   GOAKT_TRY(options.api_servers,
@@ -295,6 +292,7 @@ Result<std::unique_ptr<Provider>> kubernetes_from_settings(const Self&,
   options.pod_labels = settings.get(config::kDiscoveryKubernetesPodLabels);
   options.port_name = settings.get(config::kDiscoveryKubernetesDiscoveryPortName);
   options.service = settings.get(config::kDiscoveryKubernetesService);
+  options.prefers_ipv6 = is_ipv6(parse_host_port(self.address).value_or(HostPort()).host);
   options.reports_deletions = settings.get(config::kDiscoveryKubernetesDownDeletedPods);
   if (options.reports_deletions && !options.service.empty())
     return fail(ErrorCode::invalid_argument,

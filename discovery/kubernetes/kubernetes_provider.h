@@ -31,6 +31,8 @@ struct KubernetesOptions {
   // Provider::deletions() reports the pods that were found earlier and no longer exist. It cannot
   // be combined with `service`.
   bool reports_deletions = false;
+  // A dual-stack pod is found at its IPv6 address instead of its IPv4 address.
+  bool prefers_ipv6 = false;
 };
 
 // Finds the pods that run and have certain labels, as GoAkt does. They need not be ready. The

@@ -14,7 +14,9 @@ std::unique_ptr<Provider> make_mdns(Self self, MdnsOptions options) {
   return make_lan_provider(std::move(service), std::move(self));
 }
 
-std::unique_ptr<Provider> mdns_from_settings(const Self& self, const config::Settings& settings) {
+Result<std::unique_ptr<Provider>> mdns_from_settings(const Self& self,
+                                                     const config::Settings& settings) {
+  GOAKT_CHECK(check_lan_address("mdns", self));
   return make_mdns(self, {.service = settings.get(config::kDiscoveryMdnsService),
                           .instance = settings.get(config::kDiscoveryMdnsServiceName),
                           .ipv6 = settings.get(config::kDiscoveryMdnsIpv6),

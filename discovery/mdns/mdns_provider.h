@@ -29,7 +29,9 @@ struct MdnsOptions {
 // networks that you trust.
 std::unique_ptr<Provider> make_mdns(Self self, MdnsOptions options);
 
-// The Factory of this provider, which reads discovery.mdns.*.
-std::unique_ptr<Provider> mdns_from_settings(const Self& self, const config::Settings& settings);
+// The Factory of this provider, which reads discovery.mdns.*. Error: invalid_argument for a node
+// with an IPv6 address.
+Result<std::unique_ptr<Provider>> mdns_from_settings(const Self& self,
+                                                     const config::Settings& settings);
 
 }  // namespace goakt::discovery

@@ -51,8 +51,9 @@ std::unique_ptr<Provider> make_selfmanaged(Self self, SelfmanagedOptions options
   return make_lan_provider(std::move(protocol), std::move(self));
 }
 
-std::unique_ptr<Provider> selfmanaged_from_settings(const Self& self,
-                                                    const config::Settings& settings) {
+Result<std::unique_ptr<Provider>> selfmanaged_from_settings(const Self& self,
+                                                            const config::Settings& settings) {
+  GOAKT_CHECK(check_lan_address("selfmanaged", self));
   return make_selfmanaged(
       self, {.port = static_cast<std::uint16_t>(settings.get(config::kDiscoverySelfmanagedPort)),
              .interval = settings.get(config::kDiscoverySelfmanagedInterval),

@@ -24,8 +24,9 @@ struct SelfmanagedOptions {
 // GoAkt do. Nodes are not authenticated, so use it only in networks that you trust.
 std::unique_ptr<Provider> make_selfmanaged(Self self, SelfmanagedOptions options);
 
-// The Factory of this provider, which reads discovery.selfmanaged.*.
-std::unique_ptr<Provider> selfmanaged_from_settings(const Self& self,
-                                                    const config::Settings& settings);
+// The Factory of this provider, which reads discovery.selfmanaged.*. Error: invalid_argument for a
+// node with an IPv6 address.
+Result<std::unique_ptr<Provider>> selfmanaged_from_settings(const Self& self,
+                                                            const config::Settings& settings);
 
 }  // namespace goakt::discovery

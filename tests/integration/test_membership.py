@@ -158,7 +158,7 @@ def test_nodes_of_different_systems_do_not_join(folder):
             node.ready()
             wait_for_members(node, [cluster.id(number)])
             assert node.said("gossip of another node rejected")[0]["error"] == \
-                "the node has another system name, or another kind of store"
+                "the node has another system name, kind of store or version of IP"
 
 
 @pytest.mark.slow
@@ -169,7 +169,7 @@ def test_nodes_with_and_without_common_names_do_not_join(folder, etcd):
             node.ready()
             wait_for_members(node, [cluster.id(number)])
             assert node.said("gossip of another node rejected")[0]["error"] == \
-                "the node has another system name, or another kind of store"
+                "the node has another system name, kind of store or version of IP"
 
 
 @pytest.mark.slow

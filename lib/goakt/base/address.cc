@@ -1,5 +1,6 @@
 #include "goakt/base/address.h"
 
+#include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 
@@ -73,14 +74,17 @@ Address::Address(const Parts& parts, Uuid incarnation)
       parent_length_(length(parts.parent)),
       port_(parts.port),
       incarnation_(incarnation) {
+  // The text is built in place, because join_host_port() would allocate once more per message.
   char digits[12];
   const auto end = std::to_chars(std::begin(digits), std::end(digits), parts.port).ptr;
   const std::string_view port(digits, static_cast<std::size_t>(end - digits));
-  host_port_length_ = length(parts.host) + 1 + length(port);
+  const bool has_brackets = parts.host.find(':') != std::string_view::npos;
+  host_port_length_ = length(parts.host) + (has_brackets ? 3 : 1) + length(port);
   text_.reserve(kSystemStart + parts.system.size() + host_port_length_ + parts.parent.size() +
                 parts.name.size() + 3);
   text_.append(kScheme).append(kSchemeSeparator).append(parts.system).append("@");
-  text_.append(parts.host).append(":").append(port).append("/");
+  if (has_brackets) text_ += '[';
+  text_.append(parts.host).append(has_brackets ? "]:" : ":").append(port).append("/");
   if (!parts.parent.empty()) text_.append(parts.parent).append("/");
   text_.append(parts.name);
 }
@@ -94,12 +98,19 @@ Result<Address> Address::parse(std::string_view text, Uuid incarnation) {
   if (!system) return bad_format();
   const auto endpoint = cut(system->second, "/");
   if (!endpoint || endpoint->second.substr(0, 1) == "/") return bad_format();
-  const auto host = cut_once(endpoint->first, ":");
-  if (!host) return bad_format();
-  GOAKT_TRY(const auto port, parse_port(host->second));
 
   const std::string_view path = endpoint->second;
-  Parts parts{.system = system->first, .host = host->first, .port = port, .name = path};
+  Parts parts{.system = system->first, .host = {}, .name = path};
+  std::optional<HostPort> bracketed;
+  if (const auto host = cut_once(endpoint->first, ":")) {
+    parts.host = host->first;
+    GOAKT_TRY(parts.port, parse_port(host->second));
+  } else {
+    bracketed = parse_host_port(endpoint->first);
+    if (!bracketed || !is_ipv6(bracketed->host)) return bad_format();
+    parts.host = bracketed->host;
+    parts.port = bracketed->port;
+  }
   if (const auto slash = path.rfind('/'); slash != std::string_view::npos) {
     parts.parent = path.substr(0, slash);
     parts.name = path.substr(slash + 1);
@@ -119,7 +130,9 @@ std::string_view Address::host_port() const noexcept {
 }
 
 std::string_view Address::host() const noexcept {
-  return host_port().substr(0, host_length_);
+  const std::string_view both = host_port();
+  const bool has_brackets = both.starts_with('[') && both[host_length_ + 1] == ']';
+  return both.substr(has_brackets ? 1 : 0, host_length_);
 }
 
 std::string_view Address::parent_name() const noexcept {

@@ -16,7 +16,8 @@ namespace goakt {
 //   goakt://SYSTEM@HOST:PORT/PARENT/NAME
 //
 // The addresses of this library and of GoAkt up to 4.5 have only the direct parent. Those of GoAkt
-// 4.6 have all ancestors, so PARENT may be a path such as a/b.
+// 4.6 have all ancestors, so PARENT may be a path such as a/b. An IPv6 address is in brackets, a
+// form that GoAkt can neither write nor parse.
 //
 // The incarnation distinguishes successive actors of the same name. It is not part of the text and
 // is transmitted separately. A default-constructed address is GoAkt's NoSender. Constructors do not
@@ -45,8 +46,9 @@ class GOAKT_INTERNAL_API Address {
   const std::string& text() const noexcept { return text_; }
 
   std::string_view system() const noexcept;
+  // An IPv6 address is without its brackets.
   std::string_view host() const noexcept;
-  // "127.0.0.1:3320"
+  // "127.0.0.1:3320" or "[::1]:3320", as join_host_port() writes it.
   std::string_view host_port() const noexcept;
 
   std::int32_t port() const noexcept { return port_; }

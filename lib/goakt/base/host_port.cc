@@ -7,7 +7,20 @@
 
 namespace goakt {
 
-std::optional<HostPort> parse_host_port(std::string_view text) {
+namespace {
+
+std::optional<in6_addr> ipv6_bytes(std::string_view host) {
+  in6_addr bytes{};
+  // The first test spares the usual hosts a copy, and inet_pton() would stop at a zero byte.
+  if (host.find(':') == std::string_view::npos || host.find('\0') != std::string_view::npos ||
+      ::inet_pton(AF_INET6, std::string(host).c_str(), &bytes) != 1)
+    return std::nullopt;
+  return bytes;
+}
+
+}  // namespace
+
+std::optional<HostPortView> split_host_port(std::string_view text) {
   const auto colon = text.rfind(':');
   if (colon == std::string_view::npos) return std::nullopt;
   std::string_view host = text.substr(0, colon);
@@ -21,15 +34,34 @@ std::optional<HostPort> parse_host_port(std::string_view text) {
   std::uint16_t port = 0;
   const auto parsed = std::from_chars(digits.data(), end, port);
   if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  return HostPort{std::string(host), port};
+  return HostPortView{host, port};
+}
+
+std::optional<HostPort> parse_host_port(std::string_view text) {
+  const auto parts = split_host_port(text);
+  if (!parts) return std::nullopt;
+  const auto bytes = ipv6_bytes(parts->host);
+  if (!bytes) return HostPort{std::string(parts->host), parts->port};
+  char canonical[INET6_ADDRSTRLEN] = {};
+  ::inet_ntop(AF_INET6, &*bytes, canonical, sizeof canonical);
+  return HostPort{canonical, parts->port};
+}
+
+std::string canonical_host_port(std::string_view text) {
+  const auto parts = parse_host_port(text);
+  return parts ? join_host_port(parts->host, parts->port) : std::string(text);
+}
+
+bool is_ipv6(std::string_view host) {
+  return ipv6_bytes(host).has_value();
 }
 
 std::string join_host_port(std::string_view host, std::int64_t port) {
-  const bool is_ipv6 = host.find(':') != std::string_view::npos;
+  const bool has_colon = host.find(':') != std::string_view::npos;
   std::string text;
-  if (is_ipv6) text += '[';
+  if (has_colon) text += '[';
   text += host;
-  if (is_ipv6) text += ']';
+  if (has_colon) text += ']';
   text += ':';
   return text += std::to_string(port);
 }
@@ -37,9 +69,9 @@ std::string join_host_port(std::string_view host, std::int64_t port) {
 bool is_loopback(const std::string& host) {
   in_addr v4{};
   if (::inet_pton(AF_INET, host.c_str(), &v4) == 1) return ntohl(v4.s_addr) >> 24 == 127;
-  in6_addr v6{};
-  if (::inet_pton(AF_INET6, host.c_str(), &v6) != 1) return host == "localhost";
-  return IN6_IS_ADDR_LOOPBACK(&v6) || (IN6_IS_ADDR_V4MAPPED(&v6) && v6.s6_addr[12] == 127);
+  const auto v6 = ipv6_bytes(host);
+  if (!v6) return host == "localhost";
+  return IN6_IS_ADDR_LOOPBACK(&*v6) || (IN6_IS_ADDR_V4MAPPED(&*v6) && v6->s6_addr[12] == 127);
 }
 
 }  // namespace goakt

@@ -18,9 +18,25 @@ struct HostPort {
   bool operator==(const HostPort&) const = default;
 };
 
+// A HostPort that refers to the text from which it was split.
+struct HostPortView {
+  std::string_view host;
+  std::uint16_t port = 0;
+};
+
 // Returns nothing if the host is empty, if the port is missing or not a number from 0 to 65535, or
 // if an IPv6 address is not in brackets, because its port would be ambiguous.
+GOAKT_INTERNAL_API std::optional<HostPortView> split_host_port(std::string_view text);
+
+// As split_host_port(), but gives an IPv6 address its canonical form (RFC 5952). Addresses of nodes
+// are compared as texts, and FD00:0::01 must equal fd00::1.
 GOAKT_INTERNAL_API std::optional<HostPort> parse_host_port(std::string_view text);
+
+// Returns HOST:PORT with the canonical form of an IPv6 address, and any other text unchanged.
+GOAKT_INTERNAL_API std::string canonical_host_port(std::string_view text);
+
+// Returns true for an IPv6 address without brackets and port.
+GOAKT_INTERNAL_API bool is_ipv6(std::string_view host);
 
 // Joins a host and a port; puts an IPv6 address in brackets, as Go's net.JoinHostPort does. The
 // port is printed as it is, so that a wrong one from the wire can be shown.

@@ -1,6 +1,7 @@
 #include "goakt/base/names.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -40,11 +41,10 @@ Status check_id(std::string_view id) {
 }
 
 Status check_host_port(std::string_view host, std::int32_t port) {
-  const bool parseable = host.find_first_of(" \t\r\n:/@[]") == std::string_view::npos;
+  const bool parseable =
+      host.find_first_of(" \t\r\n:/@[]") == std::string_view::npos || is_ipv6(host);
   if (!host.empty() && parseable && port >= 0 && port <= 65535) return {};
-  std::string address(host);
-  address.append(":").append(std::to_string(port));
-  return unexpected(errors::invalid_tcp_address(address));
+  return unexpected(errors::invalid_tcp_address(join_host_port(host, port)));
 }
 
 bool is_node_name(std::string_view text) {

@@ -61,8 +61,7 @@ constexpr bool is_word(std::string_view text, bool dot_allowed) noexcept {
 [[nodiscard]] GOAKT_INTERNAL_API Status check_user_actor(std::string_view name);
 // Checks the id of an extension or a dependency.
 [[nodiscard]] GOAKT_INTERNAL_API Status check_id(std::string_view id);
-// Checks the host and port of an actor's address. IPv6 addresses are invalid, because the text form
-// of addresses does not allow brackets.
+// Checks the host and port of an actor's address. An IPv6 address is given without brackets.
 [[nodiscard]] GOAKT_INTERNAL_API Status check_host_port(std::string_view host, std::int32_t port);
 
 // The maximum length of a node's name. It is that of a label in DNS, and so of the name of a pod.

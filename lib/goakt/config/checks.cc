@@ -1,5 +1,6 @@
 #include "goakt/config/checks.h"
 
+#include "goakt/base/formats/host_pattern.h"
 #include "goakt/base/formats/safe_text.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/log.h"
@@ -133,10 +134,22 @@ void check_memory(const Settings& settings, Checks& checks) {
     checks.at_most(kSystemMemoryEvictPercent, kSystemMemoryRefusePercent);
 }
 
+// A link-local address (fe80::/10) needs the name of an interface, which differs between machines.
+// A mapped one (::ffff:0:0/96) would give a node a second spelling of an IPv4 address.
+bool can_identify_node(const IpAddress& ipv6) {
+  const IpAddress mapped = *parse_ip_address("0.0.0.0");
+  return !(ipv6[0] == 0xfe && (ipv6[1] & 0xc0) == 0x80) &&
+         !std::equal(mapped.begin(), mapped.end() - 4, ipv6.begin());
+}
+
 void check_remoting(const Settings& settings, Checks& checks) {
   if (topology_of(settings).is_cluster && settings.get(kRemotingEnabled) == "false")
     checks.report(kClusterEnabled, "requires remoting.enabled = true");
   const std::string& bind = settings.get(kRemotingBind);
+  if (is_ipv6(bind) && !can_identify_node(*parse_ip_address(bind)))
+    checks.report(kRemotingBind, bind +
+                                     " is a link-local or IPv4-mapped address; use a global or "
+                                     "unique local IPv6 address, or a plain IPv4 address");
   const bool is_protected = !settings.get(kTlsCert).empty() || is_loopback(bind);
   if (is_protected || settings.get(kRemotingInsecure) || !is_remoting_enabled(settings) ||
       !checks.are_valid(kRemotingBind, kRemotingInsecure))

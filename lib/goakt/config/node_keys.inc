@@ -95,8 +95,8 @@ GOAKT_KEY(kRemotingTrustLoopback, "remoting.trust-loopback", flag, .default_valu
           .doc = "if remoting.bind is a loopback address, admin requests that other members "
                  "forward keep their role without TLS, so that every local user can operate the "
                  "node; set by --dev")
-GOAKT_KEY(kRemotingBind, "remoting.bind", text, .default_value = "127.0.0.1", .form = Form::ipv4,
-          .doc = "IPv4 address at which other nodes reach this one; 0.0.0.0: pick a private "
+GOAKT_KEY(kRemotingBind, "remoting.bind", text, .default_value = "127.0.0.1", .form = Form::ip,
+          .doc = "IP address at which other nodes reach this one; 0.0.0.0: pick a private "
                  "address of this machine, which is the default with the provider postgres and "
                  "either TLS or remoting.insecure")
 GOAKT_KEY(kRemotingPort, "remoting.port", number, .default_value = "50052", .min = 0, .max = 65'535,
@@ -302,7 +302,7 @@ GOAKT_KEY(kDiscoveryDnsDomain, "discovery.dns.domain", text, .reload = true, .cl
           .doc = "host name that resolves to the addresses of the members, or the name of SRV "
                  "records, such as _goakt._tcp.orders.example")
 GOAKT_KEY(kDiscoveryDnsServer, "discovery.dns.server", text, .reload = true, .cluster_only = true,
-          .doc = "IPv4 address and port of the name server; those of the operating system if empty")
+          .doc = "IP address and port of the name server; those of the operating system if empty")
 GOAKT_KEY(kDiscoveryDnsIpv6, "discovery.dns.ipv6", flag, .default_value = "false", .reload = true,
           .cluster_only = true,
           .doc = "use only IPv6 addresses")
@@ -313,7 +313,7 @@ GOAKT_KEY(kDiscoverySelfmanagedInterval, "discovery.selfmanaged.interval", durat
           .default_value = "5s", .reload = true, .cluster_only = true,
           .doc = "interval between broadcasts; a peer that misses three of them is removed")
 GOAKT_KEY(kDiscoverySelfmanagedAddress, "discovery.selfmanaged.address", text,
-          .default_value = "255.255.255.255", .form = Form::ip, .reload = true,
+          .default_value = "255.255.255.255", .form = Form::ipv4, .reload = true,
           .cluster_only = true,
           .doc = "broadcast address")
 

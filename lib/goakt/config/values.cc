@@ -49,10 +49,10 @@ std::optional<std::string> text_error(const Key& key, const std::string& text) {
              "leader or all";
     case Form::ip:
       if (is_ip(text)) return std::nullopt;
-      return "must be an IP address, not a host name";
+      return "must be an IP address without brackets or a zone, not a host name";
     case Form::ipv4:
-      if (is_ip(text) && text.find(':') == std::string::npos) return std::nullopt;
-      return "must be an IPv4 address, because addresses of actors cannot contain others";
+      if (is_ip(text) && !is_ipv6(text)) return std::nullopt;
+      return "must be an IPv4 address";
     case Form::host_port:
       if (text.empty() || parse_host_port(text)) return std::nullopt;
       return "must be an address such as 127.0.0.1:4258";

@@ -5,6 +5,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -77,7 +78,10 @@ Result<ServerSocket> ServerSocket::tcp(const Endpoint& at) {
   ServerSocket listener;
   listener.descriptor_ = ::socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   const int on = 1;
+  const int off = 0;  // The default of IPV6_V6ONLY depends on net.ipv6.bindv6only.
   if (listener.descriptor_ < 0 ||
+      (at.is_v6() &&
+       ::setsockopt(listener.descriptor_, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off) != 0) ||
       ::setsockopt(listener.descriptor_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
       ::bind(listener.descriptor_, reinterpret_cast<sockaddr*>(&address), size) != 0 ||
       ::listen(listener.descriptor_, kBacklog) != 0)

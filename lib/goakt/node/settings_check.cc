@@ -138,7 +138,8 @@ Status check_control_plane(const config::Settings& settings, const Adapters& ada
 
 Status check_adapters(const config::Settings& settings, const Adapters& adapters) {
   if (!config::topology_of(settings).is_cluster) return {};
-  GOAKT_CHECK(make_providers(settings, adapters, describe_self(settings, "127.0.0.1")));
+  const discovery::Self self = describe_self(settings, settings.get(config::kRemotingBind));
+  GOAKT_CHECK(make_providers(settings, adapters, self));
   GOAKT_CHECK(make_control_plane(settings, adapters, {}));
   return {};
 }

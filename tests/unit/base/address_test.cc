@@ -69,12 +69,24 @@ TEST_CASE("an address may have all ancestors of the actor, as in GoAkt 4.6") {
   CHECK(Address().qualified_name().empty());
 }
 
+TEST_CASE("an IPv6 address is in brackets, and all its spellings are equal") {
+  const auto address = Address::parse("goakt://sys@[FD00:0:0::00]:80/a/b");
+  REQUIRE(address);
+  CHECK(address->text() == "goakt://sys@[fd00::]:80/a/b");
+  CHECK(address->host() == "fd00::");
+  CHECK(address->host_port() == "[fd00::]:80");
+  CHECK(address->qualified_name() == "a/b");
+  CHECK(*address == Address({.system = "sys", .host = "fd00::", .port = 80, .name = "b"}));
+  CHECK(address->child("c").text() == "goakt://sys@[fd00::]:80/b/c");
+  CHECK(address->on_node("[::01]:2")->text() == "goakt://sys@[::1]:2/a/b");
+}
+
 TEST_CASE("parse errors have GoAkt's texts") {
   CHECK(parse_error("") == "address is required");
-  for (const auto* bad :
-       {"goakt", "goakt:/s@h:1/a", "goakt://s@h:1/a://b", "goakt://sh:1/a", "goakt://s@h@i:1/a",
-        "goakt://s@h:1", "goakt://s@h:1//a", "goakt://s@h/a", "goakt://s@h:1:2/a",
-        "goakt://s@[::1]:80/a", "goakt://s@h:1/a//c", "goakt://s@h:1/a/b/"}) {
+  for (const auto* bad : {"goakt", "goakt:/s@h:1/a", "goakt://s@h:1/a://b", "goakt://sh:1/a",
+                          "goakt://s@h@i:1/a", "goakt://s@h:1", "goakt://s@h:1//a", "goakt://s@h/a",
+                          "goakt://s@h:1:2/a", "goakt://s@::1:80/a", "goakt://s@[::1]/a",
+                          "goakt://s@[h:i]:80/a", "goakt://s@h:1/a//c", "goakt://s@h:1/a/b/"}) {
     CAPTURE(bad);
     CHECK(parse_error(bad) == "address format is invalid");
   }

@@ -34,6 +34,12 @@ TEST_CASE("joined texts are parsed into the same host and port") {
   }
 }
 
+TEST_CASE("an IPv6 address gets its canonical form") {
+  CHECK(parse_host_port("[FD00:0007:0:0:0:0:0:1]:80") == HostPort{"fd00:7::1", 80});
+  CHECK(goakt::canonical_host_port("[0::01]:80") == "[::1]:80");
+  CHECK(goakt::canonical_host_port("Node-1") == "Node-1");
+}
+
 TEST_CASE("only addresses of this machine are loopback addresses") {
   for (const char* host : {"127.0.0.1", "127.8.9.10", "::1", "::ffff:127.0.0.1", "localhost"}) {
     CAPTURE(host);

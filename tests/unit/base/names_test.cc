@@ -91,7 +91,8 @@ TEST_CASE("an endpoint needs a host that an address can hold and a port of 16 bi
   CHECK(text(names::check_host_port("", 80)) == "address=(:80) invalid TCP address");
   CHECK(text(names::check_host_port("h", -1)) == "address=(h:-1) invalid TCP address");
   CHECK(text(names::check_host_port("h", 65536)) == "address=(h:65536) invalid TCP address");
-  for (const auto* bad : {"::1", "[::1]", "a/b", "a@b", "a b"})
+  CHECK(text(names::check_host_port("::1", 1)) == "ok");
+  for (const auto* bad : {"a:b", "fe80::1%eth0", "[::1]", "a/b", "a@b", "a b"})
     CHECK(names::check_host_port(bad, 1).error().is(ErrorCode::invalid_tcp_address));
 }
 

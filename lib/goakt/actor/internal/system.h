@@ -19,6 +19,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 
 #include <array>
@@ -103,7 +104,7 @@ class System {
   const std::string name;
   const SystemOptions options;
   const std::string prefix =
-      "goakt://" + name + "@" + options.host + ":" + std::to_string(options.port) + "/";
+      "goakt://" + name + "@" + join_host_port(options.host, options.port) + "/";
   // Turns do more than call handlers: they are timed or traced, or they screen messages.
   std::atomic<bool> is_instrumented{options.metrics || options.tracer != nullptr};
   std::atomic<bool> filters_messages{false};  // see QuarantineHooks

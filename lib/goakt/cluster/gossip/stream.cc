@@ -83,7 +83,7 @@ auto StreamReader::read_label() -> Progress {
   if (labelled && (rest().size() < 2 || rest().size() < 2u + static_cast<std::uint8_t>(rest()[1])))
     return false;
   const auto inner = remove_label(rest(), wire_.label, wire_.skip_label_check);
-  if (!inner) return abandon("the node has another system name, or another kind of store");
+  if (!inner) return abandon("the node has another system name, kind of store or version of IP");
   at_ = buffer_.size() - inner->size();
   step_ = Step::envelope;
   return true;

@@ -32,8 +32,8 @@ using internalpb::TopicStatsResponse;
 
 // The address of a node's topic actor.
 Result<Address> topic_actor_address(const NodeMeta& node) {
-  return Address::parse("goakt://" + node.system + "@" + node.host + ":" +
-                        std::to_string(node.remoting_port) + "/" + std::string(names::kTopicActor));
+  return Address::parse("goakt://" + node.system + "@" + node.remoting_address().text() + "/" +
+                        std::string(names::kTopicActor));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/ports/directory.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/limits.h"
 #include "goakt/remote/internal/remote_endpoint.h"
 
@@ -62,7 +63,7 @@ Endpoints::Endpoints(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer
 
 std::shared_ptr<RemoteEndpoint> Endpoints::find_or_add(const std::string& host, std::uint16_t port,
                                                        std::size_t limit) {
-  std::string node = host + ':' + std::to_string(port);
+  std::string node = join_host_port(host, port);
   MutexLock lock(mutex_);
   if (const auto known = by_node_.find(node); known != by_node_.end()) return known->second;
   if (at_limit(Limit::endpoints, by_node_.size() >= limit)) return nullptr;

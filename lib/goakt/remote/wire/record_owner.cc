@@ -1,18 +1,17 @@
 #include "goakt/remote/wire/record_owner.h"
 
+#include "goakt/base/host_port.h"
 #include "goakt/remote/wire/internal/protobuf_fields.h"
 
-#include <algorithm>
-#include <charconv>
 #include <internal/actor.pb.h>
 #include <internal/grain.pb.h>
 
 namespace goakt::wire {
 
 void RecordOwner::set_node(std::string_view host_port) {
-  host = host_port.substr(0, host_port.rfind(':'));
-  const std::string_view digits = host_port.substr(std::min(host.size() + 1, host_port.size()));
-  std::from_chars(digits.data(), digits.data() + digits.size(), port);
+  const HostPortView node = split_host_port(host_port).value_or(HostPortView{host_port});
+  host = node.host;
+  port = node.port;
 }
 
 RecordOwner owner_of_actor(std::string_view record) {

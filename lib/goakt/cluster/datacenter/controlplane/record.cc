@@ -65,7 +65,7 @@ Record Record::decode(std::string id, Version version, std::string_view bytes) {
   for (const auto& label : place.labels()) record.datacenter.labels[label.first] = label.second;
   for (const std::string& endpoint : message.endpoints())
     if (const auto address = parse_host_port(endpoint); address && address->port != 0)
-      record.endpoints.push_back(endpoint);
+      record.endpoints.push_back(join_host_port(address->host, address->port));
   if (!record.endpoints.empty() && message.state() >= internalpb::DATA_CENTER_STATE_REGISTERED &&
       message.state() <= internalpb::DATA_CENTER_STATE_INACTIVE)
     record.state = static_cast<State>(message.state());

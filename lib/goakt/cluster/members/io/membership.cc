@@ -1,6 +1,7 @@
 #include "goakt/cluster/members/io/membership.h"
 
 #include "goakt/base/assert.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/dmap/io/map_service.h"
@@ -31,11 +32,16 @@ constexpr auto kUpdateTimeout = 5s;
 // For the entries of the distributed map, before and after the leave broadcast.
 constexpr auto kMapHandOverTimeout = 10s;
 constexpr auto kCancelPollInterval = 100ms;
+constexpr const char* kIpv6Restriction =
+    "; a cluster on IPv6 also refuses GoAkt (Go), which cannot parse IPv6 addresses of actors";
 
 // The label of the cluster's packets, through which members of other systems, or with another kind
-// of store, are rejected. The one without a store is GoAkt's.
-std::string label_of(const std::string& system, const std::string& store_kind) {
-  return (store_kind.empty() ? "prefix" : store_kind) + "-" + lower_case(system);
+// of store, are rejected. The one without a store is GoAkt's. Members with IPv6 addresses have a
+// label of their own: GoAkt and release 3.0 cannot parse the addresses of their actors, and a
+// member's UDP socket reaches only its own version of IP.
+std::string label_of(const NodeMeta& node, const std::string& store_kind) {
+  return (store_kind.empty() ? "prefix" : store_kind) + (is_ipv6(node.host) ? ":" : "-") +
+         lower_case(node.system);
 }
 
 std::vector<std::string> texts_of(const std::vector<net::Endpoint>& addresses) {
@@ -70,7 +76,7 @@ LinkNode link_node(const NodeMeta& node, WallTime birthdate) {
 }  // namespace
 
 Status check_node(const NodeMeta& node) {
-  if (const auto label = label_of(node.system, {}); label.size() > gossip::kMaxLabel) {
+  if (const auto label = label_of(node, {}); label.size() > gossip::kMaxLabel) {
     const std::size_t longest = gossip::kMaxLabel - (label.size() - node.system.size());
     return fail(ErrorCode::invalid_argument, "the name of the system must have at most " +
                                                  std::to_string(longest) +
@@ -171,7 +177,7 @@ Status Membership::Impl::start_service() {
   GOAKT_CHECK(check_node(node));
   auto config = options_.profile.value_or(gossip::Config::goakt(false));
   config.name = id_;
-  config.wire.label = label_of(node.system, options_.store_kind);
+  config.wire.label = label_of(node, options_.store_kind);
   GOAKT_TRY(config.meta, encode_record(id_, birthdate_, node));
   if (options_.map) options_.map->run(*dmap::MemberRecord::decode(config.meta));
   gossip::MemberlistServiceOptions service;
@@ -191,8 +197,10 @@ Status Membership::Impl::start_service() {
   service.observer_greeting = remote::kIdleGreeting;
   service.on_change = std::bind_front(&Impl::on_change, this);
   service.on_rejected = [this](const gossip::StreamRejected& stream) {
+    const std::string reason =
+        stream.reason + (is_ipv6(options_.node.host) ? kIpv6Restriction : "");
     options_.log.warn("gossip of another node rejected",
-                      {{"from", address_text(stream.from)}, {"error", stream.reason}});
+                      {{"from", address_text(stream.from)}, {"error", reason}});
   };
   if (resolver_) {
     resolver_link_.emplace(resolver_, MemberProcess{birthdate_, id_, service.bind.to_string()},

@@ -4,6 +4,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/host_port.h"
 #include "goakt/cluster/members/current_view.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
@@ -27,7 +28,7 @@ NewActor new_actor(std::string_view name, std::string_view kind, const SpawnOnOp
   actor.name = name;
   actor.kind = kind;
   actor.role = options.actor.role;
-  actor.target = options.node;
+  actor.target = canonical_host_port(options.node);
   if (options.placement == Placement::random) actor.placement = Strategy::random;
   if (options.placement == Placement::local) actor.placement = Strategy::local;
   if (options.placement == Placement::least_load) actor.placement = Strategy::least_load;

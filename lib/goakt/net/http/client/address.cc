@@ -26,8 +26,8 @@ std::uint16_t default_port(bool tls) {
 }
 
 bool is_plain_host(std::string_view host) {
-  const bool is_ipv6 = host.find(':') != std::string_view::npos;
-  const std::string_view marks = is_ipv6 ? "-._:%" : "-._";
+  const bool has_colon = host.find(':') != std::string_view::npos;
+  const std::string_view marks = has_colon ? "-._:%" : "-._";
   return std::ranges::all_of(host, [&](char c) {
     return is_letter_or_digit(c) || marks.find(c) != std::string_view::npos;
   });

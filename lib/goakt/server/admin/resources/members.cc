@@ -134,11 +134,12 @@ std::optional<cluster::Member> find_member(const operations::LocalNode& node,
   if (node.cluster() == nullptr || text.empty() || check_unambiguous(text, node))
     return std::nullopt;
   std::vector<cluster::Member> members = node.cluster()->roster.members();
+  const std::string address = canonical_host_port(text);
   // The youngest first, because several departed members can have the same name.
   const auto exact = std::find_if(members.rbegin(), members.rend(), [&](const auto& member) {
-    return member.name == text || member.id.text() == text ||
+    return member.name == text || member.id.text() == address ||
            (text == "leader" && member.is_leader) ||
-           (member.is_present() && member.address().text() == text);
+           (member.is_present() && member.address().text() == address);
   });
   if (exact != members.rend()) return std::move(*exact);
   std::erase_if(members, [&](const cluster::Member& member) {

@@ -3,6 +3,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/thread.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/durable/storage/engine.h"
@@ -13,6 +14,7 @@
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
+#include <cstdlib>
 #include <libpq-fe.h>
 #include <poll.h>
 #include <thread>
@@ -54,7 +56,8 @@ std::string name_of(const Target& target) {
   };
   const std::string host = value("host").empty() ? value("hostaddr") : value("host");
   if (host.empty()) return "PostgreSQL";
-  return "PostgreSQL at " + host + (value("port").empty() ? "" : ":" + value("port"));
+  const std::string port = value("port");
+  return "PostgreSQL at " + (port.empty() ? host : join_host_port(host, std::atoi(port.c_str())));
 }
 
 ErrorCode classify(const PGresult* error) {
