@@ -281,7 +281,7 @@ void Client::read_backlog() {
   planning.unlock();
   const auto read = [vitals](Connection& database) {
     Result<Backlog> backlog = database.backlog();
-    // A server may deny its statistics to this role, which is no fault of the store.
+    // The vitals only inform operators, so their failure is no fault of the store.
     if (backlog && vitals) *vitals = database.vitals().value_or(Vitals());
     return backlog;
   };

@@ -49,11 +49,23 @@ struct Replication {
   std::vector<Replica> replicas = {};  // in the order of their names
 };
 
+// The database of a PostgreSQL server whose vacuum is furthest behind.
+struct TransactionIdAge {
+  std::string database = {};
+  std::int64_t age = 0;  // of its oldest transaction id that is not frozen, in transactions
+
+  // The server refuses all writes at about 2.1 billion, and warns only 40 million before that.
+  bool is_near_wraparound() const { return age >= 1'500'000'000; }
+};
+
 // How a store has aged.
 struct Vitals {
   std::vector<TableSize> tables = {};            // in the order of their names
   std::optional<Snapshot> oldest_snapshot = {};  // only of PostgreSQL
   std::optional<Replication> replication = {};   // likewise
+  TransactionIdAge transaction_ids = {};         // likewise
+  // A recent warning of the server, or else its refusal to show a statistic. It can quote a state.
+  std::string problem = {};
 };
 
 // The row of an actor that has no state.

@@ -16,8 +16,8 @@ namespace goakt::storage {
 // most 63 letters, digits, '-' and '_'.
 //
 // `url` returns a connection string of libpq, in either form. It is called for each new connection,
-// on any thread, so credentials can change. Of several hosts, the first that accepts writes is
-// used. Errors never contain the string or its password.
+// on any thread, so credentials can change. Of several hosts, or addresses of a host, the first
+// that accepts writes is used. Errors never contain the string or its password.
 //
 // Requests fail with state_unavailable if the server is read-only, if it has turned off `fsync` or
 // `synchronous_commit`, or if a later major release has migrated the store. `log` gets the progress

@@ -99,6 +99,10 @@ constexpr std::string_view severity_word(Severity severity) {
     "let the projection catch up; if it was removed for good: goaktctl projection drop NAME")      \
   X(old_snapshot, "old-snapshot", warning,                                                         \
     "let a backup finish; otherwise end that session or transaction, or drop that slot")           \
+  X(wraparound, "wraparound", warning,                                                             \
+    "remove what holds an old snapshot, then run VACUUM in that database")                         \
+  X(database_warning, "database-warning", warning,                                                 \
+    "read the log of PostgreSQL, and remove the cause there")                                      \
   X(replication, "replication", warning,                                                           \
     "give the key one type on all nodes, or use fewer keys and smaller values; for a snapshot, "   \
     "check data.dir")                                                                              \

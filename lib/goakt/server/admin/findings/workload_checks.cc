@@ -93,6 +93,16 @@ void inspect_database(Inspection& in) {
            "the database cannot remove dead rows, because " + seen.vitals.oldest_snapshot->holder +
                " holds an old snapshot")
         .links_to("database");
+  if (const storage::TransactionIdAge& ids = seen.vitals.transaction_ids; ids.is_near_wraparound())
+    in.add(FindingKind::wraparound, {},
+           "the database " + ids.database + " has not been vacuumed for " +
+               std::to_string(ids.age / 100'000'000 * 100) +
+               " million transactions; PostgreSQL refuses all writes at 2144 million")
+        .links_to("database");
+  if (!seen.vitals.problem.empty())
+    in.add(FindingKind::database_warning, {}, "the database serves calls, but reports a problem")
+        .with_error(seen.vitals.problem)
+        .links_to("database");
   inspect_durable_messages(in, *database, seen.backlog);
 }
 

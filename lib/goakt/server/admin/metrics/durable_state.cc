@@ -51,6 +51,12 @@ void add_vitals_metrics(Exposition& out, const storage::ClientMetrics& seen) {
             static_cast<double>(snapshot ? snapshot->age : 0));
   out.gauge("goakt_state_old_snapshot", "1 if that snapshot is old enough to slow requests down.",
             seen.has_old_snapshot ? 1 : 0);
+  out.gauge("goakt_state_transaction_id_age",
+            "Age of the oldest unfrozen transaction id of the database server.",
+            static_cast<double>(seen.vitals.transaction_ids.age));
+  out.gauge("goakt_state_database_warning",
+            "1 if the database has recently sent a warning, or denies a statistic.",
+            seen.vitals.problem.empty() ? 0 : 1);
   out.family("goakt_state_table_rows", MetricType::gauge,
              "Estimated rows of a table of the store.");
   for (const storage::TableSize& table : tables)

@@ -7,6 +7,7 @@
 #include "goakt/base/random.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/durable/storage/engine.h"
+#include "goakt/net/host_names.h"
 
 #include <climits>
 
@@ -49,15 +50,77 @@ std::string one_line(std::string_view message) {
   return line;
 }
 
+std::string option_of(const Target& target, const char* keyword) {
+  const auto found = target.find(keyword);
+  return found == target.end() ? "" : found->second;
+}
+
 std::string name_of(const Target& target) {
-  const auto value = [&](const char* keyword) {
-    const auto found = target.find(keyword);
-    return found == target.end() ? "" : found->second;
-  };
-  const std::string host = value("host").empty() ? value("hostaddr") : value("host");
-  if (host.empty()) return "PostgreSQL";
-  const std::string port = value("port");
-  return "PostgreSQL at " + (port.empty() ? host : join_host_port(host, std::atoi(port.c_str())));
+  const std::string host = option_of(target, "host"), address = option_of(target, "hostaddr");
+  const std::string port = option_of(target, "port");
+  const std::string server = host.empty() ? address : host;
+  if (server.empty()) return "PostgreSQL";
+  return "PostgreSQL at " +
+         (port.empty() ? server : join_host_port(server, std::atoi(port.c_str()))) +
+         (host.empty() || address.empty() ? "" : " (" + address + ")");
+}
+
+// Nothing interrupts the lookup of a name, so it happens on a thread that can be left behind.
+// `what` is the subject of the error at the deadline.
+template <class T>
+Result<T> look_up_until(TimePoint deadline, const std::string& what,
+                        std::function<Result<T>()> lookup) {
+  const auto found = std::make_shared<Completion<T>>();
+  auto thread = start_thread("goakt-resolve", ThreadRole::application,
+                             [found, lookup] { found->finish(lookup()); });
+  if (!thread) return fail(ErrorCode::state_unavailable, thread.error().message());
+  if (!found->wait_for(deadline - SystemClock::instance().now())) {
+    thread->detach();
+    return fail(ErrorCode::state_unavailable, what + " was not resolved within the timeout");
+  }
+  thread->join();
+  return found->wait();
+}
+
+// This can block, because a service file may refer to an LDAP server.
+PGconn* start_connection(const Target& target) {
+  // A session may be unused for hours, and firewalls forget silent ones. Later keywords prevail.
+  std::vector<const char*> keywords{"keepalives_idle"}, values{"60"};
+  for (const auto& [keyword, value] : target) {
+    keywords.push_back(keyword.c_str());
+    values.push_back(value.c_str());
+  }
+  keywords.push_back(nullptr);
+  values.push_back(nullptr);
+  return PQconnectStartParams(keywords.data(), values.data(), 0);
+}
+
+// Returns the hosts, addresses and ports that libpq would use. It merges the service file and the
+// environment only into the options of a connection, so this starts one that an invalid option ends
+// before any I/O. If the service is unknown, the result is empty, and Session::open() says why.
+Target effective_hosts(Target options) {
+  options["sslmode"] = "invalid";
+  const std::unique_ptr<PGconn, decltype(&PQfinish)> refused(start_connection(options), &PQfinish);
+  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> merged(
+      PQconninfo(refused.get()), &PQconninfoFree);
+  Target hosts;
+  for (const PQconninfoOption* one = merged.get(); one && one->keyword; ++one)
+    for (const std::string_view keyword : {"host", "hostaddr", "port"})
+      if (one->val != nullptr && keyword == one->keyword) hosts[one->keyword] = one->val;
+  return hosts;
+}
+
+// A commit whose wait for the standby is cancelled reports success, and a warning. That has the
+// general SQLSTATE 01000, like the warning of an overdue vacuum, and its text is translated. Only
+// its place in the server's source tells them apart. So a warning counts as harmless only if it
+// names its file and its function, neither belongs to synchronous replication, and it is no
+// intervention of an operator (class 57).
+bool puts_commit_in_doubt(const PGresult* warning) {
+  const std::string_view file = field_of(warning, PG_DIAG_SOURCE_FILE);
+  const std::string_view function = field_of(warning, PG_DIAG_SOURCE_FUNCTION);
+  return file.empty() || function.empty() || file.find("syncrep") != std::string_view::npos ||
+         function.find("SyncRep") != std::string_view::npos ||
+         field_of(warning, PG_DIAG_SQLSTATE).starts_with("57");
 }
 
 ErrorCode classify(const PGresult* error) {
@@ -92,10 +155,40 @@ bool confirms_preparation(const PGresult* result) {
 std::string describe(const PGresult* error) {
   const std::string state(field_of(error, PG_DIAG_SQLSTATE));
   if (state.empty()) return PQresultErrorMessage(error);
-  return std::string(field_of(error, PG_DIAG_MESSAGE_PRIMARY)) + " (SQLSTATE " + state + ")";
+  return std::string(field_of(error, PG_DIAG_MESSAGE_PRIMARY)) + " (SQLSTATE " + state + ")" +
+         (state == "42501" ? "; docs/services/postgresql.md lists the necessary privileges" : "");
 }
 
 }  // namespace
+
+Result<std::vector<Target>> find_targets(const std::string& url, TimePoint deadline) {
+  return parse_targets(url, [deadline](Target& options) -> Status {
+    GOAKT_TRY(const Target hosts,
+              look_up_until<Target>(deadline, "the connection string of PostgreSQL",
+                                    std::bind_front(&effective_hosts, options)));
+    for (const auto& [keyword, value] : hosts) options[keyword] = value;
+    return {};
+  });
+}
+
+Result<std::vector<Target>> resolve_target(const Target& host, TimePoint deadline) {
+  const std::string name = option_of(host, "host");
+  const bool is_unix_socket = name.empty() || name.starts_with('/') || name.starts_with('@');
+  if (is_unix_socket || !option_of(host, "hostaddr").empty() || net::Endpoint::parse(name, 0))
+    return std::vector<Target>(1, host);
+  const auto addresses = look_up_until<std::vector<net::Endpoint>>(
+      deadline, "the host name", [name] { return net::resolve_host(name, 0); });
+  if (!addresses)
+    return fail(ErrorCode::state_unavailable, name_of(host) + ": " + addresses.error().message());
+  std::vector<Target> targets;
+  for (const net::Endpoint& address : *addresses)
+    targets.emplace_back(host)["hostaddr"] = address.ip();
+  return targets;
+}
+
+bool is_denied(const Error& error) {
+  return error.message().find("(SQLSTATE 42501)") != std::string::npos;
+}
 
 bool is_unknown_statement(const Error& error) {
   return error.message().find("(SQLSTATE 26000)") != std::string::npos;
@@ -116,27 +209,9 @@ Session::Session(Handle handle, std::string name)
   PQsetNoticeReceiver(handle_.get(), &note, this);
 }
 
-// libpq blocks while it looks up a host name, so this happens on a thread that can be left behind.
 Result<Session::Handle> Session::start(const Target& target, TimePoint deadline) {
-  const auto started = std::make_shared<Completion<Handle>>();
-  auto thread = start_thread("goakt-resolve", ThreadRole::application, [target, started] {
-    // A session may be unused for hours, and firewalls forget silent ones. Later keywords prevail.
-    std::vector<const char*> keywords{"keepalives_idle"}, values{"60"};
-    for (const auto& [keyword, value] : target) {
-      keywords.push_back(keyword.c_str());
-      values.push_back(value.c_str());
-    }
-    keywords.push_back(nullptr);
-    values.push_back(nullptr);
-    started->finish(Handle(PQconnectStartParams(keywords.data(), values.data(), 0)));
-  });
-  if (!thread) return fail(ErrorCode::state_unavailable, thread.error().message());
-  if (!started->wait_for(deadline - SystemClock::instance().now())) {
-    thread->detach();
-    return fail(ErrorCode::state_unavailable, "the host name was not resolved within the timeout");
-  }
-  thread->join();
-  return started->wait();
+  return look_up_until<Handle>(deadline, "the connection string",
+                               [target] { return Handle(start_connection(target)); });
 }
 
 Result<std::unique_ptr<Session>> Session::open(const Target& target, TimeLimit limit) {
@@ -215,7 +290,7 @@ Status Session::send_all(std::span<const Statement> statements) {
     for (const Parameter& parameter : statement.parameters)
       if (parameter.bytes.size() > INT_MAX / 4)
         return failure(ErrorCode::internal, "the request is too large");
-  warning_.clear();
+  doubt_.clear();
   open_commits_ =
       static_cast<int>(std::ranges::count(statements, Access::write, &Statement::access));
   const bool is_sent = std::ranges::all_of(statements, [&](const Statement& statement) {
@@ -277,7 +352,7 @@ Result<Table> Session::receive(TimePoint deadline) {
 Status Session::receive_commit(TimePoint deadline) {
   if (const Result<Table> committed = receive(deadline); !committed)
     return fail(ErrorCode::state_outcome_unknown, committed.error().message());
-  if (!warning_.empty()) return close(ErrorCode::state_outcome_unknown, "warning: " + warning_);
+  if (!doubt_.empty()) return close(ErrorCode::state_outcome_unknown, doubt_);
   return {};
 }
 
@@ -323,8 +398,10 @@ bool Session::is_open() const {
 }
 
 void Session::note(void* session, const pg_result* notice) {
-  if (field_of(notice, PG_DIAG_SEVERITY_NONLOCALIZED) == "WARNING")
-    static_cast<Session*>(session)->warning_ = field_of(notice, PG_DIAG_MESSAGE_PRIMARY);
+  if (field_of(notice, PG_DIAG_SEVERITY_NONLOCALIZED) != "WARNING") return;
+  Session& self = *static_cast<Session*>(session);
+  (puts_commit_in_doubt(notice) ? self.doubt_ : self.warning_) =
+      "warning: " + one_line(field_of(notice, PG_DIAG_MESSAGE_PRIMARY));
 }
 
 // Returns false at the deadline. What has arrived counts even then, because this process may have

@@ -33,6 +33,15 @@ struct Statement {
   std::vector<Parameter> parameters;
 };
 
+// Returns a target for each host of a connection string, including those that libpq takes from a
+// service file or the environment. Error: state_unavailable.
+Result<std::vector<Target>> find_targets(const std::string& url, TimePoint deadline);
+
+// Returns a target for each address of a host, and at least one. libpq would stay at the first
+// address that accepts the login or is silent. Each target keeps the name of the host, with which
+// libpq checks the certificate and searches the password file. Error: state_unavailable.
+Result<std::vector<Target>> resolve_target(const Target& host, TimePoint deadline);
+
 // One connection of libpq, on which nothing waits beyond a deadline. Unless it is known to have
 // a server process of its own, it keeps no state there, so a pooler may change that at any time.
 class Session {
@@ -63,6 +72,10 @@ class Session {
   // Cancels what is overdue, unless a write is left. It may be repeated, because the server ignores
   // a cancellation that overtakes its statement. Does not block.
   void cancel_reads();
+
+  // Returns the last warning since the previous call that has put no commit in doubt, or an empty
+  // text. It can quote the state of an actor.
+  std::string take_warning() { return std::exchange(warning_, {}); }
 
   // The comment with which all its statements begin. Unlike a process id, it finds them in
   // pg_stat_activity even behind a pooler.
@@ -115,13 +128,17 @@ class Session {
   bool is_overdue_ = false;
   int open_commits_ = 0;              // of the current round trip
   std::weak_ptr<void> cancellation_;  // while it is being sent
-  std::string warning_;               // of the current statement
+  std::string doubt_;                 // a warning that puts the current commit in doubt
+  std::string warning_;               // the last of the others
   std::function<bool()> goes_on_;
   Handle handle_;
 };
 
 // Returns true if the server does not know a statement that a Session has prepared.
 bool is_unknown_statement(const Error& error);
+
+// Returns true if the role has lacked a privilege for a statement of a Session.
+bool is_denied(const Error& error);
 
 // Returns true if a statement of a Session has waited for a lock in vain.
 bool is_lock_timeout(const Error& error);

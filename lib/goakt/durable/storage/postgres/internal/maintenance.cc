@@ -62,12 +62,23 @@ Result<Vitals> ServerConnection::vitals() {
   for (int i = 0; i < sizes.rows(); ++i)
     vitals.tables.push_back(
         {std::string(sizes.bytes(i, 0)), sizes.number(i, 1), sizes.number(i, 2)});
-  GOAKT_TRY(const Table oldest, execute_read("SELECT * FROM {schema}.oldest_snapshot($1)"));
+  vitals.problem = store_->recent_warning();
+  // A server may deny one of its statistics to this role, which must not hide the others.
+  const auto read_statistic = [&](const char* sql) -> Result<Table> {
+    Result<Table> rows = execute_read(sql);
+    if (rows || !is_denied(rows.error())) return rows;
+    if (vitals.problem.empty()) vitals.problem = rows.error().message();
+    return Table(nullptr);
+  };
+  GOAKT_TRY(const Table oldest, read_statistic("SELECT * FROM {schema}.oldest_snapshot($1)"));
   if (oldest.rows() != 0)
     vitals.oldest_snapshot =
         Snapshot{std::string(oldest.bytes(0, 0)), oldest.number(0, 1), oldest.number(0, 2)};
-  GOAKT_TRY(const Table replicas, execute_read("SELECT * FROM {schema}.list_replicas($1)"));
+  GOAKT_TRY(const Table replicas, read_statistic("SELECT * FROM {schema}.list_replicas($1)"));
   if (replicas.rows() != 0) vitals.replication = replication_of(replicas);
+  GOAKT_TRY(const Table frozen,
+            read_statistic(store_->named_read("upkeep.transaction_id_age").sql.c_str()));
+  if (frozen.rows() != 0) vitals.transaction_ids = {frozen.text(0, 0), frozen.number(0, 1)};
   return vitals;
 }
 

@@ -80,7 +80,7 @@ class MigrationTransaction {
     if (is_lock_timeout(error))
       message +=
           "; the migration waits for a table that another session uses, such as that of a backup";
-    else if (message.ends_with("(SQLSTATE 42501)"))  // insufficient_privilege
+    else if (is_denied(error))
       message +=
           "; the role " + role +
           in_schema(schema_, stored_version_ == 0

@@ -63,7 +63,10 @@ std::vector<Result<Table>> SessionPool::run(Session& session, const Caller& call
     statement.sql = in_schema(store_->schema(), statement.sql);
     statement.parameters.insert(statement.parameters.begin(), identity);
   }
-  return session.execute_all(statements, deadline);
+  std::vector<Result<Table>> results = session.execute_all(statements, deadline);
+  if (std::string warning = session.take_warning(); !warning.empty())
+    store_->keep_warning(std::move(warning));
+  return results;
 }
 
 Result<SessionPool::SessionPtr> SessionPool::acquire(const Caller& caller, bool writes,

@@ -3,6 +3,7 @@
 #include "goakt/durable/storage/postgres/internal/migrations.h"
 
 #include <algorithm>
+#include <chrono>
 
 namespace goakt::storage::postgres {
 
@@ -20,7 +21,34 @@ Parameter caller_of(Uuid store, std::string_view system, std::int64_t schema_ver
   return caller_parts(store, system, schema_version).finish();
 }
 
+// Calls choose_host(), and gives `open` each target with its share of the time, so that one that
+// hangs leaves time for the others.
+template <class Open>
+Result<std::unique_ptr<Session>> choose_target(const std::vector<Target>& targets,
+                                               std::atomic<std::size_t>& last_used,
+                                               const Caller& caller, TimeLimit limit,
+                                               const Open& open) {
+  const TimePoint deadline = limit.deadline();
+  const auto open_one = [&](std::size_t index, std::size_t left) {
+    const Duration share =
+        (deadline - SystemClock::instance().now()) / static_cast<Duration::rep>(left);
+    return open(targets[index], limit.for_one_of(targets.size(), share));
+  };
+  return choose_host(targets.size(), last_used, caller.servers(), open_one);
+}
+
 }  // namespace
+
+std::string Store::recent_warning() const {
+  MutexLock lock(mutex_);
+  return SystemClock::instance().now() < warning_expiry_ ? warning_ : std::string();
+}
+
+void Store::keep_warning(std::string warning) {
+  MutexLock lock(mutex_);
+  warning_ = std::move(warning);
+  warning_expiry_ = SystemClock::instance().now() + std::chrono::minutes(1);
+}
 
 Parameter Store::identify(const Caller& caller, Access access) const {
   Array parts = caller_parts(id(), caller.system, migrator_.schema().version);
@@ -56,19 +84,34 @@ Result<std::unique_ptr<Session>> Store::open_session(const Caller& caller, Purpo
   GOAKT_CHECK(check_schema_name(schema_));
   const Result<std::string> url = url_();
   if (!url) return fail(ErrorCode::state_unavailable, url.error().message());
-  GOAKT_TRY(const auto targets, parse_targets(*url));
-  const TimePoint deadline = limit.deadline();
-  const auto open = [&](std::size_t index, std::size_t left) -> Result<std::unique_ptr<Session>> {
-    // A host that hangs leaves time for the others.
-    const Duration share =
-        (deadline - SystemClock::instance().now()) / static_cast<Duration::rep>(left);
-    const TimeLimit host_limit = limit.for_one_of(targets.size(), share);
-    GOAKT_TRY(auto session, Session::open(targets[index], host_limit));
-    GOAKT_CHECK(prepare(*session, targets[index], caller.system, purpose, host_limit));
-    if (caller.pass) GOAKT_CHECK(identify_server(*session, host_limit));
+  GOAKT_TRY(const auto hosts, find_targets(*url, limit.deadline()));
+  return choose_target(hosts, last_target_, caller, limit,
+                       [&](const Target& host, TimeLimit share) {
+                         return open_at_host(host, caller, purpose, share);
+                       });
+}
+
+// Each host is resolved in its own turn, so a silent name server does not delay a host that works.
+// The last address is remembered by its value, because name servers rotate their answers.
+Result<std::unique_ptr<Session>> Store::open_at_host(const Target& host, const Caller& caller,
+                                                     Purpose purpose, TimeLimit limit) {
+  GOAKT_TRY(const auto addresses, resolve_target(host, limit.deadline()));
+  MutexLock lock(mutex_);
+  std::atomic<std::size_t> first =
+      static_cast<std::size_t>(std::ranges::find(addresses, last_address_) - addresses.begin()) %
+      addresses.size();
+  lock.unlock();
+  const auto open = [&](const Target& address,
+                        TimeLimit share) -> Result<std::unique_ptr<Session>> {
+    GOAKT_TRY(auto session, Session::open(address, share));
+    GOAKT_CHECK(prepare(*session, address, caller.system, purpose, share));
+    if (caller.pass) GOAKT_CHECK(identify_server(*session, share));
     return session;
   };
-  return choose_host(targets.size(), last_target_, caller.servers(), open);
+  auto chosen = choose_target(addresses, first, caller, limit, open);
+  lock.lock();
+  if (chosen) last_address_ = addresses[first.load()];
+  return chosen;
 }
 
 Status Store::identify_server(Session& session, TimeLimit limit) const {

@@ -53,7 +53,7 @@ class Store {
         accept_(std::move(accept)),
         migrator_(sql, log) {}
 
-  // Error: state_unavailable, with the reason for each host.
+  // Error: state_unavailable, with the reason for each address of each host.
   Result<std::unique_ptr<Session>> open_session(const Caller& caller, Purpose purpose,
                                                 TimeLimit limit);
 
@@ -92,9 +92,16 @@ class Store {
     bookmark_ = bookmark;
   }
 
+  // The last harmless warning of any session; see Session::take_warning(). It is empty after a
+  // minute.
+  std::string recent_warning() const;
+  void keep_warning(std::string warning);
+
  private:
   struct Meta;
 
+  Result<std::unique_ptr<Session>> open_at_host(const Target& host, const Caller& caller,
+                                                Purpose purpose, TimeLimit limit);
   Status await_migration(const Target& server, TimePoint deadline);
   Result<Meta> find_or_create(Session& session, const Target& server, TimeLimit limit);
   Status identify_server(Session& session, TimeLimit limit) const;
@@ -110,6 +117,9 @@ class Store {
   mutable Mutex mutex_;
   Uuid id_ GOAKT_GUARDED_BY(mutex_);
   std::string bookmark_ GOAKT_GUARDED_BY(mutex_);
+  Target last_address_ GOAKT_GUARDED_BY(mutex_);  // that has worked
+  std::string warning_ GOAKT_GUARDED_BY(mutex_);
+  TimePoint warning_expiry_ GOAKT_GUARDED_BY(mutex_){};
   Migrator migrator_;
 };
 

@@ -92,7 +92,8 @@ tl::unexpected<Error> invalid_url(const std::string& reason) {
 
 }  // namespace
 
-Result<std::vector<Target>> parse_targets(const std::string& url) {
+Result<std::vector<Target>> parse_targets(const std::string& url,
+                                          const std::function<Status(Target&)>& complete) {
   if (has_misplaced_password(url))
     return invalid_url("is malformed; in a URL, special characters must be percent-encoded");
   char* reason = nullptr;
@@ -108,6 +109,7 @@ Result<std::vector<Target>> parse_targets(const std::string& url) {
   for (const auto& [keyword, value] : options)
     if (has_absorbed_password(keyword, value))
       return invalid_url("is malformed: the value of " + keyword + " contains a password");
+  if (complete) GOAKT_CHECK(complete(options));
 
   const auto hosts = split_list(options, "host");
   const auto addresses = split_list(options, "hostaddr");
