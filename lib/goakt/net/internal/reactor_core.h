@@ -3,6 +3,7 @@
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/poller.h"
 #include "goakt/base/mutex.h"
+#include "goakt/net/lookups.h"
 #include "goakt/net/reactor.h"
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -39,8 +40,8 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
   void detach() override;
 
   boost::asio::io_context context{1};
-  // Resolves host names, which blocks.
-  BlockingPool lookups{"goakt-resolve", 1};
+  // The endpoints of one datacenter cannot occupy all of these threads.
+  LookupPool lookups{128};
 
  private:
   bool keep(polling::Poller& poller, polling::Job& job) override;

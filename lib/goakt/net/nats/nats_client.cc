@@ -1,5 +1,6 @@
 #include "goakt/net/nats/nats_client.h"
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
@@ -7,6 +8,7 @@
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/net/http/client/failover.h"
+#include "goakt/net/lookups.h"
 #include "goakt/net/nats/internal/handles.h"
 
 #include <algorithm>
@@ -120,6 +122,18 @@ std::string find_responsive_server(Options options) {
   return natsConnection_GetConnectedUrl(raw, url, sizeof url) == NATS_OK ? url : "";
 }
 
+// The library tries one server after the other, and reconnects with the same timeout.
+Result<Handle<natsConnection>> connect_to_any(const Options& options) {
+  Options ordered = options;
+  const std::string responsive = find_responsive_server(options);
+  if (!responsive.empty()) ordered.servers.insert(ordered.servers.begin(), responsive);
+  GOAKT_TRY(const Handle<natsOptions> converted, convert(ordered));
+  GOAKT_CHECK(check(natsOptions_SetNoRandomize(converted.get(), !responsive.empty())));
+  natsConnection* connection = nullptr;
+  GOAKT_CHECK(check(natsConnection_Connect(&connection, converted.get())));
+  return Handle<natsConnection>(connection);
+}
+
 // cnats 3.4 reports success if it cannot write the PING, which happens until its reader thread has
 // reported the loss of the connection. Only the last error of this thread shows that.
 natsStatus ping_server(natsConnection* connection, Duration timeout) {
@@ -190,16 +204,19 @@ Client& Client::operator=(Client&&) noexcept = default;
 Client::~Client() = default;
 
 Result<Client> Client::connect(const Options& options) {
-  // The library tries one server after the other, and reconnects with the same timeout.
-  Options ordered = options;
-  const std::string responsive = find_responsive_server(options);
-  if (!responsive.empty()) ordered.servers.insert(ordered.servers.begin(), responsive);
-  GOAKT_TRY(const Handle<natsOptions> converted, convert(ordered));
-  GOAKT_CHECK(check(natsOptions_SetNoRandomize(converted.get(), !responsive.empty())));
-  natsConnection* connection = nullptr;
-  GOAKT_CHECK(check(natsConnection_Connect(&connection, converted.get())));
+  // The library looks up host names without a timeout, so it gets a thread that can be left behind.
+  const auto connected = std::make_shared<Completion<Handle<natsConnection>>>();
+  net::LookupPool pool(1);
+  pool.submit([options, connected] { connected->finish(connect_to_any(options)); });
+  // It applies the timeout once to the TCP connection, and once to the handshake.
+  const auto servers = std::max<std::int64_t>(std::ssize(options.servers), 1);
+  if (!connected->wait_for(2 * servers * (options.server_timeout + http::kBriefConnect)))
+    return fail(
+        ErrorCode::unreachable,
+        "NATS: no server has accepted the connection in time; does the name server respond?");
+  pool.finish();
   auto impl = std::make_unique<Impl>();
-  impl->connection.reset(connection);
+  GOAKT_TRY(impl->connection, connected->wait());
   return Client(std::move(impl));
 }
 

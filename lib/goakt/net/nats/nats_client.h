@@ -69,7 +69,7 @@ class Subscription {
 // Thread-safe. Subscriptions must be destroyed before the client.
 class Client {
  public:
-  // Blocks until a server has accepted the client or all of them have failed.
+  // Blocks until a server has accepted the client, or all of them have failed or had their time.
   [[nodiscard]] static Result<Client> connect(const Options& options);
   Client(Client&&) noexcept;
   Client& operator=(Client&&) noexcept;

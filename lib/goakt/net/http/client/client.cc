@@ -2,8 +2,8 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/clock.h"
-#include "goakt/net/host_names.h"
 #include "goakt/net/http/client/curl_request.h"
+#include "goakt/net/lookups.h"
 
 #include <climits>
 
@@ -169,6 +169,8 @@ class Client::Multi {
     curl_multi_wakeup(handle_);
   }
 
+  const std::atomic<bool>& is_cancelled() const { return is_cancelled_; }
+
  private:
   CURLcode wait_for(Call& call) {
     while (!is_cancelled_) {
@@ -209,7 +211,9 @@ Result<Response> Client::stream(const Request& request, const Receiver& receive)
   call.use_addresses({});
   const CURLcode code = multi_->run(call);
   if (!call.lacks_addresses() || call.was_sent()) return call.finish(code);
-  const auto found = net::resolve_host(call.peer().host, call.peer().port);
+  const auto timeout = std::max(timeouts_.connect, timeouts_.request);
+  const auto found =
+      net::resolve_server(call.peer().host, call.peer().port, timeout, multi_->is_cancelled());
   if (!found)
     return unexpected(
         call.error(ErrorCode::unreachable, "cannot connect: " + found.error().message()));

@@ -36,7 +36,7 @@ class GOAKT_INTERNAL_API Client {
   // Replaces the time that a connection and its TLS handshake may take.
   void set_connect_timeout(std::chrono::milliseconds timeout) { timeouts_.connect = timeout; }
 
-  // Lets the current request and all later ones fail. It cannot interrupt the lookup of a name.
+  // Lets the current request and all later ones fail.
   void cancel();
 
  private:
