@@ -1,16 +1,15 @@
 #include "goakt/cluster/discovery/peer_finder.h"
 
-#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
-#include "goakt/net/host_names.h"
+#include "goakt/cluster/discovery/address_resolver.h"
+#include "goakt/net/lookups.h"
 
 #include <algorithm>
 #include <deque>
-#include <list>
 #include <utility>
 
 namespace goakt::discovery {
@@ -28,10 +27,9 @@ constexpr Backoff kRetryDelay{.initial = 500ms, .max = 10s};
 constexpr Duration kMinInterval = 1s;
 // A call that begins just when it is cancelled may not notice.
 constexpr Duration kCancelInterval = 50ms;
-
-// The addresses that are known by then do not wait for host names that are still being resolved.
-constexpr Duration kResolveGrace = 1s;
-constexpr std::size_t kMaxParallelNames = 64;
+// A provider whose call has not ended this long after cancel() is left behind, unless it still has
+// to remove the record of this node.
+constexpr Duration kCancelGrace = 1s;
 
 // Nodes that have started at the same time do not ask the server at the same time for ever.
 Duration with_jitter(Duration delay) {
@@ -48,6 +46,7 @@ bool is_server_absent(const Error& error) {
 struct Answer {
   std::vector<std::string> addresses = {};
   std::vector<net::Endpoint> endpoints = {};
+  Deletions deleted = {};
   // The provider has not found anything, so the previous addresses remain valid.
   bool is_empty = true;
   // The first error. There may be addresses nevertheless.
@@ -58,41 +57,8 @@ struct Answer {
   }
 };
 
-using OnEarly = std::function<void(const std::vector<net::Endpoint>&)>;
-
-// Resolves the addresses of an answer, all at once. If some take long, `on_early` gets the others.
-void resolve_all(Answer& answer, std::uint16_t default_port, const OnEarly& on_early) {
-  using Endpoints = Result<std::vector<net::Endpoint>>;
-  const auto add = [&](Endpoints found) {
-    if (found)
-      answer.endpoints.insert(answer.endpoints.end(), found->begin(), found->end());
-    else
-      answer.add_error(std::move(found).error());
-  };
-  std::list<Completion<std::vector<net::Endpoint>>> names;
-  BlockingPool lookups("goakt-resolve", kMaxParallelNames);
-  for (const std::string& address : answer.addresses) {
-    if (net::Endpoint::parse(address) || net::Endpoint::parse(address, default_port)) {
-      add(net::resolve_address(address, default_port));
-    } else {
-      lookups.submit([&address, default_port, &name = names.emplace_back()] {
-        name.finish(net::resolve_address(address, default_port));
-      });
-    }
-  }
-  const auto deadline = std::chrono::steady_clock::now() + kResolveGrace;
-  names.remove_if([&](auto& name) {
-    const bool is_resolved = name.wait_for(deadline - std::chrono::steady_clock::now());
-    if (is_resolved) add(name.wait());
-    return is_resolved;
-  });
-  if (!names.empty()) on_early(answer.endpoints);
-  lookups.finish();
-  for (auto& name : names) add(name.wait());
-}
-
 // Publishes this node and finds others.
-Answer search(Provider& provider, std::uint16_t default_port, const OnEarly& on_early) {
+Answer search(Provider& provider, AddressResolver& resolver, std::uint16_t default_port) {
   Answer answer;
   if (Status published = provider.publish(kCallTimeout); !published) {
     answer.add_error(std::move(published).error());
@@ -104,25 +70,27 @@ Answer search(Provider& provider, std::uint16_t default_port, const OnEarly& on_
     return answer;
   }
   answer.addresses = *std::move(found);
-  resolve_all(answer, default_port, on_early);
+  AddressResolver::Resolved resolved = resolver.resolve(answer.addresses, default_port);
+  answer.endpoints = std::move(resolved.endpoints);
+  if (resolved.error) answer.add_error(*std::move(resolved.error));
   answer.is_empty = answer.endpoints.empty();
   return answer;
 }
 
 }  // namespace
 
-// The search with certain providers.
-class PeerFinder::Search {
+// The search with certain providers. It may outlive the PeerFinder, but makes no callback after
+// stop().
+class PeerFinder::Search : public std::enable_shared_from_this<Search> {
  public:
   // `known` are the addresses that were reported before, if any.
   Search(const PeerFinderOptions& options, std::vector<std::unique_ptr<Provider>> providers,
          std::optional<std::vector<net::Endpoint>> known);
 
-  ~Search() { stop(); }
-
   Search(const Search&) = delete;
   Search& operator=(const Search&) = delete;
 
+  // Must be called before the destruction.
   void stop();
   std::vector<ProviderStatus> status() const;
 
@@ -134,7 +102,12 @@ class PeerFinder::Search {
  private:
   struct Source {
     std::unique_ptr<Provider> provider;
+    // Copies, because a provider is called by one thread at a time.
+    std::string name;
+    bool publishes = false;
     unsigned failures = 0;  // in a row
+    AddressResolver resolver;
+    Completion<> withdrawn;
     TaskThread thread{"goakt-discovery"};
 
     // Guarded by mutex_.
@@ -147,8 +120,6 @@ class PeerFinder::Search {
   // Runs on the thread of the source, and returns the pause before the next search.
   Duration step(Source& source);
   void record(Source& source, Answer& answer);
-  // Reports a part of an answer, in addition to the previous one.
-  void add_early(Source& source, const std::vector<net::Endpoint>& endpoints);
   // Ends the search of the source, and removes the record of this node.
   void withdraw(Source& source);
   // Calls on_found() if there is something new.
@@ -165,6 +136,7 @@ class PeerFinder::Search {
   std::deque<Source> sources_;
 
   mutable Mutex mutex_;
+  bool is_stopped_ GOAKT_GUARDED_BY(mutex_) = false;
   // The addresses that on_found() was called with.
   std::optional<std::vector<net::Endpoint>> reported_ GOAKT_GUARDED_BY(mutex_);
 };
@@ -183,7 +155,8 @@ PeerFinder::Search::Search(const PeerFinderOptions& options,
   for (auto& provider : providers) {
     Source& source = sources_.emplace_back();
     source.provider = std::move(provider);
-    source.status.provider = source.provider->name();
+    source.status.provider = source.name = source.provider->name();
+    source.publishes = source.provider->publishes();
     if (reported_) source.endpoints = *reported_;
   }
   // The threads read all sources.
@@ -191,15 +164,13 @@ PeerFinder::Search::Search(const PeerFinderOptions& options,
 }
 
 Duration PeerFinder::Search::step(Source& source) {
-  Answer answer = search(*source.provider, self_.port(),
-                         [&](const auto& endpoints) { add_early(source, endpoints); });
+  Answer answer = search(*source.provider, source.resolver, self_.port());
   // A call that was cancelled has not failed.
   if (source.thread.is_stop_requested()) return {};
   const bool is_complete = !answer.error && (!answer.is_empty || !is_starting());
-  record(source, answer);
   // After an error, it is unknown whether a new node has the address of a deleted one.
-  const Deletions deleted = answer.error ? Deletions() : source.provider->deletions();
-  if (!deleted.addresses.empty()) on_deleted_(deleted);
+  if (!answer.error) answer.deleted = source.provider->deletions();
+  record(source, answer);
   source.failures = is_complete ? 0 : source.failures + 1;
   if (is_complete) source.provider->wait_for_change(with_jitter(interval_));
   const Duration pause =
@@ -211,8 +182,9 @@ Duration PeerFinder::Search::step(Source& source) {
 
 void PeerFinder::Search::record(Source& source, Answer& answer) {
   const WallTime now = SystemClock::instance().wall();
-  const std::string_view provider = source.provider->name();
+  const std::string_view provider = source.name;
   MutexLock lock(mutex_);
+  if (is_stopped_) return;
   ProviderStatus& status = source.status;
   if (answer.error) {
     std::string message = answer.error->message();
@@ -228,7 +200,7 @@ void PeerFinder::Search::record(Source& source, Answer& answer) {
                 {{"provider", provider}, {"after", now - *status.failing_since}});
     status.failing_since.reset();
     status.last_success = now;
-    if (source.provider->publishes() && !status.published_since) status.published_since = now;
+    if (source.publishes && !status.published_since) status.published_since = now;
   }
   if (!answer.is_empty) {
     status.addresses = std::move(answer.addresses);
@@ -236,12 +208,7 @@ void PeerFinder::Search::record(Source& source, Answer& answer) {
   }
   source.has_answered = !answer.error && !answer.is_empty;
   report();
-}
-
-void PeerFinder::Search::add_early(Source& source, const std::vector<net::Endpoint>& endpoints) {
-  MutexLock lock(mutex_);
-  source.endpoints.insert(source.endpoints.end(), endpoints.begin(), endpoints.end());
-  report();
+  if (!answer.deleted.addresses.empty()) on_deleted_(answer.deleted);
 }
 
 void PeerFinder::Search::report() {
@@ -266,24 +233,43 @@ void PeerFinder::Search::report() {
 }
 
 void PeerFinder::Search::withdraw(Source& source) {
+  source.resolver.cancel();
   do {
     source.provider->cancel();
   } while (!source.thread.stop(SystemClock::instance().now() + kCancelInterval));
-  if (!source.provider->publishes()) return;
+  if (!source.publishes) return;
   if (const Status removed = source.provider->remove(kRemoveTimeout); !removed)
     log_.log(LogLevel::warn, "this node was not withdrawn; its record remains until it expires",
-             removed.error(), {{"provider", source.provider->name()}});
+             removed.error(), {{"provider", source.name}});
 }
 
 void PeerFinder::Search::stop() {
-  // A server that does not respond must not delay the withdrawal from the others.
-  BlockingPool withdrawals("goakt-discovery", sources_.size());
-  for (Source& source : sources_) {
-    if (source.thread.is_stop_requested()) continue;
-    source.thread.request_stop();
-    withdrawals.submit([this, &source] { withdraw(source); });
+  {
+    MutexLock lock(mutex_);
+    if (std::exchange(is_stopped_, true)) return;
   }
-  withdrawals.finish();
+  // A server that does not respond must not delay the withdrawal from the others. A provider may
+  // also be stuck in a lookup, which cancel() cannot end; its withdrawal then keeps this object.
+  net::LookupPool withdrawals(sources_.size());
+  const TimePoint begin = SystemClock::instance().now();
+  for (Source& source : sources_) {
+    source.thread.request_stop();
+    withdrawals.submit([self = shared_from_this(), &source] {
+      self->withdraw(source);
+      source.withdrawn.finish({});
+    });
+  }
+  // If the operating system has refused all threads, this one does the work.
+  if (withdrawals.threads() == 0) return withdrawals.finish();
+  bool have_all_ended = true;
+  for (Source& source : sources_) {
+    const TimePoint end = begin + kCancelGrace + (source.publishes ? kRemoveTimeout : Duration());
+    if (source.withdrawn.wait_for(end - SystemClock::instance().now())) continue;
+    have_all_ended = false;
+    log_.warn("a provider has not stopped in time, and is no longer awaited",
+              {{"provider", source.name}});
+  }
+  if (have_all_ended) withdrawals.finish();
 }
 
 std::vector<ProviderStatus> PeerFinder::Search::status() const {
@@ -299,6 +285,8 @@ class PeerFinder::Impl {
       : options_(std::move(options)),
         search_(std::make_shared<Search>(options_, std::exchange(options_.providers, {}),
                                          std::nullopt)) {}
+
+  ~Impl() { stop(); }
 
   void stop() {
     MutexLock lock(change_mutex_);

@@ -59,8 +59,8 @@ class GOAKT_INTERNAL_API PeerFinder {
   PeerFinder(const PeerFinder&) = delete;
   PeerFinder& operator=(const PeerFinder&) = delete;
 
-  // Ends the search and withdraws this node. Blocks until then: some seconds if a server does not
-  // respond.
+  // Ends the search and withdraws this node. Blocks until then, but at most for six seconds. A
+  // provider that takes longer is destroyed later, on another thread.
   void stop();
 
   // Withdraws this node from the providers and uses others instead. The addresses that were found

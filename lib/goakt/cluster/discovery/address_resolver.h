@@ -1,0 +1,43 @@
+#pragma once
+
+#include "goakt/base/result.h"
+#include "goakt/net/endpoint.h"
+#include "goakt/net/lookups.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::discovery {
+
+// Turns the addresses that one provider finds into endpoints. Anybody may have invented them, so
+// its threads, its memory and the duration of a call are bounded. Lookups continue between the
+// calls, and a name keeps its previous result until it has a new one. Only cancel() is thread-safe.
+class AddressResolver {
+ public:
+  struct Resolved {
+    std::vector<net::Endpoint> endpoints = {};
+    // Why the first address without endpoints has none.
+    std::optional<Error> error = {};
+  };
+
+  AddressResolver();
+
+  // Looks up the host names again, and waits at most a second for them. `addresses` are HOST:PORT,
+  // or HOST with `default_port`. If there are too many, they are reduced to a random sample.
+  Resolved resolve(std::vector<std::string>& addresses, std::uint16_t default_port);
+
+  // Ends the current and all future waits.
+  void cancel();
+
+ private:
+  struct Names;
+
+  const std::shared_ptr<Names> names_;  // shared with the lookups
+  net::LookupPool pool_;
+};
+
+}  // namespace goakt::discovery
