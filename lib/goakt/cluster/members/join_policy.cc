@@ -19,7 +19,9 @@ constexpr Backoff kBackoff{.initial = 1s, .max = 12s};
 // Same as Serf, which also reconnects to members that have failed.
 constexpr auto kForgetAfter = 24h;
 // One member that responds introduces all others, so it is sufficient to remember some.
-constexpr std::size_t kMaxTargets = 256;
+constexpr std::ptrdiff_t kMaxFailedTargets = 256;
+// Addresses that refuse at once would otherwise be contacted by the thousand per second.
+constexpr Duration kMinSeedAttemptTime = 1s;
 
 }  // namespace
 
@@ -30,7 +32,12 @@ JoinPolicy::JoinPolicy(const std::vector<std::string>& seeds, std::uint64_t rand
 
 void JoinPolicy::set_seeds(const std::vector<std::string>& seeds) {
   for (auto& [address, target] : targets_) target.is_seed = false;
-  for (const auto& seed : seeds) targets_[seed].is_seed = true;
+  ++seed_lists_;
+  for (const auto& seed : seeds) {
+    const auto [target, is_new] = targets_.try_emplace(seed);
+    target->second.is_seed = true;
+    if (is_new) target->second.novelty = seed_lists_;
+  }
   std::erase_if(targets_,
                 [](const auto& entry) { return !entry.second.is_seed && !entry.second.forget_at; });
 }
@@ -47,7 +54,9 @@ void JoinPolicy::member_left(TimePoint now, const std::string& address, bool fai
   if (const auto one = present_.find(address); one != present_.end()) present_.erase(one);
   auto target = targets_.find(address);
   if (target == targets_.end()) {
-    if (!failed || at_limit(Limit::failed_members, targets_.size() >= kMaxTargets)) return;
+    const auto remembered = std::ranges::count_if(
+        targets_, [](const auto& entry) { return entry.second.forget_at.has_value(); });
+    if (!failed || at_limit(Limit::failed_members, remembered >= kMaxFailedTargets)) return;
     target = targets_.try_emplace(address).first;
   }
   if (failed) target->second.forget_at = now + kForgetAfter;
@@ -61,16 +70,41 @@ std::vector<std::string> JoinPolicy::take_due(TimePoint now) {
     const auto& forget_at = entry.second.forget_at;
     return !entry.second.is_seed && forget_at && *forget_at <= now;
   });
-  std::vector<std::string> due;
-  for (auto& [address, target] : targets_) {
-    if (!is_waiting(address, target) || target.due > now) continue;
+  std::erase_if(seed_attempts_, [now](const SeedAttempt& attempt) {
+    return attempt.has_ended && attempt.counts_until <= now;
+  });
+  std::vector<Targets::iterator> due;
+  for (auto entry = targets_.begin(); entry != targets_.end(); ++entry)
+    if (is_waiting(entry->first, entry->second) && entry->second.due <= now) due.push_back(entry);
+  limit_seeds(due);
+  std::vector<std::string> addresses;
+  for (const Targets::iterator& entry : due) {
+    auto& [address, target] = *entry;
     target.pending = true;
-    due.push_back(address);
+    target.novelty = 0;
+    if (!target.forget_at) seed_attempts_.push_back({address, now + kMinSeedAttemptTime});
+    addresses.push_back(address);
   }
-  return due;
+  return addresses;
+}
+
+void JoinPolicy::limit_seeds(std::vector<Targets::iterator>& due) {
+  const auto is_former_member = [](auto entry) { return entry->second.forget_at.has_value(); };
+  const auto room = static_cast<std::ptrdiff_t>(kMaxSeedAttempts - seed_attempts_.size());
+  if (std::ssize(due) - std::ranges::count_if(due, is_former_member) <= room) return;
+  const auto seeds = std::partition(due.begin(), due.end(), is_former_member);
+  const auto is_older = [](auto a, auto b) { return a->second.novelty < b->second.novelty; };
+  std::shuffle(seeds, due.end(), random_);
+  for (auto next = seeds; next != seeds + room; ++next)
+    if (random_.chance(0.5)) std::iter_swap(next, std::max_element(next, due.end(), is_older));
+  due.erase(seeds + room, due.end());
 }
 
 bool JoinPolicy::contacted(TimePoint now, const std::string& address, bool responded) {
+  const auto attempt = std::ranges::find_if(seed_attempts_, [&address](const SeedAttempt& one) {
+    return !one.has_ended && one.address == address;
+  });
+  if (attempt != seed_attempts_.end()) attempt->has_ended = true;
   const auto found = targets_.find(address);
   if (found == targets_.end()) return false;
   auto& target = found->second;
@@ -85,9 +119,17 @@ bool JoinPolicy::contacted(TimePoint now, const std::string& address, bool respo
 }
 
 std::optional<TimePoint> JoinPolicy::wakeup() const {
+  // When the next seed may be contacted. It is not set while that requires the end of an attempt.
+  std::optional<TimePoint> room;
+  if (seed_attempts_.size() < kMaxSeedAttempts) room = TimePoint::min();
+  for (const SeedAttempt& attempt : seed_attempts_)
+    if (attempt.has_ended) room = std::min(room.value_or(TimePoint::max()), attempt.counts_until);
   std::optional<TimePoint> next;
-  for (const auto& [address, target] : targets_)
-    if (is_waiting(address, target)) next = std::min(next.value_or(target.due), target.due);
+  for (const auto& [address, target] : targets_) {
+    if (!is_waiting(address, target) || (!target.forget_at && !room)) continue;
+    const TimePoint due = target.forget_at ? target.due : std::max(target.due, *room);
+    next = std::min(next.value_or(due), due);
+  }
   return next;
 }
 

@@ -4,6 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/random.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -22,11 +23,16 @@ namespace goakt::cluster {
 // same way for a day, because the other half may contain no seed. If nothing is absent, there is
 // nothing to do.
 //
+// Anybody may have invented the seeds, so only kMaxSeedAttempts of them are contacted at a time,
+// and in any second. If more are due, half of the attempts go to those that were listed last and
+// have not been tried, and the others to random ones. Members that have failed do not wait.
+//
 // Addresses are compared as text, so the caller must write equal addresses in the same way. Not
 // thread-safe.
 class GOAKT_INTERNAL_API JoinPolicy {
  public:
   static constexpr unsigned kQuickAttempts = 10;
+  static constexpr std::size_t kMaxSeedAttempts = 128;
 
   // `random_seed` determines the jitter, without which all members would contact a seed at once.
   JoinPolicy(const std::vector<std::string>& seeds, std::uint64_t random_seed);
@@ -62,6 +68,17 @@ class GOAKT_INTERNAL_API JoinPolicy {
     bool responded = false;
     // Number of attempts in a row with the same outcome.
     unsigned attempts = 0;
+    // The number of the call of set_seeds() that has added it, or 0 once it has been contacted.
+    std::uint64_t novelty = 0;
+  };
+
+  using Targets = std::map<std::string, Target>;
+
+  // It counts against kMaxSeedAttempts even if its seed has been removed meanwhile.
+  struct SeedAttempt {
+    std::string address;
+    TimePoint counts_until;
+    bool has_ended = false;
   };
 
   // Returns true if the address should be contacted at target.due.
@@ -70,8 +87,12 @@ class GOAKT_INTERNAL_API JoinPolicy {
   }
 
   Duration delay_after(unsigned attempts);
+  // Removes the seeds for which there is no room at the moment.
+  void limit_seeds(std::vector<Targets::iterator>& due);
 
-  std::map<std::string, Target> targets_;
+  Targets targets_;
+  std::uint64_t seed_lists_ = 0;
+  std::vector<SeedAttempt> seed_attempts_;
   // The addresses of the members that are present. Two members may have the same address for a
   // while, if one was restarted under another name.
   std::unordered_multiset<std::string> present_;
