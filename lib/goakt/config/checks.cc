@@ -142,20 +142,44 @@ bool can_identify_node(const IpAddress& ipv6) {
          !std::equal(mapped.begin(), mapped.end() - 4, ipv6.begin());
 }
 
+void check_advertised(const Settings& settings, Checks& checks) {
+  const std::string& ip = settings.get(kRemotingAdvertise);
+  if (!ip.empty() && ip.find_first_not_of("0.:") == std::string::npos)
+    checks.report(kRemotingAdvertise, "must be an address to which other nodes can connect");
+  if (!ip.empty() && is_ipv6(ip) != is_ipv6(settings.get(kRemotingBind)))
+    checks.report(kRemotingAdvertise, "must have the same version of IP as remoting.bind");
+  checks.requires_value(kRemotingAdvertisePorts, kRemotingAdvertise);
+  std::size_t valid = 0;
+  std::set<std::uint16_t> ports;
+  for (const auto key : {kRemotingPort, kClusterDiscoveryPort, kClusterPeersPort}) {
+    if (published_port(settings, key)) ++valid;
+    ports.insert(advertised_port(settings, key));
+  }
+  if (valid != settings.get(kRemotingAdvertisePorts).size())
+    checks.report(kRemotingAdvertisePorts,
+                  "may have the entries remoting, discovery and peers, each with a port from 1 to "
+                  "65535");
+  else if (valid != 0 && ports.size() != 3)
+    checks.report(kRemotingAdvertisePorts, "the node would announce one port for two purposes");
+  if (published_port(settings, kRemotingPort) && settings.get(kRemotingPort) == 0)
+    checks.report(kRemotingAdvertisePorts, "requires a fixed remoting.port");
+}
+
 void check_remoting(const Settings& settings, Checks& checks) {
   if (topology_of(settings).is_cluster && settings.get(kRemotingEnabled) == "false")
     checks.report(kClusterEnabled, "requires remoting.enabled = true");
-  const std::string& bind = settings.get(kRemotingBind);
-  if (is_ipv6(bind) && !can_identify_node(*parse_ip_address(bind)))
-    checks.report(kRemotingBind, bind +
-                                     " is a link-local or IPv4-mapped address; use a global or "
-                                     "unique local IPv6 address, or a plain IPv4 address");
-  const bool is_protected = !settings.get(kTlsCert).empty() || is_loopback(bind);
+  for (const auto key : {kRemotingBind, kRemotingAdvertise})
+    if (const std::string& ip = settings.get(key);
+        is_ipv6(ip) && !can_identify_node(*parse_ip_address(ip)))
+      checks.report(key, ip + " is a link-local or IPv4-mapped address; use a global or "
+                              "unique local IPv6 address, or a plain IPv4 address");
+  const std::string exposed = exposed_address(settings);
+  const bool is_protected = !settings.get(kTlsCert).empty() || exposed.empty();
   if (is_protected || settings.get(kRemotingInsecure) || !is_remoting_enabled(settings) ||
       !checks.are_valid(kRemotingBind, kRemotingInsecure))
     return;
-  checks.report(kRemotingBind,
-                bind +
+  checks.report(exposed == settings.get(kRemotingAdvertise) ? kRemotingAdvertise : kRemotingBind,
+                exposed +
                     " is reachable from other machines, which requires tls.cert, tls.key and "
                     "tls.ca; use --tls DIR (see goaktd tls), or if only trusted machines can "
                     "connect, set remoting.insecure = true");
@@ -304,6 +328,7 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
     checks.report(kStatePostgresSchema, "must have at most 63 characters, and not start with pg_");
   check_memory(settings, checks);
   check_remoting(settings, checks);
+  check_advertised(settings, checks);
   check_cluster(settings, checks);
   check_etcd_tables(settings, check_files, checks);
   if (check_files) check_named_files(settings, checks);
@@ -325,9 +350,9 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
   }
   find_deprecations(topology, checks);
   if (is_remoting_enabled(settings) && !settings.get(kTlsCert).empty() &&
-      !settings.get(kTlsClientAuth) && !is_loopback(settings.get(kRemotingBind)))
+      !settings.get(kTlsClientAuth) && !exposed_address(settings).empty())
     checks.report(kTlsClientAuth, "without client certificates, every machine that reaches " +
-                                      settings.get(kRemotingBind) +
+                                      exposed_address(settings) +
                                       " can spawn, ask and stop actors");
   if (topology.registry == Registry::map && settings.get(kClusterReplicaCount) == 1)
     checks.report(kClusterReplicaCount,

@@ -1,3 +1,4 @@
+#include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/config/actors.h"
 #include "goakt/config/auto_values.h"
@@ -105,6 +106,9 @@ class Loader {
     for (const auto& [name, text] : sources_.flags) read_flag(name, text);
     apply_tls_directory();
     apply_database_defaults();
+    // Forwarded connections do not arrive on loopback.
+    if (const std::string& ip = settings_.get(kRemotingAdvertise); !ip.empty())
+      change_default(kRemotingBind, is_ipv6(ip) ? "::" : "0.0.0.0");
   }
 
   // Makes the files in tls.dir the defaults of the settings that name single files.

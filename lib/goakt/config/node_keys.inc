@@ -96,9 +96,17 @@ GOAKT_KEY(kRemotingTrustLoopback, "remoting.trust-loopback", flag, .default_valu
                  "forward keep their role without TLS, so that every local user can operate the "
                  "node; set by --dev")
 GOAKT_KEY(kRemotingBind, "remoting.bind", text, .default_value = "127.0.0.1", .form = Form::ip,
-          .doc = "IP address at which other nodes reach this one; 0.0.0.0: pick a private "
-                 "address of this machine, which is the default with the provider postgres and "
-                 "either TLS or remoting.insecure")
+          .doc = "IP address on which the node listens for other nodes; 0.0.0.0: the source "
+                 "address of the route to a seed or the database, which is the default with the "
+                 "provider postgres and either TLS or remoting.insecure; \"::\": the same for IPv6 "
+                 "only; with remoting.advertise, these two mean all addresses, which is then the "
+                 "default")
+GOAKT_KEY(kRemotingAdvertise, "remoting.advertise", text, .form = Form::ip,
+          .doc = "IP address at which other nodes reach this one through NAT or published ports; "
+                 "empty: the address on which it listens")
+GOAKT_KEY(kRemotingAdvertisePorts, "remoting.advertise-ports", map,
+          .doc = "ports at remoting.advertise that differ from those on which the node listens, "
+                 "such as remoting=40052,discovery=43322,peers=43320")
 GOAKT_KEY(kRemotingPort, "remoting.port", number, .default_value = "50052", .min = 0, .max = 65'535,
           .doc = "remoting port; 0: any free port; if the default port is in use, a free one is "
                  "taken")

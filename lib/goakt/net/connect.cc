@@ -4,6 +4,7 @@
 #include "goakt/net/internal/loop_core.h"
 #include "goakt/net/internal/readiness.h"
 #include "goakt/net/internal/socket.h"
+#include "goakt/net/own_ports.h"
 
 #include <cerrno>
 #include <cstring>
@@ -30,7 +31,7 @@ class Dial final : public LoopResource, public std::enable_shared_from_this<Dial
     if (loop->is_stopping) return end(fail(ErrorCode::system_shutting_down));
     loop->resources.insert(this);
     deadline_ = SystemClock::instance().now() + options_.timeout;
-    auto descriptor = connecting_socket(to_);
+    auto descriptor = connecting_socket(bypass_nat(to_));
     if (!descriptor) return end(unexpected(std::move(descriptor).error()));
     if (!socket_.assign(*descriptor))
       return end(fail(ErrorCode::internal, "connect: cannot register the socket with the loop"));

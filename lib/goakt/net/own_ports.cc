@@ -30,6 +30,17 @@ class OwnPorts {
     bound_[port].insert(address);
   }
 
+  void publish(const Endpoint& published, const Endpoint& bound) {
+    MutexLock lock(mutex_);
+    published_[published] = bound;
+  }
+
+  Endpoint bypass(const Endpoint& to) {
+    MutexLock lock(mutex_);
+    const auto found = published_.find(to);
+    return found == published_.end() ? to : found->second;
+  }
+
   bool contains(const IpAddress& address, std::uint16_t port) {
     MutexLock lock(mutex_);
     const auto found = bound_.find(port);
@@ -70,6 +81,7 @@ class OwnPorts {
 
   Mutex mutex_;
   std::map<std::uint16_t, std::set<IpAddress>> bound_ GOAKT_GUARDED_BY(mutex_);
+  std::map<Endpoint, Endpoint> published_ GOAKT_GUARDED_BY(mutex_);
   std::set<IpAddress> interfaces_ GOAKT_GUARDED_BY(mutex_);
   TimePoint next_listing_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
 };
@@ -78,6 +90,15 @@ class OwnPorts {
 
 void note_own_port(const Endpoint& bound) {
   OwnPorts::instance().add(bound.address(), bound.port());
+}
+
+void note_published_port(const Endpoint& published, const Endpoint& bound) {
+  note_own_port(published);
+  OwnPorts::instance().publish(published, bound);
+}
+
+Endpoint bypass_nat(const Endpoint& to) {
+  return OwnPorts::instance().bypass(to);
 }
 
 bool is_own_port(const IpAddress& address, std::uint16_t port) {

@@ -1,14 +1,15 @@
 #include "goakt/node/remoting.h"
 
-#include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
+#include "goakt/config/topology.h"
 #include "goakt/net/connect.h"
-#include "goakt/net/local_address.h"
 #include "goakt/net/loop.h"
+#include "goakt/net/own_ports.h"
 #include "goakt/node/internal/datacenter_setup.h"
+#include "goakt/node/internal/node_address.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/telemetry/audit_log.h"
 #include "goakt/remote/client_remote_nodes.h"
@@ -105,26 +106,36 @@ Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& setting
   auto impl = std::make_unique<Impl>(settings, std::move(reactor), log);
   GOAKT_TRY(impl->tls, PeerTls::open(settings));
   const auto port = static_cast<std::uint16_t>(settings.get(config::kRemotingPort));
-  std::string ip = settings.get(config::kRemotingBind);
-  if (ip == "0.0.0.0") {
-    GOAKT_TRY(ip, net::local_address());  // other nodes need an address that they can connect to
-  }
-  GOAKT_TRY(net::Endpoint endpoint, net::Endpoint::parse(ip, port));
+  const bool is_forwarded = !settings.get(config::kRemotingAdvertise).empty();
+  GOAKT_TRY(const OwnAddress address, choose_address(settings));
+  net::Endpoint endpoint = address.bound.with_port(port);
   auto server =
       remote::Server::open(impl->loops, server_options(settings, impl->tls, endpoint, log));
-  if (!server && server.error().is(ErrorCode::address_in_use) &&
+  if (!server && server.error().is(ErrorCode::address_in_use) && !is_forwarded &&
       config::is_auto(settings, config::kRemotingPort)) {
     endpoint = endpoint.with_port(0);
     server = remote::Server::open(impl->loops, server_options(settings, impl->tls, endpoint, log));
   }
+  if (!server && server.error().is(ErrorCode::invalid_argument))
+    return unexpected(foreign_address_error(settings));
   if (!server) {
     return unexpected(
         Error(server.error().code(), "remoting.port: " + server.error().message())
             .with_hint("choose another port, 0 for any free one, or set remoting.enabled = false"));
   }
   impl->server = *std::move(server);
-  impl->host = impl->server->local().ip();
-  return std::unique_ptr<Remoting>(new Remoting(std::move(impl)));
+  impl->host = address.advertised.ip();
+  if (impl->host != settings.get(config::kRemotingBind))
+    log.info("address chosen", {{"address", impl->host}, {"reason", address.reason}});
+  std::unique_ptr<Remoting> remoting(new Remoting(std::move(impl)));
+  if (!is_forwarded) return remoting;
+  net::note_published_port(address.advertised.with_port(remoting->port()),
+                           remoting->impl_->server->local());
+  if (config::topology_of(settings).is_cluster)
+    for (const auto key : {config::kClusterDiscoveryPort, config::kClusterPeersPort})
+      net::note_published_port(address.advertised.with_port(config::advertised_port(settings, key)),
+                               remoting->bind_address(key));
+  return remoting;
 }
 
 Remoting::Remoting(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -138,7 +149,12 @@ const std::string& Remoting::host() const {
 }
 
 std::uint16_t Remoting::port() const {
-  return impl_->server->local().port();
+  return config::published_port(impl_->settings, config::kRemotingPort)
+      .value_or(impl_->server->local().port());
+}
+
+net::Endpoint Remoting::bind_address(config::NumberKey port) const {
+  return impl_->server->local().with_port(static_cast<std::uint16_t>(impl_->settings.get(port)));
 }
 
 std::shared_ptr<Extension> Remoting::extension() const {
@@ -221,7 +237,7 @@ bool Remoting::trusts_nodes() const {
   const config::Settings& settings = impl_->settings;
   return settings.get(config::kRemotingInsecure) ||
          (settings.get(config::kRemotingTrustLoopback) &&
-          is_loopback(settings.get(config::kRemotingBind))) ||
+          config::exposed_address(settings).empty()) ||
          (impl_->tls.server != nullptr && settings.get(config::kTlsClientAuth));
 }
 

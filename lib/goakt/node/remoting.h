@@ -6,6 +6,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
+#include "goakt/net/endpoint.h"
 #include "goakt/remote/admin_request.h"
 
 #include <chrono>
@@ -48,8 +49,9 @@ GOAKT_INTERNAL_API remote::ClientOptions client_options(const config::Settings& 
 // addresses of all actors contain it. Thread-safe after serve().
 class GOAKT_INTERNAL_API Remoting {
  public:
-  // Binds the port. If the default port is in use, any free one is taken instead. Errors:
-  // address_in_use and others of net::Listener, invalid_tls_configuration.
+  // Chooses the address and binds the port. If the default port is in use, any free one is taken
+  // instead, unless NAT forwards to it. Errors: those of net::local_address, address_in_use and
+  // others of net::Listener, invalid_tls_configuration.
   [[nodiscard]] static Result<std::unique_ptr<Remoting>> open(const config::Settings& settings,
                                                               std::shared_ptr<net::Reactor> reactor,
                                                               const Logger& log);
@@ -60,6 +62,8 @@ class GOAKT_INTERNAL_API Remoting {
   // The IP address and port under which other nodes reach this one.
   const std::string& host() const;
   std::uint16_t port() const;
+  // Returns where the node listens with cluster.discovery-port or cluster.peers-port.
+  net::Endpoint bind_address(config::NumberKey port) const;
 
   // The extension through which actors resolve addresses on other nodes. Add it to the options of
   // the system that is passed to serve().

@@ -8,7 +8,9 @@
 #include "goakt/config/topology.h"
 #include "goakt/net/http/client/address.h"
 #include "goakt/net/http/client/proxy.h"
+#include "goakt/net/local_address.h"
 #include "goakt/node/internal/clustering.h"
+#include "goakt/node/internal/node_address.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
@@ -142,6 +144,22 @@ Status check_adapters(const config::Settings& settings, const Adapters& adapters
   GOAKT_CHECK(make_providers(settings, adapters, self));
   GOAKT_CHECK(make_control_plane(settings, adapters, {}));
   return {};
+}
+
+Result<std::string> check_address(const config::Settings& settings) {
+  GOAKT_TRY(const OwnAddress address, choose_address(settings));
+  if (const Status local = net::check_local(address.bound);
+      !local && local.error().is(ErrorCode::invalid_argument))
+    return unexpected(foreign_address_error(settings));
+  const auto port = [&](config::NumberKey key) {
+    const std::uint16_t number = config::advertised_port(settings, key);
+    return number == 0 ? std::string("any") : std::to_string(number);
+  };
+  std::string ports = "remoting " + port(config::kRemotingPort);
+  if (config::topology_of(settings).is_cluster)
+    ports += ", discovery " + port(config::kClusterDiscoveryPort) + ", peers " +
+             port(config::kClusterPeersPort);
+  return address.advertised.ip() + " (" + ports + "): " + address.reason;
 }
 
 std::vector<Error> check_servers(const config::Settings& settings, const Adapters& adapters) {

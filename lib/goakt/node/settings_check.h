@@ -5,6 +5,7 @@
 #include "goakt/config/settings.h"
 #include "goakt/plugin/adapters.h"
 
+#include <string>
 #include <vector>
 
 namespace goakt::node {
@@ -21,6 +22,12 @@ GOAKT_INTERNAL_API std::vector<config::Diagnostic> find_warnings(const config::S
 // invalid_argument for a name that `adapters` lacks, or for settings that a factory rejects.
 [[nodiscard]] GOAKT_INTERNAL_API Status check_adapters(const config::Settings& settings,
                                                        const Adapters& adapters);
+
+// Returns a line with the address and the ports that the node would announce on this machine,
+// and the reason. Requires: remoting is enabled. May block for some seconds. The errors are those
+// of a start.
+[[nodiscard]] GOAKT_INTERNAL_API Result<std::string> check_address(
+    const config::Settings& settings);
 
 // Connects to the servers that the settings of a cluster name, for discovery and for the names of
 // actors, and reads from them. Blocks, for some seconds for each one that does not respond. Returns

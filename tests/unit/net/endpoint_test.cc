@@ -32,12 +32,12 @@ TEST_CASE("host names and invalid addresses are rejected") {
 }
 
 TEST_CASE("the local address is not a loopback address") {
-  const auto address = local_address();
+  const auto address = local_address(false, {});
   if (address) {
-    CHECK(Endpoint::parse(*address, 1));
-    CHECK(!address->starts_with("127."));
+    CHECK(Endpoint::parse(address->ip, 1));
+    CHECK(!address->ip.starts_with("127."));
   } else {
-    CHECK(address.error().is(ErrorCode::unreachable));
+    CHECK(address.error().message().find("127.0.0.1") == std::string::npos);
   }
 }
 

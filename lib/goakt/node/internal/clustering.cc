@@ -8,6 +8,7 @@
 #include "goakt/cluster/members/io/authority.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/remoting.h"
 #include "goakt/config/topology.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/peer_tls.h"
@@ -26,10 +27,6 @@
 namespace goakt::node {
 
 namespace {
-
-std::uint16_t port_of(const config::Settings& settings, config::NumberKey key) {
-  return static_cast<std::uint16_t>(settings.get(key));
-}
 
 // The configured port of the admin API, 0 for the default: the node may listen on another port if
 // the default one is in use.
@@ -69,8 +66,8 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
   meta.name = configured_name(settings, host);
   meta.zone = settings.get(config::kNodeZone);
   meta.host = std::move(host);
-  meta.discovery_port = port_of(settings, config::kClusterDiscoveryPort);
-  meta.peers_port = port_of(settings, config::kClusterPeersPort);
+  meta.discovery_port = config::advertised_port(settings, config::kClusterDiscoveryPort);
+  meta.peers_port = config::advertised_port(settings, config::kClusterPeersPort);
   meta.remoting_port = remoting_port;
   meta.roles = settings.get(config::kClusterRoles);
   std::sort(meta.roles.begin(), meta.roles.end());
@@ -96,6 +93,7 @@ Result<std::unique_ptr<cluster::Membership>> open_gossip(const config::Settings&
                                                          cluster::MembershipOptions options) {
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.
   if (!store.map) options.store_kind = to_string(config::topology_of(settings).registry);
+  options.bind = remoting.bind_address(config::kClusterDiscoveryPort);
   options.expects_seeds = true;
   options.needs_permission = lease != nullptr && lease->governs_start();
   options.server_tls = remoting.tls().server;

@@ -5,6 +5,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/discovery/postgres.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/config/remoting.h"
 #include "goakt/config/topology.h"
 #include "goakt/node/lease_keeper.h"
 
@@ -56,7 +57,8 @@ Result<std::unique_ptr<discovery::Provider>> make_provider(const std::string& na
 
 discovery::Self describe_self(const config::Settings& settings, const std::string& host) {
   return {.system = settings.get(config::kSystemName),
-          .address = join_host_port(host, settings.get(config::kClusterDiscoveryPort))};
+          .address = join_host_port(
+              host, config::advertised_port(settings, config::kClusterDiscoveryPort))};
 }
 
 Result<std::vector<std::unique_ptr<discovery::Provider>>> make_providers(

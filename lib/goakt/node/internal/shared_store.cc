@@ -97,8 +97,7 @@ Result<std::shared_ptr<dmap::MapService>> open_map(const config::Settings& setti
                                                    const Remoting& remoting) {
   dmap::MapServiceOptions options;
   options.config = map_config(settings);
-  const auto port = static_cast<std::uint16_t>(settings.get(config::kClusterPeersPort));
-  GOAKT_TRY(options.bind, net::Endpoint::parse(remoting.host(), port));
+  options.bind = remoting.bind_address(config::kClusterPeersPort);
   options.server_tls = remoting.tls().server;
   options.client_tls = remoting.tls().client;
   auto map = dmap::MapService::open(std::move(options));

@@ -2,6 +2,7 @@
 
 #include "goakt/base/text.h"
 #include "goakt/config/documents.h"
+#include "goakt/config/remoting.h"
 #include "goakt/config/topology.h"
 #include "goakt/node/settings_check.h"
 #include "goakt/node/state_engine.h"
@@ -83,10 +84,15 @@ int check(const CommandLine& line, const Result<Kinds>& registered, const Kinds&
   if (line.connect) {
     // A server that closes its connection must not end the process.
     std::signal(SIGPIPE, SIG_IGN);
+    int exit = kOk;
+    if (config::is_remoting_enabled(*settings)) {
+      const auto address = node::check_address(*settings);
+      exit = address ? print_output("address: " + *address + "\n")
+                     : report_error(start_exit(address.error()), address.error(), &*settings);
+    }
     auto errors = node::check_servers(*settings, kinds.adapters());
     if (Status tried = node::try_state_engine(*settings, kinds); !tried)
       errors.push_back(std::move(tried).error());
-    int exit = kOk;
     for (const Error& error : errors)
       exit = report_error(error.is(ErrorCode::state_unreadable) ? kPlugin : kUnavailable, error,
                           &*settings);

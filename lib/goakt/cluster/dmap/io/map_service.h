@@ -39,7 +39,7 @@ class GOAKT_INTERNAL_API MapService {
   MapService(const MapService&) = delete;
   MapService& operator=(const MapService&) = delete;
 
-  // Where it listens. The name of its record must be this address.
+  // Where it listens. The name of its record must be an address that leads here.
   const net::Endpoint& local() const noexcept;
 
   // Takes part in the map with this record. Call it once, before gossip announces the record.

@@ -181,7 +181,9 @@ Status Membership::Impl::start_service() {
   GOAKT_TRY(config.meta, encode_record(id_, birthdate_, node));
   if (options_.map) options_.map->run(*dmap::MemberRecord::decode(config.meta));
   gossip::MemberlistServiceOptions service;
-  GOAKT_TRY(service.bind, net::Endpoint::parse(node.host, node.discovery_port));
+  GOAKT_TRY(const auto advertised, net::Endpoint::parse(node.host, node.discovery_port));
+  service.bind = options_.bind.value_or(advertised);
+  if (service.bind != advertised) config.advertise = gossip::from_net(advertised);
   service.packets_over_tcp = options_.server_tls != nullptr;
   service.server_tls = options_.server_tls;
   service.client_tls = options_.client_tls;
@@ -203,7 +205,7 @@ Status Membership::Impl::start_service() {
                       {{"from", address_text(stream.from)}, {"error", reason}});
   };
   if (resolver_) {
-    resolver_link_.emplace(resolver_, MemberProcess{birthdate_, id_, service.bind.to_string()},
+    resolver_link_.emplace(resolver_, MemberProcess{birthdate_, id_, advertised.to_string()},
                            service.packets_over_tcp);
     service.on_data = [this](const std::string& bytes) { resolver_->on_message(bytes); };
   }

@@ -52,7 +52,7 @@ struct MembershipEvent {
 };
 
 struct MembershipOptions {
-  // What other nodes learn about this one. Gossip listens on its host and discovery port.
+  // What other nodes learn about this one.
   NodeMeta node;
   // Gets the members as they come and go, and says how many join() waits for. Required.
   std::shared_ptr<Authority> authority = nullptr;
@@ -63,6 +63,8 @@ struct MembershipOptions {
   std::string store_kind = {};
   // Gossip addresses of other members. This node's own address may be among them.
   std::vector<net::Endpoint> seeds;
+  // Where gossip listens. Not set: on the host and the discovery port of `node`.
+  std::optional<net::Endpoint> bind = std::nullopt;
   // The seeds are still being searched for: join() waits until set_seeds() is called.
   bool expects_seeds = false;
   // The first search for other members does not end before Membership::permit_start().

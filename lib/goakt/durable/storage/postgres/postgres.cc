@@ -1,8 +1,11 @@
 #include "goakt/durable/storage/postgres/postgres.h"
 
+#include "goakt/base/clock.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
+#include "goakt/durable/storage/postgres/internal/libpq_session.h"
 #include "goakt/durable/storage/postgres/internal/server_lease.h"
 
+#include <chrono>
 #include <string>
 #include <utility>
 
@@ -69,6 +72,18 @@ std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
   return postgres::open_engine(std::make_shared<postgres::Store>(
                                    sql, std::move(url), std::move(schema), log, std::move(accept)),
                                options);
+}
+
+std::vector<std::string> postgres_hosts(const std::string& url) {
+  std::vector<std::string> hosts;
+  auto targets =
+      postgres::find_targets(url, SystemClock::instance().now() + std::chrono::seconds(5));
+  if (!targets) return hosts;
+  for (postgres::Target& target : *targets) {
+    const std::string& host = target["hostaddr"].empty() ? target["host"] : target["hostaddr"];
+    if (!host.empty() && host.front() != '/' && host.front() != '@') hosts.push_back(host);
+  }
+  return hosts;
 }
 
 }  // namespace goakt::storage

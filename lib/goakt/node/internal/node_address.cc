@@ -1,0 +1,98 @@
+#include "goakt/node/internal/node_address.h"
+
+#include "goakt/base/host_port.h"
+#include "goakt/config/auto_values.h"
+#include "goakt/config/etcd.h"
+#include "goakt/config/node_keys.h"
+#include "goakt/config/topology.h"
+#include "goakt/config/values.h"
+#include "goakt/durable/storage/postgres/postgres.h"
+#include "goakt/net/http/client/address.h"
+#include "goakt/net/local_address.h"
+
+#include <utility>
+#include <vector>
+
+namespace goakt::node {
+
+namespace {
+
+// Returns the URLs, or hosts with ports, of a discovery provider or a control plane.
+std::vector<std::string> servers_of(const config::Settings& settings, const std::string& service,
+                                    config::TypedKey<config::KeyType::table> etcd_table) {
+  if (service == "etcd") return config::etcd_connection(settings, etcd_table).endpoints;
+  if (service == "consul") return config::parse_list(settings.get(config::kDiscoveryConsulAddress));
+  if (service == "kubernetes") return {settings.get(config::kDiscoveryKubernetesApiServer)};
+  if (service == "dns") return {settings.get(config::kDiscoveryDnsServer)};
+  if (service != "nats") return {};
+  std::vector<std::string> urls = settings.get(config::kNatsServers);
+  for (std::string& url : urls) url = "http://" + url.substr(url.rfind('/') + 1);
+  return urls;
+}
+
+std::vector<net::RouteTarget> route_targets(const config::Settings& settings) {
+  using Role = net::RouteTarget::Role;
+  std::vector<net::RouteTarget> targets;
+  if (settings.get(config::kStateEngine) == "postgres")
+    for (std::string& host : storage::postgres_hosts(settings.get(config::kStatePostgresUrl)))
+      targets.push_back({Role::database, std::move(host)});
+  const config::Topology topology = config::topology_of(settings);
+  if (!topology.is_cluster) return targets;
+  const auto add_servers = [&](const std::vector<std::string>& urls) {
+    for (const std::string& url : urls)
+      if (const auto server = http::Address::parse(url, "http"); server && !server->is_unix())
+        targets.push_back({Role::service, server->host});
+  };
+  for (const std::string& provider : settings.get(config::kDiscoveryProviders)) {
+    add_servers(servers_of(settings, provider, config::kDiscoveryEtcdConnection));
+    if (provider == "static")
+      for (const std::string& seed : settings.get(config::kDiscoveryStaticHosts))
+        if (const auto address = parse_host_port(seed))
+          targets.push_back({Role::seed, address->host});
+    // The name of SRV records has no addresses.
+    const std::string& domain = settings.get(config::kDiscoveryDnsDomain);
+    if (provider == "dns" && settings.get(config::kDiscoveryDnsServer).empty() &&
+        !domain.starts_with('_'))
+      targets.push_back({Role::seed, domain});
+  }
+  if (topology.uses_etcd()) add_servers(config::etcd_connection(settings).endpoints);
+  if (topology.is_datacenter)
+    add_servers(servers_of(settings, settings.get(config::kDatacenterControlPlane),
+                           config::kDatacenterEtcdConnection));
+  return targets;
+}
+
+}  // namespace
+
+Result<OwnAddress> choose_address(const config::Settings& settings) {
+  GOAKT_TRY(const auto bind, net::Endpoint::parse(settings.get(config::kRemotingBind), 0));
+  // A wildcard stays one here, because nothing says to which address the ports are forwarded.
+  if (const std::string& ip = settings.get(config::kRemotingAdvertise); !ip.empty()) {
+    GOAKT_TRY(const auto advertised, net::Endpoint::parse(ip, 0));
+    return OwnAddress{bind, advertised,
+                      "the value of remoting.advertise; the node listens on " + bind.ip()};
+  }
+  if (bind.bytes() != net::Endpoint().bytes())
+    return OwnAddress{bind, bind,
+                      config::is_auto(settings, config::kRemotingBind)
+                          ? "the default of remoting.bind, which other machines cannot reach"
+                          : "the value of remoting.bind"};
+  auto local = net::local_address(bind.is_v6(), route_targets(settings));
+  if (!local)
+    return unexpected(
+        Error(local.error().code(), "remoting.bind: " + local.error().message())
+            .with_hint("set remoting.bind to the address at which other nodes reach this machine"));
+  GOAKT_TRY(const auto chosen, net::Endpoint::parse(local->ip, 0));
+  return OwnAddress{chosen, chosen, local->reason};
+}
+
+Error foreign_address_error(const config::Settings& settings) {
+  return Error(ErrorCode::invalid_argument,
+               "remoting.bind: " + settings.get(config::kRemotingBind) +
+                   " is not an address of this machine")
+      .with_hint(
+          "if other nodes reach this one there through NAT or published ports, set "
+          "remoting.advertise to it instead");
+}
+
+}  // namespace goakt::node

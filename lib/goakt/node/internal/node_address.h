@@ -1,0 +1,27 @@
+#pragma once
+
+#include "goakt/base/result.h"
+#include "goakt/config/settings.h"
+#include "goakt/net/endpoint.h"
+
+#include <string>
+
+namespace goakt::node {
+
+// Where a node listens for other nodes, and where they reach it. The two differ behind NAT. Both
+// ports are 0.
+struct OwnAddress {
+  net::Endpoint bound;
+  net::Endpoint advertised;
+  // Why `advertised` is that address, for operators.
+  std::string reason;
+};
+
+// Applies remoting.bind and remoting.advertise. May block; the errors are those of
+// net::local_address, and name the setting.
+[[nodiscard]] Result<OwnAddress> choose_address(const config::Settings& settings);
+
+// Returns the error for a value of remoting.bind that is not an address of this machine.
+Error foreign_address_error(const config::Settings& settings);
+
+}  // namespace goakt::node
