@@ -21,7 +21,9 @@ Error error_of(const Rejection& rejection) {
             "with authentication, etcd's HTTP API accepts only client certificates without "
             "a CommonName");
   if (rejection.is_not_found()) return Error(ErrorCode::address_not_found, text);
-  if (rejection.is_unauthenticated() || rejection.code == 7)
+  // A wrong password has the code of an invalid argument.
+  if (rejection.is_unauthenticated() || rejection.code == 7 ||
+      rejection.message.find("authentication failed") != std::string::npos)
     return Error(ErrorCode::permission_denied, text);
   // To callers, etcd is unavailable. The wrapped code says that a prompt retry is useless.
   if (rejection.message.ends_with("database space exceeded"))

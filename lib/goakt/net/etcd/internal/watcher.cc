@@ -1,5 +1,6 @@
 #include "goakt/net/etcd/internal/watcher.h"
 
+#include "goakt/base/backoff.h"
 #include "goakt/net/etcd/internal/messages.h"
 
 #include <chrono>
@@ -15,6 +16,8 @@ constexpr auto kMaxSilence = std::chrono::seconds(15);
 // known well within a session's ttl, after which other nodes trust the records of a restored etcd.
 constexpr auto kKeepAlive = std::chrono::seconds(1);
 constexpr auto kReconnectDelay = std::chrono::milliseconds(100);
+// The delay grows while etcd refuses the user, because each attempt makes it hash the password.
+constexpr Backoff kRefusalBackoff{.initial = kReconnectDelay, .max = std::chrono::seconds(2)};
 
 }  // namespace
 
@@ -32,8 +35,10 @@ Watcher::~Watcher() {
 }
 
 void Watcher::work() {
+  unsigned refusals = 0;
   while (!gateway_.is_canceled()) {
     bool has_begun = false;
+    bool is_refused = false;
     auto last_line = std::chrono::steady_clock::now();
     const Status result =
         gateway_.stream("/v3/watch", encode_watch(prefix_, only_deletions_, cursor_.next()),
@@ -41,13 +46,16 @@ void Watcher::work() {
                           const auto response = decode_watch(line);
                           last_line = std::chrono::steady_clock::now();
                           has_begun = has_begun || (response && !response->canceled);
+                          is_refused = response && response->created && response->canceled;
                           return response && cursor_.handle(*response) && !gateway_.is_canceled();
                         });
     // A connection that this side has replaced for its silence is no sign of a restart: it has
     // responded to the probes.
     const auto silence = std::chrono::steady_clock::now() - last_line;
     if (!has_begun || silence < kMaxSilence - kReconnectDelay) cursor_.interrupt();
-    if (!result || !has_begun) gateway_.sleep(kReconnectDelay);
+    is_refused = is_refused || (!result && result.error().is(ErrorCode::permission_denied));
+    refusals = is_refused ? refusals + 1 : 0;
+    if (!result || !has_begun) gateway_.sleep(kRefusalBackoff.after(refusals));
   }
 }
 
