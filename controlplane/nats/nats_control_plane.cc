@@ -31,6 +31,22 @@ std::optional<Record> record_of(const nats::Entry& entry) {
                         entry.value);
 }
 
+// A request to a forbidden subject only times out, so the server's complaint replaces that error.
+template <class T>
+Result<T> explained(Result<T> result, const nats::Client& client) {
+  if (!result) GOAKT_CHECK(client.check_permissions());
+  return result;
+}
+
+std::optional<MissingReplicas> missing_replicas_of(const std::string& bucket,
+                                                   const nats::BucketStatus& status) {
+  if (!status.is_clustered || status.replicas >= nats::kReplicas) return std::nullopt;
+  const std::string wanted = std::to_string(nats::kReplicas);
+  return MissingReplicas{
+      bucket, "the NATS bucket " + bucket + " has " + std::to_string(status.replicas) + " of " +
+                  wanted + " replicas, so the loss of one server can stop the control plane"};
+}
+
 // Opens the bucket when it is needed, and again after an error, because the server may have lost
 // it. Thread-safe.
 class LazyBucket {
@@ -40,12 +56,14 @@ class LazyBucket {
   template <class Call>
   std::invoke_result_t<Call, nats::Bucket&> use(const Call& call) {
     GOAKT_TRY(const auto connection, open());
-    auto result = call(connection->bucket);
+    auto result = explained(call(connection->bucket), connection->client);
     drop_if_disconnected();
     MutexLock lock(mutex_);
     if (!result && connection_ == connection) connection_.reset();
     return result;
   }
+
+  const NatsOptions& options() const { return options_; }
 
   // Ends the calls that would wait for a server that is down.
   void drop_if_disconnected() {
@@ -64,7 +82,7 @@ class LazyBucket {
     MutexLock lock(mutex_);
     if (connection_) return connection_;
     GOAKT_TRY(nats::Client client, nats::Client::connect(options_.client));
-    GOAKT_TRY(nats::Bucket bucket, nats::Bucket::open(client, options_.bucket));
+    GOAKT_TRY(nats::Bucket bucket, explained(nats::Bucket::open(client, options_.bucket), client));
     check_ttl(bucket);
     connection_ = std::make_shared<Connection>(Connection{std::move(client), std::move(bucket)});
     return connection_;
@@ -72,13 +90,13 @@ class LazyBucket {
 
   // The bucket is not changed, because all datacenters share it.
   void check_ttl(const nats::Bucket& bucket) const {
-    const auto ttl = bucket.ttl();
-    if (!ttl || ttl->count() == 0 || *ttl >= options_.bucket.ttl) return;
+    const auto status = bucket.status();
+    if (!status || status->ttl.count() == 0 || status->ttl >= options_.bucket.ttl) return;
     constexpr std::chrono::seconds kUnit{1};
     options_.log.warn(
         "the bucket removes records before their lease ends",
         {{"bucket", options_.bucket.name},
-         {"bucketTtlSeconds", *ttl / kUnit},
+         {"bucketTtlSeconds", status->ttl / kUnit},
          {"ttlSeconds", options_.bucket.ttl / kUnit},
          {"hint", "raise the maximum age of the bucket in NATS, or lower datacenter.ttl"}});
   }
@@ -93,8 +111,13 @@ class NatsWatch final : public Watch {
   NatsWatch(LazyBucket& bucket, ControlPlane::Listener listener)
       : bucket_(bucket), listener_(std::move(listener)) {
     thread_.repeat([this] {
-      // Errors are not reported here: the other calls of the control plane have the same ones.
-      static_cast<void>(bucket_.use([this](const nats::Bucket& open) { return follow(open); }));
+      const Status ended = bucket_.use([this](const nats::Bucket& open) { return follow(open); });
+      // The other calls of the control plane report the same errors, but need other permissions.
+      const bool is_refused = !ended && ended.error().is(ErrorCode::permission_denied);
+      if (is_refused && !was_refused_)
+        bucket_.options().log.warn("NATS refuses the watch of the datacenters",
+                                   {{"error", ended.error().message()}});
+      was_refused_ = is_refused;
       return kWatchRetryInterval;
     });
   }
@@ -133,6 +156,7 @@ class NatsWatch final : public Watch {
 
   LazyBucket& bucket_;
   const ControlPlane::Listener listener_;
+  bool was_refused_ = false;  // belongs to the thread
   Mutex mutex_;
   nats::Watch* current_ GOAKT_GUARDED_BY(mutex_) = nullptr;
   TaskThread thread_{"goakt-dc"};  // last, because it uses the other members
@@ -154,8 +178,12 @@ class NatsControlPlane final : public ControlPlane {
   }
 
   Result<std::vector<Record>> list() override {
+    GOAKT_TRY(const auto status,
+              bucket_.use([](const nats::Bucket& open) { return open.status(); }));
     GOAKT_TRY(const auto entries,
               bucket_.use([](const nats::Bucket& open) { return open.list(); }));
+    MutexLock lock(mutex_);
+    status_ = status;
     std::vector<Record> records;
     for (const nats::Entry& entry : entries)
       if (auto record = record_of(entry)) records.push_back(*std::move(record));
@@ -164,6 +192,11 @@ class NatsControlPlane final : public ControlPlane {
 
   std::unique_ptr<Watch> watch(Listener listener) override {
     return std::make_unique<NatsWatch>(bucket_, std::move(listener));
+  }
+
+  std::optional<MissingReplicas> missing_replicas() const override {
+    MutexLock lock(mutex_);
+    return missing_replicas_of(bucket_.options().bucket.name, status_);
   }
 
  private:
@@ -178,6 +211,8 @@ class NatsControlPlane final : public ControlPlane {
   bool enforces_leases() const override { return false; }
 
   LazyBucket bucket_;
+  mutable Mutex mutex_;
+  nats::BucketStatus status_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace

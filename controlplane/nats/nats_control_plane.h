@@ -22,8 +22,8 @@ struct NatsOptions {
 };
 
 // Keeps each record in the key ID.datacenterrecord of a JetStream bucket, as GoAkt does. The bucket
-// is created whenever it is missing. NATS has no leases: it removes entries at the maximum age of
-// the bucket, and does not report that. Does not connect yet.
+// is created whenever it is missing, and never changed. NATS has no leases: it removes entries at
+// the maximum age of the bucket, and does not report that. Does not connect yet.
 std::unique_ptr<ControlPlane> make_nats(NatsOptions options);
 
 // The factory for Adapters::control_planes, which reads nats.* and datacenter.*.

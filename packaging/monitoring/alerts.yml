@@ -573,6 +573,15 @@ groups:
           description: Run goaktctl cluster check.
           runbook_url: docs/operations/troubleshooting.md#datacenter
 
+      - alert: GoaktControlPlaneNotReplicated
+        expr: count by (job) (goakt_findings{check="control-plane-replicas"} > 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of one NATS server can stop the control plane of {{ $labels.job }}."
+          description: Run goaktctl cluster check, and give the bucket three replicas.
+          runbook_url: docs/operations/troubleshooting.md#control-plane-replicas
+
       - alert: GoaktDatacenterUnreachable
         expr: count by (job) (goakt_findings{check="datacenter-link"} > 0)
         for: 2m

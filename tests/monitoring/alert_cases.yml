@@ -129,6 +129,7 @@ tests:
       - {series: 'goakt_findings{job="goakt", instance="a", check="redundancy"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="clock"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="discovery"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="control-plane-replicas"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="datacenter"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="datacenter-link"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="b", check="responds"}', values: 0 2x11 0}
@@ -174,6 +175,7 @@ tests:
           - {value: 1, labels: '{alertname="GoaktQuorumAtRisk", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktClockSkew", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktDiscoveryFailing", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktControlPlaneNotReplicated", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktDatacenterControlPlaneFailing", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktDatacenterUnreachable", severity="critical", job="goakt"}'}
       - expr: *firing

@@ -68,6 +68,10 @@ class GOAKT_INTERNAL_API Datacenters {
 
   Snapshot snapshot() const;
 
+  std::optional<controlplane::MissingReplicas> missing_replicas() const {
+    return plane()->missing_replicas();
+  }
+
   const std::shared_ptr<MemberDirectory>& directory() const { return directory_; }
 
   // Counts the changes that Hooks::on_change reports.

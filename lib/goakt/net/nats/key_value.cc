@@ -4,21 +4,78 @@
 #include "goakt/net/nats/internal/handles.h"
 
 #include <algorithm>
-#include <map>
+#include <cctype>
 #include <utility>
 
 namespace goakt::nats {
+
+// The stream in which JetStream keeps a bucket. The subject of an entry is the prefix and its key.
+struct Stream {
+  explicit Stream(const std::string& bucket)
+      : name("KV_" + bucket), prefix("$KV." + bucket + ".") {}
+
+  std::string name;
+  std::string prefix;
+};
 
 namespace {
 
 constexpr std::chrono::seconds kHeartbeat{2};
 
-Entry convert(kvEntry* raw) {
-  const auto size = static_cast<std::size_t>(kvEntry_ValueLen(raw));
-  return {.key = kvEntry_Key(raw),
-          .value = size == 0 ? std::string()
-                             : std::string(static_cast<const char*>(kvEntry_Value(raw)), size),
-          .revision = kvEntry_Revision(raw)};
+// After this time without a change, a watch asks whether the servers still know it.
+constexpr std::chrono::seconds kMaxSilence{5};
+
+// The caller sets the revision.
+Change change_of(natsMsg* message, std::string key) {
+  const char* operation = nullptr;
+  if (natsMsgHeader_Get(message, "KV-Operation", &operation) == NATS_OK)
+    return {Change::Kind::removed, {std::move(key), {}}};
+  const auto size = static_cast<std::size_t>(natsMsg_GetDataLength(message));
+  return {
+      Change::Kind::put,
+      {std::move(key), size == 0 ? std::string() : std::string(natsMsg_GetData(message), size)}};
+}
+
+bool is_key(std::string_view text) {
+  return !text.empty() && std::all_of(text.begin(), text.end(), [](char one) {
+    return std::isalnum(static_cast<unsigned char>(one)) != 0 ||
+           std::string_view("-/_=.").find(one) != std::string_view::npos;
+  });
+}
+
+// Creates the stream as js_CreateKeyValue() does, but without direct gets. Any replica answers
+// those, so GoAkt (Go), which uses them if the stream allows it, might not read its own last write.
+natsStatus create_stream(jsCtx* context, const BucketOptions& options) {
+  const Stream stream(options.name);
+  const std::string subject = stream.prefix + ">";
+  const char* subjects[] = {subject.c_str()};
+  jsStreamConfig config;
+  jsStreamConfig_Init(&config);
+  config.Name = stream.name.c_str();
+  config.Subjects = subjects;
+  config.SubjectsLen = 1;
+  config.MaxMsgsPerSubject = 1;
+  config.MaxAge = std::chrono::nanoseconds(options.ttl).count();
+  config.Discard = js_DiscardNew;
+  config.AllowRollup = true;
+  config.DenyDelete = true;
+  config.Replicas = kReplicas;
+  jsErrCode reason{};
+  natsStatus status = js_AddStream(nullptr, context, &config, nullptr, &reason);
+  if (reason == JSStreamReplicasNotSupportedErr || reason == JSClusterNoPeersErr ||
+      reason == JSInsufficientResourcesErr) {
+    // Two replicas would need both of their servers, and so fail more often than one.
+    config.Replicas = 1;
+    status = js_AddStream(nullptr, context, &config, nullptr, &reason);
+  }
+  // Another client has just created it with other settings.
+  return reason == JSStreamNameExistErr ? NATS_OK : status;
+}
+
+Result<Handle<jsConsumerInfo>> consumer_of(natsSubscription* subscription) {
+  jsConsumerInfo* info = nullptr;
+  GOAKT_CHECK(check(natsSubscription_GetConsumerInfo(&info, subscription, nullptr, nullptr)));
+  return Handle<jsConsumerInfo>(info);
 }
 
 int size_of(std::string_view value) {
@@ -29,7 +86,7 @@ int size_of(std::string_view value) {
 
 struct Watch::Impl {
   Impl(jsCtx* js, EndedSubscriptions& of_client, const std::string& bucket)
-      : context(js), ended(of_client), stream("KV_" + bucket), prefix("$KV." + bucket + ".") {}
+      : context(js), ended(of_client), stream(bucket) {}
 
   ~Impl() { end(); }
 
@@ -41,8 +98,7 @@ struct Watch::Impl {
 
   jsCtx* const context;
   EndedSubscriptions& ended;
-  const std::string stream;
-  const std::string prefix;
+  const Stream stream;
   // Of the thread that calls next().
   bool is_caught_up = false;
   bool has_reported_that = false;
@@ -56,21 +112,20 @@ struct Watch::Impl {
 Status Watch::Impl::begin() {
   jsSubOptions options;
   jsSubOptions_Init(&options);
-  options.Stream = stream.c_str();
+  options.Stream = stream.name.c_str();
   options.Config.DeliverPolicy = js_DeliverLastPerSubject;
   options.Config.AckPolicy = js_AckNone;
-  // If several are missing, the server has forgotten the watch.
+  // They let the library notice changes that were sent while the connection was lost.
   options.Config.Heartbeat = std::chrono::nanoseconds(kHeartbeat).count();
   natsSubscription* raw = nullptr;
   GOAKT_CHECK(check(ended.destroy_after([&] {
-    return js_SubscribeSync(&raw, context, (prefix + ">").c_str(), nullptr, &options, nullptr);
+    return js_SubscribeSync(&raw, context, (stream.prefix + ">").c_str(), nullptr, &options,
+                            nullptr);
   })));
   subscription.reset(raw);
-  jsConsumerInfo* info = nullptr;
-  GOAKT_CHECK(check(natsSubscription_GetConsumerInfo(&info, raw, nullptr, nullptr)));
+  GOAKT_TRY(const auto info, consumer_of(raw));
   is_caught_up = info->NumPending + info->Delivered.Consumer == 0;
   has_reported_that = false;
-  jsConsumerInfo_Destroy(info);
   return {};
 }
 
@@ -82,13 +137,8 @@ void Watch::Impl::end() {
 }
 
 Change Watch::Impl::convert(natsMsg* message) {
-  Change change{.kind = Change::Kind::put};
-  const char* operation = nullptr;
-  if (natsMsgHeader_Get(message, "KV-Operation", &operation) == NATS_OK)
-    change.kind = Change::Kind::removed;
-  change.entry.key = std::string(natsMsg_GetSubject(message)).substr(prefix.size());
-  change.entry.value.assign(natsMsg_GetData(message),
-                            static_cast<std::size_t>(natsMsg_GetDataLength(message)));
+  Change change =
+      change_of(message, std::string(natsMsg_GetSubject(message)).substr(stream.prefix.size()));
   jsMsgMetaData* details = nullptr;
   if (natsMsg_GetMetaData(&details, message) == NATS_OK) {
     change.entry.revision = details->Sequence.Stream;
@@ -123,17 +173,21 @@ Result<Change> Watch::next(Duration timeout) {
       impl_->has_reported_that = true;
       return Change{.kind = Change::Kind::caught_up};
     }
-    const std::int64_t left = (end - SystemClock::instance().now()) / std::chrono::milliseconds(1);
+    const Duration left = end - SystemClock::instance().now();
+    const std::int64_t wait = std::min<Duration>(left, kMaxSilence) / std::chrono::milliseconds(1);
     natsMsg* message = nullptr;
     const natsStatus status =
-        natsSubscription_NextMsg(&message, subscription, std::max<std::int64_t>(left, 1));
+        natsSubscription_NextMsg(&message, subscription, std::max<std::int64_t>(wait, 1));
     if (status == NATS_OK) {
       const Handle<natsMsg> owner(message);
-      if (std::string_view(natsMsg_GetSubject(message)).starts_with(impl_->prefix))
+      if (std::string_view(natsMsg_GetSubject(message)).starts_with(impl_->stream.prefix))
         return impl_->convert(message);
       return fail(ErrorCode::connection_lost, "NATS has sent a message that is not of the bucket");
     }
-    if (status == NATS_TIMEOUT) return unexpected(error_of(status));
+    if (status == NATS_TIMEOUT && left <= kMaxSilence) return unexpected(error_of(status));
+    // The consumer is on one server, which need not be that of the connection, and cnats 3.4 does
+    // not tell a waiting call that heartbeats are missing.
+    if (status == NATS_TIMEOUT && consumer_of(subscription)) continue;
     // It was cancelled, or begins anew.
     MutexLock lock(impl_->mutex);
     if (!impl_->is_cancelled) impl_->end();
@@ -147,11 +201,40 @@ void Watch::cancel() {
 }
 
 struct Bucket::Impl {
-  std::shared_ptr<EndedSubscriptions> ended;
-  Handle<jsCtx> context;
-  Handle<kvStore> store;
-  std::chrono::milliseconds timeout;
+  // With `has_subjects`, the result lists those of all entries, also of removed ones.
+  Result<Handle<jsStreamInfo>> info(bool has_subjects) const;
+  // Returns nothing if the key has not been written, or has expired.
+  Result<std::optional<Change>> last_change(const std::string& key) const;
+
+  const Stream stream;
+  const std::shared_ptr<EndedSubscriptions> ended;
+  const Handle<jsCtx> context;
+  const Handle<kvStore> store;
 };
+
+Result<Handle<jsStreamInfo>> Bucket::Impl::info(bool has_subjects) const {
+  jsOptions options;
+  jsOptions_Init(&options);
+  if (has_subjects) options.Stream.Info.SubjectsFilter = ">";
+  jsStreamInfo* raw = nullptr;
+  GOAKT_CHECK(check(js_GetStreamInfo(&raw, context.get(), stream.name.c_str(), &options, nullptr)));
+  return Handle<jsStreamInfo>(raw);
+}
+
+Result<std::optional<Change>> Bucket::Impl::last_change(const std::string& key) const {
+  if (!is_key(key)) return fail(ErrorCode::invalid_argument, "NATS: invalid key");
+  natsMsg* raw = nullptr;
+  jsErrCode reason{};
+  // kvStore_Get() would ask any replica if the bucket allows that.
+  const natsStatus status = js_GetLastMsg(&raw, context.get(), stream.name.c_str(),
+                                          (stream.prefix + key).c_str(), nullptr, &reason);
+  if (reason == JSNoMessageFoundErr) return std::nullopt;
+  GOAKT_CHECK(check(status));
+  const Handle<natsMsg> owner(raw);
+  Change change = change_of(raw, key);
+  change.entry.revision = natsMsg_GetSequence(raw);
+  return change;
+}
 
 Bucket::Bucket(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
@@ -170,52 +253,44 @@ Result<Bucket> Bucket::open(const Client& client, const BucketOptions& options) 
   kvStore* store = nullptr;
   natsStatus status = js_KeyValue(&store, raw_context, options.name.c_str());
   if (status == NATS_NOT_FOUND) {
-    kvConfig config;
-    kvConfig_Init(&config);
-    config.Bucket = options.name.c_str();
-    config.TTL = std::chrono::nanoseconds(options.ttl).count();
-    status = js_CreateKeyValue(&store, raw_context, &config);
+    status = create_stream(raw_context, options);
+    if (status == NATS_OK) status = js_KeyValue(&store, raw_context, options.name.c_str());
   }
   if (status == NATS_NO_RESPONDERS)
     return fail(ErrorCode::unreachable, "the NATS server has no JetStream, or it does not respond");
   GOAKT_CHECK(check(status));
-  auto impl = std::make_unique<Impl>();
-  impl->ended = client.impl_->ended;
-  impl->context = std::move(context);
-  impl->store.reset(store);
-  impl->timeout = options.timeout;
-  return Bucket(std::move(impl));
+  return Bucket(std::unique_ptr<Impl>(new Impl{Stream(options.name), client.impl_->ended,
+                                               std::move(context), Handle<kvStore>(store)}));
 }
 
-Result<std::chrono::nanoseconds> Bucket::ttl() const {
-  kvStatus* raw = nullptr;
-  GOAKT_CHECK(check(kvStore_Status(&raw, impl_->store.get())));
-  const Handle<kvStatus> owner(raw);
-  return std::chrono::nanoseconds(kvStatus_TTL(raw));
+Result<BucketStatus> Bucket::status() const {
+  GOAKT_TRY(const auto info, impl_->info(false));
+  // A single server names itself as the leader, but no cluster.
+  const char* const cluster = info->Cluster == nullptr ? nullptr : info->Cluster->Name;
+  return BucketStatus{.ttl = std::chrono::nanoseconds(info->Config->MaxAge),
+                      .replicas = static_cast<int>(info->Config->Replicas),
+                      .is_clustered = cluster != nullptr && *cluster != '\0'};
 }
 
 Result<std::optional<Entry>> Bucket::get(const std::string& key) const {
-  kvEntry* raw = nullptr;
-  const natsStatus status = kvStore_Get(&raw, impl_->store.get(), key.c_str());
-  if (status == NATS_NOT_FOUND) return std::nullopt;
-  GOAKT_CHECK(check(status));
-  const Handle<kvEntry> owner(raw);
-  return convert(raw);
+  GOAKT_TRY(auto last, impl_->last_change(key));
+  if (!last || last->kind == Change::Kind::removed) return std::nullopt;
+  return std::move(last->entry);
 }
 
+// A watch would need fewer requests. But the servers put its consumer on any replica, also on one
+// that lags, or that has failed minutes ago.
 Result<std::vector<Entry>> Bucket::list() const {
-  GOAKT_TRY(Watch all, watch());
-  const TimePoint limit = SystemClock::instance().now() + impl_->timeout;
-  // An entry that is written meanwhile is reported again.
-  std::map<std::string, Change> latest;
-  for (;;) {
-    GOAKT_TRY(Change change, all.next(limit - SystemClock::instance().now()));
-    if (change.kind == Change::Kind::caught_up) break;
-    latest[change.entry.key] = std::move(change);
-  }
+  GOAKT_TRY(const auto info, impl_->info(true));
+  const jsStreamStateSubjects* const subjects = info->State.Subjects;
   std::vector<Entry> entries;
-  for (auto& [key, change] : latest)
-    if (change.kind == Change::Kind::put) entries.push_back(std::move(change.entry));
+  for (int i = 0; subjects != nullptr && i < subjects->Count; ++i) {
+    const std::string subject = subjects->List[i].Subject;
+    const std::string& prefix = impl_->stream.prefix;
+    if (!subject.starts_with(prefix) || !is_key(subject.substr(prefix.size()))) continue;
+    GOAKT_TRY(auto entry, get(subject.substr(prefix.size())));
+    if (entry) entries.push_back(*std::move(entry));
+  }
   std::sort(entries.begin(), entries.end(),
             [](const Entry& a, const Entry& b) { return a.revision < b.revision; });
   return entries;
@@ -231,18 +306,18 @@ Result<std::uint64_t> Bucket::put(const std::string& key, std::string_view value
 Result<std::optional<std::uint64_t>> Bucket::put_if(const std::string& key, std::string_view value,
                                                     std::uint64_t revision) {
   std::uint64_t written = 0;
-  kvStore* store = impl_->store.get();
-  const natsStatus status =
-      revision == 0
-          ? kvStore_Create(&written, store, key.c_str(), value.data(), size_of(value))
-          : kvStore_Update(&written, store, key.c_str(), value.data(), size_of(value), revision);
+  const natsStatus status = kvStore_Update(&written, impl_->store.get(), key.c_str(), value.data(),
+                                           size_of(value), revision);
   if (status == NATS_OK) return written;
   Error error = error_of(status);
   // The library has no status of its own for another revision.
   if (status != NATS_ERR) return unexpected(std::move(error));
-  GOAKT_TRY(const auto current, get(key));
-  if ((current ? current->revision : 0) != revision) return std::nullopt;
-  return unexpected(std::move(error));
+  GOAKT_TRY(const auto last, impl_->last_change(key));
+  const std::uint64_t current = last ? last->entry.revision : 0;
+  if (current == revision) return unexpected(std::move(error));
+  // A removal has a revision, too.
+  if (revision == 0 && last->kind == Change::Kind::removed) return put_if(key, value, current);
+  return std::nullopt;
 }
 
 Status Bucket::remove(const std::string& key) {

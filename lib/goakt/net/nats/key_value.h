@@ -15,6 +15,9 @@
 // JetStream's key-value store.
 namespace goakt::nats {
 
+// With this many replicas, a bucket survives the loss of any one server.
+inline constexpr int kReplicas = 3;
+
 struct BucketOptions {
   std::string name;
   // An entry that is not written again for this long is deleted, which no Watch reports. 0: never.
@@ -22,6 +25,15 @@ struct BucketOptions {
   std::chrono::milliseconds ttl{0};
   // Maximum time of each call.
   std::chrono::milliseconds timeout{5'000};
+};
+
+// How the servers keep a bucket, whoever has created it.
+struct BucketStatus {
+  // See BucketOptions.
+  std::chrono::nanoseconds ttl{0};
+  int replicas = 1;
+  // False on a single server, which cannot have more than one replica.
+  bool is_clustered = false;
 };
 
 struct Entry {
@@ -49,7 +61,7 @@ struct Change {
 };
 
 // Reports all entries of a bucket, and then all changes in order. Continues after a lost
-// connection.
+// connection, and begins anew if the server that sends the changes is lost.
 class Watch {
  public:
   struct Impl;
@@ -70,20 +82,20 @@ class Watch {
 };
 
 // A set of entries that the servers keep. Errors: those of Client; `invalid_argument` for keys with
-// other characters than letters, digits and -/_=. Thread-safe.
+// other characters than letters, digits and -/_=. Reads go to the leader of the replicas, so they
+// reflect all confirmed writes. Thread-safe.
 class Bucket {
  public:
-  // Creates the bucket if it does not exist. Must be destroyed before the client, and its watches
-  // before it.
+  // Creates the bucket if it does not exist, with kReplicas if that many servers are running, and
+  // otherwise with one. Must be destroyed before the client, and its watches before it.
   [[nodiscard]] static Result<Bucket> open(const Client& client, const BucketOptions& options);
   Bucket(Bucket&&) noexcept;
   Bucket& operator=(Bucket&&) noexcept;
   ~Bucket();
 
-  // Returns the time after which the servers delete entries; see BucketOptions.
-  [[nodiscard]] Result<std::chrono::nanoseconds> ttl() const;
+  [[nodiscard]] Result<BucketStatus> status() const;
   [[nodiscard]] Result<std::optional<Entry>> get(const std::string& key) const;
-  // Returns all entries, in the order in which they were last written.
+  // Returns all entries, in the order in which they were last written. Makes a request for each.
   [[nodiscard]] Result<std::vector<Entry>> list() const;
   // Returns the new revision.
   [[nodiscard]] Result<std::uint64_t> put(const std::string& key, std::string_view value);

@@ -50,7 +50,7 @@ std::int64_t reconnect_delay(natsConnection*, int attempts, void*) {
   return static_cast<std::int64_t>(delay * (0.5 + Rng::local().uniform() / 2));
 }
 
-// Instead of the library's handler, which prints to stderr. See flush().
+// Instead of the library's handler, which prints to stderr. See check_permissions().
 void ignore_error(natsConnection*, natsSubscription*, natsStatus, void*) {}
 
 Status set_credentials(natsOptions* out, const Options& options) {
@@ -266,8 +266,12 @@ Status Client::flush(Duration timeout) {
   if (natsConnection_Status(connection) == NATS_CONN_STATUS_RECONNECTING)
     return fail(ErrorCode::connection_lost, "NATS: the connection to the server is lost");
   GOAKT_CHECK(check(impl_->ended->destroy_after([&] { return ping_server(connection, timeout); })));
+  return check_permissions();
+}
+
+Status Client::check_permissions() const {
   const char* text = nullptr;
-  if (natsConnection_GetLastError(connection, &text) == NATS_NOT_PERMITTED)
+  if (natsConnection_GetLastError(impl_->connection.get(), &text) == NATS_NOT_PERMITTED)
     return fail(ErrorCode::permission_denied, std::string("NATS: ") + text);
   return {};
 }

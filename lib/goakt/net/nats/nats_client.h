@@ -91,6 +91,9 @@ class Client {
   // Returns when the server has processed all previous calls, with `permission_denied` if it has
   // rejected one of them since the connection was established.
   [[nodiscard]] Status flush(Duration timeout);
+  // Returns `permission_denied` if the server has rejected a subject since the connection was
+  // established. The rejected request itself only gets no response. Does not block.
+  [[nodiscard]] Status check_permissions() const;
 
   // Returns a subject that nobody else uses, for responses.
   static std::string make_inbox();

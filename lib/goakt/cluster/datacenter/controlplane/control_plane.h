@@ -29,6 +29,12 @@ struct Event {
   Record record = {};       // the record that has changed
 };
 
+// Says that the records are on too few of the control plane's servers to survive the loss of one.
+struct MissingReplicas {
+  std::string subject;  // what the servers keep the records in, such as the name of a bucket
+  std::string detail;   // a sentence for operators
+};
+
 // A subscription to the changes of the control plane. It ends when it is destroyed, after a running
 // call of the listener.
 class Watch {
@@ -82,6 +88,9 @@ class GOAKT_INTERNAL_API ControlPlane {
   // Reports changes in order, on a thread of the watch, and continues after a lost connection. Not
   // every server reports the end of a lease. Does not block. Destroy the watch before this object.
   [[nodiscard]] virtual std::unique_ptr<Watch> watch(Listener listener) = 0;
+
+  // Returns what the last successful list() has found. Does not block.
+  virtual std::optional<MissingReplicas> missing_replicas() const { return std::nullopt; }
 
  protected:
   // Whether a write starts a new lease, extends the current one, or leaves it unchanged.

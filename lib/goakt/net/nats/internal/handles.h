@@ -22,9 +22,9 @@ struct Delete {
 
   void operator()(kvStore* store) const { kvStore_Destroy(store); }
 
-  void operator()(kvEntry* entry) const { kvEntry_Destroy(entry); }
+  void operator()(jsStreamInfo* info) const { jsStreamInfo_Destroy(info); }
 
-  void operator()(kvStatus* status) const { kvStatus_Destroy(status); }
+  void operator()(jsConsumerInfo* info) const { jsConsumerInfo_Destroy(info); }
 
   void operator()(natsSubscription* one) const { natsSubscription_Destroy(one); }
 };

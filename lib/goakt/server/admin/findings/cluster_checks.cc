@@ -359,6 +359,8 @@ void inspect_datacenters(MemberInspection& in) {
     in.add(
         FindingKind::datacenter, id,
         "this cluster has members of other datacenters; give each its own seeds, and restart them");
+  if (const auto missing = in.node.datacenters()->missing_replicas())
+    in.add(FindingKind::control_plane_replicas, missing->subject, missing->detail);
   if (known.is_stale) {
     in.add(FindingKind::datacenter, {}, datacenter::staleness_error(known).message());
     return;

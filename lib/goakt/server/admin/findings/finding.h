@@ -131,6 +131,8 @@ constexpr std::string_view severity_word(Severity severity) {
   X(security, "security", warning, "correct that setting; goaktd config check explains it")        \
   X(clock, "clock", warning, "synchronize the clocks of the machines, for example with NTP")       \
   X(discovery, "discovery", warning, "check the provider's server and credentials")                \
+  X(control_plane_replicas, "control-plane-replicas", warning,                                     \
+    "run three NATS servers with JetStream, then: nats stream edit KV_BUCKET --replicas 3")        \
   X(datacenter_failed, "datacenter-failed", critical,                                              \
     "start its nodes; if it will not return: goaktctl dc forget NAME")                             \
   X(datacenter_evacuation, "datacenter-evacuation", critical,                                      \
