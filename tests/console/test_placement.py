@@ -10,6 +10,7 @@ from support.node import Node
 from support.waiting import eventually
 
 SUCCEEDED = r"(?m)^succeeded\b"
+LOSSLESS = "Refuse to lose any state or child"
 
 
 @contextlib.contextmanager
@@ -128,6 +129,49 @@ def test_an_operator_sees_the_plan_before_a_rule_changes(folder, page, port, fla
         page.choose("Work of the members")
         page.shows("goaktctl placement rebalance --by work", DIALOG)
         confirm(page, "Rebalance", SUCCEEDED)
+
+
+def test_an_operator_requires_lossless_moves_and_forces_a_drain(folder, page, port, flags):
+    def is_refused(reason):
+        def says_it():
+            if reason in page.text(f"{DIALOG}//form/*[@role='alert']"):
+                return True
+            page.try_click("Check again", DIALOG)  # On a busy machine, the dry run may time out.
+            return False
+        page.eventually(f"the refusal says {reason}", says_it)
+        assert page.has(f"{DIALOG}//button[@class = 'primary'][@disabled]")
+
+    def refuses_to_lose_the_state(command):
+        page.click(LOSSLESS)
+        page.shows(f"goaktctl {command} --require-lossless", DIALOG)
+        is_refused("would lose")
+        page.click("Cancel", DIALOG)
+
+    with nodes_in_zones(folder, port, *flags) as (first, _, _):
+        create_actor(first, {"name": "echo", "kind": "demo.echo"})
+        sign_in(page, port)
+        page.driver.execute_script("location.hash = '#/actor?name=echo'")
+        page.click("Move", "//main")
+        refuses_to_lose_the_state("move echo")
+
+        page.click("Members", NAVIGATION)
+        page.click("Drain", row_of("ash"))
+        refuses_to_lose_the_state("drain ash")
+
+        first.ctl("placement", "pin", "echo", "birch")
+        page.click("Placement", NAVIGATION)
+        page.click("Rebalance", "//main")
+        page.click("Also actors that have started or moved in the last minute")
+        refuses_to_lose_the_state("placement rebalance --min-age 0s")
+
+        first.ctl("placement", "pin", "echo", "ash")
+        page.click("Members", NAVIGATION)
+        page.click("Drain", row_of("ash"))
+        is_refused("pinned")
+        page.click("Skip the checks, and override pins and policies")
+        page.shows("goaktctl drain ash --force", DIALOG)
+        confirm(page, "Drain", SUCCEEDED)
+        eventually("the actor has left its pin", lambda: node_of(first, "echo") in ("birch", "cedar"))
 
 
 def test_a_viewer_finds_the_actor_that_keeps_another_member_busy(folder, page, port):

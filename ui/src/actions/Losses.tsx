@@ -1,4 +1,5 @@
 import type { WithLosses } from "../api/types";
+import { Checkbox } from "../components/Checkbox";
 import { Notice } from "../components/Notice";
 
 /** What a drain or a move loses, in its plan or in its result: one line for each kind. */
@@ -14,4 +15,8 @@ export function Losses({ of: { losses = [] } = {}, isPlan }: { of?: WithLosses; 
       ))}
     </Notice>
   );
+}
+
+export function LosslessCheckbox(props: { checked: boolean; onChange: (checked: boolean) => void }) {
+  return <Checkbox {...props}>Refuse to lose any state or child</Checkbox>;
 }

@@ -4,6 +4,7 @@ import type { Get } from "../api/client";
 import { absentIf, Problem } from "../api/problem";
 import type { Kind, List, MessageType } from "../api/types";
 import { path } from "../api/url";
+import { Checkbox } from "../components/Checkbox";
 import { Field } from "../components/Field";
 import { Notice, ProblemNotice } from "../components/Notice";
 import { usePoll } from "../state/poll";
@@ -84,14 +85,12 @@ export function MessageDialog({
           }
         />
       ))}
-      <label class="check">
-        <input
-          type="checkbox"
-          checked={form.asJson}
-          onChange={() => setForm({ ...form, asJson: !form.asJson, entries: new Map() })}
-        />
+      <Checkbox
+        checked={form.asJson}
+        onChange={() => setForm({ ...form, asJson: !form.asJson, entries: new Map() })}
+      >
         Enter the whole message as JSON
-      </label>
+      </Checkbox>
       {problem && <ProblemNotice problem={problem} />}
       {mistake && (
         <Notice tone="bad" title="The JSON is invalid.">

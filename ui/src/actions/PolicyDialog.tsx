@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import type { PlacementRule, Policy } from "../api/types";
+import { Checkbox } from "../components/Checkbox";
 import { Field } from "../components/Field";
 import { useCluster } from "../state/cluster";
 import { Confirm } from "./Confirm";
@@ -26,16 +27,15 @@ function Choices({ label, known, value = [], onChange }: ChoicesProps) {
       <span>{label}</span>
       <div class="choices">
         {names.map((name) => (
-          <label key={name} class="check">
-            <input
-              type="checkbox"
-              checked={value.includes(name)}
-              onChange={() =>
-                onChange(value.includes(name) ? value.filter((one) => one !== name) : [...value, name])
-              }
-            />
+          <Checkbox
+            key={name}
+            checked={value.includes(name)}
+            onChange={() =>
+              onChange(value.includes(name) ? value.filter((one) => one !== name) : [...value, name])
+            }
+          >
             {name}
-          </label>
+          </Checkbox>
         ))}
       </div>
     </div>
@@ -90,14 +90,12 @@ export function PolicyDialog({ policies, scope }: { policies: PlacementRule[]; s
       {choices("preferNodeZones", "Preferred node zones", zones)}
       {choices("excludeNodeZones", "Excluded node zones", zones)}
       {(zones.length > 0 || before.spreadNodeZones) && (
-        <label class="check">
-          <input
-            type="checkbox"
-            checked={policy.spreadNodeZones ?? false}
-            onChange={() => edit({ spreadNodeZones: !policy.spreadNodeZones })}
-          />
+        <Checkbox
+          checked={policy.spreadNodeZones ?? false}
+          onChange={() => edit({ spreadNodeZones: !policy.spreadNodeZones })}
+        >
           Spread over node zones
-        </label>
+        </Checkbox>
       )}
     </Confirm>
   );

@@ -1,15 +1,23 @@
 import { useState } from "preact/hooks";
+import { Checkbox } from "../components/Checkbox";
 import { Field } from "../components/Field";
+import { requireLossless } from "./change";
 import { Confirm } from "./Confirm";
 import { KindField } from "./KindField";
+import { LosslessCheckbox } from "./Losses";
 import { rebalance } from "./placement";
 
 export function RebalanceDialog() {
   const [by, setBy] = useState("count");
   const [kind, setKind] = useState("");
   const [movesNew, setMovesNew] = useState(false);
+  const [isLossless, setLossless] = useState(false);
   return (
-    <Confirm verb="Rebalance" subject="the cluster" change={rebalance(by, kind, movesNew)}>
+    <Confirm
+      verb="Rebalance"
+      subject="the cluster"
+      change={requireLossless(rebalance(by, kind, movesNew), isLossless)}
+    >
       <Field label="By">
         <select value={by} onChange={(event) => setBy(event.currentTarget.value)}>
           <option value="count">Count of actors and grains</option>
@@ -17,10 +25,10 @@ export function RebalanceDialog() {
         </select>
       </Field>
       <KindField all="All kinds" value={kind} onChange={setKind} />
-      <label class="check">
-        <input type="checkbox" checked={movesNew} onChange={() => setMovesNew(!movesNew)} />
+      <Checkbox checked={movesNew} onChange={setMovesNew}>
         Also actors that have started or moved in the last minute
-      </label>
+      </Checkbox>
+      <LosslessCheckbox checked={isLossless} onChange={setLossless} />
     </Confirm>
   );
 }

@@ -1,7 +1,7 @@
 import { splitGrainId, type Target } from "../api/address";
 import { path, type Query } from "../api/url";
 import type { DeadLetter, Member, Operation, Schedule } from "../api/types";
-import { flag, type Words } from "../text/shell";
+import { flag, switchFlag, type Words } from "../text/shell";
 
 /** A request that supports dry runs, and the command that does the same. */
 export interface Change {
@@ -19,11 +19,27 @@ export interface Change {
 export const optionsOf = ({ method, query, body = {}, refusesKey }: Change) =>
   method === "DELETE" ? { method, query } : { method: method ?? ("POST" as const), query, body, refusesKey };
 
-export function maintain(action: "cordon" | "uncordon" | "drain", node: string, reason?: string): Change {
+/** Adds `requireLossless` to a drain, a move or a rebalance. Release 3.0 refuses it, so its default is omitted. */
+export function requireLossless(change: Change, isRequired: boolean): Change {
+  if (!isRequired) return change;
+  return {
+    ...change,
+    body: { ...change.body, requireLossless: true },
+    command: [...change.command, "--require-lossless"],
+  };
+}
+
+/** Only a drain can be forced. */
+export function maintain(
+  action: "cordon" | "uncordon" | "drain",
+  node: string,
+  reason?: string,
+  isForced?: boolean,
+): Change {
   return {
     path: path`/v1/nodes/${node}/${action}`,
-    body: { reason: reason || undefined },
-    command: [action, node, ...flag("reason", reason)],
+    body: { reason: reason || undefined, force: isForced || undefined },
+    command: [action, node, ...flag("reason", reason), ...switchFlag("force", isForced)],
   };
 }
 

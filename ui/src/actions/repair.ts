@@ -1,4 +1,5 @@
 import { path } from "../api/url";
+import { switchFlag } from "../text/shell";
 import type { Change } from "./change";
 
 // The changes of durable state.
@@ -7,7 +8,7 @@ export function retryMessage(id: string, force: boolean): Change {
   return {
     path: path`/v1/state/messages/${id}/retry`,
     query: force ? { force } : undefined,
-    command: ["state", "retry", id, force ? "--force" : undefined],
+    command: ["state", "retry", id, ...switchFlag("force", force)],
   };
 }
 
@@ -35,6 +36,6 @@ export function resetProjection(projection: string, force: boolean): Change {
   return {
     path: path`/v1/projections/${projection}/reset`,
     body: { force },
-    command: ["projection", "reset", projection, force ? "--force" : undefined],
+    command: ["projection", "reset", projection, ...switchFlag("force", force)],
   };
 }

@@ -5,6 +5,10 @@ export function flag(name: string, value?: string): Words {
   return value ? [`--${name}`, value] : [];
 }
 
+export function switchFlag(name: string, isSet?: boolean): Words {
+  return isSet ? [`--${name}`] : [];
+}
+
 /**
  * Names may come from a link that a stranger has sent. So a copied command must neither run another command, nor
  * have a hidden character or an option such as --endpoint=URL, which would send the user's token elsewhere.

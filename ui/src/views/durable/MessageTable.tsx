@@ -5,6 +5,7 @@ import { cancelReminder, dropMessage, retryMessage } from "../../actions/repair"
 import { activityName, type StoredMessage } from "../../api/durable";
 import type { Query } from "../../api/url";
 import { Badge } from "../../components/Badge";
+import { Checkbox } from "../../components/Checkbox";
 import { Message } from "../../components/Json";
 import { Pager } from "../../components/Pager";
 import { Table, type Column } from "../../components/Table";
@@ -53,10 +54,9 @@ function RetryDialog({ row }: { row: StoredMessage }) {
   return (
     <Confirm verb="Retry" subject={row.id} change={retryMessage(row.id, isForced)}>
       {!row.due && row.maxAttempts !== undefined && (
-        <label class="check">
-          <input type="checkbox" checked={isForced} onChange={() => setForced(!isForced)} />
+        <Checkbox checked={isForced} onChange={setForced}>
           The sender has neither undone nor repeated it
-        </label>
+        </Checkbox>
       )}
     </Confirm>
   );

@@ -6,6 +6,7 @@ import type { Projection } from "../../api/durable";
 import type { List } from "../../api/types";
 import { Badge } from "../../components/Badge";
 import { Card } from "../../components/Card";
+import { Checkbox } from "../../components/Checkbox";
 import { Table, type Column } from "../../components/Table";
 import { TargetLink } from "../../components/TargetLink";
 import { usePoll } from "../../state/poll";
@@ -16,10 +17,9 @@ function ResetDialog({ name }: { name: string }) {
   const [isForced, setForced] = useState(false);
   return (
     <Confirm verb="Reset" subject={name} change={resetProjection(name, isForced)}>
-      <label class="check">
-        <input type="checkbox" checked={isForced} onChange={() => setForced(!isForced)} />
+      <Checkbox checked={isForced} onChange={setForced}>
         Also if events have expired, which the projection would then lack
-      </label>
+      </Checkbox>
     </Confirm>
   );
 }
