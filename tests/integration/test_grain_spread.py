@@ -1,5 +1,6 @@
 """Tests that active grains are spread over the members. tests/unit/testkit/grain_spread_test.cc has the details."""
 import json
+import re
 
 import pytest
 
@@ -64,3 +65,10 @@ def test_a_new_member_gets_its_share_of_the_grains(folder):
                 wait_for_members(second.ready(), [cluster.id(0), cluster.id(1)])
                 eventually("the carts are spread", lambda: shop.grain_counts((first, second), shop.CART) == [15, 15])
                 assert {ask(second, cart, "shop.Get")["value"] for cart in CARTS} == {7}
+
+                def each_move_is_counted_in_an_event():
+                    reasons = [event["reason"] for event in request(first, "GET", "/v1/events?type=grain.moved")[1]["items"]]
+                    pattern = rf"from {cluster.id(0)} to {cluster.id(1)}: (\d+) of kind {shop.CART}, to spread the grains by count"
+                    # A grain that has missed its target moves again.
+                    assert sum(int(re.fullmatch(pattern, reason)[1]) for reason in reasons) >= 15, reasons
+                eventually(each_move_is_counted_in_an_event)

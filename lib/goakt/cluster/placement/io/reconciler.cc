@@ -106,6 +106,21 @@ class ShedRound final : public PlanObserver {
   std::uint64_t moved_ = 0;
 };
 
+// A spread has one event for each transfer. Only the sources know the names of the grains, and an
+// event for each of thousands would displace all others.
+void report_spread(const PlacementDependencies& cluster, const PlacementService& placement,
+                   const std::vector<TransferOutcome>& outcomes) {
+  for (const TransferOutcome& outcome : outcomes) {
+    if (outcome.moved == 0) continue;
+    const wire::HandOverGrains& request = outcome.transfer.request;
+    cluster.on_event("grain.moved", "",
+                     "from " + placement.name_of(outcome.transfer.from.id) + " to " +
+                         placement.name_of(MemberId(request.target)) + ": " +
+                         std::to_string(outcome.moved) + " of kind " + request.kind +
+                         ", to spread the grains by count");
+  }
+}
+
 std::vector<PlacedActor> list_outboxes(ActorSystem& system, const MemberId& self) {
   std::vector<PlacedActor> outboxes;
   for (const reliable::FlowStatus& flow : reliable::Flows::of(system).status()) {
@@ -275,6 +290,7 @@ coro::Task<> Reconciler::fulfil(Run& run, MoveJob job) {
   LoggedRun log(cluster_.log, job.wishes);
   const Execution execution = co_await execute(placement_, job, log, run.stop.get_token());
   const bool has_spread = log.finish();
+  report_spread(cluster_, placement_, execution.grains);
   if (job.wishes.balance && !run.stop.stop_requested()) {
     // An execution fails if a member does not respond, and that one must not miss its share.
     spread_at_ =
