@@ -7,15 +7,17 @@ import threading
 
 import pytest
 
+from support import build
 from support.actors import actors_of, spawn_busy
 from support.admin import request
-from support.cluster import rows, start_node, wait_for_members, wait_for_partitions
+from support.cluster import members, rows, start_node, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE, Etcd
 from support.findings import check_says, check_says_healthy
 from support.network import PORTS
 from support.waiting import eventually
 
 HAS_LOST = "this side of the split has lost; actors stop"
+NOT_SPREAD = "grains are not spread, because a member does not respond"
 
 pytestmark = pytest.mark.slow
 
@@ -25,10 +27,11 @@ def id_of(host):
 
 
 @contextlib.contextmanager
-def cluster_on(folder, hosts, *flags, etcd=None):
+def cluster_on(folder, hosts, *flags, etcd=None, environment=None):
     """Starts a node on each host. The first node is the oldest."""
     with contextlib.ExitStack() as stack:
-        nodes = [stack.enter_context(start_node(folder, hosts[:number + 1], number, etcd, flags=flags)).ready() for number in range(len(hosts))]
+        nodes = [stack.enter_context(start_node(folder, hosts[:number + 1], number, etcd, flags, environment)).ready()
+                 for number in range(len(hosts))]
         for node in nodes:
             wait_for_members(node, [id_of(host) for host in hosts])
         wait_for_partitions(*nodes)
@@ -88,6 +91,51 @@ def test_a_rebalance_continues_when_its_member_has_lost_only_etcd(folder, networ
         assert resumed[0]["type"] == "placement.rebalance"
         # A shutdown would wait for the busy actor, or for etcd.
         for node in (oldest, second, owner):
+            node.kill()
+
+
+@contextlib.contextmanager
+def kept_busy(node, grains):
+    def call(grain):
+        while not done.is_set():
+            request(node, "POST", f"/v1/grains/{grain}/ask", {"type": "grains.Work", "message": {"ms": 100}})
+
+    done = threading.Event()
+    with concurrent.futures.ThreadPoolExecutor(len(grains)) as pool:
+        callers = pool.map(call, grains)
+        try:
+            yield
+        finally:
+            done.set()
+        list(callers)
+
+
+@pytest.mark.long(minutes=0.4)
+def test_work_is_balanced_without_a_member_that_does_not_respond(folder, network):
+    *hosts, _ = network.hosts
+    # Without the resolver, the member with the closed port does not isolate itself.
+    flags = (f"--plugin={build.plugin('grain_plugin')}", f"--state.sqlite.path={folder}/state.db", "--system.dispatcher-workers=1", "--admin.rate=0",
+             "--cluster.split-brain.strategy=off", "--cluster.grain-rebalance-delay=1s")
+    grains = [f"grains.busy/{number}" for number in range(4)]
+    with Etcd(folder, host=network.hosts[3]) as etcd, cluster_on(folder, hosts, *flags, etcd=etcd, environment={"GRAINS_BUSY": "1"}) as nodes:
+        coordinator, idle, _ = nodes
+        for grain in grains:
+            assert request(coordinator, "POST", f"/v1/grains/{grain}/activate", {})[1]["node"] == id_of(hosts[0])
+        eventually("all members have reported their work", lambda: all("work" in member for member in rows(coordinator, "members")[0]))
+        hosts[2].drop(hosts[0], port=PORTS["remoting"])
+
+        # This change of the members starts a spread, which needs the counts of all of them, and fails from now on.
+        idle.ctl("cordon", "self")
+        eventually("the coordinator sees the cordon", lambda: members(coordinator)[id_of(hosts[1])]["state"] == "cordoned")
+        coordinator.said(NOT_SPREAD)
+        idle.ctl("uncordon", "self")
+
+        with kept_busy(coordinator, grains):
+            moves = eventually("a grain moves", lambda: request(coordinator, "GET", "/v1/events?type=grain.moved")[1]["items"], 120)
+        assert all(move["reason"].startswith(f"from {id_of(hosts[0])} to {id_of(hosts[1])}: it takes") for move in moves), moves
+        assert {line["member"] for line in coordinator.said("work is balanced without a member that does not respond")} == {id_of(hosts[2])}
+        # A shutdown would wait for the member that does not respond.
+        for node in nodes:
             node.kill()
 
 
