@@ -403,6 +403,24 @@ groups:
           description: Run goaktctl cluster check, which names its holder.
           runbook_url: docs/operations/troubleshooting.md#old-snapshot
 
+      - alert: GoaktWraparoundNear
+        expr: max by (job) (goakt_state_transaction_id_age) >= 1.5e9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The database server of {{ $labels.job }} will refuse all writes unless it is vacuumed.
+          description: Run goaktctl cluster check, which names the database.
+          runbook_url: docs/operations/troubleshooting.md#wraparound
+
+      - alert: GoaktDatabaseWarns
+        expr: max by (job) (goakt_state_database_warning) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The database of {{ $labels.job }} keeps sending warnings, or denies a statistic.
+          description: Run goaktctl cluster check, which quotes the server.
+          runbook_url: docs/operations/troubleshooting.md#database-warning
+
       - alert: GoaktDurableMessagesDelayed
         expr: max by (job) (goakt_state_message_delay_seconds) > 60
         for: 2m

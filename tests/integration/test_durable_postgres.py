@@ -4,9 +4,11 @@ import contextlib
 import itertools
 import json
 import math
+import os
 import pathlib
 import secrets
 import signal
+import socket
 import threading
 import time
 
@@ -17,14 +19,16 @@ from support.admin import UnixConnection, get, metric, request, status_of
 from support.api import REQUEST_TIMEOUT_MS
 from support.certificates import make_loopback_certificate
 from support.cluster import Cluster, three_nodes
+from support.dnsmasq import NameServer
 from support.findings import check_says, check_says_healthy
 from support.ledger import KIND, TALLY, Call, Ledger, Outcome, activate, ask, ask_tally, message, node_flags
 from support.mounts import small_disk
 from support.node import Node, run_goaktd
 from support.pgbouncer import PgBouncer
+from support.ports import free_ports
 from support.postgres import PASSWORD, USER, Postgres, url_of
 from support.postgres_proxy import PostgresProxy
-from support.waiting import DEADLINE, becomes, eventually
+from support.waiting import DEADLINE, becomes, eventually, invariant
 
 # For tests that wait until the database counts as unavailable. On a busy machine, any ask can then fail with state-unavailable.
 SHORT_TIMEOUT = "--state.timeout=2s"
@@ -359,6 +363,85 @@ def test_saves_wait_while_the_synchronous_standby_is_missing(folder, database, b
         bank.pay(node)
         assert told < bank.audit(node, database)
         assert "discarded its uncommitted changes" not in node.log()
+
+
+@pytest.mark.slow
+def test_an_overdue_vacuum_fails_no_call_and_hides_no_cancelled_wait_for_the_standby(folder, bank):
+    database = Postgres(folder, "wal_level=logical", "lc_messages=C.UTF-8", "client_min_messages=error")
+    database.options["env"] = {**os.environ, "LANGUAGE": "de"}
+    with database, concurrent.futures.ThreadPoolExecutor(1) as pool:
+        database.age(2 ** 31 - 20_000_000)
+        with node_with("ab", folder, database.url, LONG_TIMEOUT) as node:
+            assert bank.transfer(node).outcome == Outcome.DONE
+            found = check_says(node, {"wraparound": "2100 million", "database-warning": ""})
+            assert "Transaktionen gevacuumt werden" in found["database-warning"]["detail"]
+            assert metric(node, "goakt_state_transaction_id_age") > 2_100_000_000
+            assert metric(node, "goakt_state_database_warning") == 1
+
+            database.configure("synchronous_standby_names", "missing")
+            # Commits wait only after the checkpointer has read the setting.
+            database.sql("CHECKPOINT", "CHECKPOINT")
+            call = pool.submit(bank.transfer, node)
+
+            def cancel_waits():
+                invariant(not call.done(), "a call was answered although the standby lacks its commit")
+                return database.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query LIKE '%save%'")
+            for _ in range(3):
+                eventually("a save waits for the standby", cancel_waits)
+            assert not call.done()
+            database.configure("synchronous_standby_names", "")
+            assert call.result().outcome == Outcome.DONE
+            assert len(bank.audit(node, database)) == 2
+
+
+@pytest.mark.slow
+def test_the_warning_of_a_trigger_fails_no_call(folder, database, bank):
+    with node_with("ab", folder, database.url, LONG_TIMEOUT) as node:
+        database.sql("CREATE FUNCTION complain() RETURNS trigger AS $$ BEGIN RAISE WARNING 'audited'; RETURN NULL; END $$ LANGUAGE plpgsql",
+                     "CREATE CONSTRAINT TRIGGER audit AFTER UPDATE ON goakt.actors INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION complain()")
+        assert bank.transfer(node).outcome == Outcome.DONE
+
+
+@pytest.mark.privileged
+@pytest.mark.parametrize("source", ["name", "service", "environment"])
+def test_the_primary_is_found_behind_a_silent_address_and_a_reader(folder, bank, source):
+    # The resolver sorts these in the same order, by the prefix that they share with the source address.
+    addresses, [port] = ("127.0.0.1", "127.0.0.2", "127.0.0.4"), free_ports(1)
+    (folder / "services").write_text(f"[shop]\nhost={','.join(addresses)}\n", encoding="ascii")
+    environment = {"PGSERVICEFILE": str(folder / "services"), "PGHOST": ",".join(addresses) if source == "environment" else "unused.test"}
+    url = f"port={port} dbname=postgres user={USER} password={PASSWORD} " + {
+        "name": "host=db.test", "service": "service=shop", "environment": "target_session_attrs=read-write"}[source]
+    with NameServer(folder, *(f"--host-record=db.test,{address}" for address in addresses)) as names, \
+            socket.create_server((addresses[0], port)), Postgres(folder, listen=(addresses[2], port)) as primary, \
+            Postgres(folder, name="reader", listen=(addresses[1], port), standby_of=primary) as reader:
+        flags = *node_flags(url), "--state.timeout=3s"
+        eventually("the check finds the primary", lambda: run_goaktd(
+            *flags, "config", "check", "--connect", env={**os.environ, **environment}, preexec_fn=names.use).returncode == 0)
+        with Node(folder / "node", "--cluster", "--remoting.bind=127.0.0.1", *flags, *(
+                f"--{key}={number}" for key, number in zip(("remoting.port", "cluster.discovery-port", "cluster.peers-port"), free_ports(3))),
+                  environment=environment, preexec_fn=names.use) as node:
+            bank.pay(node.ready())
+            bank.audit(node, primary)
+            if source == "name":
+                reader.catch_up_with(primary)
+                primary.stop()
+                reader.promote()
+                bank.pay(node)
+                bank.audit(node, reader)
+
+
+@pytest.mark.privileged
+def test_a_silent_name_server_keeps_a_node_neither_from_the_next_host_nor_from_stopping(folder, database, bank):
+    url = f"host=db.test,{database.address} port={database.port} dbname=postgres user={USER} password={PASSWORD}"
+    with NameServer(folder) as names:
+        names.process.send_signal(signal.SIGSTOP)
+        # A lookup then outlasts all deadlines of this test.
+        with Node(folder / "node", *node_flags(url), SHORT_TIMEOUT, environment={"RES_OPTIONS": "timeout:30 attempts:5"},
+                  preexec_fn=names.use) as node:
+            bank.pay(node.ready())
+            database.stop()
+            bank.wait_until_unavailable(node, "the host name was not resolved within the timeout")
+            node.stop()
 
 
 @pytest.mark.slow

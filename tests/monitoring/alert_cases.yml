@@ -285,6 +285,22 @@ tests:
         exp_samples:
           - {value: 1, labels: '{alertname="GoaktOldSnapshot", severity="warning", job="goakt"}'}
 
+  - name: A vacuum is overdue
+    interval: 1m
+    input_series:
+      - {series: 'up{job="goakt", instance="a"}', values: 1x20}
+      - {series: 'goakt_state_transaction_id_age{job="goakt", instance="a"}', values: 1400000000x9 2120000000x10}
+      - {series: 'goakt_state_database_warning{job="goakt", instance="a"}', values: 0x6 1 1 0 1x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 18m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktWraparoundNear", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktDatabaseWarns", severity="warning", job="goakt"}'}
+
   - name: Two clusters use one store
     interval: 1m
     input_series:

@@ -42,13 +42,14 @@ class Postgres(Server):
     settings    of the form "name=value"
     tls         refuses connections without TLS; `certificate` is then the file for sslrootcert, valid for 127.0.0.1
     standby_of  makes it a copy of that server, which must be running; see require_standby() and promote()
+    listen      an address and a port, for servers that share a DNS name
     """
     template = None
 
-    def __init__(self, folder, *settings, name="postgres", tls=False, host=None, standby_of=None):
+    def __init__(self, folder, *settings, name="postgres", tls=False, host=None, standby_of=None, listen=None):
         self.programs = find_programs() or pytest.skip("PostgreSQL is not installed; apt-get install postgresql")
         self.name, self.host = name, host
-        self.address, (self.port,) = host.address if host else "127.0.0.1", free_ports(1)
+        self.address, self.port = listen or (host.address if host else "127.0.0.1", *free_ports(1))
         self.endpoint = f"{self.address}:{self.port}"
         self.url = url_of(self)
         # PostgreSQL refuses to run as root.
@@ -161,6 +162,20 @@ class Postgres(Server):
         self.run("pg_upgrade", f"--old-bindir={self.programs}", f"--old-datadir={old}", f"--new-datadir={self.data}", f"--username={USER}",
                  f"--old-options={rules}", f"--new-options={rules}", "--link")
         shutil.rmtree(old)
+        self.start()
+        self.wait_until_ready()
+
+    def age(self, transactions):
+        """Restarts this server as if that many transactions had passed a forgotten slot. It requires wal_level=logical."""
+        self.sql("SELECT pg_create_logical_replication_slot('forgotten', 'pgoutput')")
+        oldest = self.sql("SELECT min(datfrozenxid::text::bigint) FROM pg_database")
+        self.process.send_signal(signal.SIGINT)
+        self.process.wait(DEADLINE)
+        # A file of pg_xact has 2 bits for each of 2 ** 20 transactions.
+        segment = self.data / f"pg_xact/{transactions >> 20:04X}"
+        segment.write_bytes(bytes(1 << 18))
+        os.chown(segment, self.data.stat().st_uid, self.data.stat().st_gid)
+        self.run("pg_resetwal", f"--next-transaction-id={transactions}", f"--oldest-transaction-id={oldest}", self.data)
         self.start()
         self.wait_until_ready()
 

@@ -31,8 +31,6 @@ NAMES = {
     r"\b(account|cart)\b": COUNTER,
     r"\.balance\b": ".value",
     r"shop\.AddItem --json '.*'": "durable.Add --json '{}'",
-    # The superuser of the tests has the name that the page gives to a new user.
-    r"(USER|OWNER) goakt": r"\1 shop",
     r"/usr/share/goaktd/": f"{build.SOURCE}/packaging/",
     r"/etc/goaktd/proto/|/etc/prometheus/|/var/lib/goaktd/": "$PWD/",
 }
