@@ -58,10 +58,6 @@ Result<std::optional<ActorRow>> ServerConnection::get_actor(std::string_view id)
 
 Result<Vitals> ServerConnection::vitals() {
   Vitals vitals;
-  GOAKT_TRY(const Table sizes, execute_read("SELECT * FROM {schema}.table_sizes($1)"));
-  for (int i = 0; i < sizes.rows(); ++i)
-    vitals.tables.push_back(
-        {std::string(sizes.bytes(i, 0)), sizes.number(i, 1), sizes.number(i, 2)});
   vitals.problem = store_->recent_warning();
   // A server may deny one of its statistics to this role, which must not hide the others.
   const auto read_statistic = [&](const char* sql) -> Result<Table> {
@@ -70,6 +66,10 @@ Result<Vitals> ServerConnection::vitals() {
     if (vitals.problem.empty()) vitals.problem = rows.error().message();
     return Table(nullptr);
   };
+  GOAKT_TRY(const Table sizes, read_statistic("SELECT * FROM {schema}.table_sizes($1)"));
+  for (int i = 0; i < sizes.rows(); ++i)
+    vitals.tables.push_back(
+        {std::string(sizes.bytes(i, 0)), sizes.number(i, 1), sizes.number(i, 2)});
   GOAKT_TRY(const Table oldest, read_statistic("SELECT * FROM {schema}.oldest_snapshot($1)"));
   if (oldest.rows() != 0)
     vitals.oldest_snapshot =
