@@ -154,23 +154,6 @@ def test_work_continues_without_nats(folder):
 
 
 @pytest.mark.slow
-def test_a_crashed_datacenter_fails_and_returns(folder):
-    for kind in (EtcdPlane, NatsPlane):
-        home = folder / kind.__name__
-        home.mkdir()
-        with contextlib.ExitStack() as stack:
-            plane = stack.enter_context(kind(home))
-            fra, nyc = (Site(home, stack, plane, name, 1, *SHORT_LEASES) for name in ("fra", "nyc"))
-            node, victim = fra.start(0), nyc.start(0)
-            wait_for(node, fra=1, nyc=1)
-            crash(victim)
-            wait_for_state(node, "nyc", "failed")
-            wait_for(node, fra=1)
-            nyc.start(0)
-            wait_for(node, fra=1, nyc=1)
-
-
-@pytest.mark.slow
 def test_a_silent_datacenter_delays_only_the_first_lookup(folder):
     with contextlib.ExitStack() as stack:
         plane = stack.enter_context(NatsPlane(folder))

@@ -70,4 +70,5 @@ def test_the_bucket_has_the_same_parameters_as_that_of_goakt(folder):
         wait_for(node, cpp=1)
         ours, theirs = (plane.request(f"$JS.API.STREAM.INFO.KV_{name}")["config"] for name in ("ours", "goakt_datacenters"))
         assert ours["max_age"] == 30 * 10**9, "maximum age"
-        assert {key for key in {*ours, *theirs} if ours.get(key) != theirs.get(key)} == {"name", "subjects"}
+        assert {key for key in {*ours, *theirs} if ours.get(key) != theirs.get(key)} == {"name", "subjects", "allow_direct"}
+        assert not ours["allow_direct"], "GoAkt reads from the leader of the replicas"

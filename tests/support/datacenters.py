@@ -67,7 +67,7 @@ class Site(Cluster):
         return self.stack.enter_context(Node(
             home, "--cluster.enabled=true", f"--discovery.static.hosts=127.0.0.1:{self.gossip[0]}",
             f"--cluster.discovery-port={self.gossip[number]}", f"--cluster.peers-port={self.peers[number]}",
-            f"--remoting.port={self.remoting[number]}", *self.flags, *flags)).ready()
+            f"--remoting.port={self.remoting[number]}", *self.flags, *flags, environment=self.environment)).ready()
 
     def start_all(self):
         return [self.start(number) for number in range(len(self.gossip))]

@@ -31,12 +31,12 @@ class Nats(Server):
 class NatsMember(Server):
     """A server of a cluster, with TLS and the user `admin`. Write the file `configuration` before it starts."""
 
-    def __init__(self, folder, program, certificate, admin_password, environment):
+    def __init__(self, folder, program, authority, admin_password, environment):
         requires(program, "apt-get install nats-server")
         folder.mkdir()
         self.name, self.data, self.configuration = folder.name, folder / "data", folder / "nats-server.conf"
         self.port, self.monitor = free_ports(2)
-        self.tls, self.admin_password = ssl.create_default_context(cafile=certificate), admin_password
+        self.authority, self.admin_password = authority, admin_password
         super().__init__([shutil.which(program), "--config", self.configuration, "--http_port", str(self.monitor)], folder / "nats.log",
                          env=environment)
 
@@ -45,10 +45,17 @@ class NatsMember(Server):
         with urllib.request.urlopen(f"http://127.0.0.1:{self.monitor}/healthz", timeout=5):
             return True
 
+    def followers(self):
+        """On the leader of JetStream, returns the names of the servers that are current, including its own."""
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.monitor}/jsz", timeout=5) as response:
+            group = json.load(response).get("meta_cluster", {})
+        current = {one["name"] for one in group.get("replicas", []) if one["current"] and not one.get("offline")}
+        return {self.name, *current} if group.get("leader") == self.name else set()
+
     def request(self, subject, body=None):
         with socket.create_connection(("127.0.0.1", self.port), 5) as plain:
             plain.makefile("rb", buffering=0).readline()
-            with self.tls.wrap_socket(plain, server_hostname="127.0.0.1") as connection:
+            with ssl.create_default_context(cafile=self.authority).wrap_socket(plain, server_hostname="127.0.0.1") as connection:
                 return exchange(connection, {"user": "admin", "pass": self.admin_password}, subject, body)
 
 

@@ -33,11 +33,11 @@ def replaced(text, names):
 
 
 def conda_program(name):
-    """Returns the path of conda-forge's build of a program, which comes after Debian's in PATH. Skips the test without it."""
+    """Returns the path of a program that `scripts/test conda` has installed, which comes after Debian's in PATH. Skips the test without it."""
     for folder in map(pathlib.Path, os.get_exec_path()):
         if (folder.parent / "conda-meta").is_dir() and (folder / name).exists():
             return folder / name
-    return pytest.skip(f"conda-forge's {name} is not in PATH; `scripts/test conda` installs it, and needs micromamba")
+    return pytest.skip(f"a current {name} is not in PATH; `scripts/test conda` installs it, and needs micromamba")
 
 
 class Relay:
@@ -115,6 +115,11 @@ class ClusteredService:
     def block(self, heading, language):
         return replaced(page_block(self.PAGE, heading, language), self.names)
 
+    def run(self, commands, **environment):
+        result = subprocess.run(["bash", "-e", "-c", commands], cwd=self.folder, capture_output=True, text=True, timeout=DEADLINE, check=False,
+                                env={"PATH": f"{build.goaktd().parent}:/usr/bin:/bin", **environment})
+        assert result.returncode == 0, result.stderr
+
     def flags_for(self, heading):
         path = self.folder / f"{self.PAGE}-{heading.lower().replace(' ', '-')}.toml"
         path.write_text(self.block(heading, "toml"), encoding="utf-8")
@@ -153,11 +158,12 @@ class ClusteredService:
                 self.members[number].stop()
 
     def restart(self, *numbers):
-        """Starts members with the data that they had, and waits until the service is available."""
+        """Starts members with the data that they had, and waits until the service is available. Only then do nodes reach them."""
         for number in numbers:
             self.members[number].start()
-            self.relays[number].start()
         self.wait_until_available()
+        for number in numbers:
+            self.relays[number].start()
 
     def wait_until_available(self):
         def look():
@@ -203,13 +209,13 @@ class NatsService(ClusteredService):
     PAGE, SECRET = "nats", "NATS_PASSWORD"
 
     def __init__(self, folder, *uses, program="nats-server"):
-        certificate, key = make_loopback_certificate(folder, "nats")
+        certificate = folder / "nats/ca.crt"
         members = [NatsMember(folder / f"nats-{number + 1}", program, certificate, ADMIN_PASSWORD,
                               {self.SECRET: PASSWORD, "NATS_ADMIN_PASSWORD": ADMIN_PASSWORD}) for number in range(self.SIZE)]
         super().__init__(folder, uses, members, [member.port for member in members])
         routes = free_ports(self.SIZE)
-        self.names = {"/etc/goaktd/nats-ca.crt": certificate, "/etc/nats/ca.crt": certificate, "/etc/nats/tls.crt": certificate,
-                      "/etc/nats/tls.key": key}
+        self.run(re.sub(r"--host \S+", "--host 127.0.0.1", page_block(self.PAGE, "The servers", "sh")))
+        self.names = {"/etc/goaktd/nats-ca.crt": certificate, "/etc/nats/": f"{folder}/nats/"}
         for number in range(self.SIZE):
             self.names[f"nats-{number + 1}.example.com:4222"] = self.addresses[number]
             self.names[f"nats-{number + 1}.example.com:6222"] = f"127.0.0.1:{routes[number]}"
@@ -230,7 +236,9 @@ class NatsService(ClusteredService):
         return self.running()[0].request(subject, body)
 
     def is_available(self):
-        return all(member.is_ready() for member in self.running())
+        """A server can be healthy before the leader knows it. A stream that is created then gets no replica there."""
+        names = {member.name for member in self.running()}
+        return all(member.is_ready() for member in self.running()) and any(member.followers() >= names for member in self.running())
 
     def grant(self):
         """The users are in the configuration."""
@@ -263,11 +271,8 @@ class EtcdService(ClusteredService):
         return all(member.succeeds("get", "health") for member in self.running())
 
     def grant(self):
-        commands = "".join(self.block(heading, "sh") for heading in ("The servers", *self.uses))
-        result = subprocess.run(["bash", "-e", "-c", commands], capture_output=True, text=True, timeout=DEADLINE, check=False, env={
-            "PATH": "/usr/bin:/bin", "ETCDCTL_ENDPOINTS": self.members[0].endpoint, "ETCDCTL_CACERT": str(self.certificate),
-            "ETCD_ROOT_PASSWORD": ADMIN_PASSWORD, **self.environment})
-        assert result.returncode == 0, result.stderr
+        self.run("".join(self.block(heading, "sh") for heading in ("The servers", *self.uses)), **self.environment,
+                 ETCDCTL_ENDPOINTS=self.members[0].endpoint, ETCDCTL_CACERT=str(self.certificate), ETCD_ROOT_PASSWORD=ADMIN_PASSWORD)
 
     def erase(self, member):
         shutil.rmtree(member.data)
