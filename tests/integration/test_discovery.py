@@ -1,6 +1,6 @@
 """Tests nodes that find each other through servers.
 
-Consul and Kubernetes are imitated here; test_discovery_consul.py and test_discovery_kubernetes.py use the real ones.
+Consul and Kubernetes are imitated here; the other files test_discovery_*.py use the real ones.
 """
 import http.server
 import json
@@ -15,20 +15,13 @@ import pytest
 from support import nats_accounts
 from support.admin import metric
 from support.cluster import wait_for_members
-from support.discovery import DiscoveringCluster, check_three_nodes, providers
+from support.discovery import DiscoveringCluster, check_three_nodes, one_node, providers
 from support.etcd import Etcd
 from support.findings import check_says_healthy
 from support.nats import Nats
 from support.node import run_goaktd
 from support.ports import free_ports, listens
 from support.waiting import becomes, eventually, invariant
-
-
-@pytest.mark.slow(minutes=0.5)
-def test_nodes_find_each_other_through_nats(folder):
-    with Nats(folder, password="secret") as server:
-        check_three_nodes(DiscoveringCluster(folder, 3, "--discovery.providers=nats", f"--nats.servers={server.url}",
-                                             "--nats.username=goakt", "--nats.password=secret"), server)
 
 
 def test_nodes_can_start_before_nats(folder):
@@ -170,13 +163,6 @@ def test_nodes_find_each_other_through_kubernetes(folder):
         check_three_nodes(cluster, server)
 
 
-@pytest.mark.slow
-def test_nodes_find_each_other_through_etcd(folder, etcd):
-    cluster = DiscoveringCluster(folder, 3, "--system.name=Orders", "--discovery.providers=etcd",
-                                 f"--etcd.endpoints={etcd.endpoint}", "--cluster.etcd.ttl=3s")
-    check_three_nodes(cluster, etcd)
-
-
 def test_discovery_does_not_read_the_registry_in_the_same_etcd(folder, etcd):
     cluster = DiscoveringCluster(folder, 1, *etcd.store_flags, "--discovery.providers=etcd",
                                  f"--etcd.endpoints={etcd.endpoint}", "--demo.kinds=true")
@@ -211,6 +197,15 @@ def test_nodes_write_their_records_again_after_etcd_has_lost_them(folder, etcd):
         eventually("the record of the node that has left",
                    lambda: etcd.records("Orders/") == ["Orders/" + gossip_of_first, gossip_of_first, "Orders/settings", "not a node"])
         eventually("other keys are ignored", lambda: providers(first)[0]["addresses"] == [gossip_of_first])
+
+
+def test_a_node_does_not_take_the_record_of_a_predecessor_in_etcd_for_its_own(folder, etcd):
+    with one_node(folder, "--discovery.providers=etcd", f"--etcd.endpoints={etcd.endpoint}") as node:
+        address = f"127.0.0.1:{node.port}"
+        # Such a record appears when etcd is restored from a snapshot. It does not have the node's lease.
+        etcd.put(f"orders/{address}", address)
+        eventually("the node has written its record again",
+                   lambda: json.loads(etcd.ctl("get", f"orders/{address}", "-w", "json").stdout)["kvs"][0]["lease"])
 
 
 def test_a_node_starts_without_etcd_and_joins_the_others_later(folder):

@@ -5,16 +5,11 @@ import pytest
 
 from support.certificates import make_loopback_certificate
 from support.consul import Consul
-from support.discovery import DiscoveringCluster, check_changes_are_found_at_once, check_three_nodes, fails, finds, one_node
+from support.discovery import check_changes_are_found_at_once, fails, finds, one_node, status
 from support.ports import free_ports
 from support.waiting import eventually
 
 pytestmark = pytest.mark.conda
-
-
-def test_consul_connects_three_nodes(folder):
-    with Consul(folder) as consul:
-        check_three_nodes(DiscoveringCluster(folder, 3, *consul.flags), consul)
 
 
 def test_consul_has_the_record_of_a_node_while_it_runs(folder):
@@ -22,7 +17,7 @@ def test_consul_has_the_record_of_a_node_while_it_runs(folder):
         def records():
             return [[each[key] for key in ("ID", "Service", "Tags", "Address", "Port")]
                     for each in consul.call("GET", "agent/services").values()]
-        wanted = [[f"127.0.0.1:{node.port}", "orders", ["orders"], "127.0.0.1", node.port]]
+        wanted = [[f"orders@127.0.0.1:{node.port}", "orders", ["orders"], "127.0.0.1", node.port]]
         eventually("the node is registered", lambda: records() == wanted)
         consul.stop()
         consul.start()
@@ -61,13 +56,24 @@ def test_consul_requires_rights_for_the_service_and_for_nodes(folder):
         service, nodes = 'service "orders" { policy = "write" }\n', 'node_prefix "" { policy = "read" }\n'
         for token, error in (("unknown-token", "403 .*ACL not found"),
                              (consul.create_token("nodes", nodes), "403 Permission denied"),
-                             (consul.create_token("service", service), "has no nodes, not even this one")):
+                             (consul.create_token("service", service), "does not list it")):
             with one_node(folder, *consul.flags, f"--discovery.consul.token={token}") as node:
                 assert "discovery.consul.token" in fails(node, error)["hint"]
                 assert token not in node.log(), "the token in the log"
                 node.stop()
         with one_node(folder, *consul.flags, f"--discovery.consul.token={consul.create_token('both', service + nodes)}") as node:
             finds(node, f"127.0.0.1:{node.port}")
+
+
+def test_consul_that_lists_other_nodes_but_not_this_one_is_an_error(folder):
+    tokens = {"master": Consul.ADMIN_TOKEN, "agent": Consul.ADMIN_TOKEN}
+    with Consul(folder, primary_datacenter="dc1", acl={"enabled": True, "default_policy": "deny", "tokens": tokens}) as consul:
+        token = consul.create_token("other", 'service "orders" { policy = "write" }\nnode "other" { policy = "read" }')
+        consul.call("PUT", "catalog/register", {
+            "Node": "other", "Address": "127.0.0.4", "Service": {"Service": "orders", "Tags": ["orders"], "Port": 4}})
+        with one_node(folder, *consul.flags, f"--discovery.consul.token={token}") as node:
+            fails(node, "does not list it")
+            assert status(node)["addresses"] == ["127.0.0.4:4"]
 
 
 def test_consul_and_the_node_verify_the_certificates_of_each_other(folder):

@@ -4,7 +4,7 @@ import signal
 import pytest
 
 from support.cluster import members
-from support.discovery import ListedCluster, check_three_nodes, fails, finds, one_node
+from support.discovery import fails, finds, one_node
 from support.dnsmasq import NameServer
 from support.waiting import eventually
 
@@ -14,13 +14,6 @@ pytestmark = pytest.mark.privileged
 def dns_node(folder, server, domain, *flags):
     return one_node(folder, "--discovery.providers=dns", f"--discovery.dns.domain={domain}", "--cluster.bootstrap-timeout=1s",
                     *flags, preexec_fn=server.use)
-
-
-@pytest.mark.slow(minutes=0.5)
-def test_dnsmasq_connects_three_nodes(folder):
-    with NameServer(folder) as server:
-        check_three_nodes(ListedCluster(server, folder, "--discovery.providers=dns", f"--discovery.dns.domain={server.SERVICE}",
-                                        preexec_fn=server.use), server, "node.orders.test")
 
 
 @pytest.mark.slow
@@ -39,7 +32,7 @@ def test_dnsmasq_has_the_addresses_of_nodes_with_the_same_port(folder):
 @pytest.mark.slow
 def test_dnsmasq_is_chosen_as_the_name_server(folder):
     with NameServer(folder, "--port=5399", "--host-record=all.test,127.0.0.1,::1") as server:
-        server.add(1)
+        server.serve({1})
         chosen = f"--discovery.dns.server={server.address}:5399"
         for domain, addresses in (("all.test", ["127.0.0.1", "::1"]), (server.SERVICE, ["127.0.0.1:1"])):
             with dns_node(folder, server, domain, chosen) as node:

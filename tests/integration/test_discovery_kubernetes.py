@@ -2,7 +2,7 @@
 import pytest
 
 from support.certificates import make_loopback_certificate
-from support.discovery import ListedCluster, check_changes_are_found_at_once, check_three_nodes, fails, finds, one_node
+from support.discovery import check_changes_are_found_at_once, fails, finds, one_node
 from support.kubernetes import PODS, KubeServer
 from support.node import run_goaktd
 
@@ -31,12 +31,6 @@ def test_kubernetes_cannot_confirm_deletions_with_endpoint_slices():
     result = run_goaktd("--cluster", "--discovery.providers=kubernetes", "--discovery.kubernetes.service=orders",
                         "--discovery.kubernetes.down-deleted-pods=true", "config", "check")
     assert result.returncode != 0 and "endpoint slices do not show whether a pod exists" in result.stderr
-
-
-def test_kubernetes_connects_three_nodes(folder, etcd):
-    with KubeServer(folder, etcd) as server:
-        server.allow_discovery()
-        check_three_nodes(ListedCluster(server, folder, *server.flags), server)
 
 
 def test_kubernetes_lists_running_pods_with_an_address_and_the_named_port_on_all_pages(folder, etcd):

@@ -21,21 +21,6 @@ class DiscoveringCluster(Cluster):
         return super().start(number, "--discovery.static.hosts=", *flags, **more)
 
 
-class ListedCluster(DiscoveringCluster):
-    """Nodes that do not publish themselves: the test lists them in the server while they run."""
-
-    def __init__(self, server, folder, *flags, **process):
-        super().__init__(folder, 3, *flags)
-        self.server, self.process = server, process
-
-    @contextlib.contextmanager
-    def start(self, number):
-        self.server.add(self.gossip[number])
-        with super().start(number) as node:
-            yield node
-        self.server.remove(self.gossip[number])
-
-
 @contextlib.contextmanager
 def one_node(folder, *flags, **process):
     """Starts a node of the system `orders`, whose gossip port is `node.port`."""
@@ -73,13 +58,10 @@ def fails(node, pattern):
         raise AssertionError(f"{error}: {errors()}") from error
 
 
-def check_three_nodes(cluster, server=None, host=None):
-    """Two nodes start together, the server restarts if there is one, a third node joins, and is killed.
-
-    `host` is the name under which the provider lists the nodes, if that is not their address.
-    """
+def check_three_nodes(cluster, server=None):
+    """Two nodes start together, the server restarts if there is one, a third node joins, and is killed."""
     ids = [cluster.id(number) for number in range(3)]
-    gossip = sorted(f"{host or cluster.host}:{port}" for port in cluster.gossip[:2])
+    gossip = sorted(f"{cluster.host}:{port}" for port in cluster.gossip[:2])
 
     def has(state, node):
         [provider] = providers(node)

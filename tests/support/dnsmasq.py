@@ -23,19 +23,16 @@ class NameServer(Server):
                           "--local=/test/", f"--listen-address={self.address}", "--host-record=node.orders.test,127.0.0.1", *flags],
                          folder / "dnsmasq.log")
 
+    def start(self):
+        self.log.unlink(missing_ok=True)
+        super().start()
+
     def is_ready(self):
         return b"started, version" in self.log.read_bytes()
 
     def serve(self, ports):
         self.stop()
-        self.log.unlink()
         self.ports = ports
         self.records.write_text("".join(f"srv-host={self.SERVICE},node.orders.test,{port}\n" for port in ports), encoding="ascii")
         self.start()
         self.wait_until_ready()
-
-    def add(self, port):
-        self.serve(self.ports | {port})
-
-    def remove(self, port):
-        self.serve(self.ports - {port})

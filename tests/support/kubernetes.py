@@ -1,4 +1,5 @@
 """A real API server of Kubernetes. There is no kubelet, so tests set the status of pods themselves."""
+import copy
 import json
 import shutil
 import ssl
@@ -41,6 +42,14 @@ class KubeServer(Server):
         super().__enter__()
         self.create_account()
         return self
+
+    def replica(self):
+        """Returns a further server of the same cluster, which has not been started."""
+        other = copy.copy(self)
+        [other.port] = free_ports(1)
+        other.url, other.log = f"https://127.0.0.1:{other.port}", self.folder / f"kube-apiserver-{other.port}.log"
+        other.command = [*self.command, f"--secure-port={other.port}"]
+        return other
 
     def call(self, method, path, body=None):
         form = "merge-patch+json" if method == "PATCH" else "json"
