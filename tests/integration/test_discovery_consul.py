@@ -1,15 +1,45 @@
 """Tests discovery with a real Consul."""
+import os
+import re
 import signal
+import subprocess
 
 import pytest
 
+from support import build
 from support.certificates import make_loopback_certificate
 from support.consul import Consul
 from support.discovery import check_changes_are_found_at_once, fails, finds, one_node, status
+from support.discovery_services import ConsulService
 from support.ports import free_ports
-from support.waiting import eventually
+from support.waiting import DEADLINE, eventually
 
 pytestmark = pytest.mark.conda
+
+
+def test_the_commands_of_the_page_start_and_check_a_cluster(folder):
+    def environment(number):
+        return {"PATH": f"{build.goaktd().parent}:{os.environ['PATH']}", "HOME": str(folder), "STATE_DIRECTORY": str(folder / f"data-{number}"),
+                "GOAKTD_CONFIG": str(folder / "goaktd.toml"), "GOAKTD_NODE_NAME": f"n{number}", "GOAKTD_ADMIN_LISTEN": "",
+                "GOAKTD_ADMIN_SOCKET": f"{folder}/{number}.sock", "GOAKTCTL_ENDPOINTS": f"unix://{folder}/{number}.sock",
+                **{f"GOAKTD_{key}_PORT": str(port) for key, port in zip(("REMOTING", "CLUSTER_PEERS", "CLUSTER_DISCOVERY"), ports[3 * number:])}}
+
+    def run(heading):
+        result = subprocess.run(["sh", "-ec", consul.block(heading, "sh")], cwd=folder, env=environment(0), capture_output=True, text=True,
+                                timeout=DEADLINE, check=False)
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
+
+    ports = free_ports(9)
+    with ConsulService(folder, "Discovery") as consul:
+        consul.names.update({"/etc/goaktd/node": folder / "node", "10.0.0.1": "127.0.0.1"})
+        run("Discovery")
+        (folder / "goaktd.toml").write_text(consul.block("Discovery", "toml"), encoding="utf-8")
+        for number in range(3):
+            with open(folder / f"{number}.log", "wb") as log:
+                subprocess.Popen(["sh", "-ec", consul.block("Starting the nodes", "sh")], cwd=folder, stdout=log, stderr=log,
+                                 env={**environment(number), "GOAKTD_CLUSTER_BOOTSTRAP_TIMEOUT": f"{DEADLINE}s"})
+        eventually("three members", lambda: len(re.findall(r"^n\d\b.* active ", run("Checking the cluster"), re.M)) == 3)
 
 
 def test_consul_has_the_record_of_a_node_while_it_runs(folder):

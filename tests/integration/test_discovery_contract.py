@@ -29,7 +29,7 @@ WITHOUT_SERVICE = {"mdns", "selfmanaged", "static"}
 WITH_SERVICE = ALL - WITHOUT_SERVICE
 WITH_CREDENTIALS = WITH_SERVICE - {"dns"}
 SELF_REGISTERING = ALL - {"kubernetes", "dns", "static"}
-# Its nodes neither start without their store nor use an empty one; test_durable_postgres.py tests that.
+# Its nodes neither start without their store nor use an empty one; test_known_store.py tests that.
 ANCHORED = {"postgres"}
 
 ALONE = "discovery does not work, so this node starts alone and may be a separate cluster"
