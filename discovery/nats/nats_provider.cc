@@ -151,15 +151,21 @@ Result<std::vector<std::string>> NatsProvider::find(Duration timeout) {
     responses_.clear();
     has_newcomer_ = false;
   }
-  const TimePoint end = SystemClock::instance().now() + std::min(timeout, options_.response_time);
+  const TimePoint deadline = SystemClock::instance().now() + timeout;
   const std::string inbox = nats::Client::make_inbox();
   GOAKT_TRY(const nats::Subscription subscription,
             client_->subscribe(inbox, [this](const auto& message) { on_response(message); }));
   GOAKT_CHECK(send(Kind::request, options_.subject, inbox));
 
+  // This node responds too. Its response takes two deliveries by the server, as those of the others
+  // do, so their time begins when it has arrived.
   MutexLock lock(mutex_);
-  while (!is_cancelled_) {
-    // This node responds, too, and sooner than others.
+  changed_.wait_for(lock, std::min<Duration>(timeout, 2 * options_.client.server_timeout),
+                    [this]() GOAKT_REQUIRES(mutex_) {
+                      return is_cancelled_ || responses_.contains(self_.address);
+                    });
+  const TimePoint end = std::min(deadline, SystemClock::instance().now() + options_.response_time);
+  while (!is_cancelled_ && responses_.contains(self_.address)) {
     const TimePoint limit =
         responses_.size() < 2 ? end : std::min(end, last_response_ + kMaxResponseGap);
     if (SystemClock::instance().now() >= limit) break;

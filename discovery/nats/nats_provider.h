@@ -16,7 +16,7 @@ struct NatsOptions {
   nats::Options client;
   // Nodes that use the same subject find each other.
   std::string subject;
-  // Maximum time that nodes have to respond.
+  // Maximum time that other nodes have to respond after this one.
   Duration response_time = std::chrono::seconds(1);
 };
 
