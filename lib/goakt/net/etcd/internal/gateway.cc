@@ -24,7 +24,8 @@ Error error_of(const Rejection& rejection) {
   // A wrong password has the code of an invalid argument.
   if (rejection.is_unauthenticated() || rejection.code == 7 ||
       rejection.message.find("authentication failed") != std::string::npos)
-    return Error(ErrorCode::permission_denied, text);
+    return Error(ErrorCode::permission_denied, text)
+        .with_hint("check the user and the password for etcd, and the permissions of its role");
   // To callers, etcd is unavailable. The wrapped code says that a prompt retry is useless.
   if (rejection.message.ends_with("database space exceeded"))
     return Error(ErrorCode::write_quorum, "etcd has reached its quota-backend-bytes")

@@ -33,7 +33,9 @@ Error error_of(natsStatus status) {
   natsStatus last = NATS_OK;
   const char* text = nats_GetLastError(&last);
   if (last != status || text == nullptr || *text == '\0') text = natsStatus_GetText(status);
-  return Error(code_of(status), std::string("NATS: ") + text);
+  Error error(code_of(status), std::string("NATS: ") + text);
+  if (!error.is(ErrorCode::permission_denied)) return error;
+  return std::move(error).with_hint("check the credentials in nats.*, and their permissions");
 }
 
 Status check(natsStatus status) {
