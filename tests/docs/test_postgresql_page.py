@@ -120,7 +120,9 @@ def test_a_cluster_works_with_the_least_privileges(shop, owns_schema):
         [reminder], _ = rows(first, "state", "messages")
         first.ctl("state", "retry", reminder["id"])
         becomes(lambda: stored(first, "a"), 4)
-        for command in ("status", "list", f"get {KIND}/a", "history", f"history {KIND}/a", f'put {KIND}/a {{"value":7}} -y',
+        version = request(first, "GET", f"/v1/state/actors/{KIND}%2Fa")[1]["version"]
+        first.ctl("state", "put", f"{KIND}/a", '{"value": 7}', f"--if-version={version}", "-y")
+        for command in ("status", "list", f"get {KIND}/a", "history", f"history {KIND}/a",
                         f"delete {KIND}/a -y", f"erase {KIND}/b -y", "prune -y", "acknowledge-loss -y"):
             second.ctl("state", *command.split())
         check_says_healthy(first, second)
