@@ -440,7 +440,7 @@ def test_a_silent_name_server_keeps_a_node_neither_from_the_next_host_nor_from_s
                   preexec_fn=names.use) as node:
             bank.pay(node.ready())
             database.stop()
-            bank.wait_until_unavailable(node, "the host name was not resolved within the timeout")
+            bank.wait_until_unavailable(node, "the name server does not respond in time")
             node.stop()
 
 

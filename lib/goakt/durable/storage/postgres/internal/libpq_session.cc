@@ -7,11 +7,12 @@
 #include "goakt/base/random.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/durable/storage/engine.h"
-#include "goakt/net/host_names.h"
+#include "goakt/net/lookups.h"
 
 #include <climits>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
@@ -65,24 +66,22 @@ std::string name_of(const Target& target) {
          (host.empty() || address.empty() ? "" : " (" + address + ")");
 }
 
-// Nothing interrupts the lookup of a name, so it happens on a thread that can be left behind.
-// `what` is the subject of the error at the deadline.
+// A service file may refer to an LDAP server, so libpq can block while it reads the options of a
+// connection. Functions that start one therefore run on a thread that can be left behind.
 template <class T>
-Result<T> look_up_until(TimePoint deadline, const std::string& what,
-                        std::function<Result<T>()> lookup) {
+Result<T> read_options_until(TimePoint deadline, std::function<T()> read) {
   const auto found = std::make_shared<Completion<T>>();
   auto thread = start_thread("goakt-resolve", ThreadRole::application,
-                             [found, lookup] { found->finish(lookup()); });
+                             [found, read] { found->finish(read()); });
   if (!thread) return fail(ErrorCode::state_unavailable, thread.error().message());
   if (!found->wait_for(deadline - SystemClock::instance().now())) {
     thread->detach();
-    return fail(ErrorCode::state_unavailable, what + " was not resolved within the timeout");
+    return fail(ErrorCode::state_unavailable, "libpq has not read its options within the timeout");
   }
   thread->join();
   return found->wait();
 }
 
-// This can block, because a service file may refer to an LDAP server.
 PGconn* start_connection(const Target& target) {
   // A session may be unused for hours, and firewalls forget silent ones. Later keywords prevail.
   std::vector<const char*> keywords{"keepalives_idle"}, values{"60"};
@@ -164,8 +163,7 @@ std::string describe(const PGresult* error) {
 Result<std::vector<Target>> find_targets(const std::string& url, TimePoint deadline) {
   return parse_targets(url, [deadline](Target& options) -> Status {
     GOAKT_TRY(const Target hosts,
-              look_up_until<Target>(deadline, "the connection string of PostgreSQL",
-                                    std::bind_front(&effective_hosts, options)));
+              read_options_until<Target>(deadline, std::bind_front(&effective_hosts, options)));
     for (const auto& [keyword, value] : hosts) options[keyword] = value;
     return {};
   });
@@ -176,8 +174,9 @@ Result<std::vector<Target>> resolve_target(const Target& host, TimePoint deadlin
   const bool is_unix_socket = name.empty() || name.starts_with('/') || name.starts_with('@');
   if (is_unix_socket || !option_of(host, "hostaddr").empty() || net::Endpoint::parse(name, 0))
     return std::vector<Target>(1, host);
-  const auto addresses = look_up_until<std::vector<net::Endpoint>>(
-      deadline, "the host name", [name] { return net::resolve_host(name, 0); });
+  const std::atomic<bool> is_cancelled = false;  // Like each other step, it ends at the deadline.
+  const auto addresses =
+      net::resolve_server(name, 0, deadline - SystemClock::instance().now(), is_cancelled);
   if (!addresses)
     return fail(ErrorCode::state_unavailable, name_of(host) + ": " + addresses.error().message());
   std::vector<Target> targets;
@@ -210,8 +209,8 @@ Session::Session(Handle handle, std::string name)
 }
 
 Result<Session::Handle> Session::start(const Target& target, TimePoint deadline) {
-  return look_up_until<Handle>(deadline, "the connection string",
-                               [target] { return Handle(start_connection(target)); });
+  return read_options_until<Handle>(deadline,
+                                    [target] { return Handle(start_connection(target)); });
 }
 
 Result<std::unique_ptr<Session>> Session::open(const Target& target, TimeLimit limit) {
