@@ -394,8 +394,11 @@ class Spelling:
             self.pages[key] = done.stdout if done.returncode == 0 else None
         return self.pages[key]
 
-    def global_flags(self, name):
-        return self.output([name, "help", "flags"]) if name == "goaktctl" else ""
+    def global_flags(self, name, page):
+        if name == "goaktctl":
+            return self.output([name, "help", "flags"])
+        # The help of goaktd omits the flags of the settings, which its completion has.
+        return self.output([name, "docs", "bash"]) if name == "goaktd" and page == self.help([name]) else ""
 
     def error_in(self, command):
         try:
@@ -419,7 +422,7 @@ class Spelling:
             flag = word.split("=")[0]
             if flag == "--":
                 break
-            if flag.startswith("--") and not re.search(re.escape(flag) + r"(?![\w-])", page + self.global_flags(name)):
+            if flag.startswith("--") and not re.search(re.escape(flag) + r"(?![\w-])", page + self.global_flags(name, page)):
                 return f"has no flag {flag}"
         return None
 

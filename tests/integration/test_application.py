@@ -99,7 +99,8 @@ def test_wrong_settings_are_reported_with_their_places(folder):
 
 def test_commands_know_the_settings_of_plugins(folder):
     path = write_settings(folder, 'dsn = "hunter2"')
-    assert "--app.dsn" in run_goaktd(PLUGIN, "--help").stdout
+    assert "`goaktd config defaults` describes all settings" in run_goaktd(PLUGIN, "--help").stdout
+    assert '# dsn = ""\n' in run_goaktd(PLUGIN, "config", "defaults").stdout.split("[app]")[1]
     assert "# limit = 10\n" in run_goaktd(PLUGIN, "config", "defaults").stdout
     assert '[app]\ndsn = "<secret>"\n' in run_goaktd(PLUGIN, "-c", path, "config", "show", "--changed").stdout
     assert run_goaktd("config", "check", "--app.limit", "5", PLUGIN, path).returncode == 0
