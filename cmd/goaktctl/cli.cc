@@ -99,13 +99,12 @@ GivenNames given_names(const CLI::App& parsed, const Command& command) {
 }
 
 // Returns the flags that can be the cause of an error about a field of a request.
-GivenNames flags_of_request(const Command& command, GivenNames given, const GivenFlags& global) {
-  // An omitted flag may be required, unless the fields come from a file.
-  if (!given.contains("--file"))
-    for (const std::string_view name : long_names(command.flags)) given.insert(name);
+GivenNames flags_of_request(const Command& command, const GivenFlags& global) {
+  const std::vector<std::string_view> own = long_names(command.flags);
+  GivenNames names(own.begin(), own.end());
   for (const SettingRow& row : setting_rows())
-    if (global.contains(row.key)) given.insert(long_name(row.flags));
-  return given;
+    if (global.contains(row.key)) names.insert(long_name(row.flags));
+  return names;
 }
 
 // The type of a result is known only when it is printed, but a typo should prevent the change.
@@ -176,7 +175,7 @@ class CommandLine {
     const GivenNames given = given_names(*chosen, *leaf->second);
     if (const auto exit = refuse_unused_flags(*leaf->second, given, session)) return *exit;
     read_name_words(*leaf->second);
-    session.set_flag_names(flags_of_request(*leaf->second, given, given_));
+    session.set_flag_names(flags_of_request(*leaf->second, given_));
     if (const auto exit = check_datacenter_flag(*leaf->second, given, session)) return *exit;
     if (const auto exit = check_self(*leaf->second, session)) return *exit;
     const auto run = [&command = *leaf->second](Session& in) {

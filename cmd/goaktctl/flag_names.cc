@@ -47,12 +47,13 @@ std::string with_range_of_durations(std::string_view predicate) {
          std::string(predicate.substr(to)) + "ms";
 }
 
-// Only the first word of a clause is a field. The others may be values, such as those of --reset.
+// Only the subject of a clause names fields. Other words may be values, such as those of --reset.
 std::string clause_with_flag(std::string_view clause, const GivenNames& flags) {
   const std::string_view field = clause.substr(0, clause.find_first_of(" /"));
   const std::string_view rest = clause.substr(field.size());
   const std::string flag = flag_of_field(field, flags);
   if (flag.empty()) return std::string(clause);
+  if (rest.starts_with(" or ")) return flag + " or " + clause_with_flag(rest.substr(4), flags);
   if (rest.starts_with('/')) return flag + ": " + std::string(rest.substr(1));
   return flag + (field.ends_with("Ms") ? with_range_of_durations(rest) : std::string(rest));
 }

@@ -78,6 +78,7 @@ def test_a_rebalance_lists_staying_grains_once_and_can_refuse_to_lose_them(folde
             assert [(row["name"], row["count"]) for row in rows] == [("grain/grains.counter/*", 4)]
         eventually(two_shares_stay_in_one_row)
         assert "would lose" in first.ctl("placement", "rebalance", "--kind", "grains.counter", "--require-lossless", "-y", code=4)
+        assert "goaktctl: --limit must be a whole number from 1 " in first.ctl("placement", "rebalance", "--limit", "0", "-y", code=2)
         assert rebalance(first, "--require-lossless")["progress"]["done"] == 0
         assert "no active member is saturated" in rebalance(first, "--by", "work")["result"]["warnings"][0]
 
