@@ -637,7 +637,8 @@ GOAKT_KEY(kPluginsStopTimeout, "plugins.stop-timeout", duration, .default_value 
 // [demo]
 GOAKT_KEY(kDemoKinds, "demo.kinds", text, .default_value = "auto", .choices = "auto|true|false",
           .doc = "provide the built-in demo kinds (demo.echo, demo.counter, ...); auto: only in "
-                 "goaktd without a configuration file")
+                 "goaktd without a configuration file; true: on PostgreSQL also the durable "
+                 "demo.tally")
 
 // [shutdown]
 GOAKT_KEY(kShutdownDrain, "shutdown.drain", flag, .default_value = "true", .cluster_only = true,
