@@ -13,7 +13,7 @@ from support.api import REQUEST_TIMEOUT_MS
 from support.certificates import make_certificate, tls_flags
 from support.cluster import NO_DRAIN, events, members, wait_for_markers
 from support.findings import check_says, check_says_healthy, findings
-from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, string
+from support.go_peers import GO_REPLICAS, GoMember, Peer, mixed_cluster, news_of, peer_program, string
 from support.map_client import MapClient
 from support.node import Node
 from support.ports import free_ports
@@ -264,3 +264,20 @@ def test_singletons_of_go_nodes_run_on_our_leader(folder):
             peer.does("singleton", seed, "theirs")
             assert json.loads(node.ctl("get", "theirs", "-o", "json"))["singleton"] is True
             node.ctl("spawn", "theirs", "--kind", "main.echo", "--singleton")
+
+
+@pytest.mark.parametrize("host", ["::1", "127.0.0.1"])
+def test_a_cluster_on_ipv6_refuses_a_go_member(folder, host):
+    ours, peers, remoting, theirs = free_ports(4)
+    seed = f"[::1]:{ours}"
+    with Node(folder, "--system.name=mixed", "--cluster.enabled=true", "--remoting.bind=::1", f"--discovery.static.hosts={seed}",
+              f"--cluster.discovery-port={ours}", f"--cluster.peers-port={peers}", f"--remoting.port={remoting}") as node:
+        node.ready()
+        # GoAkt retries for a long time before it has started, so the test does not wait for that.
+        with subprocess.Popen([peer_program("goakt-peer", "GOAKT_PEER"), "-name", "mixed", "-host", host, "-cluster",
+                               f"{theirs},{free_ports(1)[0]},{seed}"], stdin=subprocess.PIPE) as go:
+            try:
+                assert "refuses GoAkt (Go)" in node.said("gossip of another node rejected")[0]["error"]
+                assert list(members(node)) == [f"[::1]:{peers}"]
+            finally:
+                go.kill()

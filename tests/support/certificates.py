@@ -22,8 +22,8 @@ def make_certificate(folder, name, *options):
 
 
 def make_loopback_certificate(folder, name):
-    """Like make_certificate(), for clients that verify the address 127.0.0.1."""
-    return make_certificate(folder, name, "-addext", "subjectAltName=IP:127.0.0.1")
+    """Like make_certificate(), for clients that verify the address 127.0.0.1 or ::1."""
+    return make_certificate(folder, name, "-addext", "subjectAltName=IP:127.0.0.1,IP:::1")
 
 
 def make_authority(folder):

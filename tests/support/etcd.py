@@ -2,7 +2,7 @@
 import shutil
 import subprocess
 
-from support.ports import free_ports
+from support.ports import free_ports, host_port
 from support.server import Server, requires
 from support.waiting import DEADLINE, eventually
 
@@ -20,7 +20,7 @@ class Etcd(Server):
     def __init__(self, folder, *flags, name="etcd", scheme="http", host=None, ctl_flags=()):
         requires("etcd", "apt-get install etcd-server")
         requires("etcdctl", "apt-get install etcd-client")
-        client, peer = (f"{host.address if host else '127.0.0.1'}:{port}" for port in free_ports(2))
+        client, peer = (host_port(host.address if host else "127.0.0.1", port) for port in free_ports(2))
         self.endpoint, self.member = f"{scheme}://{client}", f"{name}=http://{peer}"
         self.host, self.data, self.ctl_flags = host, folder / name, ctl_flags
         self.identity = (f"--name={name}", f"--data-dir={self.data}", f"--initial-advertise-peer-urls=http://{peer}",

@@ -81,14 +81,15 @@ class Switch(Namespace):
 
 
 class Host(Namespace):
-    def __init__(self, switch, number, bridge):
+    def __init__(self, switch, number, bridge, ipv6=False):
         super().__init__(lambda: (switch.enter(), call(LIBC.unshare, CLONE_NEWNET)))
-        self.switch, self.bridge, self.address, self.port = switch, bridge, f"10.7.0.{number}", f"port{number}"
+        self.switch, self.bridge, self.address, self.port = switch, bridge, f"fd00:7::{number}" if ipv6 else f"10.7.0.{number}", f"port{number}"
         switch.ip("link", "add", self.port, "type", "veth", "peer", "name", "eth0", "netns", str(self.holder.pid))
         switch.ip("link", "set", self.port, "up")
         self.plug_in()
         self.ip("link", "set", "lo", "up")
-        self.ip("address", "add", f"{self.address}/24", "dev", "eth0")
+        # During the detection of duplicates, nothing could listen on an IPv6 address.
+        self.ip("address", "add", *([f"{self.address}/64", "nodad"] if ipv6 else [f"{self.address}/24"]), "dev", "eth0")
         self.ip("link", "set", "eth0", "up")
 
     def unplug(self):
@@ -153,10 +154,14 @@ def closed_port(host, peers, port, inbound=True, refuses=False):
 
 
 class Network(contextlib.ExitStack):
-    """Skips the test if this machine does not allow network namespaces."""
+    """Skips the test if this machine does not allow network namespaces.
 
-    def __init__(self, size):
+    With `ipv6`, the hosts have no IPv4 address besides loopback, and their filters have no effect.
+    """
+
+    def __init__(self, size, ipv6=False):
         super().__init__()
+        self.ipv6 = ipv6
         parts.needs("privileged")
         requires("ip", "apt-get install iproute2")
         try:
@@ -170,5 +175,5 @@ class Network(contextlib.ExitStack):
 
     def add_host(self, bridge="switch"):
         """support/distance.py makes other bridges."""
-        self.hosts.append(self.enter_context(contextlib.closing(Host(self.switch, len(self.hosts) + 1, bridge))))
+        self.hosts.append(self.enter_context(contextlib.closing(Host(self.switch, len(self.hosts) + 1, bridge, self.ipv6))))
         return self.hosts[-1]

@@ -15,7 +15,7 @@ import sys
 import pytest
 
 from support.certificates import make_loopback_certificate
-from support.ports import free_ports
+from support.ports import free_ports, host_port
 from support.processes import end_with_parent
 from support.server import Server
 from support.waiting import DEADLINE, eventually
@@ -50,7 +50,7 @@ class Postgres(Server):
         self.programs = find_programs() or pytest.skip("PostgreSQL is not installed; apt-get install postgresql")
         self.name, self.host = name, host
         self.address, self.port = listen or (host.address if host else "127.0.0.1", *free_ports(1))
-        self.endpoint = f"{self.address}:{self.port}"
+        self.endpoint = host_port(self.address, self.port)
         self.url = url_of(self)
         # PostgreSQL refuses to run as root.
         self.owner = pwd.getpwnam("nobody") if os.geteuid() == 0 else None

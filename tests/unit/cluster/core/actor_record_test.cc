@@ -75,8 +75,9 @@ TEST_CASE("GoAkt's records have no session") {
 }
 
 TEST_CASE("a record has the label of its owner's session, and of no other") {
-  const NodeSession sessions[] = {{"a:1", 5, 0}, {"a:1", 5, 1}, {"a:1", 5, NodeSession::kNone},
-                                  {"a:1", 6, 0}, {"a:2", 5, 0}, {"b:1", 5, 0}};
+  const NodeSession sessions[] = {
+      {"a:1", 5, 0}, {"a:1", 5, 1}, {"a:1", 5, NodeSession::kNone}, {"a:1", 6, 0},
+      {"a:2", 5, 0}, {"b:1", 5, 0}, {"[fd00::1]:1", 5, 0}};
   std::set<OwnerLabel> labels;
   for (const NodeSession& session : sessions) {
     labels.insert(label_of(session));
