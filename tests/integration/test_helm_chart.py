@@ -3,6 +3,7 @@ import json
 import os
 import re
 import signal
+import socket
 import ssl
 import subprocess
 import tarfile
@@ -30,6 +31,7 @@ PATIENT = "[cluster]\nbootstrap-timeout = '2m'\n[state]\ntimeout = '30s'\n"
 NO_DATABASE = "--set=database.url="
 ZONE_FROM_NODE = "--set=zoneFromNode=true"
 OWN_SECRETS = "--set=tls.nodesSecret=a,tls.apiSecret=b,tokensSecret=c"
+DUAL_STACK = "--bind-address=::", "--service-cluster-ip-range=10.96.0.0/16,fd00:96::/112"
 
 
 @pytest.fixture(autouse=True)
@@ -49,7 +51,7 @@ def test_wrong_values_are_refused_with_their_names(folder):
         "image=": "set image to", "appVersion=": "set appVersion to",
         "database.secret=a": "not both", "downDeletedPods=true": "without PostgreSQL",
         "appVersion=latest": "appVersion", "replica=5": "replica", "database.uri=x": "uri", "spread=yes": "DoNotSchedule",
-        "networkPolicy.callers[0].app=web": "callers",
+        "networkPolicy.callers[0].app=web": "callers", "ipFamilies={6}": "IPv6",
         "replicas=2,quorum=2": "quorum is 2, but an update of 2 replicas leaves only 1",
         "monitoring.podMonitor=true,tokensSecret=a": "needs monitoring.tokenSecret",
         "monitoring.podMonitor=true,monitoring.tokenSecret=a": "list Prometheus in networkPolicy.prometheus",
@@ -131,8 +133,8 @@ class Release:
     def spec_of(self, api, plural):
         return json.loads(self.server.call("GET", f"{api}/namespaces/shop/{plural}/bank"))["spec"]
 
-    def start(self, number):
-        return Pod(self.folder / f"{number}-{self.version}", self.server, f"bank-{number}", self.template, f"zone-{number}")
+    def start(self, number, **more):
+        return Pod(self.folder / f"{number}-{self.version}", self.server, f"bank-{number}", self.template, f"zone-{number}", **more)
 
     def client(self, port, secret=None):
         """Has the token of that Secret. Verifies the certificate, but not the name, because it connects to 127.0.0.1."""
@@ -220,7 +222,7 @@ def test_the_secrets_of_clients_have_only_the_authority_and_their_own_token(fold
 
 @pytest.mark.slow
 def test_a_pod_reads_the_zone_of_its_machine_or_starts_without_one(folder, etcd):
-    with KubeServer(folder, etcd) as server:
+    with KubeServer(folder, etcd, *DUAL_STACK) as server:
         for name, labels in ("zoned", {ZONE_LABEL: "eu-1a"}), ("plain", {}):
             server.call("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": labels}})
         release = Release(folder, server, ZONE_FROM_NODE)
@@ -231,14 +233,16 @@ def test_a_pod_reads_the_zone_of_its_machine_or_starts_without_one(folder, etcd)
         variables = {each["name"]: each.get("value") for each in node["env"]}
         assert "GOAKTD_NODE_ZONE" not in variables
 
-        def zone_on(machine):
+        def zone_on(machine, host="127.0.0.1"):
             file = folder / f"zone-of-{machine}"
             command = [word.replace("/var/run/", f"{server.folder}/run/").replace(variables["GOAKTD_NODE_ZONE_FILE"], str(file))
                        for word in reader["command"]]
             subprocess.run(command, check=True, timeout=DEADLINE, env={
-                **server.pod_options()["environment"], "MACHINE": machine, "PATH": f"{build.goaktctl().parent}:{os.environ['PATH']}"})
+                **server.pod_options()["environment"], "KUBERNETES_SERVICE_HOST": host, "MACHINE": machine,
+                "PATH": f"{build.goaktctl().parent}:{os.environ['PATH']}"})
             return file.read_text(encoding="ascii").strip()
         eventually("the role takes effect", lambda: zone_on("zoned") == "eu-1a")
+        assert zone_on("zoned", "::1") == "eu-1a"
         assert zone_on("plain") == zone_on("unknown") == ""
 
         objects = release.helm.render(BANK, ZONE_FROM_NODE)
@@ -318,3 +322,24 @@ def test_without_a_database_the_replacements_of_a_deleted_majority_become_ready(
         survivor.node.said("an unreachable member has been deleted, and counts as dead")
         for pod in lost:
             pod.node.process.kill()
+
+
+@pytest.mark.slow
+def test_dual_stack_pods_form_a_cluster_on_ipv6_and_serve_both_families(folder, etcd):
+    with KubeServer(folder, etcd, *DUAL_STACK) as server:
+        release = Release(folder, server, NO_DATABASE, "--set=replicas=2,ipFamilies={IPv6,IPv4}")
+        release.deploy("install", "1.0.0")
+        assert [":" in address for address in release.spec_of("/api/v1", "services")["clusterIPs"]] == [True, False]
+        single = release.helm.render(BANK, "--set=ipFamilies={IPv6}")["Service"]["spec"]
+        assert (single["ipFamilies"], single["ipFamilyPolicy"]) == (["IPv6"], "SingleStack")
+
+        pods = [release.start(number, addresses=("::1", "127.0.0.1")) for number in range(2)]
+        with pods[0].node, pods[1].node:
+            for pod in pods:
+                wait_until_ready(pod)
+            finds(pods[0].node, *(f"[::1]:{pod.ports['discovery-port']}" for pod in pods))
+            wait_for_versions(pods[0], ["1.0.0"] * 2)
+            for host in ("[::1]", "127.0.0.1"):
+                pods[0].node.ctl("members", f"--endpoint=https://{host}:{pods[0].ports['admin']}", "--insecure-skip-verify",
+                                 f"--token={release.credentials()['viewer']}")
+                socket.create_connection((host.strip("[]"), pods[0].ports["api"]), DEADLINE).close()

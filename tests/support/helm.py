@@ -88,7 +88,7 @@ class Container:
         text = re.sub(r'(^|")(/(etc|run|usr|var|plugins)/)', rf"\1{self.folder}\2", text)
         if not self.moved:
             return text
-        return re.sub(r"(?<=port = )\d+|(?<=127\.0\.0\.1:)\d+", lambda port: str(self.moved[int(port[0])]), text.replace("0.0.0.0:", "127.0.0.1:"))
+        return re.sub(r"(?<=port = )\d+|(?<=127\.0\.0\.1:)\d+|(?<=\[::\]:)\d+", lambda port: str(self.moved[int(port[0])]), text.replace("0.0.0.0:", "127.0.0.1:"))
 
     def mount(self, volume, path):
         path.mkdir(parents=True)
@@ -102,14 +102,15 @@ class Container:
 
 
 class Pod(Container):
-    """Creates a pod of a StatefulSet in the API server, and starts its node on 127.0.0.1."""
+    """Creates a pod of a StatefulSet in the API server, and starts its node on a loopback address."""
 
-    def __init__(self, folder, server, name, template, zone=""):
-        super().__init__(folder, server, name, template, "127.0.0.1", zone)
+    def __init__(self, folder, server, name, template, zone="", addresses=("127.0.0.1",)):
+        super().__init__(folder, server, name, template, addresses[0], zone)
         server.call("POST", PODS, {"metadata": {**template["metadata"], "name": name}, "spec": self.spec})
-        server.call("PATCH", f"{PODS}/{name}/status", {"status": {"phase": "Running", "podIP": "127.0.0.1"}})
+        server.call("PATCH", f"{PODS}/{name}/status", {"status": {
+            "phase": "Running", "podIP": addresses[0], "podIPs": [{"ip": address} for address in addresses]}})
         self.node = Node(folder, *self.flags, f"--discovery.kubernetes.account-folder={server.account}", admin_flags=False, environment={
-            **self.variables, "KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(server.port),
+            **self.variables, "KUBERNETES_SERVICE_HOST": addresses[0], "KUBERNETES_SERVICE_PORT": str(server.port),
             "GOAKTCTL_ENDPOINTS": f"unix://{folder}/run/goaktd/admin.sock"})
 
     def probe(self, name):

@@ -19,7 +19,7 @@ class KubeServer(Server):
     """Has the namespace `shop` with a service account without rights, whose files are in the folder `account`."""
     START_DEADLINE = 3 * DEADLINE
 
-    def __init__(self, folder, etcd):
+    def __init__(self, folder, etcd, *flags):
         requires("kube-apiserver", "`scripts/test conda` installs it, and needs micromamba")
         self.folder = folder / "kubernetes"
         self.account = self.folder / "run/secrets/kubernetes.io/serviceaccount"
@@ -35,7 +35,7 @@ class KubeServer(Server):
                    "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none",
                    "--tls-cert-file=server.pem", "--tls-private-key-file=server.key", "--token-auth-file=users",
                    "--authorization-mode=RBAC", "--service-account-issuer=tests", "--service-account-key-file=tokens.pem",
-                   "--service-account-signing-key-file=tokens.key", "--disable-admission-plugins=ServiceAccount"]
+                   "--service-account-signing-key-file=tokens.key", "--disable-admission-plugins=ServiceAccount", *flags]
         super().__init__(command, self.folder / "kube-apiserver.log", cwd=self.folder)
 
     def __enter__(self):

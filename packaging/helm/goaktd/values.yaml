@@ -52,6 +52,10 @@ check:
   # Also try the database, and compare the stored types with those of the application.
   connect: true
 
+# The versions of IP that the pods have: [IPv6], or on a dual-stack cluster [IPv4, IPv6] or [IPv6, IPv4]. Empty: only IPv4 is served.
+# The HTTP ports and the Services get all of them. The nodes connect to each other at the primary addresses of their pods.
+ipFamilies: []
+
 # The Service of the API for applications.
 service:
   type: ClusterIP

@@ -1,6 +1,8 @@
 {{/* The chart's configuration file. The value `config` overrides it. */}}
 {{- define "goaktd.config" }}
-{{- $database := include "goaktd.databaseSecret" . -}}
+{{- $database := include "goaktd.databaseSecret" . }}
+{{- /* [::] also accepts IPv4, but cannot be the default, because it fails on a kernel without IPv6. */}}
+{{- $any := ternary "[::]" "0.0.0.0" (has "IPv6" (.Values.ipFamilies | default list)) -}}
 [system]
 name = {{ .Values.systemName | default .Release.Name | quote }}
 shutdown-timeout = "{{ int .Values.shutdown.stopSeconds }}s"
@@ -32,7 +34,7 @@ cert = "/etc/goaktd/nodes-tls/tls.crt"
 key = "/etc/goaktd/nodes-tls/tls.key"
 ca = "/etc/goaktd/nodes-tls/ca.crt"
 [admin]
-listen = "0.0.0.0:4258"
+listen = "{{ $any }}:4258"
 socket = "/run/goaktd/admin.sock"
 loopback-role = "none"
 names = {{ include "goaktd.serviceNames" . }}
@@ -40,6 +42,6 @@ token-file = "/etc/goaktd/tokens/tokens"
 tls.cert = "/etc/goaktd/api-tls/tls.crt"
 tls.key = "/etc/goaktd/api-tls/tls.key"
 [api]
-listen = "0.0.0.0:8443"
+listen = "{{ $any }}:8443"
 loopback-role = "none"
 {{- end }}

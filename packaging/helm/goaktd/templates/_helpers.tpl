@@ -32,3 +32,11 @@ labels: {{ include "goaktd.labels" . }}
 {{- define "goaktd.databaseSecret" }}
 {{- if .Values.database.url }}{{ .Release.Name }}-database-url{{ else }}{{ .Values.database.secret }}{{ end }}
 {{- end }}
+
+{{/* Part of the spec of a Service. Kubernetes refuses it if the cluster lacks one of the families. */}}
+{{- define "goaktd.ipFamilies" }}
+{{- with .Values.ipFamilies }}
+  ipFamilies: {{ toJson . }}
+  ipFamilyPolicy: {{ ternary "SingleStack" "RequireDualStack" (eq (len .) 1) }}
+{{- end }}
+{{- end }}

@@ -33,7 +33,8 @@ initContainers:
       - -c
       - >-
         account=/var/run/secrets/kubernetes.io/serviceaccount;
-        goaktctl api "/api/v1/nodes/$MACHINE" --endpoint "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT"
+        server=$KUBERNETES_SERVICE_HOST; case $server in *:*) server="[$server]";; esac;
+        goaktctl api "/api/v1/nodes/$MACHINE" --endpoint "https://$server:$KUBERNETES_SERVICE_PORT"
         --cacert $account/ca.crt --token-file $account/token --jq '.metadata.labels["topology.kubernetes.io/zone"] // ""'
         >/run/goaktd/zone || : >/run/goaktd/zone
     env:

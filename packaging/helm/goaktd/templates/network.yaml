@@ -5,6 +5,7 @@ metadata:
   annotations: {{ toJson .Values.service.annotations }}
 spec:
   type: {{ .Values.service.type }}
+  {{- include "goaktd.ipFamilies" . }}
   selector: {{ include "goaktd.labels" . }}
   ports:
     - {name: https, port: {{ .Values.service.port }}, targetPort: api, appProtocol: https}
@@ -18,6 +19,7 @@ metadata:
   labels: {{ include "goaktd.labels" . }}
 spec:
   clusterIP: None
+  {{- include "goaktd.ipFamilies" . }}
   publishNotReadyAddresses: true
   selector: {{ include "goaktd.labels" . }}
   ports:
