@@ -29,7 +29,7 @@ constexpr std::pair<std::string_view, std::string_view> kRemovedKeys[] = {
     {"discovery.consul.allow-stale", "its value is now always false"},
     {"discovery.etcd.dial-timeout", "use discovery.etcd.timeout instead"},
     {"discovery.etcd.ttl", "use cluster.etcd.ttl instead"},
-    {"discovery.kubernetes.ip-family", "a pod is now found at its IPv4 address if it has one"},
+    {"discovery.kubernetes.ip-family", "a pod is now found with the node's own version of IP"},
     {"discovery.mdns.domain", "its value is now always local"},
     {"discovery.nats.credentials", "use nats.credentials instead"},
     {"discovery.nats.password", "use nats.password instead"},
