@@ -209,7 +209,7 @@ std::optional<std::string> find_peer(const std::string& name, const operations::
   if (name.empty() || check_is_this_node(name, node)) return std::nullopt;
   auto address = parse_remoting_address(name);
   const auto member = find_member(node, name);
-  if (!member || (address && member->id.text() != name)) return address;
+  if (!member || (address && member->id.text() != canonical_host_port(name))) return address;
   if (member->node.remoting_port == 0) return std::nullopt;
   return member->address().text();
 }

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/pipeline/request_pipeline.h"
 
+#include "goakt/base/host_port.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/operations/local_node.h"
@@ -145,7 +146,8 @@ bool RequestPipeline::is_served_while_starting(const Request& request) const {
     return route.method == request.route->method && route.path == request.route->path;
   };
   const auto is_this_node = [this](std::string_view name) {
-    return name.empty() || name == "self" || name == node_.name() || name == node_.id().text();
+    return name.empty() || name == "self" || name == node_.name() ||
+           canonical_host_port(name) == node_.id().text();
   };
   return request.route != nullptr && std::ranges::any_of(startup_routes_.routes(), is_its_route) &&
          is_this_node(request.param("node")) && is_this_node(request.query_value("node")) &&

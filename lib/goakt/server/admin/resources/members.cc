@@ -176,7 +176,8 @@ std::optional<ProblemDetails> check_unambiguous(std::string_view text,
 
 tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
                                                       const operations::LocalNode& node) {
-  if (text == "self" || text == node.name() || text == node.id().text()) return {};
+  const std::string address = canonical_host_port(text);
+  if (text == "self" || text == node.name() || address == node.id().text()) return {};
   if (node.cluster() == nullptr) {
     if (text == "leader" || abbreviates(text, node.id().text())) return {};
     return problem(
@@ -184,7 +185,7 @@ tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
                        "no node \"" + std::string(text) + "\" is known here")
             .with_hint("this node is not a member of a cluster; its id is " + node.id().text()));
   }
-  if (text == node.remoting_address()) return {};
+  if (address == node.remoting_address()) return {};
   if (auto ambiguous = check_unambiguous(text, node)) return problem(*std::move(ambiguous));
   const auto found = find_member(node, text);
   if (!found) {
