@@ -6,6 +6,7 @@ import json
 import math
 import os
 import pathlib
+import re
 import secrets
 import signal
 import socket
@@ -385,9 +386,10 @@ def test_an_overdue_vacuum_fails_no_call_and_hides_no_cancelled_wait_for_the_sta
 
             def cancel_waits():
                 invariant(not call.done(), "a call was answered although the standby lacks its commit")
-                return database.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query LIKE '%save%'")
-            for _ in range(3):
-                eventually("a save waits for the standby", cancel_waits)
+                return database.sql("SELECT pg_cancel_backend(pid), query FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+            becomes(lambda: (cancel_waits(), database.sql("SELECT count(*) FROM goakt.events WHERE id LIKE '%/a'"))[1], "2")
+            for _ in range(2):
+                eventually("the node repeats the save", lambda: re.search(r"COMMIT|\.save", cancel_waits()))
             assert not call.done()
             database.configure("synchronous_standby_names", "")
             assert call.result().outcome == Outcome.DONE
