@@ -171,6 +171,7 @@ def test_ipv6_is_chosen_only_if_the_machine_or_its_seeds_have_nothing_else(folde
     machine.ip("address", "add", "2001:db8::1/64", "nodad", "mngtmpaddr", "dev", "eth0")
     assert "temporary" in subprocess.check_output(["ip", "address"], preexec_fn=machine.enter, text=True)
     assert chosen(ANY) == chosen(database(V6)) == "2001:db8::1"
+    assert check(folder, machine.enter, ANY, "--discovery.providers=selfmanaged").returncode == 78, "it requires IPv4"
 
     add_interface(machine, "docker0", "172.17.0.1/16")
     assert "has no IPv4 address" in refusal(folder, machine.enter, database(V6))
@@ -273,7 +274,7 @@ def test_nodes_behind_nat_announce_their_published_addresses(folder):
         check_says_healthy(*nodes)
 
 
-@pytest.mark.long(minutes=1)
+@pytest.mark.long(minutes=0.5)
 @pytest.mark.parametrize("source", ["database", "seeds"])
 @pytest.mark.privileged
 def test_a_cluster_behind_nat_is_operated_and_survives_a_partition_and_a_crash(folder, source):

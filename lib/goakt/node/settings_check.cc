@@ -146,7 +146,7 @@ Status check_adapters(const config::Settings& settings, const Adapters& adapters
   return {};
 }
 
-Result<std::string> check_address(const config::Settings& settings) {
+Result<std::string> check_address(const config::Settings& settings, const Adapters& adapters) {
   GOAKT_TRY(const OwnAddress address, choose_address(settings));
   if (const Status local = net::check_local(address.bound);
       !local && local.error().is(ErrorCode::invalid_argument))
@@ -156,10 +156,17 @@ Result<std::string> check_address(const config::Settings& settings) {
     return number == 0 ? std::string("any") : std::to_string(number);
   };
   std::string ports = "remoting " + port(config::kRemotingPort);
-  if (config::topology_of(settings).is_cluster)
+  const std::string ip = address.advertised.ip();
+  if (config::topology_of(settings).is_cluster) {
     ports += ", discovery " + port(config::kClusterDiscoveryPort) + ", peers " +
              port(config::kClusterPeersPort);
-  return address.advertised.ip() + " (" + ports + "): " + address.reason;
+    // Until now, it was not known whether this is an IPv6 address, which is longer, and which some
+    // providers refuse.
+    GOAKT_CHECK(cluster::check_node(
+        describe_node(settings, ip, std::numeric_limits<std::uint16_t>::max())));
+    GOAKT_CHECK(make_providers(settings, adapters, describe_self(settings, ip)));
+  }
+  return ip + " (" + ports + "): " + address.reason;
 }
 
 std::vector<Error> check_servers(const config::Settings& settings, const Adapters& adapters) {

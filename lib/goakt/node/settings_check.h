@@ -26,8 +26,8 @@ GOAKT_INTERNAL_API std::vector<config::Diagnostic> find_warnings(const config::S
 // Returns a line with the address and the ports that the node would announce on this machine,
 // and the reason. Requires: remoting is enabled. May block for some seconds. The errors are those
 // of a start.
-[[nodiscard]] GOAKT_INTERNAL_API Result<std::string> check_address(
-    const config::Settings& settings);
+[[nodiscard]] GOAKT_INTERNAL_API Result<std::string> check_address(const config::Settings& settings,
+                                                                   const Adapters& adapters);
 
 // Connects to the servers that the settings of a cluster name, for discovery and for the names of
 // actors, and reads from them. Blocks, for some seconds for each one that does not respond. Returns

@@ -6,7 +6,7 @@
 #include "goakt/config/node_keys.h"
 #include "goakt/config/topology.h"
 #include "goakt/config/values.h"
-#include "goakt/durable/storage/postgres/postgres.h"
+#include "goakt/durable/storage/postgres/hosts.h"
 #include "goakt/net/http/client/address.h"
 #include "goakt/net/local_address.h"
 

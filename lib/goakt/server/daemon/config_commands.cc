@@ -86,7 +86,7 @@ int check(const CommandLine& line, const Result<Kinds>& registered, const Kinds&
     std::signal(SIGPIPE, SIG_IGN);
     int exit = kOk;
     if (config::is_remoting_enabled(*settings)) {
-      const auto address = node::check_address(*settings);
+      const auto address = node::check_address(*settings, kinds.adapters());
       exit = address ? print_output("address: " + *address + "\n")
                      : report_error(start_exit(address.error()), address.error(), &*settings);
     }

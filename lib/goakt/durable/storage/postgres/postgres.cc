@@ -1,6 +1,7 @@
 #include "goakt/durable/storage/postgres/postgres.h"
 
 #include "goakt/base/clock.h"
+#include "goakt/durable/storage/postgres/hosts.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
 #include "goakt/durable/storage/postgres/internal/libpq_session.h"
 #include "goakt/durable/storage/postgres/internal/server_lease.h"

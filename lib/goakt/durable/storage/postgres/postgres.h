@@ -8,7 +8,6 @@
 #include <functional>
 #include <memory>
 #include <string>
-#include <vector>
 
 namespace goakt::storage {
 
@@ -30,10 +29,5 @@ GOAKT_API std::shared_ptr<Engine> open_postgres(
     std::function<Result<std::string>()> url, const EngineOptions& options = {},
     std::string schema = "goakt", const Logger& log = {},
     std::function<Status(const std::string&)> accept = {});
-
-// Returns the host names and IP addresses of the servers in a connection string, without Unix
-// sockets. Returns none if the string is malformed. Reading a service file may block for five
-// seconds.
-GOAKT_INTERNAL_API std::vector<std::string> postgres_hosts(const std::string& url);
 
 }  // namespace goakt::storage
