@@ -3,7 +3,7 @@ import json
 
 from support.actors import actors_of, ask_while_relocated, wait_until_relocated
 from support.cluster import CRASH_DETECTION, members, wait_for_members
-from support.findings import check_says_healthy
+from support.findings import check_says, check_says_healthy
 from support.waiting import eventually
 
 # What the nodes need besides the settings of their network.
@@ -56,12 +56,13 @@ def operate_and_break(nodes, ids, host):
     host.unplug()
     eventually("the majority continues alone", lambda: set(members(first)) == set(ids[:2]), CRASH_DETECTION)
     wait_until_relocated(first, names, ids[:2])
-    eventually("the minority has no actors", lambda: actors_of(third) == [])
+    check_says(third, {"paused": ""})
     host.plug_in()
     for node in nodes:
         eventually("the members meet again", lambda node=node: set(members(node)) == set(ids), CRASH_DETECTION)
         wait_for_members(node, ids)
     settle()
+    eventually("the minority has stopped its actors", lambda: actors_of(third) == [])
     eventually("the minority reaches the actors", lambda: all(add(third, name) for name in names))
 
     second.kill()
