@@ -106,10 +106,12 @@ def test_the_smoke_test_needs_no_plugin_and_leaves_no_state(site):
         # An active grain has a row even without a state.
         return site.database.sql("SELECT id FROM goakt.actors WHERE id LIKE 'demo.%' AND type <> ''").split()
 
+    def sums_of_smoke_test():
+        return re.findall(r'^(?:\S+ )?"?(\d+)"?$', site.run(SMOKE_TEST), re.M)
+
     site.set_up(START_DEMO + " --api.listen 0.0.0.0:8080")
     site.run("goaktctl wait cluster --for settled")
-    for _ in range(2):
-        assert re.findall(r"\b[48][24]\b", site.run(SMOKE_TEST)) == ["42", "42"]
+    assert [sums_of_smoke_test(), sums_of_smoke_test()] == [["42", "42"], ["84", "84"]]
     first, second = site.machines
     refusal = site.run("curl -sk --cert alice/tls.crt --key alice/tls.key -H 'Content-Type: application/json' "
                        """-d '{"type": "google.protobuf.Int64Value", "message": 1}' """
@@ -119,8 +121,8 @@ def test_the_smoke_test_needs_no_plugin_and_leaves_no_state(site):
     site.run(ERASE)
     assert stored() == []
 
-    # The key is erased too. A tally that outlasts its kind is no finding, and can still be erased.
-    site.run(SMOKE_TEST)
+    # The test can be repeated. A tally that outlasts its kind is no finding, and can still be erased.
+    assert sums_of_smoke_test() == ["42", "42"]
     site.nodes[second].stop()
     site.nodes[first].stop()
     site.start_on(first, START)
