@@ -111,7 +111,9 @@ class Run:
         return [counts[number] / max(counts.total(), 1) for number in range(len(self.cluster.api))]
 
     def moves(self):
-        return sum(len(request(node, "GET", "/v1/events?type=grain.moved&limit=1000")[1]["items"]) for node in self.cluster.started.values())
+        # The events of a spread by count name no grain.
+        return sum("actor" in event for node in self.cluster.started.values()
+                   for event in request(node, "GET", "/v1/events?type=grain.moved&limit=1000")[1]["items"])
 
 
 # Each case returns its Run, whether it has met its goal, and its figures.

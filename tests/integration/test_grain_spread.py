@@ -67,7 +67,8 @@ def test_a_new_member_gets_its_share_of_the_grains(folder):
                 assert {ask(second, cart, "shop.Get")["value"] for cart in CARTS} == {7}
 
                 def each_move_is_counted_in_an_event():
-                    reasons = [event["reason"] for event in request(first, "GET", "/v1/events?type=grain.moved")[1]["items"]]
+                    reasons = [event["reason"] for event in request(first, "GET", "/v1/events?type=grain.moved")[1]["items"]
+                               if "actor" not in event]
                     pattern = rf"from {cluster.id(0)} to {cluster.id(1)}: (\d+) of kind {shop.CART}, to spread the grains by count"
                     # A grain that has missed its target moves again.
                     assert sum(int(re.fullmatch(pattern, reason)[1]) for reason in reasons) >= 15, reasons
