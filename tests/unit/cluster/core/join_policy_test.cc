@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,12 @@ std::vector<TimePoint> contacts(JoinPolicy& policy, TimePoint& now, TimePoint en
   }
   now = end;
   return times;
+}
+
+Addresses invented(const std::string& prefix, int count) {
+  Addresses addresses;
+  for (int i = 0; i < count; ++i) addresses.push_back(prefix + std::to_string(i));
+  return addresses;
 }
 
 }  // namespace
@@ -136,6 +143,43 @@ TEST_CASE("seeds that are no longer listed are forgotten, except members that ha
   policy.contacted(kStart + 2s, "failed", false);
   CHECK(policy.take_due(kStart + 25h) == Addresses{});
   CHECK(policy.has_tried_all(0));
+}
+
+TEST_CASE("few seeds are contacted at a time and in a second, even if they are replaced") {
+  JoinPolicy policy(invented("first", 1000), 1);
+  const Addresses begun = policy.take_due(kStart);
+  REQUIRE(begun.size() == JoinPolicy::kMaxSeedAttempts);
+  policy.set_seeds(invented("second", 1000));
+  CHECK(!policy.wakeup());
+  policy.contacted(kStart, begun[0], false);
+  CHECK(policy.take_due(kStart).empty());
+  CHECK(policy.wakeup() == kStart + 1s);
+  CHECK(policy.take_due(kStart + 1h).size() == 1);
+}
+
+TEST_CASE("among many seeds, a new one is contacted soon, and all others eventually") {
+  Addresses seeds = invented("old", 500);
+  JoinPolicy policy(seeds, 1);
+  seeds.push_back("new");
+  policy.set_seeds(seeds);
+  std::set<std::string> tried;
+  for (auto now = kStart; now < kStart + 1min; now += 1s) {
+    for (const auto& address : policy.take_due(now)) {
+      tried.insert(address);
+      policy.contacted(now, address, false);
+    }
+    CHECK(tried.contains("new"));
+  }
+  CHECK(tried.size() == seeds.size());
+}
+
+TEST_CASE("a member that has failed does not wait for seeds") {
+  JoinPolicy policy(invented("silent", 1000), 1);
+  policy.take_due(kStart);
+  policy.member_joined("failed");
+  policy.member_left(kStart, "failed", true);
+  REQUIRE(policy.wakeup());
+  CHECK(policy.take_due(*policy.wakeup()) == Addresses{"failed"});
 }
 
 }  // namespace join_policy_test

@@ -1,0 +1,164 @@
+"""Tests that lookups and connection attempts are bounded, and that a shutdown does not wait for them.
+
+A lookup of the silent name server takes 150 seconds, which is longer than a test waits for anything.
+"""
+import contextlib
+import pathlib
+import socket
+import struct
+
+import pytest
+
+from support.cluster import members
+from support.discovery import providers
+from support.mounts import replacing
+from support.node import Node
+from support.tokens import provider_flags
+from support.waiting import eventually
+
+MAX_LOOKUPS_OF_PROVIDER = 64
+MAX_SEED_ATTEMPTS = 128
+
+
+def dns_name(name):
+    return b"".join(bytes([len(label)]) + label.encode() for label in name.split(".")) + b"\0"
+
+
+class Lan(contextlib.ExitStack):
+    """Hosts whose name server never responds. Their hosts file calls the second one `known.example`."""
+
+    def __init__(self, folder, network):
+        super().__init__()
+        self.folder, self.hosts = folder, network.hosts
+        self.asked = set()
+        with self.hosts[3].entered():
+            self.name_server, self.announcer = (self.enter_context(socket.socket(type=socket.SOCK_DGRAM)) for _ in range(2))
+        self.name_server.bind((self.hosts[3].address, 53))
+        self.name_server.setblocking(False)
+        self.announcer.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(self.hosts[3].address))
+        (folder / "resolv.conf").write_text(f"nameserver {self.hosts[3].address}\noptions timeout:30 attempts:5\n", encoding="ascii")
+        (folder / "hosts").write_text(f"127.0.0.1 localhost\n{self.hosts[1].address} known.example\n", encoding="ascii")
+        self.mounts = [replacing(f"/etc/{name}", folder / name) for name in ("resolv.conf", "hosts")]
+
+    def start(self, number, *flags):
+        host = self.hosts[number]
+        return self.enter_context(Node(
+            self.folder / str(number), "--system.name=orders", "--cluster.enabled=true", f"--remoting.bind={host.address}",
+            "--remoting.insecure=true", "--admin.rate=0", *flags, preexec_fn=lambda: [step() for step in (host.enter, *self.mounts)]))
+
+    def names_asked(self):
+        """Returns the first labels of the names in all queries so far."""
+        with contextlib.suppress(BlockingIOError):
+            while query := self.name_server.recv(512):
+                self.asked.add(query[13:13 + query[12]].decode())
+        return self.asked
+
+    def announce(self, node, hosts):
+        """Announces members by multicast DNS until the node lists them all. Datagrams that it cannot read in time are lost."""
+        def record(name, kind, data):
+            return dns_name(name) + struct.pack("!HHIH", kind, 1, 180, len(data)) + data
+
+        def records(host):
+            instance = host.replace(".", "-") + "._goakt._tcp.local"
+            target = host.replace(".", "-") + ".local" if host[0].isdigit() else host
+            return [record(instance, 33, struct.pack("!HHH", 0, 0, 3322) + dns_name(target)), record(instance, 16, b"\x0ecluster=orders"),
+                    *([] if target == host else [record(target, 1, socket.inet_aton(host))])]
+
+        def are_listed():
+            listed = set(providers(node)[0]["addresses"])
+            missing = [host for host in hosts if f"{host}:3322" not in listed]
+            for first in range(0, len(missing), 50):
+                batch = [each for host in missing[first:first + 50] for each in records(host)]
+                self.announcer.sendto(struct.pack("!6H", 0, 0x8400, 0, len(batch), 0, 0) + b"".join(batch), ("224.0.0.251", 5353))
+            return not missing
+        eventually("the node lists the announced members", are_listed)
+
+
+@pytest.fixture
+def lan(folder, network):
+    with Lan(folder, network) as made:
+        yield made
+
+
+def count(node, what):
+    """Returns the number of descriptors (`fd`) or threads (`task`)."""
+    return len(list(pathlib.Path(f"/proc/{node.process.pid}/{what}").iterdir()))
+
+
+@pytest.mark.slow
+def test_announced_names_with_a_silent_name_server_block_neither_discovery_nor_the_shutdown(lan):
+    node = lan.start(0, "--discovery.providers=mdns,static", "--discovery.static.hosts=known.example:3322").ready()
+    threads = count(node, "task")
+    lan.announce(node, [f"bogus{number}.example" for number in range(1500)])
+    eventually("the lookups have begun", lambda: len(lan.names_asked()) >= MAX_LOOKUPS_OF_PROVIDER)
+    assert count(node, "task") < threads + 2 * MAX_LOOKUPS_OF_PROVIDER
+
+    # These nodes have no seeds, so the first must find them: one by its name, and the other among the announcements.
+    others = [lan.start(1), lan.start(2)]
+    lan.announce(node, [lan.hosts[2].address])
+    eventually("both are joined", lambda: len(members(node)) == 1 + len(others))
+    node.stop()
+    assert len(lan.names_asked()) == MAX_LOOKUPS_OF_PROVIDER
+
+
+@pytest.mark.long
+def test_few_announced_addresses_are_dialled_at_once_and_a_newcomer_is_found_among_them(lan):
+    # No machine has the hardware address of this router.
+    lan.hosts[0].ip("neighbour", "add", "10.7.0.254", "lladdr", "02:00:00:00:00:01", "dev", "eth0")
+    lan.hosts[0].ip("route", "add", "10.8.0.0/16", "via", "10.7.0.254")
+    node = lan.start(0, "--discovery.providers=mdns").ready()
+    descriptors = count(node, "fd")
+    counts = []
+
+    def added_descriptors():
+        counts.append(count(node, "fd") - descriptors)
+        return counts[-1]
+
+    lan.announce(node, ["10.8.%d.%d" % divmod(number, 256) for number in range(1, 9991)])
+    eventually("the attempts have begun", lambda: added_descriptors() > MAX_SEED_ATTEMPTS / 2)
+    lan.start(1).ready()  # It has no seeds.
+    lan.announce(node, [lan.hosts[1].address])
+    eventually("the newcomer is joined", lambda: (added_descriptors(), len(members(node)))[1] == 2)
+    assert max(counts) < 2 * MAX_SEED_ATTEMPTS
+    node.stop()
+
+
+DATACENTER = "--datacenter.enabled=true", "--datacenter.name=east", "--datacenter.request-timeout=1s"
+SERVERS = {
+    "static": ["--discovery.static.hosts=silent.example:3322"],
+    "dns": ["--discovery.providers=dns", "--discovery.dns.domain=silent.example"],
+    "srv": ["--discovery.providers=dns", "--discovery.dns.domain=_silent._tcp.example"],
+    "consul": ["--discovery.providers=consul", "--discovery.consul.address=silent.example:8500", "--discovery.consul.timeout=1s"],
+    "etcd": ["--discovery.providers=etcd", "--etcd.endpoints=silent.example:2379"],
+    "nats": ["--discovery.providers=nats", "--nats.servers=silent.example:4222"],
+    "store": ["--cluster.store=etcd", "--etcd.endpoints=silent.example:2379"],
+    "etcd-control-plane": [*DATACENTER, "--datacenter.control-plane=etcd", "--etcd.endpoints=silent.example:2379"],
+    "nats-control-plane": [*DATACENTER, "--datacenter.control-plane=nats", "--nats.servers=silent.example:4222"],
+    "jwt": provider_flags("https://silent.example/keys"),
+}
+
+
+@pytest.mark.parametrize("server", SERVERS)
+def test_a_node_stops_during_the_lookup_of_a_server(lan, server):
+    node = lan.start(0, *SERVERS[server])
+    eventually("the lookup has begun", lambda: lan.names_asked() & {"silent", "_silent"})
+    node.stop()
+
+
+def test_a_node_stops_during_the_lookup_of_the_collector_of_traces(lan):
+    node = lan.start(0, "--tracing.endpoint=http://silent.example:4318", "--tracing.sample-ratio=1", "--demo.kinds=true",
+                     "--api.listen=127.0.0.1:8080").ready()
+    node.ctl("spawn", "echo", "--kind", "demo.echo")
+    assert "hello" in lan.hosts[0].curl("--json", '"hello"', "http://127.0.0.1:8080/v1/actors/echo/ask/google.protobuf.StringValue")
+    eventually("the lookup has begun", lambda: "silent" in lan.names_asked())
+    node.stop()
+
+
+def test_silent_names_of_peers_delay_neither_other_peers_nor_the_shutdown(lan):
+    """The endpoints of other datacenters are dialled in the same way."""
+    node = lan.start(0).ready()
+    silent = {f"silent{number}" for number in range(3)}
+    for name in silent:
+        node.try_ctl("get", f"goakt://orders@{name}.example:50052/echo", "--timeout", "1s", "--retries", "0")
+    eventually("all are looked up at once", lambda: silent <= lan.names_asked())
+    node.stop()
