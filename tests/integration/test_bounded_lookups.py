@@ -4,6 +4,7 @@ A lookup of the silent name server takes 150 seconds, which is longer than a tes
 """
 import contextlib
 import pathlib
+import select
 import socket
 import struct
 
@@ -11,6 +12,7 @@ import pytest
 
 from support.cluster import members
 from support.discovery import providers
+from support.etcd import Etcd
 from support.mounts import replacing
 from support.node import Node
 from support.tokens import provider_flags
@@ -18,6 +20,7 @@ from support.waiting import eventually
 
 MAX_LOOKUPS_OF_PROVIDER = 64
 MAX_SEED_ATTEMPTS = 128
+MAX_ENDPOINTS = 32
 
 
 def dns_name(name):
@@ -85,7 +88,7 @@ def count(node, what):
     return len(list(pathlib.Path(f"/proc/{node.process.pid}/{what}").iterdir()))
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_announced_names_with_a_silent_name_server_block_neither_discovery_nor_the_shutdown(lan):
     node = lan.start(0, "--discovery.providers=mdns,static", "--discovery.static.hosts=known.example:3322").ready()
     threads = count(node, "task")
@@ -138,7 +141,7 @@ SERVERS = {
 }
 
 
-@pytest.mark.parametrize("server", SERVERS)
+@pytest.mark.parametrize("server", [pytest.param(name, marks=pytest.mark.slow) if name == "nats-control-plane" else name for name in SERVERS])
 def test_a_node_stops_during_the_lookup_of_a_server(lan, server):
     node = lan.start(0, *SERVERS[server])
     eventually("the lookup has begun", lambda: lan.names_asked() & {"silent", "_silent"})
@@ -154,11 +157,25 @@ def test_a_node_stops_during_the_lookup_of_the_collector_of_traces(lan):
     node.stop()
 
 
-def test_silent_names_of_peers_delay_neither_other_peers_nor_the_shutdown(lan):
-    """The endpoints of other datacenters are dialled in the same way."""
-    node = lan.start(0).ready()
-    silent = {f"silent{number}" for number in range(3)}
-    for name in silent:
-        node.try_ctl("get", f"goakt://orders@{name}.example:50052/echo", "--timeout", "1s", "--retries", "0")
-    eventually("all are looked up at once", lambda: silent <= lan.names_asked())
-    node.stop()
+@pytest.mark.slow
+def test_silent_names_of_a_datacenter_delay_neither_another_nor_the_shutdown(lan, folder):
+    def register(name, endpoints):
+        """Writes an active DataCenterRecord whose lease ends in the year 2242."""
+        def field(number, data):
+            return bytes([number << 3 | 2, len(data)]) + data
+        record = (field(2, field(1, name.encode())) + b"".join(field(3, endpoint.encode()) for endpoint in endpoints) + b"\x20\x02"
+                  + field(5, b"\x08\x80\x80\x80\x80\x20"))
+        assert etcd.ctl("put", f"/goakt/datacenters/{name}/datacenterrecord", stdin=record, text=False).returncode == 0
+
+    def call(name):
+        node.try_ctl("--dc", name, "ls", "--retries", "0", "--timeout", "2s")
+
+    with Etcd(folder, host=lan.hosts[1]) as etcd, lan.hosts[1].socket() as member:
+        member.bind((lan.hosts[1].address, 50052))
+        member.listen()
+        register("far", [f"silent{number}.example:50052" for number in range(MAX_ENDPOINTS)])
+        register("near", ["known.example:50052"])
+        node = lan.start(0, *DATACENTER, "--datacenter.control-plane=etcd", f"--etcd.endpoints={etcd.endpoint}").ready()
+        eventually("the lookups have begun", lambda: call("far") or len(lan.names_asked()) == MAX_ENDPOINTS)
+        eventually("the other datacenter is dialled", lambda: call("near") or select.select([member], [], [], 0)[0])
+        node.stop()

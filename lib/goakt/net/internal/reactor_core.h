@@ -40,7 +40,7 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
   void detach() override;
 
   boost::asio::io_context context{1};
-  // The endpoints of one datacenter cannot occupy all of these threads.
+  // A request to a datacenter may look up 32 names, which must not delay those of other peers.
   LookupPool lookups{128};
 
  private:
