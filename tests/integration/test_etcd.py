@@ -9,9 +9,11 @@ import pytest
 from support.actors import actors_of, spawned
 from support.admin import admin_of
 from support.certificates import make_loopback_certificate
-from support.cluster import Cluster
+from support.cluster import Cluster, three_nodes
 from support.etcd import SHORT_LEASE, Etcd, start_etcd_members
+from support.findings import check_says_healthy
 from support.node import run_goaktd
+from support.services import EtcdService
 from support.waiting import DEADLINE, eventually
 
 COMPACTION = ("--auto-compaction-mode=revision", "--auto-compaction-retention=100")
@@ -149,6 +151,24 @@ def test_nodes_authenticate_again_after_etcd_was_set_up_anew(folder):
             for node, name in ((first, "one"), (second, "two")):
                 eventually("a new name", lambda node=node, name=name: spawned(node, name))
             assert second.ctl("ask", "sum", "--int", "1").strip() == '"51"', "the same actor"
+
+
+@pytest.mark.slow
+def test_the_registry_works_with_the_rights_and_the_configuration_of_the_page(folder):
+    with EtcdService(folder, "Actor registry") as service:
+        cluster = Cluster(folder, 3, *service.flags, SHORT_LEASE)
+        cluster.environment = service.environment
+        with three_nodes(cluster) as (first, second, third):
+            for node, name in ((second, "drained"), (third, "relocated")):
+                eventually("a new name", lambda node=node, name=name: spawned(node, name))
+            check_says_healthy(first)
+            second.stop()
+            third.kill()
+            for name in ("drained", "relocated"):
+                eventually(lambda name=name: first.ctl("ask", name, "--int", "1"))
+                first.ctl("stop", name, "-y")
+            first.stop()
+        assert not any("permission denied" in node.log() for node in cluster.started.values())
 
 
 def test_the_time_of_the_lease_is_a_setting(folder, etcd):

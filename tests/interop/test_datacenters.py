@@ -8,6 +8,7 @@ from support.datacenters import LONG_LEASES, EtcdPlane, NatsPlane, Site, view, w
 from support.findings import check_says_healthy
 from support.go_peers import GoNode, start_go_nodes, string
 from support.ports import free_ports
+from support.services import NatsService
 from support.waiting import eventually
 
 pytestmark = pytest.mark.go
@@ -59,6 +60,20 @@ def test_datacenters_of_both_kinds_work_together_through_etcd(folder):
 def test_datacenters_of_both_kinds_work_together_through_nats(folder):
     with contextlib.ExitStack() as stack:
         check_both_datacenters(folder, stack, stack.enter_context(NatsPlane(folder)))
+
+
+def test_goakt_shares_a_bucket_with_three_replicas(folder, monkeypatch):
+    service = NatsService(folder, "Control plane")
+    service.write_permissions(service.block("Control plane", "text").replace("]", service.block("GoAkt (Go) and release 3.0", "text") + "]", 1))
+    # The Go nodes have no certificates of their own.
+    service.names["/etc/goaktd/tls"] = ""
+    service.url = f"nats://goakt:{service.secret}@{service.addresses[0]}"
+    monkeypatch.setenv(service.SECRET, service.secret)
+    monkeypatch.setenv("SSL_CERT_FILE", str(service.names["/etc/goaktd/nats-ca.crt"]))
+    with service, contextlib.ExitStack() as stack:
+        check_both_datacenters(folder, stack, service)
+        assert service.request("$JS.API.STREAM.INFO.KV_goakt_datacenters")["config"]["num_replicas"] == 3
+        assert not any("Violation" in member.log.read_text(errors="replace") for member in service.members)
 
 
 def test_the_bucket_has_the_same_parameters_as_that_of_goakt(folder):
