@@ -1,6 +1,5 @@
 """Tests nodes with IPv6 addresses, on hosts that have no others, and on ::1."""
 import contextlib
-import json
 
 import pytest
 
@@ -16,6 +15,7 @@ from support.nats import Nats
 from support.network import Network
 from support.node import Node, run_goaktd
 from support.postgres import Postgres
+from support.topics import Tail
 from support.waiting import eventually
 
 REJECTED = "gossip of another node rejected"
@@ -94,8 +94,10 @@ def test_durable_grains_and_topics_cross_nodes(folder):
             cluster.settled()
             assert ledger.activate(second, "alice") == 200
             assert ledger.ask(first, "alice").balance
-            topic = json.loads(first.ctl("topic", "get", "news", "-o", "json"))
-            assert topic["nodes"] == 2
+            with Tail(second) as tail:
+                first.said("member joined")
+                first.ctl("topic", "publish", "news", "--string", "hello")
+                eventually("the subscriber has the message", lambda: tail.texts() == ["hello"])
             check_says_healthy(first, second)
             second.stop()
             eventually("the grain continues", lambda: ledger.ask(first, "alice").balance)
@@ -146,7 +148,6 @@ def test_providers_that_need_ipv4_are_refused(folder, provider):
         assert f"{provider} works only over IPv4, but this node has the IPv6 address ::1" in result.stderr
 
 
-@pytest.mark.slow
 def test_a_member_with_an_ipv4_address_is_refused(folder):
     cluster = on_loopback(folder, 2)
     seeds = f"--discovery.static.hosts=[::1]:{cluster.gossip[0]}"
