@@ -324,7 +324,7 @@ def test_without_a_database_the_replacements_of_a_deleted_majority_become_ready(
             pod.node.process.kill()
 
 
-@pytest.mark.slow
+@pytest.mark.long(minutes=1)
 def test_dual_stack_pods_form_a_cluster_on_ipv6_and_serve_both_families(folder, etcd):
     with KubeServer(folder, etcd, *DUAL_STACK) as server:
         release = Release(folder, server, NO_DATABASE, "--set=replicas=2,ipFamilies={IPv6,IPv4}", "--set-json=plugins.load=[]")

@@ -154,3 +154,10 @@ def test_a_member_with_an_ipv4_address_is_refused(folder):
     with cluster.start(0, seeds) as first, first.ready(), cluster.start(1, seeds, "--remoting.bind=127.0.0.1"):
         assert "version of IP" in first.said(REJECTED)[0]["error"]
         wait_for_members(first, [cluster.id(0)])
+
+
+def test_the_check_of_the_metadata_allows_for_a_long_address():
+    def check(bind):
+        return run_goaktd("config", "check", "--cluster", f"--remoting.bind={bind}", f"--cluster.roles={'r' * 240}")
+    assert check("127.0.0.1").returncode == 0
+    assert "too long for gossip" in check("::1").stderr

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/host_port.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
@@ -32,7 +33,10 @@ namespace {
 
 // The node may listen on another address and port than the configured ones: 0.0.0.0 and 0 stand for
 // any.
-constexpr std::string_view kLongestAddress = "255.255.255.255";
+std::string longest_address(const config::Settings& settings) {
+  return is_ipv6(settings.get(config::kRemotingBind)) ? "ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff"
+                                                      : "255.255.255.255";
+}
 
 config::TextKey key_of(net::TlsProblem::Source source) {
   if (source == net::TlsProblem::Source::key) return config::kTlsKey;
@@ -96,7 +100,7 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
   }
   if (config::topology_of(settings).is_cluster) {
     const Status carried = cluster::check_node(describe_node(
-        settings, std::string(kLongestAddress), std::numeric_limits<std::uint16_t>::max()));
+        settings, longest_address(settings), std::numeric_limits<std::uint16_t>::max()));
     if (!carried)
       findings.push_back(settings.diagnostic(longest_key(settings), carried.error().message()));
     // A client reads an endpoint only when those before it have failed.
