@@ -160,10 +160,11 @@ def test_a_node_stops_during_the_lookup_of_the_collector_of_traces(lan):
 @pytest.mark.slow
 def test_silent_names_of_a_datacenter_delay_neither_another_nor_the_shutdown(lan, folder):
     def register(name, endpoints):
-        """Writes an active DataCenterRecord whose lease ends in the year 2242."""
+        """Writes the DataCenterRecord of an active cluster of goaktd, whose lease ends in the year 2242."""
         def field(number, data):
             return bytes([number << 3 | 2, len(data)]) + data
-        record = (field(2, field(1, name.encode())) + b"".join(field(3, endpoint.encode()) for endpoint in endpoints) + b"\x20\x02"
+        place = field(1, name.encode()) + field(4, field(1, b"goaktd.impl") + field(2, b"cpp"))
+        record = (field(2, place) + b"".join(field(3, endpoint.encode()) for endpoint in endpoints) + b"\x20\x02"
                   + field(5, b"\x08\x80\x80\x80\x80\x20"))
         assert etcd.ctl("put", f"/goakt/datacenters/{name}/datacenterrecord", stdin=record, text=False).returncode == 0
 
