@@ -217,15 +217,14 @@ def test_an_existing_bucket_with_one_replica_is_reported_until_it_has_three(serv
 
 @pytest.mark.long(minutes=0.5)
 @each_nats
-def test_the_bucket_is_created_although_a_server_has_stopped(service, start):
-    service.members[0].process.terminate()
-    service.members[0].process.wait()
-    service.kill(0)
+def test_the_bucket_has_one_replica_if_only_two_servers_have_started(service, start):
+    service.kill(0, 1, 2)
+    for member in service.members:
+        service.erase(member)
+    service.restart(0, 1)
     node = start("fra1", *POLLING)
     wait_for(node, fra1=1)
-    # The servers may still count the stopped one, and give it a replica.
-    replicas = call_jetstream(service, f"STREAM.INFO.{STREAM}")["config"]["num_replicas"]
-    check_says(node, {1: {"control-plane-replicas": "goakt_datacenters"}, 3: {}}[replicas], only=True)
+    check_says_one(node, "control-plane-replicas", "goakt_datacenters")
 
 
 @pytest.mark.slow

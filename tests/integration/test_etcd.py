@@ -153,11 +153,11 @@ def test_nodes_authenticate_again_after_etcd_was_set_up_anew(folder):
             assert second.ctl("ask", "sum", "--int", "1").strip() == '"51"', "the same actor"
 
 
-@pytest.mark.slow
+@pytest.mark.long(minutes=0.5)
 def test_the_registry_works_with_the_rights_and_the_configuration_of_the_page(folder):
     with EtcdService(folder, "Actor registry") as service:
-        cluster = Cluster(folder, 3, *service.flags, SHORT_LEASE)
-        cluster.environment = service.environment
+        cluster = Cluster(folder, 3, *service.flags, SHORT_LEASE, "--demo.kinds=true")
+        cluster.environment, cluster.seeds = service.environment, cluster.gossip[:1]
         with three_nodes(cluster) as (first, second, third):
             for node, name in ((second, "drained"), (third, "relocated")):
                 eventually("a new name", lambda node=node, name=name: spawned(node, name))
