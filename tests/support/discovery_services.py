@@ -56,6 +56,9 @@ class ConsulService(ClusteredService):
             self.run("The agents", member)
         self.run("The token", self.agent)
         self.secret = (self.folder / "consul.token").read_text(encoding="ascii").strip()
+        # A service that the agent cannot write before its own entry is not tried again for a minute or two.
+        eventually("the agent has written its entry", lambda: any(
+            node["TaggedAddresses"] for node in self.agent.call("GET", "catalog/nodes") if node["Node"] == self.agent.folder.name), 3 * DEADLINE)
 
     def erase(self, member):
         shutil.rmtree(member.data)
@@ -175,6 +178,9 @@ class PostgresService(ClusteredService):
         with Postgres(folder, name="db1", tls=True) as self.primary:
             members = [self.primary, Postgres(folder, name="db2", tls=True, standby_of=self.primary)]
         super().__init__(folder, uses, members, [member.port for member in members])
+        for member in members:
+            # With TLS, the standby looks for a client certificate there.
+            member.options["env"] = {"HOME": str(member.home)}
         (folder / "db-ca.pem").write_bytes(b"".join(member.certificate.read_bytes() for member in members))
         (folder / "pgpass").touch(mode=0o600)
         (folder / "pgpass").write_text(f"*:*:shop:node:{self.secret}\n", encoding="ascii")

@@ -234,3 +234,4 @@ class PostgresSite(ServiceSite):
         super().__init__(folder)
         self.use(PostgresService(folder, self.HEADING))
         self.names['system.name = "shop"'] = f'system.name = "{SYSTEM}"'
+        self.flags += (f"--remoting.bind={self.host}",)
