@@ -2,7 +2,6 @@
 import contextlib
 import os
 import shutil
-import subprocess
 import uuid
 
 import yaml
@@ -38,23 +37,22 @@ class ConsulService(ClusteredService):
     def wrong_environment(self):
         return {self.SECRET: str(uuid.UUID(int=1))}
 
-    def run(self, heading, member):
-        result = subprocess.run(["bash", "-e", "-o", "pipefail", "-c", self.block(heading, "sh")], cwd=self.folder, text=True,
-                                env={**os.environ, "CONSUL_HTTP_ADDR": member.address, "NODE": member.folder.name},
-                                capture_output=True, timeout=DEADLINE, check=False)
-        assert result.returncode == 0, result.stderr
+    def follow(self, heading, member):
+        """Runs the commands below that heading on the machine of the member."""
+        self.run("set -o pipefail\n" + self.block(heading, "sh"), PATH=os.environ["PATH"], CONSUL_HTTP_ADDR=member.address,
+                 NODE=member.folder.name)
 
     def is_available(self):
         return all(member.is_ready() for member in self.running())
 
     def grant(self):
         # Old versions of Consul turn their access control on a moment after the election.
-        eventually(lambda: self.run("The servers", self.members[0]))
+        eventually(lambda: self.follow("The servers", self.members[0]))
         for member in self.members:
             member.admin_token = (self.folder / "admin.token").read_text(encoding="ascii").strip()
             eventually("the agent accepts the token", member.accepts_token)
-            self.run("The agents", member)
-        self.run("The token", self.agent)
+            self.follow("The agents", member)
+        self.follow("The token", self.agent)
         self.secret = (self.folder / "consul.token").read_text(encoding="ascii").strip()
         # A service that the agent cannot write before its own entry is not tried again for a minute or two.
         eventually("the agent has written its entry", lambda: any(

@@ -5,7 +5,6 @@ import itertools
 from support.cluster import Cluster
 from support.discovery import fails, status
 from support.discovery_services import ConsulService, DnsService, KubernetesService, PostgresService
-from support.etcd import SHORT_LEASE
 from support.network import Network
 from support.node import Node, run_goaktd
 from support.services import ADMIN_PASSWORD, EtcdService, NatsService, conda_program, page_block, replaced
@@ -17,7 +16,7 @@ SYSTEM = "orders"
 class Site(Cluster, contextlib.ExitStack):
     """Four machines, which are named by their numbers. Each start of a node has an empty disk.
 
-    Only the addresses, ports and paths of the page are replaced, and nodes wait longer for their quorum.
+    Only the addresses, ports, paths and names of the page are replaced, and nodes wait longer for their quorum.
     """
     PAGE, HEADING = None, "Discovery"
     # The provider lists the first three machines, whether or not their nodes run.
@@ -159,7 +158,6 @@ class EtcdSite(ServiceSite):
 
     def __init__(self, folder):
         super().__init__(folder)
-        self.flags += (SHORT_LEASE,)
         self.use(EtcdService(folder, "Discovery"))
 
     def start_predecessor(self, number, system):
@@ -235,3 +233,10 @@ class PostgresSite(ServiceSite):
         self.use(PostgresService(folder, self.HEADING))
         self.names['system.name = "shop"'] = f'system.name = "{SYSTEM}"'
         self.flags += (f"--remoting.bind={self.host}",)
+
+    def start_predecessor(self, number, system):
+        if system == SYSTEM:
+            return self.start(number)
+        # A store belongs to one system, and the nodes of any other refuse to use it.
+        self.service.primary.sql(r"\connect shop", f"CREATE SCHEMA IF NOT EXISTS {system} AUTHORIZATION node")
+        return self.start(number, f"--system.name={system}", f"--state.postgres.schema={system}")
