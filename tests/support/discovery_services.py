@@ -43,7 +43,12 @@ class ConsulService(ClusteredService):
                  NODE=member.folder.name)
 
     def is_available(self):
-        return all(member.is_ready() for member in self.running())
+        """Consul removes a server that has failed. Some seconds after its return, it votes again."""
+        running = self.running()
+        if not all(member.is_ready() for member in running):
+            return False
+        return not self.agent.admin_token or {member.folder.name for member in running if member is not self.agent} == {
+            server["Node"] for server in self.agent.call("GET", "operator/raft/configuration")["Servers"] if server["Voter"]}
 
     def grant(self):
         # Old versions of Consul turn their access control on a moment after the election.
@@ -54,9 +59,6 @@ class ConsulService(ClusteredService):
             self.follow("The agents", member)
         self.follow("The token", self.agent)
         self.secret = (self.folder / "consul.token").read_text(encoding="ascii").strip()
-        # A service that the agent cannot write before its own entry is not tried again for a minute or two.
-        eventually("the agent has written its entry", lambda: any(
-            node["TaggedAddresses"] for node in self.agent.call("GET", "catalog/nodes") if node["Node"] == self.agent.folder.name), 3 * DEADLINE)
 
     def erase(self, member):
         shutil.rmtree(member.data)
