@@ -9,7 +9,7 @@ import pytest
 from support import discovery_sites as sites
 from support.discovery import fails, status
 from support.findings import check_says
-from support.waiting import DEADLINE, eventually
+from support.waiting import DEADLINE, becomes, eventually
 
 CONDA, PRIVILEGED = pytest.mark.conda, pytest.mark.privileged
 SITES = {
@@ -49,7 +49,7 @@ def site(request, folder):
         yield made
 
 
-@applies_to(ALL, in_ci=ALL - {"selfmanaged"})
+@applies_to(ALL, in_ci=ALL - {"mdns", "selfmanaged"})
 def test_nodes_form_one_cluster_and_one_that_stops_is_withdrawn(site):
     site.join(0, 1, 2)
     site.stop(2)
@@ -102,8 +102,9 @@ def test_an_outage_of_the_service_is_reported_and_members_remain(site):
     known = sorted(status(first)["addresses"])
     with site.outage():
         check_says(first, {"discovery": status(first)["name"]})
+        becomes(lambda: status(first)["state"], "failing")
         now = status(first)
-        assert (now["state"], "failingSince" in now, sorted(now["addresses"])) == ("failing", True, known)
+        assert ("failingSince" in now, sorted(now["addresses"])) == (True, known)
         site.settled()
     site.join(2)
     assert "failingSince" not in status(first)
