@@ -32,8 +32,7 @@ def service(request, folder):
         servers = EtcdService(folder, USE)
     else:
         servers = NatsService(folder, USE, program="nats-server" if request.param == "nats" else conda_program("nats-server"))
-        servers.run(servers.block(USE, "sh"))
-        servers.names["/etc/goaktd/tls"] = folder / "node"
+    servers.admit_nodes_on_loopback()
     with servers:
         yield servers
 
@@ -215,9 +214,10 @@ def test_an_existing_bucket_with_one_replica_is_reported_until_it_has_three(serv
         check_works(*nodes)
 
 
-@pytest.mark.long(minutes=0.5)
-@each_nats
+@pytest.mark.slow
+@pytest.mark.parametrize("service", ["nats"], indirect=True)
 def test_the_bucket_has_one_replica_if_only_two_servers_have_started(service, start):
+    """A current NATS elects its first leader only when all servers have started."""
     service.kill(0, 1, 2)
     for member in service.members:
         service.erase(member)

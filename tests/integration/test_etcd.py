@@ -156,6 +156,7 @@ def test_nodes_authenticate_again_after_etcd_was_set_up_anew(folder):
 @pytest.mark.long(minutes=0.5)
 def test_the_registry_works_with_the_rights_and_the_configuration_of_the_page(folder):
     with EtcdService(folder, "Actor registry") as service:
+        service.admit_nodes_on_loopback()
         cluster = Cluster(folder, 3, *service.flags, SHORT_LEASE, "--demo.kinds=true")
         cluster.environment, cluster.seeds = service.environment, cluster.gossip[:1]
         with three_nodes(cluster) as (first, second, third):

@@ -120,6 +120,11 @@ class ClusteredService:
                                 env={"PATH": f"{build.goaktd().parent}:/usr/bin:/bin", **environment})
         assert result.returncode == 0, result.stderr
 
+    def admit_nodes_on_loopback(self):
+        """Creates the directory `tls.dir` of the configurations, as the page of NATS says, and replaces their `remoting.bind`."""
+        self.run(page_block("nats", "Control plane", "sh"))
+        self.names.update({"/etc/goaktd/node": self.folder / "node", '"0.0.0.0"': '"127.0.0.1"'})
+
     def flags_for(self, heading):
         path = self.folder / f"{self.PAGE}-{heading.lower().replace(' ', '-')}.toml"
         path.write_text(self.block(heading, "toml"), encoding="utf-8")
