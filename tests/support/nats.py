@@ -41,16 +41,14 @@ class NatsMember(Server):
                          env=environment)
 
     def is_ready(self):
-        """The server is healthy when JetStream has a leader, and its own replicas are current."""
-        with urllib.request.urlopen(f"http://127.0.0.1:{self.monitor}/healthz", timeout=5):
-            return True
+        return listens(self.port)
 
-    def followers(self):
-        """On the leader of JetStream, returns the names of the servers that are current, including its own."""
-        with urllib.request.urlopen(f"http://127.0.0.1:{self.monitor}/jsz", timeout=5) as response:
-            group = json.load(response).get("meta_cluster", {})
-        current = {one["name"] for one in group.get("replicas", []) if one["current"] and not one.get("offline")}
-        return {self.name, *current} if group.get("leader") == self.name else set()
+    def groups(self):
+        """Returns the leader and the replicas of JetStream itself, and of each stream on this server, as this server sees them."""
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.monitor}/jsz?accounts=true&streams=true", timeout=5) as response:
+            report = json.load(response)
+        streams = [stream for account in report.get("account_details", []) for stream in account.get("stream_detail", [])]
+        return [report.get("meta_cluster", {}), *(stream.get("cluster", {}) for stream in streams)]
 
     def request(self, subject, body=None):
         with socket.create_connection(("127.0.0.1", self.port), 5) as plain:

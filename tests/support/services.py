@@ -241,9 +241,15 @@ class NatsService(ClusteredService):
         return self.running()[0].request(subject, body)
 
     def is_available(self):
-        """A server can be healthy before the leader knows it. A stream that is created then gets no replica there."""
-        names = {member.name for member in self.running()}
-        return all(member.is_ready() for member in self.running()) and any(member.followers() >= names for member in self.running())
+        """/healthz can succeed before the leader knows a server, and in NATS 2.9 it fails for good after a consumer was abandoned."""
+        views = {member.name: member.groups() for member in self.running()}
+        for name, (meta, *streams) in views.items():
+            for group in (meta, *streams):
+                replicas = {one["name"]: one["current"] and not one.get("offline") for one in group.get("replicas", [])}
+                expected = views.keys() - {name} if group is meta else views.keys() & replicas.keys()
+                if group.get("leader") not in views or (group["leader"] == name and not all(map(replicas.get, expected))):
+                    return False
+        return all(member.is_ready() for member in self.running()) and any(meta["leader"] == name for name, (meta, *_) in views.items())
 
     def grant(self):
         """The users are in the configuration."""

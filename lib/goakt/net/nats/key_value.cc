@@ -1,10 +1,10 @@
 #include "goakt/net/nats/key_value.h"
 
 #include "goakt/base/mutex.h"
+#include "goakt/base/text.h"
 #include "goakt/net/nats/internal/handles.h"
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 namespace goakt::nats {
@@ -38,8 +38,7 @@ Change change_of(natsMsg* message, std::string key) {
 
 bool is_key(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), [](char one) {
-    return std::isalnum(static_cast<unsigned char>(one)) != 0 ||
-           std::string_view("-/_=.").find(one) != std::string_view::npos;
+    return is_letter_or_digit(one) || std::string_view("-/_=.").find(one) != std::string_view::npos;
   });
 }
 
