@@ -48,28 +48,24 @@ std::optional<MissingReplicas> missing_replicas_of(const std::string& bucket,
 }
 
 // Opens the bucket when it is needed, and again after an error, because the server may have lost
-// it. Thread-safe.
+// it. The client does not reconnect by itself, because no call could be bounded meanwhile.
+// Thread-safe.
 class LazyBucket {
  public:
-  explicit LazyBucket(NatsOptions options) : options_(std::move(options)) {}
+  explicit LazyBucket(NatsOptions options) : options_(std::move(options)) {
+    options_.client.reconnects = false;
+  }
 
   template <class Call>
   std::invoke_result_t<Call, nats::Bucket&> use(const Call& call) {
     GOAKT_TRY(const auto connection, open());
     auto result = explained(call(connection->bucket), connection->client);
-    drop_if_disconnected();
     MutexLock lock(mutex_);
-    if (!result && connection_ == connection) connection_.reset();
+    if (!result && connection_ == connection) drop();
     return result;
   }
 
   const NatsOptions& options() const { return options_; }
-
-  // Ends the calls that would wait for a server that is down.
-  void drop_if_disconnected() {
-    MutexLock lock(mutex_);
-    if (connection_ && connection_->client.close_if_disconnected()) connection_.reset();
-  }
 
  private:
   struct Connection {
@@ -77,11 +73,24 @@ class LazyBucket {
     nats::Bucket bucket;
   };
 
+  void drop() GOAKT_REQUIRES(mutex_) {
+    others_ = connection_->client.other_servers(options_.client);
+    connection_.reset();
+  }
+
+  // If all fail, returns the error of the configured servers.
+  Result<nats::Client> connect() GOAKT_REQUIRES(mutex_) {
+    auto client = nats::Client::connect(options_.client);
+    if (client || others_.servers.empty()) return client;
+    if (auto other = nats::Client::connect(others_)) return other;
+    return client;
+  }
+
   Result<std::shared_ptr<Connection>> open() {
-    drop_if_disconnected();
     MutexLock lock(mutex_);
+    if (connection_ && connection_->client.is_closed()) drop();
     if (connection_) return connection_;
-    GOAKT_TRY(nats::Client client, nats::Client::connect(options_.client));
+    GOAKT_TRY(nats::Client client, connect());
     GOAKT_TRY(nats::Bucket bucket, explained(nats::Bucket::open(client, options_.bucket), client));
     check_ttl(bucket);
     connection_ = std::make_shared<Connection>(Connection{std::move(client), std::move(bucket)});
@@ -101,8 +110,10 @@ class LazyBucket {
          {"hint", "raise the maximum age of the bucket in NATS, or lower datacenter.ttl"}});
   }
 
-  const NatsOptions options_;
+  NatsOptions options_;
   Mutex mutex_;
+  // The servers that the previous connection has learned from its cluster.
+  nats::Options others_ GOAKT_GUARDED_BY(mutex_);
   std::shared_ptr<Connection> connection_ GOAKT_GUARDED_BY(mutex_);
 };
 
@@ -123,7 +134,6 @@ class NatsWatch final : public Watch {
   }
 
   ~NatsWatch() override {
-    bucket_.drop_if_disconnected();
     thread_.request_stop();
     MutexLock lock(mutex_);
     if (current_ != nullptr) current_->cancel();

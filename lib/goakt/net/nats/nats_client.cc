@@ -13,6 +13,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
+#include <optional>
 #include <utility>
 
 namespace goakt::nats {
@@ -27,6 +29,22 @@ constexpr int kMaxPendingBytes = 16 * 1024 * 1024;
 // What may be published while the connection is being established again.
 constexpr int kReconnectBuffer = 64 * 1024;
 
+std::optional<HostPort> address_of(std::string_view server) {
+  const auto scheme_end = server.find("://");
+  return parse_host_port(scheme_end == server.npos ? server : server.substr(scheme_end + 3));
+}
+
+bool has_tls_scheme(const Options& options) {
+  return std::any_of(options.servers.begin(), options.servers.end(),
+                     [](const auto& text) { return text.starts_with("tls://"); });
+}
+
+// Returns an empty text if the connection is lost.
+std::string connected_url(natsConnection* connection) {
+  char url[1024] = {};
+  return natsConnection_GetConnectedUrl(connection, url, sizeof url) == NATS_OK ? url : "";
+}
+
 // Does not repeat the address, which may contain a password by mistake.
 Status check_server(const std::string& server) {
   if (server.find('@') != std::string::npos)
@@ -35,8 +53,7 @@ Status check_server(const std::string& server) {
   const auto scheme_end = server.find("://");
   const std::string scheme =
       scheme_end == std::string::npos ? "nats" : server.substr(0, scheme_end);
-  const std::string rest = scheme_end == std::string::npos ? server : server.substr(scheme_end + 3);
-  if ((scheme != "nats" && scheme != "tls") || !parse_host_port(rest))
+  if ((scheme != "nats" && scheme != "tls") || !address_of(server))
     return fail(ErrorCode::invalid_argument, "\"" + server +
                                                  "\" is not the address of a NATS server, such as "
                                                  "nats://10.0.0.1:4222");
@@ -64,9 +81,7 @@ Status set_credentials(natsOptions* out, const Options& options) {
 
 Status set_tls(natsOptions* out, const Options& options) {
   const http::Tls& tls = options.tls;
-  const bool wants_tls = std::any_of(options.servers.begin(), options.servers.end(),
-                                     [](const auto& text) { return text.starts_with("tls://"); });
-  if (wants_tls || !tls.ca_file.empty() || !tls.cert_file.empty())
+  if (has_tls_scheme(options) || !tls.ca_file.empty() || !tls.cert_file.empty())
     GOAKT_CHECK(check(natsOptions_SetSecure(out, true)));
   const auto is_readable = [](natsStatus status) -> Status {
     if (status == NATS_OK) return {};
@@ -98,6 +113,7 @@ Result<Handle<natsOptions>> convert(const Options& options) {
   for (const natsStatus status :
        {natsOptions_SetServers(raw, servers.data(), static_cast<int>(servers.size())),
         natsOptions_SetName(raw, options.client_name.c_str()), natsOptions_SetTimeout(raw, timeout),
+        natsOptions_SetAllowReconnect(raw, options.reconnects),
         natsOptions_SetMaxReconnect(raw, -1),
         natsOptions_SetCustomReconnectDelay(raw, reconnect_delay, nullptr),
         natsOptions_SetReconnectBufSize(raw, kReconnectBuffer),
@@ -118,8 +134,7 @@ std::string find_responsive_server(Options options) {
   natsConnection* raw = nullptr;
   if (!converted || natsConnection_Connect(&raw, converted->get()) != NATS_OK) return {};
   const Handle<natsConnection> connection(raw);
-  char url[1024] = {};
-  return natsConnection_GetConnectedUrl(raw, url, sizeof url) == NATS_OK ? url : "";
+  return connected_url(raw);
 }
 
 // The library tries one server after the other, and reconnects with the same timeout.
@@ -217,6 +232,10 @@ Result<Client> Client::connect(const Options& options) {
   pool.finish();
   auto impl = std::make_unique<Impl>();
   GOAKT_TRY(impl->connection, connected->wait());
+  impl->server_name = options.tls.server_name;
+  const auto server = address_of(connected_url(impl->connection.get()));
+  if (impl->server_name.empty() && server && !net::Endpoint::parse(server->host, server->port))
+    impl->server_name = server->host;
   return Client(std::move(impl));
 }
 
@@ -224,10 +243,23 @@ bool Client::is_closed() const {
   return natsConnection_IsClosed(impl_->connection.get());
 }
 
-bool Client::close_if_disconnected() {
-  if (natsConnection_Status(impl_->connection.get()) == NATS_CONN_STATUS_CONNECTED) return false;
-  natsConnection_Close(impl_->connection.get());
-  return true;
+Options Client::other_servers(Options configured) const {
+  const std::string scheme = has_tls_scheme(configured) ? "tls://" : "nats://";
+  const std::vector<std::string> own = std::exchange(configured.servers, {});
+  configured.tls.server_name = impl_->server_name;
+  char** urls = nullptr;
+  int count = 0;
+  if (natsConnection_GetServers(impl_->connection.get(), &urls, &count) != NATS_OK)
+    return configured;
+  for (int i = 0; i < count; ++i) {
+    const auto server = address_of(urls[i]);
+    std::free(urls[i]);
+    const auto is_same = [&](const std::string& text) { return address_of(text) == server; };
+    if (server && std::none_of(own.begin(), own.end(), is_same))
+      configured.servers.push_back(scheme + join_host_port(server->host, server->port));
+  }
+  std::free(urls);
+  return configured;
 }
 
 Status Client::publish(const std::string& subject, std::string_view data,

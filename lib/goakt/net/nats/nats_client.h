@@ -33,6 +33,9 @@ struct Options {
   http::Tls tls = {};
   // Maximum time that one server may take to accept the client.
   std::chrono::milliseconds server_timeout{2'000};
+  // False: a lost connection closes the client. While the library reconnects, it holds the lock of
+  // the connection during its lookups of host names, so a silent name server blocks every call.
+  bool reconnects = true;
 };
 
 // Returns the section nats.*, which says how all parts of a node reach NATS.
@@ -75,12 +78,14 @@ class Client {
   Client& operator=(Client&&) noexcept;
   ~Client();
 
-  // Returns true if servers have rejected the credentials repeatedly. Then there are no further
-  // attempts, and only another client can connect.
+  // Returns true if servers have rejected the credentials repeatedly, or if the connection is lost
+  // without Options::reconnects. There are no further attempts, and only another client can
+  // connect.
   bool is_closed() const;
-  // If the connection is lost at the moment, gives up reconnecting and returns true. Calls then
-  // fail at once instead of waiting for the next connection.
-  bool close_if_disconnected();
+  // Returns `configured` with the other servers that this client knows in place of its own; there
+  // may be none. They must prove the same name as the client's server. Also works when it is
+  // closed.
+  Options other_servers(Options configured) const;
 
   [[nodiscard]] Status publish(const std::string& subject, std::string_view data,
                                const std::string& reply_to = {});

@@ -6,6 +6,7 @@
 
 #include <memory>
 #include <nats/nats.h>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -65,6 +66,8 @@ struct Client::Impl {
   // Declared first, so that the connection is closed before the rest of them are destroyed.
   const std::shared_ptr<EndedSubscriptions> ended = std::make_shared<EndedSubscriptions>();
   Handle<natsConnection> connection;
+  // The name that the certificate of the first server had to contain. Empty: its IP address.
+  std::string server_name;
 };
 
 // Converts the result of a call of this thread, with the library's text.
