@@ -14,7 +14,7 @@ namespace goakt::net {
 enum class AddressFamily : std::uint8_t { any, v6 };
 
 // Returns the addresses of a host, at least one, by the resolver of the operating system (hosts
-// file, DNS). Blocks for as long as that takes, so a node calls it in a LookupPool, or uses
+// file, DNS). Blocks for as long as that takes, so a node calls it in an AbandonablePool, or uses
 // resolve() or resolve_server() instead. Error: unreachable.
 [[nodiscard]] GOAKT_INTERNAL_API Result<std::vector<Endpoint>> resolve_host(
     const std::string& host, std::uint16_t port, AddressFamily family = AddressFamily::any);

@@ -4,9 +4,9 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
+#include "goakt/net/abandonable_pool.h"
 #include "goakt/net/host_names.h"
 #include "goakt/net/internal/socket.h"
-#include "goakt/net/lookups.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -114,7 +114,7 @@ std::optional<Endpoint> route_source(const Endpoint& to) {
 
 // Resolves all names at the same time, and leaves a lookup behind if it does not end in time.
 std::vector<std::vector<Endpoint>> resolve_targets(const std::vector<RouteTarget>& targets) {
-  LookupPool pool(16);
+  AbandonablePool pool(16);
   const TimePoint deadline = SystemClock::instance().now() + kTargetLookupTimeout;
   std::vector<std::shared_ptr<Completion<std::vector<Endpoint>>>> lookups;
   for (const RouteTarget& target : targets) {

@@ -3,10 +3,13 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/mutex.h"
+#include "goakt/net/abandonable_pool.h"
 #include "goakt/net/host_names.h"
 
 #include <chrono>
 #include <map>
+#include <memory>
+#include <utility>
 
 namespace goakt::net {
 
@@ -51,7 +54,7 @@ class ServerLookups {
  private:
   struct Entry {
     std::shared_ptr<Lookup> lookup;
-    LookupPool pool{1};
+    AbandonablePool pool{1};
   };
 
   Mutex mutex_;

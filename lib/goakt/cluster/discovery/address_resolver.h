@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/result.h"
+#include "goakt/net/abandonable_pool.h"
 #include "goakt/net/endpoint.h"
-#include "goakt/net/lookups.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -37,7 +37,7 @@ class AddressResolver {
   struct Names;
 
   const std::shared_ptr<Names> names_;  // shared with the lookups
-  net::LookupPool pool_;
+  net::AbandonablePool pool_;
 };
 
 }  // namespace goakt::discovery

@@ -6,7 +6,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/discovery/address_resolver.h"
-#include "goakt/net/lookups.h"
+#include "goakt/net/abandonable_pool.h"
 
 #include <algorithm>
 #include <deque>
@@ -250,7 +250,7 @@ void PeerFinder::Search::stop() {
   }
   // A server that does not respond must not delay the withdrawal from the others. A provider may
   // also be stuck in a lookup, which cancel() cannot end; its withdrawal then keeps this object.
-  net::LookupPool withdrawals(sources_.size());
+  net::AbandonablePool withdrawals(sources_.size());
   const TimePoint begin = SystemClock::instance().now();
   for (Source& source : sources_) {
     source.thread.request_stop();

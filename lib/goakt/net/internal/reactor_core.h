@@ -3,7 +3,7 @@
 #include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/poller.h"
 #include "goakt/base/mutex.h"
-#include "goakt/net/lookups.h"
+#include "goakt/net/abandonable_pool.h"
 #include "goakt/net/reactor.h"
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -40,8 +40,9 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
   void detach() override;
 
   boost::asio::io_context context{1};
-  // A request to a datacenter may look up 32 names, which must not delay those of other peers.
-  LookupPool lookups{128};
+  // A request to a datacenter may look up 32 names at once. The limit is four times that, so that
+  // other peers still get a thread while several datacenters have a silent name server.
+  AbandonablePool lookups{128};
 
  private:
   bool keep(polling::Poller& poller, polling::Job& job) override;

@@ -7,8 +7,8 @@
 #include "goakt/base/random.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
+#include "goakt/net/abandonable_pool.h"
 #include "goakt/net/http/client/failover.h"
-#include "goakt/net/lookups.h"
 #include "goakt/net/nats/internal/handles.h"
 
 #include <algorithm>
@@ -221,7 +221,7 @@ Client::~Client() = default;
 Result<Client> Client::connect(const Options& options) {
   // The library looks up host names without a timeout, so it gets a thread that can be left behind.
   const auto connected = std::make_shared<Completion<Handle<natsConnection>>>();
-  net::LookupPool pool(1);
+  net::AbandonablePool pool(1);
   pool.submit([options, connected] { connected->finish(connect_to_any(options)); });
   // It applies the timeout once to the TCP connection, and once to the handshake.
   const auto servers = std::max<std::int64_t>(std::ssize(options.servers), 1);

@@ -8,6 +8,7 @@
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/config/topology.h"
+#include "goakt/net/abandonable_pool.h"
 #include "goakt/node/crash_log_store.h"
 #include "goakt/node/node.h"
 #include "goakt/node/operations/maintenance.h"
@@ -345,6 +346,89 @@ void raise_open_file_limit() {
   ::setrlimit(RLIMIT_NOFILE, &files);
 }
 
+// Creates the node, runs it until it stops, and destroys it. Returns the exit code.
+int host_node(const CommandLine& line, const config::Settings& settings, Kinds kinds,
+              const std::vector<operations::SpawnRequest>& actors,
+              std::shared_ptr<const schema::MessageTypes> types, Clock::time_point begin,
+              const Signals& signals, const NodeLog& log) {
+  const auto data = make_data_directory(settings);
+  if (!data) return report_error(kNoDataDirectory, data.error(), &settings);
+  const ServiceManager manager;
+  node::NodeOptions options;
+  options.log = log.logger;
+  options.logs = log.lines;
+  options.log_output = log.output;
+  options.types = std::move(types);
+  // Flags and environment cannot change, but the configuration files can.
+  options.load_settings = [line, kinds] {
+    return config::Settings::load(sources_of(line, kinds, admin::CheckPhase::reload));
+  };
+  options.on_failure = [&signals] { signals.wake(); };
+  options.on_leave = options.on_failure;
+  options.is_cancelled = [&signals] {
+    return ends_node(signals.wait(std::chrono::milliseconds(0)));
+  };
+  options.on_waiting = [&manager](const std::string& awaited) {
+    manager.starting("waiting for " + errors::in_one_line(awaited), std::chrono::minutes(5));
+  };
+  set_reload_hooks(options, log, manager);
+  auto node = node::Node::create(settings, std::move(kinds), std::move(options));
+  if (!node) {
+    const bool is_cancelled = node.error().is(ErrorCode::system_shutting_down);
+    if (is_cancelled) log.logger.info("goaktd stopped before it was ready");
+    const int exit =
+        is_cancelled ? kOk : report_error(start_exit(node.error()), node.error(), &settings);
+    if (plugin::has_abandoned_calls()) exit_at_once(exit, log);
+    return exit;
+  }
+
+  auto admin = admin::Service::listen(settings, **node);
+  if (!admin) return report_error(start_exit(admin.error()), admin.error(), &settings);
+  const auto api = api::Service::listen(settings, **node);
+  if (!api) return report_error(start_exit(api.error()), api.error(), &settings);
+  if (*api) (*admin)->add_metrics(std::bind_front(&api::Service::write_metrics, api->get()));
+  const CrashReporter crashes((*node)->crashes(), log.logger);
+  if (const Status started = (*node)->start(); !started) {
+    if (!started.error().is(ErrorCode::system_shutting_down))
+      return report_error(start_exit(started.error()), started.error(), &settings);
+    log.logger.info("goaktd stopped before it was ready");
+    return kOk;
+  }
+  std::optional<EventLogger> events(std::in_place, (*node)->system(), log.logger);
+  TaskThread stopper("goakt-lifecycle");
+  const Running running{signals, log, manager, **node, api->get(), stopper};
+  if (const auto exit = start_actors(running, actors)) return *exit;
+  (*admin)->open();
+  if (*api) (*api)->open();
+  set_thread_refusal_handler(nullptr);
+  announce(**node, **admin, api->get(), settings.get(config::kSystemName), log.logger, begin);
+  manager.ready("running");
+  (*node)->crashes().note_ready();
+
+  const StopCause cause = serve(running, **admin);
+  if ((*node)->health().has_failed()) exit_after_failure(running);
+  if (cause == StopCause::quorum_lost)
+    log.logger.error("the quorum was lost for longer than shutdown.exit-on-quorum-loss",
+                     {{"present", (*node)->local().view().size()},
+                      {"quorum", (*node)->local().view().quorum()}});
+  StopRequest request(SystemClock::instance().now());
+  log.logger.info("goaktd stopping",
+                  {{"signal", signal_of(cause)}, {"actors", (*node)->system().num_actors()}});
+  // Stop the system before the admin API: that ends asks for which admin requests may be waiting.
+  const auto stopped = stop_node(running, request);
+  signals.end_at_once(request.escalates_from());
+  if (!stopped) exit_uncleanly(kNotClean, running, "a second signal ended the wait for actors");
+  admin->reset();
+  events.reset();
+  if (!*stopped) exit_uncleanly(kNotClean, running, stopped->error().message());
+  if (plugin::has_abandoned_calls())
+    exit_uncleanly(kNotClean, running, "a reload hook has not returned");
+  log.logger.info("goaktd stopped");
+  if (cause == StopCause::quorum_lost) return kQuorumLost;
+  const operations::Drainer* const drainer = drainer_of(**node);
+  return drainer != nullptr && drainer->is_drain_incomplete() ? kNotDrained : kOk;
+}
+
 int run_node(const CommandLine& line, const config::Settings& settings, Kinds kinds,
              const std::vector<operations::SpawnRequest>& actors,
              std::shared_ptr<const schema::MessageTypes> types, Clock::time_point begin) {
@@ -359,82 +443,10 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   // libprotobuf prints a line for each string that is not valid UTF-8, which a peer could use to
   // flood standard error. The callers of its parsers report errors themselves, at a limited rate.
   protobuf_compat::silence_log();
-  const auto data = make_data_directory(settings);
-  if (!data) return report_error(kNoDataDirectory, data.error(), &settings);
-  const ServiceManager manager;
-  node::NodeOptions options;
-  options.log = log->logger;
-  options.logs = log->lines;
-  options.log_output = log->output;
-  options.types = std::move(types);
-  // Flags and environment cannot change, but the configuration files can.
-  options.load_settings = [line, kinds] {
-    return config::Settings::load(sources_of(line, kinds, admin::CheckPhase::reload));
-  };
-  options.on_failure = [&signals] { signals.wake(); };
-  options.on_leave = options.on_failure;
-  options.is_cancelled = [&signals] {
-    return ends_node(signals.wait(std::chrono::milliseconds(0)));
-  };
-  options.on_waiting = [&manager](const std::string& awaited) {
-    manager.starting("waiting for " + errors::in_one_line(awaited), std::chrono::minutes(5));
-  };
-  set_reload_hooks(options, *log, manager);
-  auto node = node::Node::create(settings, std::move(kinds), std::move(options));
-  if (!node) {
-    const bool is_cancelled = node.error().is(ErrorCode::system_shutting_down);
-    if (is_cancelled) log->logger.info("goaktd stopped before it was ready");
-    const int exit =
-        is_cancelled ? kOk : report_error(start_exit(node.error()), node.error(), &settings);
-    if (plugin::has_abandoned_calls()) exit_at_once(exit, *log);
-    return exit;
-  }
-
-  auto admin = admin::Service::listen(settings, **node);
-  if (!admin) return report_error(start_exit(admin.error()), admin.error(), &settings);
-  const auto api = api::Service::listen(settings, **node);
-  if (!api) return report_error(start_exit(api.error()), api.error(), &settings);
-  if (*api) (*admin)->add_metrics(std::bind_front(&api::Service::write_metrics, api->get()));
-  const CrashReporter crashes((*node)->crashes(), log->logger);
-  if (const Status started = (*node)->start(); !started) {
-    if (!started.error().is(ErrorCode::system_shutting_down))
-      return report_error(start_exit(started.error()), started.error(), &settings);
-    log->logger.info("goaktd stopped before it was ready");
-    return kOk;
-  }
-  std::optional<EventLogger> events(std::in_place, (*node)->system(), log->logger);
-  TaskThread stopper("goakt-lifecycle");
-  const Running running{signals, *log, manager, **node, api->get(), stopper};
-  if (const auto exit = start_actors(running, actors)) return *exit;
-  (*admin)->open();
-  if (*api) (*api)->open();
-  set_thread_refusal_handler(nullptr);
-  announce(**node, **admin, api->get(), settings.get(config::kSystemName), log->logger, begin);
-  manager.ready("running");
-  (*node)->crashes().note_ready();
-
-  const StopCause cause = serve(running, **admin);
-  if ((*node)->health().has_failed()) exit_after_failure(running);
-  if (cause == StopCause::quorum_lost)
-    log->logger.error("the quorum was lost for longer than shutdown.exit-on-quorum-loss",
-                      {{"present", (*node)->local().view().size()},
-                       {"quorum", (*node)->local().view().quorum()}});
-  StopRequest request(SystemClock::instance().now());
-  log->logger.info("goaktd stopping",
-                   {{"signal", signal_of(cause)}, {"actors", (*node)->system().num_actors()}});
-  // Stop the system before the admin API: that ends asks for which admin requests may be waiting.
-  const auto stopped = stop_node(running, request);
-  signals.end_at_once(request.escalates_from());
-  if (!stopped) exit_uncleanly(kNotClean, running, "a second signal ended the wait for actors");
-  admin->reset();
-  events.reset();
-  if (!*stopped) exit_uncleanly(kNotClean, running, stopped->error().message());
-  if (plugin::has_abandoned_calls())
-    exit_uncleanly(kNotClean, running, "a reload hook has not returned");
-  log->logger.info("goaktd stopped");
-  if (cause == StopCause::quorum_lost) return kQuorumLost;
-  const operations::Drainer* const drainer = drainer_of(**node);
-  return drainer != nullptr && drainer->is_drain_incomplete() ? kNotDrained : kOk;
+  const int exit =
+      host_node(line, settings, std::move(kinds), actors, std::move(types), begin, signals, *log);
+  if (net::AbandonablePool::has_unfinished_tasks()) exit_at_once(exit, *log);
+  return exit;
 }
 
 }  // namespace
@@ -455,8 +467,12 @@ int run(int argc, char** argv, const Program& program) {
   if (line.exit) return *line.exit;
   if (line.command == "version")
     return print_output("goaktd " GOAKT_VERSION " build " + std::string(library_build_id()) + "\n");
-  if (line.command.starts_with("config ") || line.command == "docs")
-    return run_config_command(line, kinds);
+  if (line.command.starts_with("config ") || line.command == "docs") {
+    const int exit = run_config_command(line, kinds);
+    // `config check --connect` may have given up on a server.
+    if (net::AbandonablePool::has_unfinished_tasks()) ::_exit(exit);
+    return exit;
+  }
   if (line.command.starts_with("tls ")) return run_tls_command(line);
   if (line.command.starts_with("token ")) return run_token_command(line);
   if (!kinds) return report_error(kPlugin, kinds.error());

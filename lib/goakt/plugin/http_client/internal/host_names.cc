@@ -1,7 +1,6 @@
 #include "goakt/plugin/http_client/internal/host_names.h"
 
 #include "goakt/base/assert.h"
-#include "goakt/base/async/thread.h"
 #include "goakt/base/limits.h"
 #include "goakt/net/host_names.h"
 
@@ -54,17 +53,10 @@ void HostNames::doubt(const std::string& name) {
   if (Known* const known = known_.find(name)) known->is_in_doubt = true;
 }
 
-// The thread is detached, so that a silent name server does not delay the end of the node.
 void HostNames::begin_lookup(const std::string& name, const std::string& kind, TimePoint now) {
   lookups_.emplace(name, Lookup{kind, now});
   ++lookups_of_kind_[kind];
-  const auto look_up = [name, on_result = on_result_] {
-    on_result(name, net::resolve_host(name, 0));
-  };
-  if (auto thread = start_thread("goakt-resolve", ThreadRole::application, look_up))
-    thread->detach();
-  else
-    on_result_(name, unexpected(std::move(thread).error()));
+  pool_.submit([name, on_result = on_result_] { on_result(name, net::resolve_host(name, 0)); });
 }
 
 bool HostNames::finish_lookup(const std::string& name, const Result<Addresses>& addresses) {

@@ -3,9 +3,11 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/lru_cache.h"
 #include "goakt/base/result.h"
+#include "goakt/net/abandonable_pool.h"
 #include "goakt/net/endpoint.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
@@ -68,6 +70,7 @@ class HostNames {
   std::map<std::string, Lookup> lookups_;
   std::map<std::string, std::size_t> lookups_of_kind_;
   TimePoint next_deadline_ = TimePoint::max();
+  net::AbandonablePool pool_{SIZE_MAX};  // kMaxLookupsOfKind limits its threads
 };
 
 }  // namespace goakt::http_client

@@ -7,6 +7,7 @@
 #include "goakt/base/random.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/durable/storage/engine.h"
+#include "goakt/net/abandonable_pool.h"
 #include "goakt/net/lookups.h"
 
 #include <climits>
@@ -71,14 +72,11 @@ std::string name_of(const Target& target) {
 template <class T>
 Result<T> read_options_until(TimePoint deadline, std::function<T()> read) {
   const auto found = std::make_shared<Completion<T>>();
-  auto thread = start_thread("goakt-resolve", ThreadRole::application,
-                             [found, read] { found->finish(read()); });
-  if (!thread) return fail(ErrorCode::state_unavailable, thread.error().message());
-  if (!found->wait_for(deadline - SystemClock::instance().now())) {
-    thread->detach();
+  net::AbandonablePool pool(1);
+  pool.submit([found, read] { found->finish(read()); });
+  if (!found->wait_for(deadline - SystemClock::instance().now()))
     return fail(ErrorCode::state_unavailable, "libpq has not read its options within the timeout");
-  }
-  thread->join();
+  pool.finish();
   return found->wait();
 }
 
