@@ -48,7 +48,7 @@ std::optional<std::string> text_error(const Key& key, const std::string& text) {
              " letters, digits, '-', '_' and '.', start with a letter or digit, and not be self, "
              "leader or all";
     case Form::ip:
-      if (text.empty() || is_ip(text)) return std::nullopt;
+      if (is_ip(text)) return std::nullopt;
       return "must be an IP address without brackets or a zone, not a host name";
     case Form::ipv4:
       if (is_ip(text) && !is_ipv6(text)) return std::nullopt;

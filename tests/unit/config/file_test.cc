@@ -242,6 +242,8 @@ TEST_CASE("combinations of values that are invalid are reported with their locat
   has(errors_of({{"cluster.peers-port", "3322"}}), "3322 is also the value of cluster.peers-port");
   has(errors_of({{"cluster.write-quorum", "4"}}), "4 exceeds cluster.replica-count, which is 3");
   has(errors_of({{"tls.ca", "/dev/null"}}), "requires tls.cert");
+  has(errors_of({{"remoting.bind", ""}}), "must be an IP address");
+  CHECK(errors_of({{"remoting.advertise", ""}}) == "none");
   has(errors_of({{"remoting.bind", "[::1]"}}), "must be an IP address without brackets");
   has(errors_of({{"remoting.bind", "fe80::1"}}), "is a link-local or IPv4-mapped address");
   has(errors_of({{"remoting.bind", "::ffff:127.0.0.1"}}), "is a link-local or IPv4-mapped address");
