@@ -188,14 +188,12 @@ class NatsControlPlane final : public ControlPlane {
   }
 
   Result<std::vector<Record>> list() override {
-    GOAKT_TRY(const auto status,
-              bucket_.use([](const nats::Bucket& open) { return open.status(); }));
-    GOAKT_TRY(const auto entries,
+    GOAKT_TRY(const nats::Listing listing,
               bucket_.use([](const nats::Bucket& open) { return open.list(); }));
     MutexLock lock(mutex_);
-    status_ = status;
+    status_ = listing.status;
     std::vector<Record> records;
-    for (const nats::Entry& entry : entries)
+    for (const nats::Entry& entry : listing.entries)
       if (auto record = record_of(entry)) records.push_back(*std::move(record));
     return records;
   }

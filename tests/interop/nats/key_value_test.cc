@@ -58,17 +58,19 @@ TEST_CASE("entries are written, read, listed and removed") {
   const Store store;
   Bucket bucket = must(store.open());
   CHECK(must(bucket.get("a")) == std::nullopt);
-  CHECK(must(bucket.list()).empty());
+  CHECK(must(bucket.list()).entries.empty());
   const std::string bytes("\0\1", 2);
   const auto first = must(bucket.put("a.record", bytes));
   const auto second = must(bucket.put("b", ""));
   CHECK(second > first);
   CHECK(must(bucket.get("a.record")) == Entry{"a.record", bytes, first});
-  CHECK(must(bucket.list()) == std::vector<Entry>{{"a.record", bytes, first}, {"b", "", second}});
+  CHECK(must(bucket.list()).entries ==
+        std::vector<Entry>{{"a.record", bytes, first}, {"b", "", second}});
   CHECK(bucket.remove("a.record"));
   CHECK(bucket.remove("unknown"));
   CHECK(must(bucket.get("a.record")) == std::nullopt);
-  CHECK(must(bucket.list()) == std::vector<Entry>{{"b", "", second}});
+  CHECK(must(bucket.list()).entries == std::vector<Entry>{{"b", "", second}});
+  CHECK(must(bucket.list()).status.ttl == 1h);
   const auto refused = bucket.put("not a key", "");
   REQUIRE_FALSE(refused);
   CHECK(refused.error().is(ErrorCode::invalid_argument));

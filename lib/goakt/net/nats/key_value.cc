@@ -77,6 +77,14 @@ Result<Handle<jsConsumerInfo>> consumer_of(natsSubscription* subscription) {
   return Handle<jsConsumerInfo>(info);
 }
 
+BucketStatus status_of(const jsStreamInfo& info) {
+  // A single server names itself as the leader, but no cluster.
+  const char* const cluster = info.Cluster == nullptr ? nullptr : info.Cluster->Name;
+  return {.ttl = std::chrono::nanoseconds(info.Config->MaxAge),
+          .replicas = static_cast<int>(info.Config->Replicas),
+          .is_clustered = cluster != nullptr && *cluster != '\0'};
+}
+
 int size_of(std::string_view value) {
   return static_cast<int>(std::min<std::size_t>(value.size(), INT32_MAX));
 }
@@ -114,7 +122,7 @@ Status Watch::Impl::begin() {
   options.Stream = stream.name.c_str();
   options.Config.DeliverPolicy = js_DeliverLastPerSubject;
   options.Config.AckPolicy = js_AckNone;
-  // They let the library notice changes that were sent while the connection was lost.
+  // Heartbeats let the library notice changes that were sent while the connection was lost.
   options.Config.Heartbeat = std::chrono::nanoseconds(kHeartbeat).count();
   natsSubscription* raw = nullptr;
   GOAKT_CHECK(check(ended.destroy_after([&] {
@@ -203,9 +211,10 @@ struct Bucket::Impl {
   // With `has_subjects`, the result lists those of all entries, also of removed ones.
   Result<Handle<jsStreamInfo>> info(bool has_subjects) const;
   // Returns nothing if the key has not been written, or has expired.
-  Result<std::optional<Change>> last_change(const std::string& key) const;
+  Result<std::optional<Change>> last_change(const std::string& key, Duration limit) const;
 
   const Stream stream;
+  const Duration timeout;
   const std::shared_ptr<EndedSubscriptions> ended;
   const Handle<jsCtx> context;
   const Handle<kvStore> store;
@@ -220,13 +229,18 @@ Result<Handle<jsStreamInfo>> Bucket::Impl::info(bool has_subjects) const {
   return Handle<jsStreamInfo>(raw);
 }
 
-Result<std::optional<Change>> Bucket::Impl::last_change(const std::string& key) const {
+Result<std::optional<Change>> Bucket::Impl::last_change(const std::string& key,
+                                                        Duration limit) const {
   if (!is_key(key)) return fail(ErrorCode::invalid_argument, "NATS: invalid key");
+  jsOptions options;
+  jsOptions_Init(&options);
+  options.Wait = limit / std::chrono::milliseconds(1);
+  if (options.Wait <= 0) return unexpected(error_of(NATS_TIMEOUT));
   natsMsg* raw = nullptr;
   jsErrCode reason{};
   // kvStore_Get() would ask any replica if the bucket allows that.
   const natsStatus status = js_GetLastMsg(&raw, context.get(), stream.name.c_str(),
-                                          (stream.prefix + key).c_str(), nullptr, &reason);
+                                          (stream.prefix + key).c_str(), &options, &reason);
   if (reason == JSNoMessageFoundErr) return std::nullopt;
   GOAKT_CHECK(check(status));
   const Handle<natsMsg> owner(raw);
@@ -258,28 +272,26 @@ Result<Bucket> Bucket::open(const Client& client, const BucketOptions& options) 
   if (status == NATS_NO_RESPONDERS)
     return fail(ErrorCode::unreachable, "the NATS server has no JetStream, or it does not respond");
   GOAKT_CHECK(check(status));
-  return Bucket(std::unique_ptr<Impl>(new Impl{Stream(options.name), client.impl_->ended,
-                                               std::move(context), Handle<kvStore>(store)}));
+  return Bucket(
+      std::unique_ptr<Impl>(new Impl{Stream(options.name), options.timeout, client.impl_->ended,
+                                     std::move(context), Handle<kvStore>(store)}));
 }
 
 Result<BucketStatus> Bucket::status() const {
   GOAKT_TRY(const auto info, impl_->info(false));
-  // A single server names itself as the leader, but no cluster.
-  const char* const cluster = info->Cluster == nullptr ? nullptr : info->Cluster->Name;
-  return BucketStatus{.ttl = std::chrono::nanoseconds(info->Config->MaxAge),
-                      .replicas = static_cast<int>(info->Config->Replicas),
-                      .is_clustered = cluster != nullptr && *cluster != '\0'};
+  return status_of(*info);
 }
 
 Result<std::optional<Entry>> Bucket::get(const std::string& key) const {
-  GOAKT_TRY(auto last, impl_->last_change(key));
+  GOAKT_TRY(auto last, impl_->last_change(key, impl_->timeout));
   if (!last || last->kind == Change::Kind::removed) return std::nullopt;
   return std::move(last->entry);
 }
 
 // A watch would need fewer requests. But the servers put its consumer on any replica, also on one
 // that lags, or that has failed minutes ago.
-Result<std::vector<Entry>> Bucket::list() const {
+Result<Listing> Bucket::list() const {
+  const TimePoint deadline = SystemClock::instance().now() + impl_->timeout;
   GOAKT_TRY(const auto info, impl_->info(true));
   const jsStreamStateSubjects* const subjects = info->State.Subjects;
   std::vector<Entry> entries;
@@ -287,12 +299,13 @@ Result<std::vector<Entry>> Bucket::list() const {
     const std::string subject = subjects->List[i].Subject;
     const std::string& prefix = impl_->stream.prefix;
     if (!subject.starts_with(prefix) || !is_key(subject.substr(prefix.size()))) continue;
-    GOAKT_TRY(auto entry, get(subject.substr(prefix.size())));
-    if (entry) entries.push_back(*std::move(entry));
+    GOAKT_TRY(auto last, impl_->last_change(subject.substr(prefix.size()),
+                                            deadline - SystemClock::instance().now()));
+    if (last && last->kind == Change::Kind::put) entries.push_back(std::move(last->entry));
   }
   std::sort(entries.begin(), entries.end(),
             [](const Entry& a, const Entry& b) { return a.revision < b.revision; });
-  return entries;
+  return Listing{status_of(*info), std::move(entries)};
 }
 
 Result<std::uint64_t> Bucket::put(const std::string& key, std::string_view value) {
@@ -311,7 +324,7 @@ Result<std::optional<std::uint64_t>> Bucket::put_if(const std::string& key, std:
   Error error = error_of(status);
   // The library has no status of its own for another revision.
   if (status != NATS_ERR) return unexpected(std::move(error));
-  GOAKT_TRY(const auto last, impl_->last_change(key));
+  GOAKT_TRY(const auto last, impl_->last_change(key, impl_->timeout));
   const std::uint64_t current = last ? last->entry.revision : 0;
   if (current == revision) return unexpected(std::move(error));
   // A removal has a revision, too.

@@ -45,6 +45,12 @@ struct Entry {
   bool operator==(const Entry&) const = default;
 };
 
+struct Listing {
+  BucketStatus status;
+  // In the order in which they were last written.
+  std::vector<Entry> entries = {};
+};
+
 struct Change {
   enum class Kind : std::uint8_t {
     put,
@@ -95,8 +101,8 @@ class Bucket {
 
   [[nodiscard]] Result<BucketStatus> status() const;
   [[nodiscard]] Result<std::optional<Entry>> get(const std::string& key) const;
-  // Returns all entries, in the order in which they were last written. Makes a request for each.
-  [[nodiscard]] Result<std::vector<Entry>> list() const;
+  // Returns all entries. Makes a request for each, and these share the timeout.
+  [[nodiscard]] Result<Listing> list() const;
   // Returns the new revision.
   [[nodiscard]] Result<std::uint64_t> put(const std::string& key, std::string_view value);
   // Writes only if the entry has this revision, or does not exist if that is 0. Returns nothing if
