@@ -157,8 +157,7 @@ Result<std::vector<std::string>> NatsProvider::find(Duration timeout) {
             client_->subscribe(inbox, [this](const auto& message) { on_response(message); }));
   GOAKT_CHECK(send(Kind::request, options_.subject, inbox));
 
-  // This node responds too. Its response takes two deliveries by the server, as those of the others
-  // do, so their time begins when it has arrived.
+  // Start response_time when our own reply arrives, so that a slow server does not shorten it.
   MutexLock lock(mutex_);
   changed_.wait_for(lock, std::min<Duration>(timeout, 2 * options_.client.server_timeout),
                     [this]() GOAKT_REQUIRES(mutex_) {

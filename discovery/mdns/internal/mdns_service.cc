@@ -4,6 +4,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/net/endpoint.h"
+#include "goakt/net/local_address.h"
 
 #include <algorithm>
 #include <chrono>
@@ -34,8 +35,7 @@ std::string trim_dots(const std::string& name) {
 // IPv6 link-local addresses are useless without the network interface.
 bool is_link_local(const std::string& ip) {
   const auto address = net::Endpoint::parse(ip, 0);
-  return address && address->is_v6() && address->bytes()[0] == 0xfe &&
-         (address->bytes()[1] & 0xc0) == 0x80;
+  return address && net::is_link_local(*address);
 }
 
 }  // namespace

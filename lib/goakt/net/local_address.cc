@@ -44,11 +44,6 @@ struct TargetRoute {
   bool leads_here = false;  // The target is this machine.
 };
 
-bool is_link_local_address(const Endpoint& address) {
-  const auto& ip = address.bytes();
-  return address.is_v6() ? ip[0] == 0xfe && (ip[1] & 0xc0) == 0x80 : ip[0] == 169 && ip[1] == 254;
-}
-
 // Returns the bytes of the IPv6 addresses that will be withdrawn, or cannot be bound. getifaddrs()
 // does not report the flags of an address.
 std::set<std::string> unstable_v6_addresses() {
@@ -86,7 +81,7 @@ Result<MachineAddresses> machine_addresses() {
     name = name.substr(0, name.find(':'));  // without the label, as in "eth0:1"
     machine.all.emplace(address, name);
     if ((entry->ifa_flags & IFF_LOOPBACK) != 0) continue;
-    if (is_link_local_address(address)) {
+    if (is_link_local(address)) {
       if (!address.is_v6()) link_local.emplace(address, name);
     } else if (!unstable.contains(std::string(address.bytes().begin(), address.bytes().end()))) {
       machine.usable.emplace(address, name);
@@ -258,6 +253,11 @@ Result<LocalAddress> local_address(bool needs_v6, const std::vector<RouteTarget>
                                   ? "the routes to seeds and servers use several of them"
                                   : "no seed, database or other server is on another machine",
                               ErrorCode::invalid_argument));
+}
+
+bool is_link_local(const Endpoint& address) {
+  const auto& ip = address.bytes();
+  return address.is_v6() ? ip[0] == 0xfe && (ip[1] & 0xc0) == 0x80 : ip[0] == 169 && ip[1] == 254;
 }
 
 Status check_local(const Endpoint& address) {

@@ -78,7 +78,9 @@ Result<ServerSocket> ServerSocket::tcp(const Endpoint& at) {
   ServerSocket listener;
   listener.descriptor_ = ::socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   const int on = 1;
-  const int off = 0;  // The default of IPV6_V6ONLY depends on net.ipv6.bindv6only.
+  // With IPV6_V6ONLY cleared, [::] serves HTTP clients of both families, whatever the value of
+  // net.ipv6.bindv6only. The sockets between nodes set it, because a node has only one family.
+  const int off = 0;
   if (listener.descriptor_ < 0 ||
       (at.is_v6() &&
        ::setsockopt(listener.descriptor_, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off) != 0) ||

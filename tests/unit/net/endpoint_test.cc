@@ -36,8 +36,18 @@ TEST_CASE("the local address is not a loopback address") {
   if (address) {
     CHECK(Endpoint::parse(address->ip, 1));
     CHECK(!address->ip.starts_with("127."));
+    CHECK(address->ip != "::1");
+    CHECK(address->reason.starts_with("the only usable IPv"));
+  } else if (address.error().is(ErrorCode::unreachable)) {
+    CHECK(address.error().message() ==
+          "this machine has no network address besides loopback and link-local ones");
   } else {
-    CHECK(address.error().message().find("127.0.0.1") == std::string::npos);
+    const std::string message = address.error().message();
+    CHECK(address.error().is(ErrorCode::invalid_argument));
+    CHECK(message.starts_with("cannot choose among the addresses "));
+    CHECK(message.ends_with("): no seed, database or other server is on another machine"));
+    CHECK(message.find("(lo)") == std::string::npos);
+    CHECK(message.find("127.0.0.1") == std::string::npos);
   }
 }
 

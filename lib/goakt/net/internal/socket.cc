@@ -26,6 +26,7 @@ Result<Descriptor> bound_socket(const Endpoint& at, int type, bool reuse_port) {
   GOAKT_TRY(Descriptor descriptor, open_socket(at, type));
   if (type == SOCK_STREAM) set_option(descriptor.get(), SOL_SOCKET, SO_REUSEADDR, 1);
   if (reuse_port) set_option(descriptor.get(), SOL_SOCKET, SO_REUSEPORT, 1);
+  // Unlike with ServerSocket, IPv4 peers are refused: they would appear under mapped addresses.
   if (at.is_v6()) set_option(descriptor.get(), IPPROTO_IPV6, IPV6_V6ONLY, 1);
   sockaddr_storage address;
   const socklen_t size = to_socket_address(at, address);

@@ -82,7 +82,7 @@ std::vector<std::string> postgres_hosts(const std::string& url) {
   if (!targets) return hosts;
   for (postgres::Target& target : *targets) {
     const std::string& host = target["hostaddr"].empty() ? target["host"] : target["hostaddr"];
-    if (!host.empty() && host.front() != '/' && host.front() != '@') hosts.push_back(host);
+    if (!postgres::is_unix_socket(host)) hosts.push_back(host);
   }
   return hosts;
 }

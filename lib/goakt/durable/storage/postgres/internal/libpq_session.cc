@@ -169,8 +169,7 @@ Result<std::vector<Target>> find_targets(const std::string& url, TimePoint deadl
 
 Result<std::vector<Target>> resolve_target(const Target& host, TimePoint deadline) {
   const std::string name = option_of(host, "host");
-  const bool is_unix_socket = name.empty() || name.starts_with('/') || name.starts_with('@');
-  if (is_unix_socket || !option_of(host, "hostaddr").empty() || net::Endpoint::parse(name, 0))
+  if (is_unix_socket(name) || !option_of(host, "hostaddr").empty() || net::Endpoint::parse(name, 0))
     return std::vector<Target>(1, host);
   const std::atomic<bool> is_cancelled = false;  // Like each other step, it ends at the deadline.
   const auto addresses =

@@ -21,4 +21,9 @@ using Target = std::map<std::string, std::string>;
 Result<std::vector<Target>> parse_targets(const std::string& url,
                                           const std::function<Status(Target&)>& complete = {});
 
+// Returns true if libpq takes this value of the option `host` for a Unix socket.
+inline bool is_unix_socket(const std::string& host) {
+  return host.empty() || host.starts_with('/') || host.starts_with('@');
+}
+
 }  // namespace goakt::storage::postgres
