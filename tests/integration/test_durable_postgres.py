@@ -433,6 +433,17 @@ def test_the_primary_is_found_behind_a_silent_address_and_a_reader(folder, bank,
 
 
 @pytest.mark.privileged
+def test_a_slow_login_may_take_more_than_the_share_of_its_address(folder):
+    # The resolver sorts the first address first. The login takes longer than an eighth of the timeout.
+    addresses, [port] = [f"127.0.0.{number}" for number in range(1, 9)], free_ports(1)
+    url = f"host=db.test port={port} dbname=postgres user={USER} password={PASSWORD} options='-c post_auth_delay=2'"
+    with NameServer(folder, *(f"--host-record=db.test,{address}" for address in addresses)) as names, \
+            Postgres(folder, listen=(addresses[0], port)):
+        result = run_goaktd(*node_flags(url), "--state.timeout=12s", "config", "check", "--connect", preexec_fn=names.use)
+        assert result.returncode == 0, result.stderr
+
+
+@pytest.mark.privileged
 def test_a_silent_name_server_keeps_a_node_neither_from_the_next_host_nor_from_stopping(folder, database, bank):
     url = f"host=db.test,{database.address} port={database.port} dbname=postgres user={USER} password={PASSWORD}"
     with NameServer(folder) as names:

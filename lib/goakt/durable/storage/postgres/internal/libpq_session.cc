@@ -210,15 +210,18 @@ Result<Session::Handle> Session::start(const Target& target, TimePoint deadline)
                                     [target] { return Handle(start_connection(target)); });
 }
 
-Result<std::unique_ptr<Session>> Session::open(const Target& target, TimeLimit limit) {
+Result<std::unique_ptr<Session>> Session::open(const Target& target, TimeLimit limit,
+                                               std::optional<TimeLimit> while_silent) {
   Result<Handle> handle = start(target, limit.deadline());
   if (!handle) return unexpected(std::move(handle.error()).while_doing(name_of(target)));
   std::unique_ptr<Session> session(new Session(std::move(*handle), name_of(target)));
   PGconn* const connection = session->handle_.get();
   auto step = PQstatus(connection) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
   while (step == PGRES_POLLING_READING || step == PGRES_POLLING_WRITING) {
-    if (!session->wait_for(step == PGRES_POLLING_READING ? POLLIN : POLLOUT, limit.deadline()))
+    const TimePoint deadline = while_silent.value_or(limit).deadline();
+    if (!session->wait_for(step == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline))
       return session->failure(ErrorCode::state_unavailable, kNoResponse);
+    if (step == PGRES_POLLING_READING) while_silent.reset();
     step = PQconnectPoll(connection);
   }
   if (step != PGRES_POLLING_OK || PQsetnonblocking(connection, 1) != 0 ||

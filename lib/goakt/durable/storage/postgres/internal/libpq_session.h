@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -46,8 +47,10 @@ Result<std::vector<Target>> resolve_target(const Target& host, TimePoint deadlin
 // a server process of its own, it keeps no state there, so a pooler may change that at any time.
 class Session {
  public:
-  // Error: state_unavailable.
-  static Result<std::unique_ptr<Session>> open(const Target& target, TimeLimit limit);
+  // `while_silent`, if set, replaces `limit` until the server has sent something. Error:
+  // state_unavailable.
+  static Result<std::unique_ptr<Session>> open(const Target& target, TimeLimit limit,
+                                               std::optional<TimeLimit> while_silent = {});
 
   // Runs the statements in one round trip, and returns a result for each. A write is committed
   // before the next statement begins, whereas consecutive reads share a transaction. The statements

@@ -92,25 +92,29 @@ Result<std::unique_ptr<Session>> Store::open_session(const Caller& caller, Purpo
 }
 
 // Each host is resolved in its own turn, so a silent name server does not delay a host that works.
-// The last address is remembered by its value, because name servers rotate their answers.
+// An address has only its share of the time to respond. Its login may then take all that is left,
+// and if that fails, the next address goes first. Addresses are remembered by their values, because
+// name servers rotate their answers.
 Result<std::unique_ptr<Session>> Store::open_at_host(const Target& host, const Caller& caller,
                                                      Purpose purpose, TimeLimit limit) {
   GOAKT_TRY(const auto addresses, resolve_target(host, limit.deadline()));
+  const std::string name = host.contains("host") ? host.at("host") : "";
   MutexLock lock(mutex_);
+  const auto remembered = std::ranges::find(addresses, first_addresses_[name]);
   std::atomic<std::size_t> first =
-      static_cast<std::size_t>(std::ranges::find(addresses, last_address_) - addresses.begin()) %
-      addresses.size();
+      static_cast<std::size_t>(remembered - addresses.begin()) % addresses.size();
   lock.unlock();
   const auto open = [&](const Target& address,
                         TimeLimit share) -> Result<std::unique_ptr<Session>> {
-    GOAKT_TRY(auto session, Session::open(address, share));
-    GOAKT_CHECK(prepare(*session, address, caller.system, purpose, share));
-    if (caller.pass) GOAKT_CHECK(identify_server(*session, share));
+    GOAKT_TRY(auto session, Session::open(address, limit, share));
+    GOAKT_CHECK(prepare(*session, address, caller.system, purpose, limit));
+    if (caller.pass) GOAKT_CHECK(identify_server(*session, limit));
     return session;
   };
   auto chosen = choose_target(addresses, first, caller, limit, open);
+  if (!chosen || !caller.servers().prefers((*chosen)->server())) ++first;
   lock.lock();
-  if (chosen) last_address_ = addresses[first.load()];
+  first_addresses_[name] = addresses[first.load() % addresses.size()];
   return chosen;
 }
 

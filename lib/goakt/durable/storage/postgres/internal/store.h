@@ -14,6 +14,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -117,7 +118,8 @@ class Store {
   mutable Mutex mutex_;
   Uuid id_ GOAKT_GUARDED_BY(mutex_);
   std::string bookmark_ GOAKT_GUARDED_BY(mutex_);
-  Target last_address_ GOAKT_GUARDED_BY(mutex_);  // that has worked
+  // For each host name, the address at which the next login begins.
+  std::map<std::string, Target> first_addresses_ GOAKT_GUARDED_BY(mutex_);
   std::string warning_ GOAKT_GUARDED_BY(mutex_);
   TimePoint warning_expiry_ GOAKT_GUARDED_BY(mutex_){};
   Migrator migrator_;
