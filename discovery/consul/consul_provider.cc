@@ -58,7 +58,7 @@ class ConsulProvider final : public Provider {
   std::string search_target() const;
   // Returns the body that registers this node.
   std::string registration() const;
-  // Registers this node, unless the agent has its record.
+  // Renews the check of this node, or registers the node if the agent does not have that check.
   Status register_with_agent(Duration timeout);
 
   const Self self_;
@@ -94,12 +94,10 @@ std::string ConsulProvider::search_target() const {
 
 std::string ConsulProvider::registration() const {
   const HostPort address = parse_host_port(self_.address).value_or(HostPort());
-  // The check begins as passing, because the node listens already.
-  const Json check = {{"TCP", self_.address},
-                      {"Interval", "10s"},
-                      {"Timeout", "3s"},
-                      {"Status", "passing"},
-                      {"DeregisterCriticalServiceAfter", "1m"}};
+  // publish() renews the check. GoAkt has the agent connect to the node instead, but behind NAT the
+  // agent may be unable to reach the advertised address.
+  const Json check = {
+      {"TTL", "30s"}, {"Status", "passing"}, {"DeregisterCriticalServiceAfter", "1m"}};
   return Json{{"ID", id_},
               {"Name", self_.system},
               {"Tags", std::vector<std::string>{self_.system}},
@@ -114,23 +112,22 @@ Status ConsulProvider::publish(Duration timeout) {
   // Only the catalog shows that other nodes can find this one. The agent does not report that the
   // servers have refused the record, and Consul silently omits what a token may not read.
   if (answers_without_self_ <= kMaxAnswersWithoutSelf) return {};
-  std::string hint =
-      "the token in discovery.consul.token needs read access to nodes, and the agent needs a token "
-      "of its own with write access to its node";
-  if (options_.only_passing)
-    hint += "; with discovery.consul.only-passing, the agent must also reach " + self_.address;
-  return unexpected(Error(ErrorCode::permission_denied,
-                          "Consul: the agent has registered this node, but the service \"" +
-                              self_.system + "\" does not list it")
-                        .with_hint(std::move(hint)));
+  return unexpected(
+      Error(ErrorCode::permission_denied,
+            "Consul: the agent has registered this node, but the service \"" + self_.system +
+                "\" does not list it")
+          .with_hint("the token in discovery.consul.token needs read access to nodes, and the "
+                     "agent needs a token of its own with write access to its node"));
 }
 
 Status ConsulProvider::register_with_agent(Duration timeout) {
-  // An agent that was restarted without its data does not know the node any more.
-  GOAKT_TRY(const http::Response known,
-            calls_.send(request("GET", "/v1/agent/service/" + percent_encode(id_)), timeout));
-  if (known.status == 200) return {};
-  if (known.status != 404) return unexpected(consul_error(known));
+  GOAKT_TRY(
+      const http::Response renewed,
+      calls_.send(request("PUT", "/v1/agent/check/pass/service:" + percent_encode(id_)), timeout));
+  if (renewed.status == 200) return {};
+  // An agent that was restarted without its data does not know the check any more. Depending on its
+  // version, it then responds with 404 or 500.
+  if (renewed.status != 404 && renewed.status != 500) return unexpected(consul_error(renewed));
   http::Request registering =
       request("PUT", "/v1/agent/service/register?replace-existing-checks=true");
   registering.body = registration();

@@ -28,8 +28,8 @@ struct ConsulOptions {
 };
 
 // Finds the nodes that are registered in Consul as services with the name and tag of their system,
-// as those of GoAkt are. Consul checks whether they run, and removes those that have failed after a
-// minute.
+// as those of GoAkt are. Each publish() renews the check of the node for 30 seconds, and Consul
+// removes a node whose check has been expired for a minute.
 std::unique_ptr<Provider> make_consul(Self self, ConsulOptions options);
 
 // The Factory of this provider, which reads discovery.consul.*.

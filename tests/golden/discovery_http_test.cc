@@ -139,13 +139,13 @@ std::unique_ptr<Provider> kubernetes(const RecordedServer& server, const Account
 
 TEST_CASE("a node is registered in Consul as GoAkt does it, and again if the agent forgets it") {
   const Json recorded = vector_of("consul.jsonl", "registration by GoAkt");
-  const Json unknown = {{"status", 404}, {"body", "unknown service ID"}};
+  const Json unknown = {{"status", 404}, {"body", "Unknown check ID"}};
   const Json known = {{"status", 200}, {"body", Json::object()}};
   RecordedServer server({unknown, recorded, known, unknown, recorded, known});
   const auto provider = consul(server, "127.0.0.1:17947");
   for (int i = 0; i < 3; ++i) REQUIRE(provider->publish(kTimeout));
   REQUIRE(server.requests.size() == 5);
-  CHECK(server.requests[0].target == "/v1/agent/service/goakt-sys%40127.0.0.1%3A17947");
+  CHECK(server.requests[0].target == "/v1/agent/check/pass/service:goakt-sys%40127.0.0.1%3A17947");
   CHECK(server.requests[0].get_header_value("X-Consul-Token") == "secret");
   for (const int i : {1, 4}) {
     const httplib::Request& request = server.requests[i];
@@ -155,8 +155,9 @@ TEST_CASE("a node is registered in Consul as GoAkt does it, and again if the age
     CHECK(sent["ID"] == "goakt-sys@127.0.0.1:17947");
     for (const char* const key : {"Name", "Tags", "Port", "Address"})
       CHECK(sent[key] == recorded["sent"][key]);
-    for (const char* const key : {"TCP", "Interval", "Timeout"})
-      CHECK(sent["Check"][key] == recorded["sent"]["Check"][key]);
+    // Unlike the check of GoAkt, this one works behind NAT.
+    CHECK(sent["Check"]["TTL"] == "30s");
+    CHECK(sent["Check"]["Status"] == "passing");
     CHECK(sent["Check"]["DeregisterCriticalServiceAfter"] == "1m");
   }
   provider->cancel();

@@ -118,10 +118,10 @@ def test_nodes_find_each_other_through_consul(folder):
             service = json.loads(body)
             services[service["ID"]] = service
             return 200, None
+        if path.startswith("/v1/agent/check/pass/service:"):
+            return (200, None) if name.removeprefix("service:") in services else (404, "Unknown check ID")
         if method == "PUT":
             return (200, None) if services.pop(name, None) else (404, "unknown service ID")
-        if path.startswith("/v1/agent/service/"):
-            return (200, services[name]) if name in services else (404, "unknown service ID")
         time.sleep(0.2 if "index" in query else 0)
         return 200, [{"Node": {"Address": "127.0.0.1"}, "Service": each} for each in list(services.values())
                      if each["Name"] == name and query["tag"] in each["Tags"] and listens(each["Port"])]

@@ -139,6 +139,18 @@ def test_consul_leaves_out_failing_nodes_on_request(folder):
                 node.stop()
 
 
+def test_a_node_keeps_its_check_passing_although_the_agent_cannot_reach_it(folder):
+    tokens = {"master": Consul.ADMIN_TOKEN, "agent": Consul.ADMIN_TOKEN}
+    with Consul(folder, primary_datacenter="dc1", acl={"enabled": True, "default_policy": "deny", "tokens": tokens}) as consul:
+        token = consul.create_token("orders", 'service "orders" { policy = "write" }\nnode_prefix "" { policy = "read" }')
+        with one_node(folder, *consul.flags, f"--discovery.consul.token={token}", "--remoting.advertise=127.0.0.9") as node:
+            def states():
+                return [check["Status"] for check in consul.call("GET", "agent/checks").values()]
+            finds(node, f"127.0.0.9:{node.port}")
+            consul.call("PUT", f"agent/check/fail/service:orders@127.0.0.9:{node.port}")
+            eventually("the node renews its check", lambda: states() == ["passing"])
+
+
 def test_consul_agents_replace_those_that_are_down_or_hang(folder):
     with Consul(folder) as first, Consul(folder) as second, one_node(
             folder, "--discovery.providers=consul", "--discovery.consul.timeout=2s",
