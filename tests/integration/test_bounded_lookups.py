@@ -43,11 +43,12 @@ class Lan(contextlib.ExitStack):
         (folder / "hosts").write_text(f"127.0.0.1 localhost\n{self.hosts[1].address} known.example\n", encoding="ascii")
         self.mounts = [replacing(f"/etc/{name}", folder / name) for name in ("resolv.conf", "hosts")]
 
-    def start(self, number, *flags):
+    def start(self, number, *flags, **options):
         host = self.hosts[number]
         return self.enter_context(Node(
             self.folder / str(number), "--system.name=orders", "--cluster.enabled=true", f"--remoting.bind={host.address}",
-            "--remoting.insecure=true", "--admin.rate=0", *flags, preexec_fn=lambda: [step() for step in (host.enter, *self.mounts)]))
+            "--remoting.insecure=true", "--admin.rate=0", *flags, preexec_fn=lambda: [step() for step in (host.enter, *self.mounts)],
+            **options))
 
     def names_asked(self):
         """Returns the first labels of the names in all queries so far."""
@@ -146,6 +147,14 @@ def test_a_node_stops_during_the_lookup_of_a_server(lan, server):
     node = lan.start(0, *SERVERS[server])
     eventually("the lookup has begun", lambda: lan.names_asked() & {"silent", "_silent"})
     node.stop()
+
+
+def test_no_library_is_finalized_under_a_connection_attempt_that_was_left_behind(folder, lan):
+    node = lan.start(0, *SERVERS["nats"], environment={"LD_DEBUG": "files", "LD_DEBUG_OUTPUT": str(folder / "loader")})
+    eventually("the lookup has begun", lambda: "silent" in lan.names_asked())
+    node.stop()
+    trace = (folder / f"loader.{node.process.pid}").read_text(encoding="utf-8")
+    assert {line.split()[2] for line in trace.splitlines() if " calling " in line.expandtabs() and "libcrypto" in line} == {"init:"}
 
 
 def test_a_node_stops_during_the_lookup_of_the_collector_of_traces(lan):
