@@ -255,6 +255,19 @@ Result<LocalAddress> local_address(bool needs_v6, const std::vector<RouteTarget>
                               ErrorCode::invalid_argument));
 }
 
+std::optional<std::string> first_remote_host(const std::vector<RouteTarget>& targets) {
+  const auto machine = machine_addresses();
+  if (!machine) return std::nullopt;
+  const auto is_own = [&](const Endpoint& address) {
+    return is_loopback(address.ip()) || address.bytes() == Endpoint().bytes() ||
+           machine->all.contains(address);
+  };
+  const auto addresses = resolve_targets(targets);
+  for (std::size_t i = 0; i < targets.size(); ++i)
+    if (!addresses[i].empty() && std::ranges::none_of(addresses[i], is_own)) return targets[i].host;
+  return std::nullopt;
+}
+
 bool is_link_local(const Endpoint& address) {
   const auto& ip = address.bytes();
   return address.is_v6() ? ip[0] == 0xfe && (ip[1] & 0xc0) == 0x80 : ip[0] == 169 && ip[1] == 254;

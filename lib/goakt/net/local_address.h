@@ -5,6 +5,7 @@
 #include "goakt/net/endpoint.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,11 @@ struct LocalAddress {
 // later attempt may succeed, because an address, a route or the answer of a name server is missing.
 [[nodiscard]] GOAKT_INTERNAL_API Result<LocalAddress> local_address(
     bool needs_v6, const std::vector<RouteTarget>& targets);
+
+// Returns the host of the first target whose addresses all belong to other machines. A name that
+// cannot be resolved does not count. Blocks like local_address().
+GOAKT_INTERNAL_API std::optional<std::string> first_remote_host(
+    const std::vector<RouteTarget>& targets);
 
 // Returns true for the addresses in fe80::/10 and 169.254.0.0/16.
 GOAKT_INTERNAL_API bool is_link_local(const Endpoint& address);

@@ -127,6 +127,9 @@ Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& setting
   impl->host = address.advertised.ip();
   if (impl->host != settings.get(config::kRemotingBind))
     log.info("address chosen", {{"address", impl->host}, {"reason", address.reason}});
+  if (address.may_be_mistake)
+    log.warn("members on other machines cannot reach this node unless remoting.bind is set",
+             {{"address", impl->host}});
   std::unique_ptr<Remoting> remoting(new Remoting(std::move(impl)));
   if (!is_forwarded) return remoting;
   net::note_published_port(address.advertised.with_port(remoting->port()),

@@ -62,6 +62,27 @@ std::vector<net::RouteTarget> route_targets(const config::Settings& settings) {
   return targets;
 }
 
+// A node on loopback cannot join a seed on another machine, and would become a cluster of its own.
+// A server on another machine proves nothing, because all members may run on this one.
+Result<OwnAddress> default_loopback(const config::Settings& settings, const net::Endpoint& bind) {
+  OwnAddress address{bind, bind, "the default of remoting.bind, which other machines cannot reach"};
+  if (!config::topology_of(settings).is_cluster) return address;
+  std::vector<net::RouteTarget> seeds;
+  for (net::RouteTarget& target : route_targets(settings)) {
+    if (is_loopback(target.host)) continue;
+    address.may_be_mistake = true;
+    if (target.role == net::RouteTarget::Role::seed) seeds.push_back(std::move(target));
+  }
+  const auto seed = seeds.empty() ? std::nullopt : net::first_remote_host(seeds);
+  if (!seed) return address;
+  return unexpected(Error(ErrorCode::invalid_argument,
+                          "remoting.bind: the seed " + *seed +
+                              " is another machine, which cannot reach this node at the default " +
+                              bind.ip())
+                        .with_hint("set remoting.bind to the address at which other nodes reach "
+                                   "this machine, or to 0.0.0.0 to let the node choose it"));
+}
+
 }  // namespace
 
 Result<OwnAddress> choose_address(const config::Settings& settings) {
@@ -72,11 +93,10 @@ Result<OwnAddress> choose_address(const config::Settings& settings) {
     return OwnAddress{bind, advertised,
                       "the value of remoting.advertise; the node listens on " + bind.ip()};
   }
-  if (bind.bytes() != net::Endpoint().bytes())
-    return OwnAddress{bind, bind,
-                      config::is_auto(settings, config::kRemotingBind)
-                          ? "the default of remoting.bind, which other machines cannot reach"
-                          : "the value of remoting.bind"};
+  if (bind.bytes() != net::Endpoint().bytes()) {
+    if (config::is_auto(settings, config::kRemotingBind)) return default_loopback(settings, bind);
+    return OwnAddress{bind, bind, "the value of remoting.bind"};
+  }
   auto local = net::local_address(bind.is_v6(), route_targets(settings));
   if (!local)
     return unexpected(

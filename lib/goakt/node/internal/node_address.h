@@ -15,10 +15,13 @@ struct OwnAddress {
   net::Endpoint advertised;
   // Why `advertised` is that address, for operators.
   std::string reason;
+  // The address is loopback only by default, although a seed or server of the cluster is not.
+  bool may_be_mistake = false;
 };
 
 // Applies remoting.bind and remoting.advertise. May block; the errors are those of
-// net::local_address, and name the setting.
+// net::local_address, and invalid_argument if the address is loopback only by default while a seed
+// is another machine. They name the setting.
 [[nodiscard]] Result<OwnAddress> choose_address(const config::Settings& settings);
 
 // Returns the error for a value of remoting.bind that is not an address of this machine.
