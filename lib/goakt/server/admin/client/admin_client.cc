@@ -118,6 +118,14 @@ bool is_unreachable(const Result<http::Response>& response) {
   return !response && response.error().is(ErrorCode::unreachable);
 }
 
+// The default TCP address is only a guess at a node that has no socket. Once a node has responded
+// on a socket, the address leads to the same node, possibly with TLS, or to an unrelated one. A
+// write that was lost there would turn the node's clear refusal into an unknown outcome.
+void drop_guessed_address(Endpoints& endpoints) {
+  if (!endpoints.configured && endpoints.addresses.front().is_unix())
+    std::erase_if(endpoints.addresses, [](const http::Address& one) { return !one.is_unix(); });
+}
+
 // Exponential back-off: 100 ms * 2^n with full jitter, at most 2 s.
 milliseconds pause(int round) {
   constexpr Backoff kLongest{milliseconds(100), milliseconds(2'000)};
@@ -239,6 +247,7 @@ Result<http::Response> Client::try_endpoints(const http::Request& request, bool 
   for (bool has_next = true; has_next;) {
     connection().set_connect_timeout(failover.connect_timeout());
     auto response = connection().send(request);
+    if (response) drop_guessed_address(endpoints_);
     if (response && (only_first || !worth_another_endpoint(request, *response))) return response;
     trace(1, response ? endpoint().to_string() + ": status " + std::to_string(response->status)
                       : response.error().message());
@@ -248,7 +257,8 @@ Result<http::Response> Client::try_endpoints(const http::Request& request, bool 
       return response;
     }
     skip_endpoint();
-    has_next = failover.next(is_unreachable(response));
+    has_next =
+        failover.next(is_unreachable(response)) && !(response && endpoints_.addresses.size() == 1);
     // The first endpoint is the preferred one. But what a node has responded says more than why
     // another one cannot be reached.
     if (!outcome || (response && !*outcome)) outcome = std::move(response);
@@ -325,6 +335,7 @@ CallResult Client::stream(Call call, const http::Receiver& receive, milliseconds
     HttpConnection connection(endpoint(), {connect_timeout(options_), idle}, options_.tls);
     connection.set_connect_timeout(failover.connect_timeout());
     auto response = connection.stream(request, receive);
+    if (response) drop_guessed_address(endpoints_);
     if (response && response->status < 400)
       return Answer{response->status,
                     {},
@@ -335,8 +346,8 @@ CallResult Client::stream(Call call, const http::Receiver& receive, milliseconds
     const bool next =
         response ? was_turned_away(request, *response) : was_not_sent(response.error());
     trace(1, now.detail);
-    if (!failure) failure = std::move(now);
-    if (!next) break;
+    if (!failure || (response && failure->status == 0)) failure = std::move(now);
+    if (!next || (response && endpoints_.addresses.size() == 1)) break;
     skip_endpoint();
     if (!failover.next(is_unreachable(response))) break;
   }
