@@ -31,11 +31,15 @@ Finding& Finding::links_to(std::string_view type, std::string name) {
 }
 
 Json Finding::to_json(server::Role role) const {
+  constexpr std::string_view kPlaceholder = "{subject}";
+  std::string remedy(info().remedy);
+  if (const std::size_t at = remedy.find(kPlaceholder); at != std::string::npos)
+    remedy.replace(at, kPlaceholder.size(), subject);
   Json json = {{"check", info().name},
                {"severity", severity_word(info().severity)},
                {"subject", subject},
                {"detail", with_visible_error(detail, error, role)},
-               {"remedy", info().remedy}};
+               {"remedy", remedy}};
   if (!resource_type.empty())
     json["resource"].set("type", resource_type).set("name", resource_name);
   for (const Cause& cause : causes)

@@ -27,6 +27,7 @@ constexpr std::string_view severity_word(Severity severity) {
 }
 
 // X(enumerator, name, severity, remedy). Causes must precede their effects: see make_report().
+// In a remedy, {subject} stands for the subject of the finding.
 #define GOAKT_FINDING_KINDS(X)                                                                     \
   X(settings, "settings", critical, "give all members the same cluster.* settings")                \
   X(failed, "failed", critical,                                                                    \
@@ -132,7 +133,7 @@ constexpr std::string_view severity_word(Severity severity) {
   X(clock, "clock", warning, "synchronize the clocks of the machines, for example with NTP")       \
   X(discovery, "discovery", warning, "check the provider's server and credentials")                \
   X(control_plane_replicas, "control-plane-replicas", warning,                                     \
-    "run three NATS servers with JetStream, then: nats stream edit KV_BUCKET --replicas 3")        \
+    "run three NATS servers with JetStream, then: nats stream edit KV_{subject} --replicas 3")     \
   X(datacenter_failed, "datacenter-failed", critical,                                              \
     "start its nodes; if it will not return: goaktctl dc forget NAME")                             \
   X(datacenter_evacuation, "datacenter-evacuation", critical,                                      \
