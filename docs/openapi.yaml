@@ -898,7 +898,7 @@ components:
         publishedSince: {type: string, format: date-time, description: "missing while this member is not published, and if the provider does not publish members"}
         lastSuccess: {type: string, format: date-time}
         failingSince: {type: string, format: date-time, description: only if the last discovery attempt failed}
-        lastError: {type: string, description: the error of the last failed discovery attempt}
+        lastError: {type: string, description: "the error of the last discovery attempt, only if it failed"}
     DiscoveryProviderList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/DiscoveryProvider"}}}}
     NodePatch:
       type: object

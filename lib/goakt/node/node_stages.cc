@@ -198,17 +198,25 @@ Status Node::start_discovery() {
 
 Status Node::join() {
   if (lease_) return lease_->join(*membership_, keep_waiting_);
-  GOAKT_CHECK(membership_->join(reloader_.settings().get(config::kClusterBootstrapTimeout)));
-  if (services_->view()->get().size() > 1) return {};
-  // Only a provider that works shows that this node is the first one.
+  Status joined = membership_->join(reloader_.settings().get(config::kClusterBootstrapTimeout));
+  if (joined ? services_->view()->get().size() > 1 : !joined.error().is(ErrorCode::cluster_quorum))
+    return joined;
+  // Only a provider that works shows that this node is the first one, or that members are missing.
+  std::string failures;
   for (const discovery::ProviderStatus& status : peer_finder_->status()) {
     if (status.last_success && !status.failing_since) continue;
     const std::string error = status.failing_since ? status.last_error : "no response yet";
-    options_.log.named("cluster").warn(
-        "discovery does not work, so this node starts alone and may be a separate cluster",
-        {{"provider", status.provider}, {"error", error}});
+    failures += "; the discovery provider " + status.provider + " fails: " + error;
+    if (joined)
+      options_.log.named("cluster").warn(
+          "discovery does not work, so this node starts alone and may be a separate cluster",
+          {{"provider", status.provider}, {"error", error}});
   }
-  return {};
+  if (joined || failures.empty()) return joined;
+  return unexpected(Error(ErrorCode::cluster_quorum, joined.error().message() + failures)
+                        .with_hint("first check the provider's server and credentials; if they "
+                                   "are right, " +
+                                   joined.error().hint()));
 }
 
 void Node::follow_members() {

@@ -49,6 +49,7 @@ struct Answer {
   Deletions deleted = {};
   // The provider has not found anything, so the previous addresses remain valid.
   bool is_empty = true;
+  bool is_published = true;
   // The first error. There may be addresses nevertheless.
   std::optional<Error> error = {};
 
@@ -61,6 +62,7 @@ struct Answer {
 Answer search(Provider& provider, AddressResolver& resolver, std::uint16_t default_port) {
   Answer answer;
   if (Status published = provider.publish(kCallTimeout); !published) {
+    answer.is_published = false;
     answer.add_error(std::move(published).error());
     if (is_server_absent(*answer.error)) return answer;
   }
@@ -105,6 +107,7 @@ class PeerFinder::Search : public std::enable_shared_from_this<Search> {
     // Copies, because a provider is called by one thread at a time.
     std::string name;
     bool publishes = false;
+    bool was_ever_published = false;
     unsigned failures = 0;  // in a row
     AddressResolver resolver;
     Completion<> withdrawn;
@@ -165,6 +168,7 @@ PeerFinder::Search::Search(const PeerFinderOptions& options,
 
 Duration PeerFinder::Search::step(Source& source) {
   Answer answer = search(*source.provider, source.resolver, self_.port());
+  if (answer.is_published) source.was_ever_published = true;
   // A call that was cancelled has not failed.
   if (source.thread.is_stop_requested()) return {};
   const bool is_complete = !answer.error && (!answer.is_empty || !is_starting());
@@ -238,7 +242,9 @@ void PeerFinder::Search::withdraw(Source& source) {
     source.provider->cancel();
   } while (!source.thread.stop(SystemClock::instance().now() + kCancelInterval));
   if (!source.publishes) return;
-  if (const Status removed = source.provider->remove(kRemoveTimeout); !removed)
+  // A registration without a response may have been applied, so the removal is always attempted.
+  const Status removed = source.provider->remove(kRemoveTimeout);
+  if (!removed && source.was_ever_published)
     log_.log(LogLevel::warn, "this node was not withdrawn; its record remains until it expires",
              removed.error(), {{"provider", source.name}});
 }

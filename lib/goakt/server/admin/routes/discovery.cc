@@ -27,7 +27,7 @@ Json provider_json(const discovery::ProviderStatus& status) {
   set_time("publishedSince", status.published_since);
   set_time("lastSuccess", status.last_success);
   set_time("failingSince", status.failing_since);
-  if (!status.last_error.empty()) json.set("lastError", status.last_error);
+  if (is_failing) json.set("lastError", status.last_error);
   return json;
 }
 
