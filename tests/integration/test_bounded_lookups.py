@@ -14,6 +14,7 @@ from support.cluster import members
 from support.discovery import providers
 from support.etcd import Etcd
 from support.mounts import replacing
+from support.nats import Nats
 from support.node import Node
 from support.tokens import provider_flags
 from support.waiting import eventually
@@ -155,6 +156,17 @@ def test_no_library_is_finalized_under_a_connection_attempt_that_was_left_behind
     node.stop()
     trace = (folder / f"loader.{node.process.pid}").read_text(encoding="utf-8")
     assert {line.split()[2] for line in trace.splitlines() if " calling " in line.expandtabs() and "libcrypto" in line} == {"init:"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("use", ["nats", "nats-control-plane"])
+def test_a_node_stops_during_the_lookup_of_a_nats_server_that_it_has_lost(lan, folder, use):
+    with Nats(folder, "-js", "-sd", folder / "nats", host=lan.hosts[1]) as server:
+        node = lan.start(0, *(flag.replace("silent.example:4222", f"known.example:{server.port}") for flag in SERVERS[use])).ready()
+        eventually("the server is used", lambda: providers(node)[0]["addresses"] if use == "nats" else node.lines("datacenter changed"))
+        (folder / "hosts").write_text("127.0.0.1 localhost\n", encoding="ascii")
+    eventually("the lookup has begun", lambda: "known" in lan.names_asked())
+    node.stop()
 
 
 def test_a_node_stops_during_the_lookup_of_the_collector_of_traces(lan):

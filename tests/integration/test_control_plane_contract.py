@@ -30,6 +30,8 @@ each_service = pytest.mark.parametrize("service", ["etcd", *NATS], indirect=True
 def service(request, folder):
     if request.param == "etcd":
         servers = EtcdService(folder, USE)
+    elif request.param == "named-nats":
+        servers = NatsService(folder, USE, host="localhost")
     else:
         servers = NatsService(folder, USE, program="nats-server" if request.param == "nats" else conda_program("nats-server"))
     servers.admit_nodes_on_loopback()
@@ -225,6 +227,17 @@ def test_the_bucket_has_one_replica_if_only_two_servers_have_started(service, st
     node = start("fra1", *POLLING)
     wait_for(node, fra1=1)
     check_says_one(node, "control-plane-replicas", "goakt_datacenters")
+
+
+@pytest.mark.long(minutes=0.5)
+@pytest.mark.parametrize("service", ["named-nats"], indirect=True)
+def test_the_servers_that_nats_names_replace_the_configured_one(service, start):
+    """They are named by IP addresses, which their certificate does not contain."""
+    only_first = f"--nats.servers=tls://localhost:{service.relays[0].port}"
+    nodes = start("fra1", *WATCHING, only_first), start("nyc1", *POLLING, only_first)
+    check_works(*nodes)
+    service.kill(0)
+    check_works(*nodes)
 
 
 @pytest.mark.slow

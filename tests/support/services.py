@@ -210,16 +210,16 @@ class ClusteredService:
 
 
 class NatsService(ClusteredService):
-    """`program` is Debian's nats-server, or conda_program("nats-server")."""
+    """`program` is Debian's nats-server, or conda_program("nats-server"). The servers' certificate contains only `host`."""
     PAGE, SECRET = "nats", "NATS_PASSWORD"
 
-    def __init__(self, folder, *uses, program="nats-server"):
+    def __init__(self, folder, *uses, program="nats-server", host="127.0.0.1"):
         certificate = folder / "nats/ca.crt"
         members = [NatsMember(folder / f"nats-{number + 1}", program, certificate, ADMIN_PASSWORD,
                               {self.SECRET: PASSWORD, "NATS_ADMIN_PASSWORD": ADMIN_PASSWORD}) for number in range(self.SIZE)]
         super().__init__(folder, uses, members, [member.port for member in members])
         routes = free_ports(self.SIZE)
-        self.run(re.sub(r"--host \S+", "--host 127.0.0.1", page_block(self.PAGE, "The servers", "sh")))
+        self.run(re.sub(r"--host \S+", f"--host {host}", page_block(self.PAGE, "The servers", "sh")))
         self.names = {"/etc/goaktd/nats-ca.crt": certificate, "/etc/nats/": f"{folder}/nats/"}
         for number in range(self.SIZE):
             self.names[f"nats-{number + 1}.example.com:4222"] = self.addresses[number]
