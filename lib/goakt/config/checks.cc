@@ -142,6 +142,14 @@ bool can_identify_node(const IpAddress& ipv6) {
          !std::equal(mapped.begin(), mapped.end() - 4, ipv6.begin());
 }
 
+// Multicast (224.0.0.0/4 and ff00::/8) and the broadcast address accept no TCP connections.
+bool is_group_address(const std::string& ip) {
+  const auto address = parse_ip_address(ip);
+  if (!address) return false;
+  if (is_ipv6(ip)) return (*address)[0] == 0xff;
+  return ((*address)[12] & 0xf0) == 0xe0 || ip == "255.255.255.255";
+}
+
 void check_advertised(const Settings& settings, Checks& checks) {
   const std::string& ip = settings.get(kRemotingAdvertise);
   if (!ip.empty() && ip.find_first_not_of("0.:") == std::string::npos)
@@ -168,11 +176,14 @@ void check_advertised(const Settings& settings, Checks& checks) {
 void check_remoting(const Settings& settings, Checks& checks) {
   if (topology_of(settings).is_cluster && settings.get(kRemotingEnabled) == "false")
     checks.report(kClusterEnabled, "requires remoting.enabled = true");
-  for (const auto key : {kRemotingBind, kRemotingAdvertise})
+  for (const auto key : {kRemotingBind, kRemotingAdvertise}) {
     if (const std::string& ip = settings.get(key);
         is_ipv6(ip) && !can_identify_node(*parse_ip_address(ip)))
       checks.report(key, ip + " is a link-local or IPv4-mapped address; use a global or "
                               "unique local IPv6 address, or a plain IPv4 address");
+    else if (is_group_address(ip))
+      checks.report(key, ip + " is a multicast or broadcast address, to which no node can connect");
+  }
   const std::string exposed = exposed_address(settings);
   const bool is_protected = !settings.get(kTlsCert).empty() || exposed.empty();
   if (is_protected || settings.get(kRemotingInsecure) || !is_remoting_enabled(settings) ||

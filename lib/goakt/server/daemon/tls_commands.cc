@@ -77,6 +77,16 @@ Result<std::vector<std::string>> certifiable_hosts(const std::vector<std::string
                   "--host: \"" + host + "\" is neither a host name nor an IP address")
                 .with_hint("list the hosts without a scheme, a port, brackets or a zone, as in "
                            "--host n1.example,*.nodes.example,10.0.0.1,2001:db8::1"));
+      if (is_address && host.find_first_not_of("0.:") == host.npos)
+        return unexpected(
+            Error(ErrorCode::invalid_argument, "--host: " + host + " is not the address of a host")
+                .with_hint("list the addresses to which clients connect, not the one on which the "
+                           "node listens"));
+      if (host.starts_with("*.") && host.find('.', 2) == host.npos)
+        return unexpected(
+            Error(ErrorCode::invalid_argument, "--host: clients reject the wildcard \"" + host +
+                                                   "\", which covers a top-level domain")
+                .with_hint("put at least two labels after the asterisk, as in *.nodes.example"));
       hosts.push_back(host);
     }
   return hosts;
