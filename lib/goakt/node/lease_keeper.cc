@@ -146,16 +146,24 @@ std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const
   for (const cluster::Member& member : view.present())
     if (lease.record.find(member.process()) != nullptr) return {};
   std::string serving;
+  bool has_own_ip_version = false;
+  // The address of gossip has brackets only with IPv6.
+  const bool uses_ipv6 = address_.starts_with('[');
   for (const storage::LeaseRow& row : lease.rows)
     if (lease.record.find(row.node.process) != nullptr && row.silence < lease.record.duration &&
-        row.node.datacenter == datacenter_of_lease(settings_))
+        row.node.datacenter == datacenter_of_lease(settings_)) {
       serving += (serving.empty() ? "" : ", ") + row.node.address;
+      has_own_ip_version |= row.node.address.starts_with('[') == uses_ipv6;
+    }
   // With other strategies, a cluster forms first, and takes the store afterwards.
   if (serving.empty())
     return config::topology_of(settings_).arbiter == config::Arbiter::database ? lease.reason()
                                                                                : std::string();
   std::string reason =
       lease.reason() + "; this node, at " + address_ + ", has no contact with " + serving;
+  if (!has_own_ip_version)
+    return reason + "; they use " + (uses_ipv6 ? "IPv4" : "IPv6") +
+           ", as all members of their cluster must: set remoting.bind to such an address";
   if (const std::string links = members.isolation(); !links.empty()) return reason + ": " + links;
   if (config::is_auto(settings_, config::kRemotingBind) &&
       is_loopback(settings_.get(config::kRemotingBind)))
