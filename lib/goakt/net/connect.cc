@@ -5,9 +5,11 @@
 #include "goakt/net/internal/readiness.h"
 #include "goakt/net/internal/socket.h"
 #include "goakt/net/own_ports.h"
+#include "goakt/net/port_check.h"
 
 #include <cerrno>
 #include <cstring>
+#include <string>
 #include <string_view>
 
 namespace goakt::net {
@@ -17,10 +19,11 @@ namespace internal {
 // One attempt to connect. Call on the loop's thread only, except for the constructor.
 class Dial final : public LoopResource, public std::enable_shared_from_this<Dial> {
  public:
-  Dial(std::shared_ptr<LoopCore> owner, const Endpoint& to, const ConnectOptions& options,
-       Function<void(Result<Connection>)> done)
+  Dial(std::shared_ptr<LoopCore> owner, const Endpoint& to, const Endpoint& dialled,
+       const ConnectOptions& options, Function<void(Result<Connection>)> done)
       : loop(std::move(owner)),
         to_(to),
+        dialled_(dialled),
         options_(options),
         done_(std::move(done)),
         socket_(*loop),
@@ -31,7 +34,7 @@ class Dial final : public LoopResource, public std::enable_shared_from_this<Dial
     if (loop->is_stopping) return end(fail(ErrorCode::system_shutting_down));
     loop->resources.insert(this);
     deadline_ = SystemClock::instance().now() + options_.timeout;
-    auto descriptor = connecting_socket(bypass_nat(to_));
+    auto descriptor = connecting_socket(dialled_);
     if (!descriptor) return end(unexpected(std::move(descriptor).error()));
     if (!socket_.assign(*descriptor))
       return end(fail(ErrorCode::internal, "connect: cannot register the socket with the loop"));
@@ -94,6 +97,7 @@ class Dial final : public LoopResource, public std::enable_shared_from_this<Dial
   }
 
   const Endpoint to_;
+  const Endpoint dialled_;  // differs if NAT is bypassed
   const ConnectOptions options_;
   Function<void(Result<Connection>)> done_;
   PollableDescriptor socket_;
@@ -101,6 +105,56 @@ class Dial final : public LoopResource, public std::enable_shared_from_this<Dial
   TimePoint deadline_;
   Connection connection_;  // during the TLS handshake
 };
+
+// Reads the name of a port, and compares it with the expected one.
+class PortNameReader final : public ConnectionHandler {
+ public:
+  static constexpr std::size_t kMaxName = 128;
+
+  PortNameReader(const PortCheck& check, Connection accepted, Function<void(Status)> done)
+      : connection(std::move(accepted)), check_(check), done_(std::move(done)) {}
+
+  std::size_t on_data(std::string_view bytes) override {
+    const std::size_t end = bytes.find('\n');
+    if (end == std::string_view::npos) return 0;
+    name_ = bytes.substr(0, end);
+    connection.close();
+    return bytes.size();
+  }
+
+  void on_close(Status why) override {
+    const bool is_silent = name_.empty() && !why && why.error().is(ErrorCode::request_timeout);
+    done_(is_silent ? Status() : compare());
+  }
+
+  Connection connection;
+
+ private:
+  Status compare() const {
+    const std::size_t space = name_.find(' ');
+    const auto port = Endpoint::parse(std::string_view(name_).substr(0, space));
+    if (!port || space == std::string::npos)
+      return fail(ErrorCode::invalid_response, "it leads to something other than that node");
+    if (*port != check_.advertised)
+      return fail(ErrorCode::address_in_use,
+                  "it leads to the port that is advertised as " + port->to_string());
+    if (check_.process && name_.substr(space + 1) != std::to_string(*check_.process))
+      return fail(ErrorCode::address_in_use, "another running node has this address");
+    return {};
+  }
+
+  const PortCheck check_;
+  Function<void(Status)> done_;
+  std::string name_;
+};
+
+static std::shared_ptr<Dial> begin_dial(const Loop& loop, const Endpoint& to,
+                                        const Endpoint& dialled, const ConnectOptions& options,
+                                        Function<void(Result<Connection>)> done) {
+  auto dial = std::make_shared<Dial>(loop.core(), to, dialled, options, std::move(done));
+  if (!loop.post([dial] { dial->begin(); })) dial->forget();
+  return dial;
+}
 
 }  // namespace internal
 
@@ -126,9 +180,7 @@ void Connecting::cancel() {
 
 Connecting connect(const Loop& loop, const Endpoint& to, const ConnectOptions& options,
                    Function<void(Result<Connection>)> done) {
-  auto dial = std::make_shared<internal::Dial>(loop.core(), to, options, std::move(done));
-  if (!loop.post([dial] { dial->begin(); })) dial->forget();
-  return Connecting(std::move(dial));
+  return Connecting(internal::begin_dial(loop, to, bypass_nat(to), options, std::move(done)));
 }
 
 void try_connect(const Loop& loop, const Endpoint& to, Duration timeout,
@@ -140,6 +192,27 @@ void try_connect(const Loop& loop, const Endpoint& to, Duration timeout,
             done(Status());
           })
       .detach();
+}
+
+void check_port(const Loop& loop, const PortCheck& check, Function<void(Status)> done) {
+  ConnectOptions options{.timeout = check.timeout, .tls = check.tls};
+  options.connection.idle_timeout = check.timeout;
+  options.connection.read_limit = internal::PortNameReader::kMaxName;
+  internal::begin_dial(
+      loop, check.advertised, check.advertised, options,
+      [check, done = std::move(done)](Result<Connection> made) mutable {
+        if (!made) {
+          const bool is_silent =
+              std::string_view(made.error().message()).ends_with(internal::kHandshakeTimedOut);
+          if (is_silent) return done(Status());
+          return done(unexpected(std::move(made).error()));
+        }
+        const auto reader =
+            std::make_shared<internal::PortNameReader>(check, *std::move(made), std::move(done));
+        reader->connection.start(reader);
+        // If this fails, the connection reports its end.
+        static_cast<void>(reader->connection.send(kPortQuestion));
+      });
 }
 
 bool is_refused(const Error& error) {

@@ -144,6 +144,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
     auto core =
         std::make_shared<ConnectionCore>(target.core(), std::move(accepted), options_.connection);
     core->established_at = slot->accepted_at;
+    core->accepted_by = local;
     slot->connection = core;
     core->on_socket_closed([held = slot]() mutable { held.reset(); });
     core->on_peer_heard([weak = std::weak_ptr(slot)] {

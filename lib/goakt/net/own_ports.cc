@@ -9,6 +9,7 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <set>
+#include <utility>
 
 namespace goakt::net {
 
@@ -39,6 +40,17 @@ class OwnPorts {
     MutexLock lock(mutex_);
     const auto found = published_.find(to);
     return found == published_.end() ? to : found->second;
+  }
+
+  void set_name(const Endpoint& bound, std::string name) {
+    MutexLock lock(mutex_);
+    names_[bound] = std::move(name);
+  }
+
+  std::string name_of(const Endpoint& bound) {
+    MutexLock lock(mutex_);
+    const auto found = names_.find(bound);
+    return found == names_.end() ? std::string() : found->second;
   }
 
   bool contains(const IpAddress& address, std::uint16_t port) {
@@ -82,6 +94,7 @@ class OwnPorts {
   Mutex mutex_;
   std::map<std::uint16_t, std::set<IpAddress>> bound_ GOAKT_GUARDED_BY(mutex_);
   std::map<Endpoint, Endpoint> published_ GOAKT_GUARDED_BY(mutex_);
+  std::map<Endpoint, std::string> names_ GOAKT_GUARDED_BY(mutex_);
   std::set<IpAddress> interfaces_ GOAKT_GUARDED_BY(mutex_);
   TimePoint next_listing_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
 };
@@ -99,6 +112,15 @@ void note_published_port(const Endpoint& published, const Endpoint& bound) {
 
 Endpoint bypass_nat(const Endpoint& to) {
   return OwnPorts::instance().bypass(to);
+}
+
+void name_own_port(const Endpoint& bound, const Endpoint& advertised, std::int64_t process) {
+  OwnPorts::instance().set_name(bound,
+                                advertised.to_string() + " " + std::to_string(process) + "\n");
+}
+
+std::string own_port_name(const Endpoint& bound) {
+  return OwnPorts::instance().name_of(bound);
 }
 
 bool is_own_port(const IpAddress& address, std::uint16_t port) {

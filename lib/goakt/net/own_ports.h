@@ -4,6 +4,8 @@
 #include "goakt/net/endpoint.h"
 
 #include <cstdint>
+#include <string>
+#include <string_view>
 
 // The TCP ports on which this process listens. They trust callers on the same machine, so the HTTP
 // client of activities must not be led to them. Thread-safe.
@@ -18,6 +20,16 @@ void note_published_port(const Endpoint& published, const Endpoint& bound);
 // Returns the port of this process to which NAT forwards the endpoint, or else the endpoint itself.
 // Many routers do not forward a connection back to the machine from which it comes.
 Endpoint bypass_nat(const Endpoint& to);
+
+// A listener with a name responds to a connection that begins with these bytes, after the TLS
+// handshake, with "ADVERTISED-ENDPOINT BIRTHDATE\n", and closes it. See check_port().
+inline constexpr std::string_view kPortQuestion = "goaktd.port\n";
+
+// Gives the listener at `bound` its name. `process` is the birthdate of the node.
+void name_own_port(const Endpoint& bound, const Endpoint& advertised, std::int64_t process);
+
+// Returns the response to kPortQuestion, or an empty text if the listener has no name.
+std::string own_port_name(const Endpoint& bound);
 
 // Returns true if a connection to that address would arrive at such a port.
 bool is_own_port(const IpAddress& address, std::uint16_t port);

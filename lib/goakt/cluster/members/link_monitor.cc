@@ -28,6 +28,12 @@ MemberProcess process_of(const LinkNode& node) {
   return {node.birthdate, node.id, node.gossip_address()};
 }
 
+std::string wrong_listener(const Error& error) {
+  const bool is_wrong =
+      error.is(ErrorCode::address_in_use) || error.is(ErrorCode::invalid_response);
+  return is_wrong ? ": " + error.message() : std::string();
+}
+
 void append(BrokenLinks& links, const BrokenLinks& more) {
   links.insert(links.end(), more.begin(), more.end());
 }
@@ -106,19 +112,27 @@ void LinkMonitor::publish() {
 
 // -- Probes and messages
 
-coro::Task<LinkMonitor::Probe> LinkMonitor::probe(LinkNode node, Duration timeout) {
+coro::Task<LinkMonitor::Probe> LinkMonitor::probe(LinkNode node,
+                                                  std::optional<std::int64_t> process) {
   const std::array ports{std::pair("gossip", node.gossip_port), std::pair("map", node.map_port),
                          std::pair("remoting", node.remoting_port)};
   std::vector<coro::Pending<Status>> attempts;
-  for (const auto& [service, port] : ports)
-    attempts.push_back(strand_->call<void>(
-        std::bind_front(&Transport::probe, &transport_, node.host, port, timeout)));
+  for (const auto& [service, port] : ports) {
+    // Without NAT, the node itself has bound the address, so no other listener can have it.
+    if (node.is_forwarded)
+      attempts.push_back(strand_->call<void>(std::bind_front(
+          &Transport::identify, &transport_, node.host, port, process, kLinkProbeTimeout)));
+    else
+      attempts.push_back(strand_->call<void>(
+          std::bind_front(&Transport::probe, &transport_, node.host, port, kLinkProbeTimeout)));
+  }
   Probe result;
   for (std::size_t i = 0; i < ports.size(); ++i) {
     auto& attempt = attempts[i];
     const Status reached = co_await attempt;
     if (!reached)
-      result.broken.push_back({options_.self.id, node.id, ports[i].first, ports[i].second});
+      result.broken.push_back({options_.self.id, node.id,
+                               ports[i].first + wrong_listener(reached.error()), ports[i].second});
     if (i != 0) continue;
     result.is_reached = reached.has_value();
     result.is_refused = !reached && reached.error().is(ErrorCode::unreachable);
@@ -160,7 +174,7 @@ coro::Task<> LinkMonitor::serve(LinkMessage request, std::function<void(std::str
     response.has_go_members = !view.checks_links;
   } else if (request.kind == LinkMessage::Kind::check) {
     ++served_checks_;
-    Probe probed = co_await probe(request.sender, kLinkProbeTimeout);
+    Probe probed = co_await probe(request.sender, request.sender.birthdate);
     --served_checks_;
     response.broken = std::move(probed.broken);
   }
@@ -247,8 +261,7 @@ coro::Task<> LinkMonitor::probe_members() {
     if (working.contains(node.id)) reached.push_back(node);
   std::erase_if(nodes, [&](const LinkNode& node) { return working.contains(node.id); });
   std::vector<coro::Pending<Probe>> probes;
-  for (const LinkNode& node : nodes)
-    probes.push_back(strand_->spawn(probe(node, kLinkProbeTimeout)));
+  for (const LinkNode& node : nodes) probes.push_back(strand_->spawn(probe(node, std::nullopt)));
   BrokenLinks broken;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     auto& pending = probes[i];
@@ -403,7 +416,7 @@ coro::Task<Result<BrokenLinks>> LinkMonitor::check(LinkNode node) {
   const bool is_running = !checks_[node.id].empty();
   auto outcome = checks_[node.id].add();
   if (!is_running) {
-    Probe probed = co_await probe(node, kLinkProbeTimeout);
+    Probe probed = co_await probe(node, std::nullopt);
     // Its process has just ended, and gossip has not spread that yet.
     if (probed.is_refused) probed.broken.clear();
     if (probed.is_reached) {

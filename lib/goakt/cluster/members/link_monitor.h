@@ -62,7 +62,7 @@ struct LinkMonitorOptions {
 // handle (docs/design/012-membership.md):
 //
 // - A node joins another only after both have connected to all ports of each other, and likewise
-//   with the members of that node.
+//   with the members of that node. The ports of a node behind NAT must also prove to be its own.
 // - Members probe each other's ports, unless these have recent traffic, and pass on what they find.
 //   The Authority judges that evidence. If it decides for several rounds that this node must go,
 //   the monitor mutes its gossip and its heartbeats, until it passes the check of a join again.
@@ -83,6 +83,10 @@ class GOAKT_INTERNAL_API LinkMonitor {
     // Opens a TCP connection and closes it. Fails with `unreachable` only if it is refused.
     virtual void probe(const std::string& host, std::uint16_t port, Duration timeout,
                        Done done) = 0;
+    // The same, but asks the port who it is; see net::check_port. Fails with address_in_use or
+    // invalid_response if the wrong listener answers.
+    virtual void identify(const std::string& host, std::uint16_t port,
+                          std::optional<std::int64_t> process, Duration timeout, Done done) = 0;
     // Keeps an idle connection to the ports of the map and of remoting of these nodes, until the
     // next call. Returns the ids of those for which both have had traffic within kLinkInterval.
     virtual void keep_alive(const std::vector<LinkNode>& nodes,
@@ -143,7 +147,9 @@ class GOAKT_INTERNAL_API LinkMonitor {
   void publish();
 
   // -- Probes and messages.
-  coro::Task<Probe> probe(LinkNode node, Duration timeout);
+  // `process` is the birthdate of the node if that is known to run. Otherwise its successor may
+  // answer, which says nothing against the links.
+  coro::Task<Probe> probe(LinkNode node, std::optional<std::int64_t> process);
   coro::Task<Result<std::optional<Answer>>> ask(std::string address, LinkMessage::Kind kind);
   coro::Task<> serve(LinkMessage request, std::function<void(std::string)> respond);
   LinkMessage message(LinkMessage::Kind kind, const LinkView& view) const;

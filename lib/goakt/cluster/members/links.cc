@@ -113,6 +113,12 @@ std::string LinkMessage::encode() const {
   Json& arbiters = json["arbiters"] = Json::array();
   for (const LinkReport& report : reports)
     if (report.is_arbiter) arbiters.push_back(report.node.id);
+  if (sender.is_forwarded) json.set("is_forwarded", true);
+  Json forwarded = Json::array();
+  for (const LinkNode& member : members)
+    if (member.is_forwarded) forwarded.push_back(member.id);
+  if (std::ranges::any_of(members, &LinkNode::is_forwarded))
+    json.set("forwarded", std::move(forwarded));
   return json.dump();
 }
 
@@ -127,6 +133,10 @@ std::optional<LinkMessage> LinkMessage::decode(std::string_view bytes) {
   std::set<std::string> arbiters;
   for (const Json& id : json->items("arbiters")) arbiters.insert(id.text());
   for (LinkReport& report : message.reports) report.is_arbiter = arbiters.contains(report.node.id);
+  message.sender.is_forwarded = json->find("is_forwarded") != nullptr;
+  std::set<std::string> forwarded;
+  for (const Json& id : json->items("forwarded")) forwarded.insert(id.text());
+  for (LinkNode& member : message.members) member.is_forwarded = forwarded.contains(member.id);
   return message;
 }
 

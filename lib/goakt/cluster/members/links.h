@@ -24,6 +24,8 @@ struct LinkNode {
   std::uint16_t gossip_port = 0;
   std::uint16_t map_port = 0;
   std::uint16_t remoting_port = 0;
+  // See NodeMeta::Mark. A LinkReport does not carry it.
+  bool is_forwarded = false;
 
   GOAKT_INTERNAL_API std::string gossip_address() const;
 };
@@ -32,7 +34,7 @@ struct LinkNode {
 struct BrokenLink {
   std::string from = {};
   std::string to = {};
-  // "gossip", "map" or "remoting".
+  // "gossip", "map" or "remoting". If the wrong listener answers, a colon and the fault follow.
   std::string service = {};
   std::uint16_t port = 0;
 };

@@ -27,6 +27,8 @@ struct GOAKT_INTERNAL_API NodeMeta {
     std::string store = {};
     // The node takes part in the replication of data.
     bool has_replicator = false;
+    // Other members reach the node through NAT or published ports.
+    bool is_forwarded = false;
 
     bool operator==(const Mark&) const = default;
   };

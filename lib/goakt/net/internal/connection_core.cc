@@ -1,5 +1,6 @@
 #include "goakt/net/internal/connection_core.h"
 
+#include "goakt/net/own_ports.h"
 #include "goakt/net/tls.h"
 
 namespace goakt::net::internal {
@@ -171,7 +172,17 @@ void ConnectionCore::redeliver_input() {
   input_.consume(deliver(input_.view()));
 }
 
+bool ConnectionCore::answer_port_question(std::string_view bytes) {
+  const std::string name = bytes == kPortQuestion ? own_port_name(*accepted_by) : std::string();
+  accepted_by.reset();
+  if (name.empty()) return false;
+  output_.append(std::string_view(name));
+  close();
+  return true;
+}
+
 std::size_t ConnectionCore::deliver(std::string_view bytes) {
+  if (accepted_by && answer_port_question(bytes)) return bytes.size();
   const bool was_compressed = decompressor_ != nullptr;
   const std::size_t consumed = std::min(handler_->on_data(bytes), bytes.size());
   if (consumed > 0 && !is_paused_) idle_deadline_ = after(now_, options_.idle_timeout);
@@ -411,7 +422,7 @@ void ConnectionCore::on_timer() {
     if (phase_ == Phase::lingering) return finish({});
     return fail_with(
         Error(ErrorCode::request_timeout, phase_ == Phase::handshaking
-                                              ? "TLS handshake timed out"
+                                              ? std::string(kHandshakeTimedOut)
                                               : "unsent bytes remain after the close timeout"));
   }
   if (has_passed(write_deadline_))

@@ -21,6 +21,7 @@ namespace goakt::net::internal {
 // The error of a connection that the peer has closed without a complaint, as a probe of the port
 // does.
 inline constexpr std::string_view kClosedInHandshake = "closed during the TLS handshake";
+inline constexpr std::string_view kHandshakeTimedOut = "TLS handshake timed out";
 
 // The implementation of a Connection: a state machine that only turn() advances. turn() runs when
 // the socket is ready, a deadline has passed or the user has called a method. Therefore callbacks
@@ -80,6 +81,8 @@ class ConnectionCore final : public LoopResource,
   TimePoint established_at = SystemClock::instance().now();
   std::uint64_t bytes_read = 0;
   TlsPeer peer;
+  // The listener that has accepted the connection, until its first bytes have been delivered.
+  std::optional<Endpoint> accepted_by;
 
  private:
   enum class Phase : std::uint8_t { handshaking, open, closing, lingering, closed };
@@ -93,6 +96,7 @@ class ConnectionCore final : public LoopResource,
   void read_turn();
   void redeliver_input();
   std::size_t deliver(std::string_view bytes);
+  bool answer_port_question(std::string_view bytes);
   IoResult read_decompressed(std::span<char> room);
   void end_of_stream();
   void write_turn();

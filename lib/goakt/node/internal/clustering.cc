@@ -1,15 +1,20 @@
 #include "goakt/node/internal/clustering.h"
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/go/adapter.h"
 #include "goakt/cluster/members/io/authority.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/config/auto_values.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 #include "goakt/config/topology.h"
+#include "goakt/net/loop.h"
+#include "goakt/net/own_ports.h"
+#include "goakt/net/port_check.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
@@ -18,6 +23,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <memory>
 #include <string>
 #include <unistd.h>
@@ -57,6 +63,45 @@ std::vector<std::string> warnings_beside_go(const config::Settings& settings, bo
   return remedies;
 }
 
+// Lets the three ports of this member tell who they are. Behind NAT, it then dials them as others
+// will, before its records replace those of a node that has the same address. Only a wrong answer
+// proves anything, because many routers do not forward a connection back to where it comes from.
+Status claim_member_ports(const config::Settings& settings, const Remoting& remoting,
+                          const cluster::NodeMeta& node, WallTime birthdate) {
+  GOAKT_TRY(const auto host, net::Endpoint::parse(node.host, 0));
+  const std::int64_t process =
+      std::chrono::duration_cast<std::chrono::nanoseconds>(birthdate.time_since_epoch()).count();
+  net::Endpoint of_remoting = remoting.bind_address(config::kRemotingPort);
+  // The kernel may have chosen this port.
+  if (!config::published_port(settings, config::kRemotingPort))
+    of_remoting = of_remoting.with_port(node.remoting_port);
+  const std::array ports{
+      std::pair(of_remoting, host.with_port(node.remoting_port)),
+      std::pair(remoting.bind_address(config::kClusterDiscoveryPort),
+                host.with_port(node.discovery_port)),
+      std::pair(remoting.bind_address(config::kClusterPeersPort), host.with_port(node.peers_port))};
+  for (const auto& [bound, advertised] : ports) net::name_own_port(bound, advertised, process);
+  if (!node.goaktd->is_forwarded) return {};
+
+  std::array<Completion<>, 3> answers;
+  net::LoopThread loop({.name = "goakt-ports"});
+  for (std::size_t i = 0; i < ports.size(); ++i)
+    net::check_port(loop,
+                    {ports[i].second, process, cluster::kLinkProbeTimeout, remoting.tls().client},
+                    [&answers, i](Status answer) { answers[i].finish(std::move(answer)); });
+  for (std::size_t i = 0; i < ports.size(); ++i) {
+    const Status answer = answers[i].wait();
+    if (answer || !answer.error().is(ErrorCode::address_in_use)) continue;
+    return unexpected(
+        Error(ErrorCode::address_in_use, "remoting.advertise: this node cannot use " +
+                                             ports[i].second.to_string() + ": " +
+                                             answer.error().message())
+            .with_hint("give each node its own remoting.advertise or remoting.advertise-ports, and "
+                       "forward each of these ports to the one that it stands for"));
+  }
+  return {};
+}
+
 }  // namespace
 
 cluster::NodeMeta describe_node(const config::Settings& settings, std::string host,
@@ -74,7 +119,8 @@ cluster::NodeMeta describe_node(const config::Settings& settings, std::string ho
   meta.roles.erase(std::unique(meta.roles.begin(), meta.roles.end()), meta.roles.end());
   meta.goaktd =
       cluster::NodeMeta::Mark{.admin_port = admin_port(settings),
-                              .has_replicator = settings.get(config::kReplicationEnabled)};
+                              .has_replicator = settings.get(config::kReplicationEnabled),
+                              .is_forwarded = !settings.get(config::kRemotingAdvertise).empty()};
   return meta;
 }
 
@@ -91,6 +137,7 @@ Result<std::unique_ptr<cluster::Membership>> open_gossip(const config::Settings&
                                                          const SharedStore& store,
                                                          LeaseKeeper* lease,
                                                          cluster::MembershipOptions options) {
+  GOAKT_CHECK(claim_member_ports(settings, remoting, options.node, options.birthdate));
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.
   if (!store.map) options.store_kind = to_string(config::topology_of(settings).registry);
   options.bind = remoting.bind_address(config::kClusterDiscoveryPort);

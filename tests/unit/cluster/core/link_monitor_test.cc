@@ -44,6 +44,11 @@ class Network {
       network.post(timeout, [done] { done(fail(ErrorCode::request_timeout)); });
     }
 
+    void identify(const std::string& host, std::uint16_t port, std::optional<std::int64_t>,
+                  Duration timeout, LinkMonitor::Done done) override {
+      probe(host, port, timeout, std::move(done));
+    }
+
     void keep_alive(const std::vector<LinkNode>& others,
                     Callback<std::set<std::string>> done) override {
       std::set<std::string> ids;

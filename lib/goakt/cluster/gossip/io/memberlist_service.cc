@@ -10,6 +10,7 @@
 #include "goakt/cluster/gossip/memberlist.h"
 #include "goakt/net/connect.h"
 #include "goakt/net/loop.h"
+#include "goakt/net/port_check.h"
 
 #include <algorithm>
 #include <atomic>
@@ -64,6 +65,8 @@ class MemberlistService::Impl {
   const net::Endpoint& local() const { return transport_.local(); }
 
   const net::Loop& loop() const { return loop_; }
+
+  const MemberlistServiceOptions& options() const { return options_; }
 
  private:
   Status open(Config config);
@@ -414,6 +417,12 @@ void MemberlistService::mute(bool is_muted) {
 void MemberlistService::try_connect(const net::Endpoint& to, Duration timeout,
                                     std::function<void(Status)> done) {
   net::try_connect(impl_->loop(), to, timeout, std::move(done));
+}
+
+void MemberlistService::check_port(const net::Endpoint& to, std::optional<std::int64_t> process,
+                                   Duration timeout, std::function<void(Status)> done) {
+  net::check_port(impl_->loop(), {to, process, timeout, impl_->options().client_tls},
+                  std::move(done));
 }
 
 void MemberlistService::keep_alive(std::map<net::Endpoint, std::string> greetings,

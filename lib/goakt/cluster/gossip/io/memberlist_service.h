@@ -8,6 +8,7 @@
 #include "goakt/net/endpoint.h"
 #include "goakt/net/tls.h"
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -83,6 +84,9 @@ class GOAKT_INTERNAL_API MemberlistService {
 
   // Calls net::try_connect on the service's thread, which busy actors cannot delay.
   void try_connect(const net::Endpoint& to, Duration timeout, std::function<void(Status)> done);
+  // Likewise for net::check_port, with the TLS context of gossip.
+  void check_port(const net::Endpoint& to, std::optional<std::int64_t> process, Duration timeout,
+                  std::function<void(Status)> done);
   // Keeps an idle connection to each of these addresses until the next call, and passes those to
   // `done` whose connection is open. The kernels exchange a keepalive every second, and a
   // connection ends after two seconds of silence. The greeting of an address is sent once on each

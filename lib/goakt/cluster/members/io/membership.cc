@@ -69,8 +69,13 @@ std::int64_t nanoseconds(WallTime time) {
 }
 
 LinkNode link_node(const NodeMeta& node, WallTime birthdate) {
-  return {node.peers_address(), nanoseconds(birthdate), node.host,
-          node.discovery_port,  node.peers_port,        node.remoting_port};
+  return {node.peers_address(),
+          nanoseconds(birthdate),
+          node.host,
+          node.discovery_port,
+          node.peers_port,
+          node.remoting_port,
+          node.goaktd && node.goaktd->is_forwarded};
 }
 
 }  // namespace
@@ -340,8 +345,10 @@ Status Membership::Impl::join(Duration timeout) {
     lock.lock();
   }
   if (const std::string obstacle = find_obstacle(); !obstacle.empty()) {
-    return unexpected(Error(ErrorCode::cluster_quorum, "this node cannot join: " + obstacle)
-                          .with_hint("open these ports between all nodes, in both directions"));
+    return unexpected(
+        Error(ErrorCode::cluster_quorum, "this node cannot join: " + obstacle)
+            .with_hint("open these ports between all nodes, in both directions; behind NAT, "
+                       "forward each to the port of the node that advertises it"));
   }
   if (size() < authority_.quorum()) {
     return unexpected(Error(ErrorCode::cluster_quorum, "only " + std::to_string(size()) + " of " +

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -43,28 +44,34 @@ net::ConnectionOptions server_connection_options() {
 class Server::ServerConnection final : public net::ConnectionHandler {
  public:
   ServerConnection(Server& server, Connections::iterator position, net::Connection connection)
-      : server_(server),
-        position_(position),
-        connection_(std::move(connection)),
-        session_(
-            *server.member_, [this](std::string_view bytes) { send(bytes); },
-            [this] { continue_reading(); }) {}
+      : server_(server), position_(position), connection_(std::move(connection)) {}
+
+  void serve(Member& member) {
+    session_.emplace(
+        member, [this](std::string_view bytes) { send(bytes); }, [this] { continue_reading(); });
+    connection_.resume();
+  }
 
   net::Connection& connection() { return connection_; }
 
   std::size_t incomplete_bytes() const { return incomplete_bytes_; }
 
   std::size_t on_data(std::string_view bytes) override {
+    // The connection is read from the start, because members check the port before this one joins.
+    if (!session_) {
+      connection_.pause();
+      return 0;
+    }
     server_.connections_.splice(server_.connections_.end(), server_.connections_, position_);
     std::size_t consumed = 0;
     while (consumed < bytes.size() && !connection_.is_congested()) {
-      const auto size = session_.receive(bytes.substr(consumed));
+      const auto size = session_->receive(bytes.substr(consumed));
       if (size == 0) break;
       consumed += size;
     }
-    if (session_.is_finished())
+    if (session_->is_finished())
       connection_.close();
-    else if (session_.is_blocked() || connection_.is_congested())
+    else if (session_->is_blocked() || connection_.is_congested())
       connection_.pause();
     check_incomplete_request(bytes.size() - consumed, consumed > 0);
     return consumed;
@@ -83,7 +90,7 @@ class Server::ServerConnection final : public net::ConnectionHandler {
   }
 
   void continue_reading() {
-    if (!session_.is_blocked() && !connection_.is_congested()) connection_.resume();
+    if (!session_->is_blocked() && !connection_.is_congested()) connection_.resume();
   }
 
   void check_incomplete_request(std::size_t bytes, bool is_new) {
@@ -102,7 +109,7 @@ class Server::ServerConnection final : public net::ConnectionHandler {
   Server& server_;
   const Connections::iterator position_;
   net::Connection connection_;
-  Session session_;
+  std::optional<Session> session_;
   std::size_t incomplete_bytes_ = 0;
   std::int64_t incomplete_since_ms_ = 0;  // 0: no incomplete request
 };
@@ -124,17 +131,10 @@ Status Server::open(const net::Endpoint& bind, std::shared_ptr<net::TlsContext> 
 
 void Server::serve(Member& member) {
   member_ = &member;
-  for (auto& connection : std::exchange(waiting_, {})) start(std::move(connection));
+  for (const auto& connection : connections_) connection->serve(member);
 }
 
 void Server::accept(net::Connection connection) {
-  if (member_ != nullptr) return start(std::move(connection));
-  if (at_limit(Limit::map_connections, waiting_.size() == max_connections_))
-    waiting_.erase(waiting_.begin());
-  waiting_.push_back(std::move(connection));
-}
-
-void Server::start(net::Connection connection) {
   if (at_limit(Limit::map_connections, connections_.size() >= max_connections_)) {
     // It stays in the list until it has been closed, and must not be selected again.
     connections_.splice(connections_.end(), connections_, connections_.begin());
@@ -142,6 +142,7 @@ void Server::start(net::Connection connection) {
   }
   const auto position = connections_.emplace(connections_.end());
   *position = std::make_shared<ServerConnection>(*this, position, std::move(connection));
+  if (member_ != nullptr) (*position)->serve(*member_);
   (*position)->connection().start(*position);
 }
 
@@ -155,7 +156,6 @@ void Server::limit_incomplete_requests() {
 
 void Server::close() {
   if (listener_) listener_->close();
-  waiting_.clear();
   for (const auto& connection : connections_) connection->connection().abort();
 }
 

@@ -12,7 +12,6 @@
 #include <list>
 #include <memory>
 #include <optional>
-#include <vector>
 
 namespace goakt::dmap {
 
@@ -32,7 +31,7 @@ class Server {
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  // Listens. `tls` is null for unencrypted connections. Connections wait until serve() is called.
+  // Listens. `tls` is null for unencrypted connections. Requests wait until serve() is called.
   [[nodiscard]] Status open(const net::Endpoint& bind, std::shared_ptr<net::TlsContext> tls);
   void serve(Member& member);
   // Closes the listener and all connections.
@@ -47,14 +46,11 @@ class Server {
   using Connections = std::list<std::shared_ptr<ServerConnection>>;
 
   void accept(net::Connection connection);
-  void start(net::Connection connection);
   void limit_incomplete_requests();
 
   const net::Loop& loop_;
   const std::size_t max_connections_;
   Member* member_ = nullptr;
-  // Accepted before serve().
-  std::vector<net::Connection> waiting_;
   Connections connections_;
   // The size of all incomplete requests.
   std::size_t incomplete_bytes_ = 0;

@@ -10,6 +10,15 @@
 
 namespace goakt::cluster {
 
+// The monitor takes `unreachable` for a refusal, but a missing route has that code too.
+static LinkMonitor::Done as_outcome_of_probe(LinkMonitor::Done done) {
+  return [done = std::move(done)](Status reached) {
+    if (!reached && reached.error().is(ErrorCode::unreachable) && !net::is_refused(reached.error()))
+      return done(fail(ErrorCode::request_timeout));
+    done(std::move(reached));
+  };
+}
+
 LinkService::LinkService(gossip::MemberlistService& service, Executor control,
                          LinkMonitorOptions options,
                          std::function<void(const LinkStatus&)> on_status)
@@ -21,10 +30,15 @@ void LinkService::probe(const std::string& host, std::uint16_t port, Duration ti
                         LinkMonitor::Done done) {
   const auto endpoint = net::Endpoint::parse(host, port);
   if (!endpoint) return done(fail(ErrorCode::invalid_argument));
-  service_.try_connect(*endpoint, timeout, [done = std::move(done)](Status reached) {
-    if (reached || net::is_refused(reached.error())) return done(std::move(reached));
-    done(fail(ErrorCode::request_timeout));
-  });
+  service_.try_connect(*endpoint, timeout, as_outcome_of_probe(std::move(done)));
+}
+
+void LinkService::identify(const std::string& host, std::uint16_t port,
+                           std::optional<std::int64_t> process, Duration timeout,
+                           LinkMonitor::Done done) {
+  const auto endpoint = net::Endpoint::parse(host, port);
+  if (!endpoint) return done(fail(ErrorCode::invalid_argument));
+  service_.check_port(*endpoint, process, timeout, as_outcome_of_probe(std::move(done)));
 }
 
 void LinkService::keep_alive(const std::vector<LinkNode>& nodes,
