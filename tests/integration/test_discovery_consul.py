@@ -143,7 +143,8 @@ def test_a_node_keeps_its_check_passing_although_the_agent_cannot_reach_it(folde
     tokens = {"master": Consul.ADMIN_TOKEN, "agent": Consul.ADMIN_TOKEN}
     with Consul(folder, primary_datacenter="dc1", acl={"enabled": True, "default_policy": "deny", "tokens": tokens}) as consul:
         token = consul.create_token("orders", 'service "orders" { policy = "write" }\nnode_prefix "" { policy = "read" }')
-        with one_node(folder, *consul.flags, f"--discovery.consul.token={token}", "--remoting.advertise=127.0.0.9") as node:
+        with one_node(folder, *consul.flags, f"--discovery.consul.token={token}", "--remoting.bind=127.0.0.1",
+                      "--remoting.advertise=127.0.0.9") as node:
             def states():
                 return [check["Status"] for check in consul.call("GET", "agent/checks").values()]
             finds(node, f"127.0.0.9:{node.port}")
