@@ -158,7 +158,7 @@ def test_no_library_is_finalized_under_a_connection_attempt_that_was_left_behind
     assert {line.split()[2] for line in trace.splitlines() if " calling " in line.expandtabs() and "libcrypto" in line} == {"init:"}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize("use", ["nats", "nats-control-plane"])
 def test_a_node_stops_during_the_lookup_of_a_nats_server_that_it_has_lost(lan, folder, use):
     with Nats(folder, "-js", "-sd", folder / "nats", host=lan.hosts[1]) as server:
