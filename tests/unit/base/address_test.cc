@@ -37,7 +37,8 @@ TEST_CASE("an address on another node keeps the system and the names") {
   REQUIRE(moved.has_value());
   CHECK(moved->text() == "goakt://sys@node-2:9000/parent/name");
   CHECK(moved->incarnation().is_none());
-  for (const char* node : {"", "b", "b:x", "[::1]:2", "a@b:2", "b:2/c"})
+  CHECK(address->on_node("[::1]:2")->text() == "goakt://sys@[::1]:2/parent/name");
+  for (const char* node : {"", "b", "b:x", "::1:2", "a@b:2", "b:2/c"})
     CHECK_FALSE(Address::parse("goakt://sys@a:1/name")->on_node(node).has_value());
   CHECK_FALSE(Address().on_node("b:2").has_value());
 }
