@@ -126,6 +126,33 @@ def test_the_routes_choose_among_several_addresses(folder, machine):
 
 
 @pytest.mark.privileged
+def test_the_default_loopback_address_is_refused_if_a_seed_is_another_machine(folder, machine):
+    add_interface(machine, "eth0", "203.0.113.1/24")
+    (folder / "hosts").write_text(f"{PUBLIC} other.test\n127.0.1.1 own.test\n", encoding="ascii")
+    use_hosts = mounts.replacing("/etc/hosts", folder / "hosts")
+
+    def enter():
+        machine.enter()
+        use_hosts()
+
+    for seed in (PUBLIC, PRIVATE, "other.test"):
+        assert f"the seed {seed} is another machine" in refusal(folder, enter, seeds("203.0.113.1", seed))
+    with Node(folder, *CLUSTER, seeds(PUBLIC), preexec_fn=enter) as node:
+        node.ends(78)
+        assert f"remoting.bind: the seed {PUBLIC} is another machine" in node.stderr()
+    for flags in ([seeds("127.0.0.2", "own.test", "203.0.113.1")], [seeds(PUBLIC), "--remoting.bind=127.0.0.1"]):
+        assert announced(folder, enter, *flags)[0] == "127.0.0.1"
+
+
+@pytest.mark.parametrize("server, warnings", [(PUBLIC, 1), ("127.0.0.1", 0)])
+@pytest.mark.privileged
+def test_the_default_loopback_address_causes_a_warning_if_a_server_is_another_machine(folder, machine, server, warnings):
+    with Node(folder, *CLUSTER, "--discovery.providers=consul", f"--discovery.consul.address={server}:1", "--cluster.bootstrap-timeout=1s",
+              preexec_fn=machine.enter) as node:
+        assert len(node.ready().lines("members on other machines cannot reach this node unless remoting.bind is set")) == warnings
+
+
+@pytest.mark.privileged
 def test_a_node_refuses_to_guess_its_address(folder, machine):
     add_interface(machine, "docker0", "172.17.0.1/16")
     add_interface(machine, "eth0", "203.0.113.1/24")

@@ -209,7 +209,7 @@ def test_an_existing_bucket_with_one_replica_is_reported_until_it_has_three(serv
     nodes = _, polling = start_both(start)
     finding = check_says_one(polling, "control-plane-replicas", "goakt_datacenters")
     assert "has 1 of 3 replicas" in finding["detail"]
-    assert service.block("Replicas", "sh").strip() in finding["remedy"].replace("BUCKET", finding["subject"])
+    assert service.block("Replicas", "sh").strip() in finding["remedy"]
     apply_remedy(service)
     check_says_healthy(polling)
     with service.without([member.name for member in service.members].index(created["cluster"]["leader"])):

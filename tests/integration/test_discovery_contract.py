@@ -107,7 +107,7 @@ def test_an_outage_of_the_service_is_reported_and_members_remain(site):
         assert ("failingSince" in now, sorted(now["addresses"])) == (True, known)
         site.settled()
     site.join(2)
-    assert "failingSince" not in status(first)
+    assert not {"failingSince", "lastError"} & status(first).keys()
 
 
 @applies_to(WITH_CREDENTIALS)
@@ -132,6 +132,15 @@ def test_a_node_says_that_its_credentials_are_refused_and_that_it_is_alone(site)
     eventually("the status has the reason", lambda: re.search(site.REFUSAL, status(node)["lastError"]))
     check_says(node, {"discovery": "this node is alone"})
     assert wrong.get(site.service.SECRET, "wrong-secret") not in node.log(), "the secret in the log"
+
+
+@applies_to(WITH_CREDENTIALS - ANCHORED, in_ci={"consul"})
+def test_a_node_without_a_quorum_exits_with_the_refusal_of_its_credentials(site):
+    node = site.start(0, "--cluster.bootstrap-timeout=5s", environment=site.service.wrong_environment)
+    node.ends(75)
+    assert re.search("only 1 of 2 members .*; the discovery provider .* fails: ", node.stderr())
+    assert re.search(site.REFUSAL, node.stderr())
+    assert "its record remains" not in node.log()
 
 
 @applies_to(ANCHORED, in_ci=ANCHORED)

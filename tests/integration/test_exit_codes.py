@@ -2,15 +2,18 @@
 import contextlib
 import signal
 import socket
+import subprocess
 import threading
 
 import pytest
 
 from support import build
 from support.actors import actors_of
+from support.certificates import make_loopback_certificate
 from support.cluster import CRASH_DETECTION, Cluster, rows, three_nodes
+from support.network import Network
 from support.node import Node
-from support.waiting import eventually
+from support.waiting import DEADLINE, eventually
 
 NOT_APPLIED, OUTCOME_UNKNOWN = 6, 7
 
@@ -48,6 +51,23 @@ def test_a_write_whose_response_is_lost_has_an_unknown_outcome_although_its_retr
             assert "may have been executed" in node.ctl("spawn", "a", "--kind", "demo.counter", "--endpoint", endpoint, code=OUTCOME_UNKNOWN)
             node.ctl("spawn", "b", "--kind", "demo.counter", "--endpoint", endpoint, code=NOT_APPLIED)
         assert actors_of(node) == ["a"]
+
+
+@pytest.mark.privileged
+def test_a_write_that_the_node_refuses_on_its_socket_is_not_sent_to_the_default_port(folder):
+    """The node refuses because it waits for a second member. Its port has TLS, so a request without it would seem to be lost."""
+    certificate, key = make_loopback_certificate(folder, "admin")
+    path = folder / "goaktd/admin.sock"
+    path.parent.mkdir(mode=0o700)
+    with Network(1) as network, Node(
+            folder, "--cluster.enabled=true", "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=5m",
+            "--admin.listen=127.0.0.1:4258", f"--admin.tls.cert={certificate}", f"--admin.tls.key={key}", f"--admin.socket={path}",
+            admin_flags=False, environment={"GOAKTCTL_ENDPOINTS": f"unix://{path}"}, preexec_fn=network.hosts[0].enter) as node:
+        eventually("the node waits", lambda: "other members" in (health := node.try_ctl("health")).stdout + health.stderr)
+        for words in (("spawn", "a", "--kind", "demo.counter"), ("ask", "a", "--int", "1")):
+            result = subprocess.run([build.goaktctl(), *words, "--retries=1"], env={"XDG_RUNTIME_DIR": str(folder), "HOME": str(folder)},
+                                    preexec_fn=network.hosts[0].enter, capture_output=True, text=True, timeout=DEADLINE, check=False)
+            assert (result.returncode, "4258" in result.stderr) == (NOT_APPLIED, False), result.stderr
 
 
 def test_an_operation_that_cannot_be_followed_has_an_unknown_outcome(folder):
