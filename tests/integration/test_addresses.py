@@ -16,6 +16,7 @@ from support.network import CLONE_NEWNET, Namespace, Network
 from support.node import Node, run_goaktd
 from support.postgres import Postgres
 from support.processes import LIBC, call
+from support.waiting import eventually
 
 CLUSTER = ("--cluster", "--remoting.insecure=true")
 ANY = "--remoting.bind=0.0.0.0"
@@ -227,6 +228,10 @@ def test_invalid_advertised_addresses_and_ports_are_refused():
     advertise = f"--remoting.advertise={PUBLIC}"
     for flags, complaint in (
             (("--remoting.advertise=0.0.0.0",), "to which other nodes can connect"),
+            (("--remoting.advertise=224.0.0.1",), "multicast or broadcast"),
+            (("--remoting.advertise=255.255.255.255",), "multicast or broadcast"),
+            (("--remoting.advertise=ff02::1",), "multicast or broadcast"),
+            (("--remoting.bind=239.1.1.1",), "multicast or broadcast"),
             (("--remoting.advertise=node.example",), "must be an IP address"),
             ((advertise, "--remoting.bind=::"), "the same version of IP"),
             (("--remoting.advertise-ports=peers=1",), "requires remoting.advertise"),
@@ -268,6 +273,15 @@ class Container(Namespace):
                    f"dnat to {self.address}:{port}" for name, port in PORTS.items() for protocol in ("tcp", "udp")))
 
 
+def joining_flags(folder, stack, source, seed, server):
+    if source == "seeds":
+        # Without TLS, gossip uses UDP.
+        return ["--remoting.insecure=true", f"--discovery.static.hosts={seed}"]
+    make_authority(folder)
+    issue_certificate(folder, "node")
+    return [*tls_flags(folder, "node"), "--database", stack.enter_context(Postgres(folder, host=server)).url]
+
+
 @contextlib.contextmanager
 def behind_nat(folder, source):
     """Yields three nodes and their containers. The first two share a public address, and the first and the last a private one."""
@@ -275,13 +289,7 @@ def behind_nat(folder, source):
         shared, single, server = network.hosts
         containers = [stack.enter_context(contextlib.closing(Container(*place)))
                       for place in ((shared, 0, 1000), (shared, 1, 2000), (single, 0, 0))]
-        if source == "seeds":
-            # Without TLS, gossip uses UDP.
-            flags = ["--remoting.insecure=true", f"--discovery.static.hosts={containers[0].seed}"]
-        else:
-            make_authority(folder)
-            issue_certificate(folder, "node")
-            flags = [*tls_flags(folder, "node"), "--database", stack.enter_context(Postgres(folder, host=server)).url]
+        flags = joining_flags(folder, stack, source, containers[0].seed, server)
         nodes = [stack.enter_context(Node(folder / str(number), "--cluster", *jobs.FLAGS, *flags, *container.flags,
                                           preexec_fn=container.enter)).ready() for number, container in enumerate(containers)]
         yield nodes, containers
@@ -307,3 +315,90 @@ def test_nodes_behind_nat_announce_their_published_addresses(folder):
 def test_a_cluster_behind_nat_is_operated_and_survives_a_partition_and_a_crash(folder, source):
     with behind_nat(folder, source) as (nodes, containers):
         jobs.operate_and_break(nodes, [container.id for container in containers], containers[2].host)
+
+
+ISOLATED = "this node has isolated itself, because links to other members are broken"
+SWAPPED = "--remoting.advertise-ports=remoting=4320,discovery=4322,peers=51052"
+
+
+@contextlib.contextmanager
+def beside_two_members(folder, source):
+    """Yields a function that starts a node, a host without a node, and the host of the first member.
+
+    In the end, checks that the members have not noticed any other node.
+    """
+    with Network(3) as network, contextlib.ExitStack() as stack:
+        *hosts, spare = network.hosts
+        flags = joining_flags(folder, stack, source, f"{hosts[1].address}:3322", hosts[1])
+
+        def start(name, place, *more):
+            return Node(folder / name, "--cluster", *flags, *more, preexec_fn=place.enter)
+
+        nodes = [stack.enter_context(start(host.port, host, f"--remoting.bind={host.address}")).ready() for host in reversed(hosts)]
+        ids = [f"{host.address}:3320" for host in hosts]
+        for node in nodes:
+            wait_for_members(node, ids)
+        yield start, spare, hosts[0]
+        for node in nodes:
+            assert len(node.lines("member joined")) == 1 and not node.lines("member failed") and not node.lines(ISOLATED)
+        check_says_healthy(*nodes)
+
+
+def isolation(node):
+    eventually("the isolation", lambda: node.lines(ISOLATED))
+    return node.lines(ISOLATED)[0]["links"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("source", ["database", "seeds"])
+@pytest.mark.privileged
+def test_a_node_with_swapped_ports_does_not_join(folder, source):
+    with beside_two_members(folder, source) as (start, spare, _), contextlib.closing(Container(spare, 0, 1000)) as container:
+        with start("swapped", container, container.flags[0], SWAPPED) as node:
+            links = isolation(node)
+            assert f"port 4320 (remoting: it leads to the port that is advertised as {spare.address}:51052)" in links
+            assert f"port 51052 (map: it leads to the port that is advertised as {spare.address}:4320)" in links
+            assert not node.lines("member joined")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("source", ["database", "seeds"])
+@pytest.mark.privileged
+def test_a_node_refuses_the_address_of_a_running_node(folder, source):
+    with beside_two_members(folder, source) as (start, spare, owner), start("copy", spare, f"--remoting.advertise={owner.address}") as node:
+        node.ends(71)
+        assert f"cannot use {owner.address}:50052: another running node has this address" in node.stderr()
+
+
+@pytest.mark.slow
+@pytest.mark.privileged
+def test_members_keep_out_a_duplicate_that_cannot_reach_its_own_address(folder):
+    with beside_two_members(folder, "seeds") as (start, spare, owner):
+        spare.ip("route", "add", "prohibit", owner.address)
+        with start("copy", spare, f"--remoting.advertise={owner.address}") as node:
+            assert "another running node has this address" in isolation(node)
+            assert not node.lines("member joined")
+
+
+@pytest.mark.long(minutes=0.5)
+@pytest.mark.privileged
+def test_a_member_isolates_itself_when_its_port_is_forwarded_to_another_node(folder):
+    with behind_nat(folder, "seeds") as (nodes, (first, second, third)):
+        for node in nodes:
+            wait_for_members(node, [first.id, second.id, third.id])
+        second.host.nft(f"insert rule ip nat in ip daddr {second.host.address} tcp dport {second.ports['peers']} dnat to {first.address}:3320")
+        assert f"(map: it leads to the port that is advertised as {first.id})" in isolation(nodes[1])
+        assert not nodes[0].lines(ISOLATED) and not nodes[2].lines(ISOLATED)
+
+
+@pytest.mark.slow
+@pytest.mark.privileged
+def test_a_node_is_told_that_the_cluster_of_its_store_uses_the_other_version_of_ip(folder):
+    with Network(1) as network, Postgres(folder, host=network.hosts[0]) as server:
+        def start(name, address):
+            return Node(folder / name, *CLUSTER, "--database", server.url, f"--remoting.bind={address}", preexec_fn=network.hosts[0].enter)
+
+        with start("six", "::1") as six:
+            six.ready()
+            with start("four", "127.0.0.1") as four:
+                eventually("the reason", lambda: "has no contact with [::1]:3322; they use IPv6" in four.stderr())
