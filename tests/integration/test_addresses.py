@@ -401,4 +401,4 @@ def test_a_node_is_told_that_the_cluster_of_its_store_uses_the_other_version_of_
         with start("six", "::1") as six:
             six.ready()
             with start("four", "127.0.0.1") as four:
-                eventually("the reason", lambda: "has no contact with [::1]:3322; they use IPv6" in four.stderr())
+                eventually("the reason", lambda: "has no contact with [::1]:3322; they use IPv6" in str(four.log()))
