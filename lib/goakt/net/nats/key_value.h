@@ -92,7 +92,7 @@ class Watch {
 // reflect all confirmed writes. Thread-safe.
 class Bucket {
  public:
-  // Creates the bucket if it does not exist, with kReplicas if that many servers are running, and
+  // Creates the bucket if it does not exist, with kReplicas if NATS can place that many, and
   // otherwise with one. Must be destroyed before the client, and its watches before it.
   [[nodiscard]] static Result<Bucket> open(const Client& client, const BucketOptions& options);
   Bucket(Bucket&&) noexcept;
