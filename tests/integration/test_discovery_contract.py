@@ -49,14 +49,14 @@ def site(request, folder):
         yield made
 
 
-@applies_to(ALL, in_ci=ALL - {"mdns", "selfmanaged"})
+@applies_to(ALL, in_ci={"etcd", "nats", "dns"})
 def test_nodes_form_one_cluster_and_one_that_stops_is_withdrawn(site):
     site.join(0, 1, 2)
     site.stop(2)
     site.join()
 
 
-@applies_to(SELF_REGISTERING, in_ci={"etcd", "nats"})
+@applies_to(SELF_REGISTERING)
 def test_the_record_of_a_crashed_node_expires(site):
     site.join(0, 1, 2)
     site.started[2].kill()
@@ -95,7 +95,7 @@ def test_nodes_join_while_each_of_the_first_nodes_is_missing_in_turn(site):
         site.join(number, also=[3])
 
 
-@applies_to(WITH_SERVICE, in_ci={"etcd", "nats", "dns"})
+@applies_to(WITH_SERVICE, in_ci={"etcd"})
 def test_an_outage_of_the_service_is_reported_and_members_remain(site):
     site.join(0, 1)
     first = site.started[0]

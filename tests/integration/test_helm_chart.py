@@ -119,7 +119,7 @@ class Release:
         """Runs that pod. On loopback, goaktd would not insist on TLS and tokens."""
         pod = self.helm.render(*self.flags, "--set-literal=database.url=", "--set=database.secret=bank-database-url", *flags)["Pod"]
         check_admission(self.server, pod)
-        return Container(self.folder / name, self.server, "bank-check", pod, "10.1.2.3").run()
+        return Container(self.folder / name, self.server, "bank-check", pod, address_of_this_machine()).run()
 
     def credentials(self):
         return {**read_secret(self.server, "bank-tls"), **read_secret(self.server, "bank-tokens")}
@@ -175,6 +175,13 @@ def check_scrape(release, pod):
     connection.close()
     assert b"goakt_uptime_seconds" in release.client(pod.ports[scrape["port"]], "bank-viewer").get(scrape["path"]).body
     assert release.client(pod.ports[scrape["port"]]).get(scrape["path"]).status == 401
+
+
+def address_of_this_machine():
+    """The check verifies that the address of its pod exists. Connecting a UDP socket selects a route, but sends nothing."""
+    with socket.socket(type=socket.SOCK_DGRAM) as probe:
+        probe.connect(("192.0.2.1", 9))
+        return probe.getsockname()[0]
 
 
 def wait_until_ready(pod):
