@@ -1,5 +1,7 @@
 #include "goakt/base/host_port.h"
 
+#include "goakt/base/formats/host_pattern.h"
+
 #include <arpa/inet.h>
 #include <charconv>
 #include <netinet/in.h>
@@ -56,6 +58,11 @@ bool is_ipv6(std::string_view host) {
   return ipv6_bytes(host).has_value();
 }
 
+bool has_ipv6_host(std::string_view host_port) {
+  const auto parts = split_host_port(host_port);
+  return parts && is_ipv6(parts->host);
+}
+
 std::string join_host_port(std::string_view host, std::int64_t port) {
   const bool has_colon = host.find(':') != std::string_view::npos;
   std::string text;
@@ -72,6 +79,17 @@ bool is_loopback(const std::string& host) {
   const auto v6 = ipv6_bytes(host);
   if (!v6) return host == "localhost";
   return IN6_IS_ADDR_LOOPBACK(&*v6) || (IN6_IS_ADDR_V4MAPPED(&*v6) && v6->s6_addr[12] == 127);
+}
+
+bool is_unspecified(std::string_view host) {
+  const auto address = parse_ip_address(host);
+  return address == IpAddress{} || address == parse_ip_address("0.0.0.0");
+}
+
+bool is_link_local(std::string_view host) {
+  const auto v6 = ipv6_bytes(host.substr(0, host.find('%')));
+  if (v6) return IN6_IS_ADDR_LINKLOCAL(&*v6);
+  return host.starts_with("169.254.") && parse_ip_address(host).has_value();
 }
 
 }  // namespace goakt

@@ -38,6 +38,9 @@ GOAKT_INTERNAL_API std::string canonical_host_port(std::string_view text);
 // Returns true for an IPv6 address without brackets and port.
 GOAKT_INTERNAL_API bool is_ipv6(std::string_view host);
 
+// Returns true for HOST:PORT whose host is an IPv6 address.
+GOAKT_INTERNAL_API bool has_ipv6_host(std::string_view host_port);
+
 // Joins a host and a port; puts an IPv6 address in brackets, as Go's net.JoinHostPort does. The
 // port is printed as it is, so that a wrong one from the wire can be shown.
 GOAKT_INTERNAL_API std::string join_host_port(std::string_view host, std::int64_t port);
@@ -45,5 +48,11 @@ GOAKT_INTERNAL_API std::string join_host_port(std::string_view host, std::int64_
 // Returns true if only programs on this machine can connect to the host: "localhost", an address in
 // 127.0.0.0/8, or ::1.
 GOAKT_INTERNAL_API bool is_loopback(const std::string& host);
+
+// Returns true for 0.0.0.0 and :: in any spelling, which stand for all addresses of a machine.
+GOAKT_INTERNAL_API bool is_unspecified(std::string_view host);
+
+// Returns true for the addresses in fe80::/10, with or without a zone, and in 169.254.0.0/16.
+GOAKT_INTERNAL_API bool is_link_local(std::string_view host);
 
 }  // namespace goakt

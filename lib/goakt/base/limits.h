@@ -76,6 +76,11 @@
   X(singleton_reporters, evicted) \
   X(leaving_go_nodes, evicted) \
   X(crash_notes, evicted) \
+  X(discovered_addresses, evicted) \
+  X(discovery_lookups, delayed) \
+  X(join_attempts, delayed) \
+  X(node_lookups, delayed) \
+  X(datacenter_endpoints, evicted) \
   X(member_states, refused) \
   X(departed_names, evicted) \
   X(voters, refused) \
