@@ -136,7 +136,7 @@ class System:
 
 class Ours(System):
     paths = {"counter": "/v1/grains/counter/%s/ask/rivals.Add", "total": "/v1/grains/counter/%s/ask/rivals.Get",
-             "saga": "/v1/grains/front/%s/ask/rivals.Book"}
+             "saga": "/v1/grains/saga/%s/ask/rivals.Book"}
     warm_up = 0.1
 
     def start_node(self, *flags):

@@ -48,7 +48,7 @@ BUDGET = {
     "first": Cost(2, 2, 2, 1200),
     "send": Cost(1, 1, 1, 1100),
     "step": Cost(1, 1, 1, 450),
-    "saga": Cost(7, 7, 5, 3500)}
+    "saga": Cost(5, 5, 5, 3500)}
 # Load adds to a count, by a retry or a new connection, so a call is repeated until it is within its budget. A regression never is.
 BUDGET_ATTEMPTS = 30
 # A cart holds 20 articles.
@@ -146,7 +146,7 @@ class Calls:
         return Cost(*map(operator.sub, self.relay(1), map(min, self.relay(0), self.relay(0))))
 
     def book(self):
-        return self.marks_of(self.new("front"), "rivals.Book", bookings=3, has_key=False)
+        return self.marks_of(self.new("saga"), "rivals.Book", bookings=3, has_key=False)
 
     def step(self):
         *_, second, third, _ = self.book()

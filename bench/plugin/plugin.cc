@@ -2,15 +2,14 @@
 // bench/whole_calls.py counts.
 #include "goakt/activities.h"
 #include "goakt/goakt.h"
-#include "goakt/streams.h"
 #include "rivals.pb.h"
 
 #include <array>
 #include <chrono>
 #include <cstddef>
+#include <iterator>
 #include <string>
 #include <string_view>
-#include <utility>
 
 using namespace std::chrono_literals;
 
@@ -44,57 +43,53 @@ struct Post {
   }
 };
 
-// Makes three bookings in turn, undoes them if one is refused, and records the outcome as an event.
-class Saga final : public goakt::Durable<Progress> {
+// Makes three bookings in turn, undoes them if one is refused, and replies with the outcome. Like a
+// workflow of Restate, it runs once for each name: a repeated call waits for the same outcome.
+class Saga final : public goakt::Durable<Trip> {
   static constexpr std::array kSteps{"flight", "car", "hotel"};
 
-  goakt::Status book(const Book&) {
-    proceed();
-    return {};
+  goakt::Result<goakt::Deferred<Progress>> book(const Book&) {
+    if (has_ended()) return progress();
+    if (state().callers().empty()) start_step();
+    return defer_reply(change().add_callers());
   }
 
   void done(const Done&) {
-    change().set_steps(state().steps() + (state().failed() ? -1 : 1));
+    change().mutable_progress()->set_steps(progress().steps() + (progress().failed() ? -1 : 1));
     proceed();
   }
 
   void accepted(const goakt::ActivityAccepted&) { done(Done()); }
 
   void failed(const goakt::ActivityFailed&) {
-    change().set_failed(true);
+    change().mutable_progress()->set_failed(true);
     proceed();
   }
 
   void proceed() {
-    const auto steps = static_cast<std::size_t>(state().steps());
-    if (steps == (state().failed() ? 0 : kSteps.size())) return record(state());
+    if (!has_ended()) return start_step();
+    for (std::string& caller : *change().mutable_callers()) complete_reply(&caller, progress());
+    change().clear_callers();
+  }
+
+  void start_step() {
+    const auto steps = static_cast<std::size_t>(progress().steps());
     Call call;
-    call.set_path(state().failed() ? std::string("undo/") + kSteps[steps - 1] : kSteps[steps]);
+    call.set_path(progress().failed() ? std::string("undo/") + kSteps[steps - 1] : kSteps[steps]);
     start<Post>(this, "step", call);
+  }
+
+  const Progress& progress() const { return state().progress(); }
+
+  bool has_ended() const {
+    return progress().steps() == (progress().failed() ? 0 : std::ssize(kSteps));
   }
 
  public:
   static constexpr std::string_view kind = "saga";
+  static constexpr goakt::Timespan max_deferral = 1h;
   static constexpr auto handles =
       goakt::handlers(&Saga::book, &Saga::done, &Saga::accepted, &Saga::failed);
-};
-
-// Starts the saga with the same name, and replies with its outcome. The saga itself cannot hold a
-// reply until its activities have ended.
-class Front final : public goakt::Actor {
-  goakt::Task<goakt::Result<Progress>> book(const Book& m, goakt::ReceiveContext& ctx) {
-    const goakt::GrainOf<Saga> saga(ctx.grain().name());
-    auto once = goakt::with_key("book", m);
-    GOAKT_CO_CHECK(co_await ctx.ask(saga, std::move(once), 20s));
-    auto events = goakt::stream::history<Saga>(ctx.grain().name());
-    const goakt::StoredEvent* outcome = co_await events.next(ctx);
-    if (!outcome) co_return goakt::fail("rivals.Ended", "the history has ended");
-    co_return *outcome->message.as<Progress>();
-  }
-
- public:
-  static constexpr std::string_view kind = "front";
-  static constexpr auto handles = goakt::handlers(&Front::book);
   static constexpr auto exposes = goakt::messages<Book>();
 };
 
@@ -133,6 +128,5 @@ GOAKT_PLUGIN("rivals", plugin) {
   plugin.activity<rivals::Post>({.timeout = 10s, .attempts = 0}, settings);
   plugin.grain<rivals::Counter>();
   plugin.grain<rivals::Saga>();
-  plugin.grain<rivals::Front>();
   plugin.grain<rivals::Relay>();
 }
