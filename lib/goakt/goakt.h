@@ -21,6 +21,7 @@
 #include "goakt/actor/span.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/system_options.h"
+#include "goakt/actor/when_all.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/metrics/metrics.h"
