@@ -15,6 +15,14 @@ class Pace {
   static constexpr std::chrono::microseconds kLightInterval{250};
   // A single call may wake the worker several times, so the average allows for bursts.
   static constexpr int kBurst = 8;
+  // A worker polls the sockets for at most this time before it blocks.
+  static constexpr std::chrono::microseconds kBusyPoll{50};
+  // A busy poll that ends within that time saves a wake-up, and so pays for this much waste.
+  static constexpr std::chrono::microseconds kWakeUp{10};
+  // The worker pauses its busy polls for this multiple of the time that they have wasted.
+  static constexpr int kPausePerWaste = 256;
+  // Limits both the pause and the credit against future pauses.
+  static constexpr std::chrono::milliseconds kLongestPause{500};
 
   void on_sleep(TimePoint now) {
     // A leaky bucket, to which each sleep adds one interval.
@@ -27,6 +35,16 @@ class Pace {
     credit_ = std::clamp(credit_ + (has_found_work ? 1 : -1), 0, kBurst);
   }
 
+  // A longer poll is wasted: either nothing has arrived, or another thread has needed the CPU.
+  void on_busy_poll(TimePoint begin, TimePoint end) {
+    const Duration waste = end - begin > kBusyPoll ? end - begin : -Duration(kWakeUp);
+    paused_until_ = std::min<TimePoint>(
+        std::max<TimePoint>(paused_until_, end - kLongestPause) + kPausePerWaste * waste,
+        end + kLongestPause);
+  }
+
+  bool should_busy_poll(TimePoint now) const { return !is_light_ && now >= paused_until_; }
+
   bool is_light() const { return is_light_; }
 
   // A worker whose spins find work rarely sleeps, although its load is not light.
@@ -34,6 +52,7 @@ class Pace {
 
  private:
   TimePoint empty_at_{};
+  TimePoint paused_until_ = TimePoint::min();
   bool is_light_ = true;
   int credit_ = 0;  // the number of spins that may still fail
 };

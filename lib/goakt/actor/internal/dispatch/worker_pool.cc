@@ -420,6 +420,7 @@ bool WorkerPool::sleep(Worker& worker, bool is_searching) {
   // That costs two system calls for each sleep, which pays only against the frequent checks of a
   // pool with a poller.
   if (worker.pace.is_light() && is_serving()) try_unwatch();
+  if (worker.is_polling) busy_poll(worker);
   while (!is_roused(worker)) park(worker, {});
   return end_sleep(worker, worker.jobs.empty());
 }

@@ -106,6 +106,7 @@ extern constinit thread_local ThreadState this_thread __attribute__((tls_model("
 //
 // One idle worker at a time has the right to poll, and sleeps in the poller. It gives up that right
 // and runs what has arrived, and wakes another worker only if more than one actor or job is ready.
+// If its Pace suggests that, it polls for some microseconds before it blocks.
 //
 // Thread-safe, except where a method says otherwise.
 class WorkerPool final : private polling::Scheduler {
@@ -299,6 +300,7 @@ class WorkerPool final : private polling::Scheduler {
   void give_up_poller();
   bool wake_sleeper();
   void poll_if_free();
+  void busy_poll(Worker& worker);
   void keep_polled(const Worker& worker, TimePoint now);
 
   bool is_serving() const { return is_serving_.load(std::memory_order_relaxed); }

@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <sched.h>
 #include <vector>
 
 // The part of the worker pool that serves a poller: who polls, and who runs its jobs.
@@ -129,6 +130,23 @@ void WorkerPool::poll_if_free() {
   if (!try_take_poller()) return;
   poller_->poll();
   give_up_poller();
+}
+
+// Polls without blocking, because waking an idle CPU takes longer than a nearby peer needs to
+// respond. The worker already counts as sleeping. A poll may consume an interrupt, but its reason
+// has been stored before, so is_roused() sees it.
+void WorkerPool::busy_poll(Worker& worker) {
+  const TimePoint begin = std::chrono::steady_clock::now();
+  if (!worker.pace.should_busy_poll(begin)) return;
+  poller_->poll();
+  if (is_roused(worker)) return;  // A wait would not have blocked either.
+  TimePoint now;
+  do {
+    sched_yield();  // The thread that is to respond may need this CPU.
+    poller_->poll();
+    now = std::chrono::steady_clock::now();
+  } while (!is_roused(worker) && now - begin <= Pace::kBusyPoll);
+  worker.pace.on_busy_poll(begin, now);
 }
 
 // Returns false if no worker sleeps. A searching worker does not count, because it polls only if it
