@@ -292,7 +292,7 @@ Result<std::unique_ptr<Provider>> kubernetes_from_settings(const Self& self,
   options.pod_labels = settings.get(config::kDiscoveryKubernetesPodLabels);
   options.port_name = settings.get(config::kDiscoveryKubernetesDiscoveryPortName);
   options.service = settings.get(config::kDiscoveryKubernetesService);
-  options.prefers_ipv6 = is_ipv6(parse_host_port(self.address).value_or(HostPort()).host);
+  options.prefers_ipv6 = has_ipv6_host(self.address);
   options.reports_deletions = settings.get(config::kDiscoveryKubernetesDownDeletedPods);
   if (options.reports_deletions && !options.service.empty())
     return fail(ErrorCode::invalid_argument,

@@ -4,7 +4,6 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/net/endpoint.h"
-#include "goakt/net/local_address.h"
 
 #include <algorithm>
 #include <chrono>
@@ -30,12 +29,6 @@ std::string trim_dots(const std::string& name) {
   const std::size_t start = name.find_first_not_of('.');
   if (start == std::string::npos) return {};
   return name.substr(start, name.find_last_not_of('.') - start + 1);
-}
-
-// IPv6 link-local addresses are useless without the network interface.
-bool is_link_local(const std::string& ip) {
-  const auto address = net::Endpoint::parse(ip, 0);
-  return address && net::is_link_local(*address);
 }
 
 }  // namespace
@@ -146,6 +139,7 @@ std::vector<std::string> MdnsService::addresses_of(const DnsMessage& message,
                                                    const DnsRecord& service) const {
   std::vector<std::string> addresses;
   for (const DnsRecord& record : message.records) {
+    // IPv6 link-local addresses are useless without the network interface.
     const bool is_address =
         record.type == DnsType::a ||
         (record.type == DnsType::aaaa && options_.ipv6 && !is_link_local(record.ip));

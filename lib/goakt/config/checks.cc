@@ -136,10 +136,10 @@ void check_memory(const Settings& settings, Checks& checks) {
 
 // A link-local address (fe80::/10) needs the name of an interface, which differs between machines.
 // A mapped one (::ffff:0:0/96) would give a node a second spelling of an IPv4 address.
-bool can_identify_node(const IpAddress& ipv6) {
+bool can_identify_node(const std::string& ipv6) {
   const IpAddress mapped = *parse_ip_address("0.0.0.0");
-  return !(ipv6[0] == 0xfe && (ipv6[1] & 0xc0) == 0x80) &&
-         !std::equal(mapped.begin(), mapped.end() - 4, ipv6.begin());
+  return !is_link_local(ipv6) &&
+         !std::equal(mapped.begin(), mapped.end() - 4, parse_ip_address(ipv6)->begin());
 }
 
 // Multicast (224.0.0.0/4 and ff00::/8) and the broadcast address accept no TCP connections.
@@ -152,7 +152,7 @@ bool is_group_address(const std::string& ip) {
 
 void check_advertised(const Settings& settings, Checks& checks) {
   const std::string& ip = settings.get(kRemotingAdvertise);
-  if (!ip.empty() && ip.find_first_not_of("0.:") == std::string::npos)
+  if (is_unspecified(ip))
     checks.report(kRemotingAdvertise, "must be an address to which other nodes can connect");
   if (!ip.empty() && is_ipv6(ip) != is_ipv6(settings.get(kRemotingBind)))
     checks.report(kRemotingAdvertise, "must have the same version of IP as remoting.bind");
@@ -177,8 +177,7 @@ void check_remoting(const Settings& settings, Checks& checks) {
   if (topology_of(settings).is_cluster && settings.get(kRemotingEnabled) == "false")
     checks.report(kClusterEnabled, "requires remoting.enabled = true");
   for (const auto key : {kRemotingBind, kRemotingAdvertise}) {
-    if (const std::string& ip = settings.get(key);
-        is_ipv6(ip) && !can_identify_node(*parse_ip_address(ip)))
+    if (const std::string& ip = settings.get(key); is_ipv6(ip) && !can_identify_node(ip))
       checks.report(key, ip + " is a link-local or IPv4-mapped address; use a global or "
                               "unique local IPv6 address, or a plain IPv4 address");
     else if (is_group_address(ip))

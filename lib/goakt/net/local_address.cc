@@ -81,7 +81,7 @@ Result<MachineAddresses> machine_addresses() {
     name = name.substr(0, name.find(':'));  // without the label, as in "eth0:1"
     machine.all.emplace(address, name);
     if ((entry->ifa_flags & IFF_LOOPBACK) != 0) continue;
-    if (is_link_local(address)) {
+    if (is_link_local(address.ip())) {
       if (!address.is_v6()) link_local.emplace(address, name);
     } else if (!unstable.contains(std::string(address.bytes().begin(), address.bytes().end()))) {
       machine.usable.emplace(address, name);
@@ -259,18 +259,13 @@ std::optional<std::string> first_remote_host(const std::vector<RouteTarget>& tar
   const auto machine = machine_addresses();
   if (!machine) return std::nullopt;
   const auto is_own = [&](const Endpoint& address) {
-    return is_loopback(address.ip()) || address.bytes() == Endpoint().bytes() ||
+    return is_loopback(address.ip()) || is_unspecified(address.ip()) ||
            machine->all.contains(address);
   };
   const auto addresses = resolve_targets(targets);
   for (std::size_t i = 0; i < targets.size(); ++i)
     if (!addresses[i].empty() && std::ranges::none_of(addresses[i], is_own)) return targets[i].host;
   return std::nullopt;
-}
-
-bool is_link_local(const Endpoint& address) {
-  const auto& ip = address.bytes();
-  return address.is_v6() ? ip[0] == 0xfe && (ip[1] & 0xc0) == 0x80 : ip[0] == 169 && ip[1] == 254;
 }
 
 Status check_local(const Endpoint& address) {

@@ -41,9 +41,6 @@ struct LocalAddress {
 GOAKT_INTERNAL_API std::optional<std::string> first_remote_host(
     const std::vector<RouteTarget>& targets);
 
-// Returns true for the addresses in fe80::/10 and 169.254.0.0/16.
-GOAKT_INTERNAL_API bool is_link_local(const Endpoint& address);
-
 // Returns the error with which a listener would fail, whatever its port, if the address does not
 // belong to this machine: invalid_argument.
 [[nodiscard]] GOAKT_INTERNAL_API Status check_local(const Endpoint& address);

@@ -147,13 +147,12 @@ std::string LeaseKeeper::find_obstacle(const cluster::Membership& members) const
     if (lease.record.find(member.process()) != nullptr) return {};
   std::string serving;
   bool has_own_ip_version = false;
-  // The address of gossip has brackets only with IPv6.
-  const bool uses_ipv6 = address_.starts_with('[');
+  const bool uses_ipv6 = has_ipv6_host(address_);
   for (const storage::LeaseRow& row : lease.rows)
     if (lease.record.find(row.node.process) != nullptr && row.silence < lease.record.duration &&
         row.node.datacenter == datacenter_of_lease(settings_)) {
       serving += (serving.empty() ? "" : ", ") + row.node.address;
-      has_own_ip_version |= row.node.address.starts_with('[') == uses_ipv6;
+      has_own_ip_version |= has_ipv6_host(row.node.address) == uses_ipv6;
     }
   // With other strategies, a cluster forms first, and takes the store afterwards.
   if (serving.empty())

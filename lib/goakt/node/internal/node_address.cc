@@ -93,7 +93,7 @@ Result<OwnAddress> choose_address(const config::Settings& settings) {
     return OwnAddress{bind, advertised,
                       "the value of remoting.advertise; the node listens on " + bind.ip()};
   }
-  if (bind.bytes() != net::Endpoint().bytes()) {
+  if (!is_unspecified(bind.ip())) {
     if (config::is_auto(settings, config::kRemotingBind)) return default_loopback(settings, bind);
     return OwnAddress{bind, bind, "the value of remoting.bind"};
   }

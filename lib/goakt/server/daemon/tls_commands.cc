@@ -1,6 +1,7 @@
 #include "goakt/server/daemon/tls_commands.h"
 
 #include "goakt/base/formats/timestamp.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/config/tls_directory.h"
 #include "goakt/net/endpoint.h"
@@ -77,7 +78,7 @@ Result<std::vector<std::string>> certifiable_hosts(const std::vector<std::string
                   "--host: \"" + host + "\" is neither a host name nor an IP address")
                 .with_hint("list the hosts without a scheme, a port, brackets or a zone, as in "
                            "--host n1.example,*.nodes.example,10.0.0.1,2001:db8::1"));
-      if (is_address && host.find_first_not_of("0.:") == host.npos)
+      if (is_unspecified(host))
         return unexpected(
             Error(ErrorCode::invalid_argument, "--host: " + host + " is not the address of a host")
                 .with_hint("list the addresses to which clients connect, not the one on which the "
