@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/thread.h"
 #include "goakt/base/host_port.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 
 #include <algorithm>
@@ -186,7 +187,8 @@ bool LanProvider::remember(const LanMessage& message) {
   for (const std::string& node : message.nodes) {
     if (message.is_goodbye) {
       nodes_.erase(node);
-    } else if (nodes_.size() < kMaxNodes || nodes_.contains(node)) {
+    } else if (nodes_.contains(node) ||
+               !at_limit(Limit::discovered_addresses, nodes_.size() >= kMaxNodes)) {
       const bool is_new = nodes_.insert_or_assign(node, time + 3 * timing_.interval).second;
       has_newcomer |= is_new && node != self_.address;
     }

@@ -1,5 +1,6 @@
 #include "discovery/nats/nats_provider.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/remote/wire/nats_message.h"
@@ -138,7 +139,8 @@ void NatsProvider::on_response(const nats::Message& message) {
   const auto decoded = NatsMessage::decode(message.data);
   if (!decoded || decoded->kind != Kind::response) return;
   MutexLock lock(mutex_);
-  if (responses_.size() < kMaxResponses) responses_.insert(decoded->address);
+  if (!at_limit(Limit::discovered_addresses, responses_.size() >= kMaxResponses))
+    responses_.insert(decoded->address);
   last_response_ = SystemClock::instance().now();
   changed_.notify_all();
 }

@@ -27,6 +27,9 @@ class GOAKT_INTERNAL_API AbandonablePool {
 
   std::size_t threads() const { return pool_->threads(); }
 
+  // Returns the number of tasks that wait or run. Each of them holds the BlockingPool.
+  std::size_t tasks() const { return static_cast<std::size_t>(pool_.use_count() - 1); }
+
   // Returns true while any pool of the process, even a destroyed one, has a task. The process must
   // then end with _exit(), because exit() destroys static objects and OpenSSL under that task.
   static bool has_unfinished_tasks();

@@ -1,5 +1,6 @@
 #include "goakt/net/resolve.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/net/host_names.h"
 #include "goakt/net/internal/loop_core.h"
 #include "goakt/net/internal/reactor_core.h"
@@ -17,7 +18,9 @@ struct Resolution final : internal::LoopResource, std::enable_shared_from_this<R
     if (loop->is_stopping) return on_loop_stop();
     loop->resources.insert(this);
     pending = shared_from_this();
-    loop->table->reactor->lookups.submit([weak = weak_from_this(), host = name, port] {
+    AbandonablePool& lookups = loop->table->reactor->lookups;
+    if (lookups.tasks() >= internal::ReactorCore::kMaxLookups) count_limit(Limit::node_lookups);
+    lookups.submit([weak = weak_from_this(), host = name, port] {
       if (weak.expired()) return;
       auto found = resolve_host(host, port);
       if (const auto self = weak.lock())

@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/strand.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/peer_client.h"
@@ -24,7 +25,8 @@ constexpr std::size_t kMaxPreferredMembers = 256;
 std::vector<HostPort> usable_endpoints(const std::vector<std::string>& endpoints) {
   std::vector<HostPort> nodes;
   for (const std::string& endpoint : endpoints) {
-    if (nodes.size() == controlplane::kMaxUsedEndpoints) break;
+    if (at_limit(Limit::datacenter_endpoints, nodes.size() == controlplane::kMaxUsedEndpoints))
+      break;
     if (auto node = parse_host_port(endpoint)) nodes.push_back(*std::move(node));
   }
   return nodes;

@@ -1,6 +1,7 @@
 #include "goakt/cluster/discovery/address_resolver.h"
 
 #include "goakt/base/clock.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/net/host_names.h"
@@ -26,7 +27,7 @@ constexpr std::size_t kMaxAddressesOfName = 256;
 // The sample is random, so that no address is left out for ever.
 template <class T>
 void reduce_to_sample(std::vector<T>& all, std::size_t size) {
-  if (all.size() <= size) return;
+  if (!at_limit(Limit::discovered_addresses, all.size() > size)) return;
   std::shuffle(all.begin(), all.end(), Rng::local());
   all.resize(size);
   all.shrink_to_fit();
@@ -78,8 +79,11 @@ AddressResolver::Resolved AddressResolver::resolve(std::vector<std::string>& add
   auto earlier = std::exchange(names.results, {});
   for (const std::string& host : hosts) {
     names.results.try_emplace(host, std::move(earlier[host]));
-    if (names.pending.size() < kMaxPendingNames && names.pending.insert(host).second)
-      pool_.submit([kept = names_, host, default_port] { kept->look_up(host, default_port); });
+    if (names.pending.contains(host)) continue;
+    if (names.pending.size() >= kMaxParallelNames) count_limit(Limit::discovery_lookups);
+    if (names.pending.size() >= kMaxPendingNames) continue;
+    names.pending.insert(host);
+    pool_.submit([kept = names_, host, default_port] { kept->look_up(host, default_port); });
   }
   names.changed.wait_for(lock, kResolveGrace, [&names]() GOAKT_REQUIRES(names.mutex) {
     return names.pending.empty() || names.is_cancelled;

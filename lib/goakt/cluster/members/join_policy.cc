@@ -91,7 +91,8 @@ std::vector<std::string> JoinPolicy::take_due(TimePoint now) {
 void JoinPolicy::limit_seeds(std::vector<Targets::iterator>& due) {
   const auto is_former_member = [](auto entry) { return entry->second.forget_at.has_value(); };
   const auto room = static_cast<std::ptrdiff_t>(kMaxSeedAttempts - seed_attempts_.size());
-  if (std::ssize(due) - std::ranges::count_if(due, is_former_member) <= room) return;
+  const auto wanted = std::ssize(due) - std::ranges::count_if(due, is_former_member);
+  if (!at_limit(Limit::join_attempts, wanted > room)) return;
   const auto seeds = std::partition(due.begin(), due.end(), is_former_member);
   const auto is_older = [](auto a, auto b) { return a->second.novelty < b->second.novelty; };
   std::shuffle(seeds, due.end(), random_);

@@ -42,7 +42,8 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
   boost::asio::io_context context{1};
   // A request to a datacenter may look up 32 names at once. The limit is four times that, so that
   // other peers still get a thread while several datacenters have a silent name server.
-  AbandonablePool lookups{128};
+  static constexpr std::size_t kMaxLookups = 128;
+  AbandonablePool lookups{kMaxLookups};
 
  private:
   bool keep(polling::Poller& poller, polling::Job& job) override;
