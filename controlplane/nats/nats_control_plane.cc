@@ -48,13 +48,10 @@ std::optional<MissingReplicas> missing_replicas_of(const std::string& bucket,
 }
 
 // Opens the bucket when it is needed, and again after an error, because the server may have lost
-// it. The client does not reconnect by itself, because no call could be bounded meanwhile.
-// Thread-safe.
+// it. Thread-safe.
 class LazyBucket {
  public:
-  explicit LazyBucket(NatsOptions options) : options_(std::move(options)) {
-    options_.client.reconnects = false;
-  }
+  explicit LazyBucket(NatsOptions options) : options_(std::move(options)) {}
 
   template <class Call>
   std::invoke_result_t<Call, nats::Bucket&> use(const Call& call) {
@@ -78,19 +75,11 @@ class LazyBucket {
     connection_.reset();
   }
 
-  // If all fail, returns the error of the configured servers.
-  Result<nats::Client> connect() GOAKT_REQUIRES(mutex_) {
-    auto client = nats::Client::connect(options_.client);
-    if (client || others_.servers.empty()) return client;
-    if (auto other = nats::Client::connect(others_)) return other;
-    return client;
-  }
-
   Result<std::shared_ptr<Connection>> open() {
     MutexLock lock(mutex_);
     if (connection_ && connection_->client.is_closed()) drop();
     if (connection_) return connection_;
-    GOAKT_TRY(nats::Client client, connect());
+    GOAKT_TRY(nats::Client client, nats::Client::connect(options_.client, others_));
     GOAKT_TRY(nats::Bucket bucket, explained(nats::Bucket::open(client, options_.bucket), client));
     check_ttl(bucket);
     connection_ = std::make_shared<Connection>(Connection{std::move(client), std::move(bucket)});

@@ -1,5 +1,6 @@
 #include "discovery/nats/nats_provider.h"
 
+#include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/config/node_keys.h"
@@ -20,6 +21,8 @@ using Kind = NatsMessage::Kind;
 
 // If no other node responds for this long, there are probably none.
 constexpr Duration kMaxResponseGap = 150ms;
+// How soon a lost connection is noticed. Until it is replaced, other nodes do not find this one.
+constexpr Duration kLossCheckInterval = 250ms;
 constexpr std::size_t kMaxResponses = 10'000;
 
 // Returns false if a new connection may help: it reads certificates and credentials again, and the
@@ -104,7 +107,8 @@ Result<nats::Client> NatsProvider::connect(Duration timeout) const {
   const auto share = std::chrono::floor<std::chrono::milliseconds>(timeout) /
                      static_cast<int>(std::max<std::size_t>(options.servers.size(), 1));
   options.server_timeout = std::min(options.server_timeout, share);
-  return nats::Client::connect(options);
+  return nats::Client::connect(options,
+                               client_ ? client_->other_servers(options) : nats::Options());
 }
 
 Status NatsProvider::join(Duration timeout) {
@@ -180,9 +184,13 @@ Result<std::vector<std::string>> NatsProvider::find(Duration timeout) {
 }
 
 void NatsProvider::wait_for_change(Duration timeout) {
-  MutexLock lock(mutex_);
-  changed_.wait_for(lock, timeout,
-                    [this]() GOAKT_REQUIRES(mutex_) { return has_newcomer_ || is_cancelled_; });
+  const TimePoint end = time_after(SystemClock::instance().now(), timeout);
+  while (!client_ || !client_->is_closed()) {
+    const TimePoint now = SystemClock::instance().now();
+    MutexLock lock(mutex_);
+    if (has_newcomer_ || is_cancelled_ || now >= end) return;
+    changed_.wait_until(lock, std::min(end, now + kLossCheckInterval));
+  }
 }
 
 Status NatsProvider::remove(Duration timeout) {

@@ -1,7 +1,6 @@
 #include "goakt/net/nats/nats_client.h"
 
 #include "goakt/base/async/completion.h"
-#include "goakt/base/backoff.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
@@ -9,9 +8,11 @@
 #include "goakt/config/settings.h"
 #include "goakt/net/abandonable_pool.h"
 #include "goakt/net/http/client/failover.h"
+#include "goakt/net/lookups.h"
 #include "goakt/net/nats/internal/handles.h"
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <cstdlib>
 #include <optional>
@@ -26,8 +27,6 @@ using namespace std::chrono_literals;
 // Beyond these limits, the messages of a subscription are dropped.
 constexpr int kMaxPendingMessages = 10'000;
 constexpr int kMaxPendingBytes = 16 * 1024 * 1024;
-// What may be published while the connection is being established again.
-constexpr int kReconnectBuffer = 64 * 1024;
 
 std::optional<HostPort> address_of(std::string_view server) {
   const auto scheme_end = server.find("://");
@@ -37,12 +36,6 @@ std::optional<HostPort> address_of(std::string_view server) {
 bool has_tls_scheme(const Options& options) {
   return std::any_of(options.servers.begin(), options.servers.end(),
                      [](const auto& text) { return text.starts_with("tls://"); });
-}
-
-// Returns an empty text if the connection is lost.
-std::string connected_url(natsConnection* connection) {
-  char url[1024] = {};
-  return natsConnection_GetConnectedUrl(connection, url, sizeof url) == NATS_OK ? url : "";
 }
 
 // Does not repeat the address, which may contain a password by mistake.
@@ -58,13 +51,6 @@ Status check_server(const std::string& server) {
                                                  "\" is not the address of a NATS server, such as "
                                                  "nats://10.0.0.1:4222");
   return {};
-}
-
-// Called before all servers are tried again.
-std::int64_t reconnect_delay(natsConnection*, int attempts, void*) {
-  const Backoff backoff{.initial = 200ms, .max = 10s};
-  const auto delay = static_cast<double>(backoff.after(static_cast<unsigned>(attempts)) / 1ms);
-  return static_cast<std::int64_t>(delay * (0.5 + Rng::local().uniform() / 2));
 }
 
 // Instead of the library's handler, which prints to stderr. See check_permissions().
@@ -99,13 +85,8 @@ Status set_tls(natsOptions* out, const Options& options) {
 }
 
 Result<Handle<natsOptions>> convert(const Options& options) {
-  if (options.servers.empty())
-    return fail(ErrorCode::invalid_argument, "no address of a NATS server");
   std::vector<const char*> servers;
-  for (const std::string& server : options.servers) {
-    GOAKT_CHECK(check_server(server));
-    servers.push_back(server.c_str());
-  }
+  for (const std::string& server : options.servers) servers.push_back(server.c_str());
   natsOptions* raw = nullptr;
   GOAKT_CHECK(check(natsOptions_Create(&raw)));
   Handle<natsOptions> handle(raw);
@@ -113,10 +94,7 @@ Result<Handle<natsOptions>> convert(const Options& options) {
   for (const natsStatus status :
        {natsOptions_SetServers(raw, servers.data(), static_cast<int>(servers.size())),
         natsOptions_SetName(raw, options.client_name.c_str()), natsOptions_SetTimeout(raw, timeout),
-        natsOptions_SetAllowReconnect(raw, options.reconnects),
-        natsOptions_SetMaxReconnect(raw, -1),
-        natsOptions_SetCustomReconnectDelay(raw, reconnect_delay, nullptr),
-        natsOptions_SetReconnectBufSize(raw, kReconnectBuffer),
+        natsOptions_SetAllowReconnect(raw, false),
         natsOptions_SetErrorHandler(raw, ignore_error, nullptr),
         // Detects within half a minute that a server has vanished without closing the connection.
         natsOptions_SetPingInterval(raw, 10'000), natsOptions_SetMaxPingsOut(raw, 2)})
@@ -126,27 +104,41 @@ Result<Handle<natsOptions>> convert(const Options& options) {
   return handle;
 }
 
-// Returns the URL of one of several servers that accepts a connection at once, or an empty text.
-std::string find_responsive_server(Options options) {
-  if (options.servers.size() < 2 || options.server_timeout <= http::kBriefConnect) return {};
-  options.server_timeout = http::kBriefConnect;
-  const auto converted = convert(options);
-  natsConnection* raw = nullptr;
-  if (!converted || natsConnection_Connect(&raw, converted->get()) != NATS_OK) return {};
-  const Handle<natsConnection> connection(raw);
-  return connected_url(raw);
+// Returns the options for the addresses of one server, whose certificate must still have its name.
+// The library would look the name up without a timeout, and again for each attempt.
+Result<Options> with_addresses_of(const std::string& server, Options options, Duration timeout) {
+  const HostPort named = *address_of(server);
+  const std::atomic<bool> is_cancelled = false;
+  auto addresses = net::resolve_server(named.host, named.port, timeout, is_cancelled);
+  if (!addresses) return unexpected(std::move(addresses).error().while_doing("NATS"));
+  const std::string scheme = has_tls_scheme(options) ? "tls://" : "nats://";
+  options.servers.clear();
+  for (const net::Endpoint& address : *addresses)
+    options.servers.push_back(scheme + address.to_string());
+  if (options.tls.server_name.empty() && !net::Endpoint::parse(named.host, named.port))
+    options.tls.server_name = named.host;
+  return options;
 }
 
-// The library tries one server after the other, and reconnects with the same timeout.
+// The timeout of the library covers neither TLS nor the names of further servers that it learns of
+// from one that rejects the client, so it gets a thread that can be left behind.
 Result<Handle<natsConnection>> connect_to_any(const Options& options) {
-  Options ordered = options;
-  const std::string responsive = find_responsive_server(options);
-  if (!responsive.empty()) ordered.servers.insert(ordered.servers.begin(), responsive);
-  GOAKT_TRY(const Handle<natsOptions> converted, convert(ordered));
-  GOAKT_CHECK(check(natsOptions_SetNoRandomize(converted.get(), !responsive.empty())));
-  natsConnection* connection = nullptr;
-  GOAKT_CHECK(check(natsConnection_Connect(&connection, converted.get())));
-  return Handle<natsConnection>(connection);
+  const auto connected = std::make_shared<Completion<Handle<natsConnection>>>();
+  net::AbandonablePool pool(1);
+  pool.submit([options, connected] {
+    connected->finish([&]() -> Result<Handle<natsConnection>> {
+      GOAKT_TRY(const Handle<natsOptions> converted, convert(options));
+      natsConnection* connection = nullptr;
+      GOAKT_CHECK(check(natsConnection_Connect(&connection, converted.get())));
+      return Handle<natsConnection>(connection);
+    }());
+  });
+  // It applies the timeout once to the TCP connection, and once to the handshake.
+  const std::int64_t addresses = std::ssize(options.servers);
+  if (!connected->wait_for(2 * addresses * (options.server_timeout + http::kBriefConnect)))
+    return fail(ErrorCode::unreachable, "NATS: no server has accepted the connection in time");
+  pool.finish();
+  return connected->wait();
 }
 
 // cnats 3.4 reports success if it cannot write the PING, which happens until its reader thread has
@@ -218,25 +210,36 @@ Client::Client(Client&&) noexcept = default;
 Client& Client::operator=(Client&&) noexcept = default;
 Client::~Client() = default;
 
-Result<Client> Client::connect(const Options& options) {
-  // The library looks up host names without a timeout, so it gets a thread that can be left behind.
-  const auto connected = std::make_shared<Completion<Handle<natsConnection>>>();
-  net::AbandonablePool pool(1);
-  pool.submit([options, connected] { connected->finish(connect_to_any(options)); });
-  // It applies the timeout once to the TCP connection, and once to the handshake.
-  const auto servers = std::max<std::int64_t>(std::ssize(options.servers), 1);
-  if (!connected->wait_for(2 * servers * (options.server_timeout + http::kBriefConnect)))
-    return fail(
-        ErrorCode::unreachable,
-        "NATS: no server has accepted the connection in time; does the name server respond?");
-  pool.finish();
-  auto impl = std::make_unique<Impl>();
-  GOAKT_TRY(impl->connection, connected->wait());
-  impl->server_name = options.tls.server_name;
-  const auto server = address_of(connected_url(impl->connection.get()));
-  if (impl->server_name.empty() && server && !net::Endpoint::parse(server->host, server->port))
-    impl->server_name = server->host;
-  return Client(std::move(impl));
+Result<Client> Client::connect(const Options& options, const Options& others) {
+  if (options.servers.empty())
+    return fail(ErrorCode::invalid_argument, "no address of a NATS server");
+  for (const std::string& server : options.servers) GOAKT_CHECK(check_server(server));
+  std::vector<std::string> servers = options.servers;
+  std::shuffle(servers.begin(), servers.end(), Rng::local());
+  http::Failover failover(servers.size(), options.server_timeout);
+  const auto attempt = [&](const std::string& server) -> Result<Client> {
+    GOAKT_TRY(Options resolved, with_addresses_of(server, options, failover.connect_timeout()));
+    resolved.server_timeout = failover.connect_timeout();
+    auto impl = std::make_unique<Impl>();
+    GOAKT_TRY(impl->connection, connect_to_any(resolved));
+    impl->server_name = resolved.tls.server_name;
+    return Client(std::move(impl));
+  };
+  // A server that has rejected the client says more than one that is away.
+  const auto is_away = [](const Error& error) {
+    return error.is(ErrorCode::unreachable) || error.is(ErrorCode::request_timeout);
+  };
+  Error failure(ErrorCode::unreachable);
+  for (std::size_t turn = 0;; ++turn) {
+    Result<Client> client = attempt(servers[turn % servers.size()]);
+    if (client) return client;
+    const bool has_next = failover.next(is_away(client.error()));
+    if (is_away(failure)) failure = std::move(client).error();
+    if (!has_next) break;
+  }
+  if (!others.servers.empty())
+    if (auto other = connect(others)) return other;
+  return unexpected(std::move(failure));
 }
 
 bool Client::is_closed() const {
@@ -294,9 +297,6 @@ Result<Subscription> Client::subscribe(const std::string& subject,
 
 Status Client::flush(Duration timeout) {
   natsConnection* connection = impl_->connection.get();
-  // The library would wait for the next connection.
-  if (natsConnection_Status(connection) == NATS_CONN_STATUS_RECONNECTING)
-    return fail(ErrorCode::connection_lost, "NATS: the connection to the server is lost");
   GOAKT_CHECK(check(impl_->ended->destroy_after([&] { return ping_server(connection, timeout); })));
   return check_permissions();
 }

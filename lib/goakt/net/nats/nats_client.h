@@ -18,9 +18,8 @@ class Settings;
 namespace goakt::nats {
 
 struct Options {
-  // nats://HOST:PORT, tls://HOST:PORT or HOST:PORT. If one does not respond, the next is used, and
-  // then those of the same cluster, which the servers name.
-  std::vector<std::string> servers;
+  // nats://HOST:PORT, tls://HOST:PORT or HOST:PORT. They are tried in a random order.
+  std::vector<std::string> servers = {};
   // The name of this client in reports of the server.
   std::string client_name = {};
   // Empty: no authentication. A token or a file replaces the user.
@@ -31,11 +30,9 @@ struct Options {
   std::string credentials_file = {};
   // Without any file, TLS is used if the server requires it or its address starts with tls://.
   http::Tls tls = {};
-  // Maximum time that one server may take to accept the client.
+  // Maximum time for the lookup of a server, and again for one of its addresses to accept the
+  // client.
   std::chrono::milliseconds server_timeout{2'000};
-  // False: a lost connection closes the client. While the library reconnects, it holds the lock of
-  // the connection during its lookups of host names, so a silent name server blocks every call.
-  bool reconnects = true;
 };
 
 // Returns the section nats.*, which says how all parts of a node reach NATS.
@@ -62,8 +59,9 @@ class Subscription {
   std::unique_ptr<Impl> impl_;
 };
 
-// A connection to a NATS server. After it was lost, it is established again, perhaps to another
-// server, with increasing delays; subscriptions continue then. Messages may be lost meanwhile.
+// A connection to a NATS server. The client is closed when that is lost, and its owner connects
+// another. The library could reconnect by itself, but it holds the lock of the connection during
+// its lookups of host names, so a silent name server would block every call.
 //
 // Errors: `unreachable` (no server accepts connections, or its certificate is not trusted),
 // `permission_denied` (of the credentials, or of a subject), `connection_lost`, `request_timeout`,
@@ -73,14 +71,13 @@ class Subscription {
 class Client {
  public:
   // Blocks until a server has accepted the client, or all of them have failed or had their time.
-  [[nodiscard]] static Result<Client> connect(const Options& options);
+  // `others`, a result of other_servers(), are tried last, and their errors are not reported.
+  [[nodiscard]] static Result<Client> connect(const Options& options, const Options& others = {});
   Client(Client&&) noexcept;
   Client& operator=(Client&&) noexcept;
   ~Client();
 
-  // Returns true if servers have rejected the credentials repeatedly, or if the connection is lost
-  // without Options::reconnects. There are no further attempts, and only another client can
-  // connect.
+  // Returns true if the connection is lost. Does not block.
   bool is_closed() const;
   // Returns `configured` with the other servers that this client knows in place of its own; there
   // may be none. They must prove the same name as the client's server. Also works when it is
