@@ -459,7 +459,8 @@ In files, `${NAME}` and `${NAME:-default}` within strings are replaced by enviro
 | `goaktd config schema` | prints a JSON Schema for editors |
 
 A node that starts from the output of `goaktd config show` behaves like the one whose configuration was printed, once you have filled in
-the secrets. If remoting is off, its settings are printed as comments, because setting any of them turns it on.
+the secrets. If remoting is off, its settings are printed as comments, because setting any of them turns it on. `demo.kinds = "auto"`
+has no effect in a file, so it is printed as `"true"` if it provides the demo kinds, except on PostgreSQL, where that would add a durable kind.
 
 The first line of the output is a comment with the *topology* that follows from the settings: whether the node is standalone or part of a
 cluster, where the actor registry is kept, and which *arbiter* decides a network partition. With `--json`, it is the member `topology`.

@@ -2,6 +2,7 @@
 
 #include "goakt/base/text.h"
 #include "goakt/config/documents.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 #include "goakt/config/topology.h"
 #include "goakt/node/settings_check.h"
@@ -107,7 +108,9 @@ int show(const CommandLine& line, const Kinds& kinds) {
   const auto settings = config::Settings::load(sources_of(line, kinds));
   if (!settings) return print_errors(settings.error());
   if (line.json) return print_output(config::settings_as_json(*settings));
+  // On PostgreSQL, "true" says more than "auto": it adds a kind that writes to the database.
   const bool has_demo_kinds =
+      settings->get(config::kStateEngine) != "postgres" &&
       std::ranges::any_of(kinds.all(), [](const Kind* kind) { return kind->from == "demo"; });
   const config::ShowOptions options{
       .origin = line.origin, .omit_defaults = line.omit_defaults, .has_demo_kinds = has_demo_kinds};
