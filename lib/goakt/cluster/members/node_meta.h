@@ -19,7 +19,7 @@ struct GOAKT_INTERNAL_API NodeMeta {
   struct Mark {
     // Release 3.0 has 1. It accepts all later values.
     std::uint16_t version = 2;
-    // Port of the admin API, or 0 if it does not listen on TCP.
+    // Port of the admin API, or 0 if it has none or that is not known.
     std::uint16_t admin_port = 0;
     // Identifies the store in which the node registers the names of its actors. Empty while it
     // cannot register any: it is starting, or the store does not respond. Always empty if the

@@ -35,10 +35,13 @@ namespace goakt::node {
 namespace {
 
 // The configured port of the admin API, 0 for the default: the node may listen on another port if
-// the default one is in use.
+// the default one is in use. It is also 0 if NAT translates the node's ports, because that port of
+// the advertised address is then closed, or belongs to another node.
 std::uint16_t admin_port(const config::Settings& settings) {
   const std::string& listen = settings.get(config::kAdminListen);
-  if (config::is_auto(settings, config::kAdminListen) || listen.empty()) return 0;
+  if (config::is_auto(settings, config::kAdminListen) ||
+      !settings.get(config::kRemotingAdvertisePorts).empty())
+    return 0;
   const auto address = parse_host_port(listen);
   return address ? address->port : 0;
 }
