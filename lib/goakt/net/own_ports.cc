@@ -31,26 +31,22 @@ class OwnPorts {
     bound_[port].insert(address);
   }
 
-  void publish(const Endpoint& published, const Endpoint& bound) {
+  void advertise(const AdvertisedPort& port, std::string name) {
     MutexLock lock(mutex_);
-    published_[published] = bound;
+    advertised_[port.bound] = {port.advertised, std::move(name)};
   }
 
   Endpoint bypass(const Endpoint& to) {
     MutexLock lock(mutex_);
-    const auto found = published_.find(to);
-    return found == published_.end() ? to : found->second;
-  }
-
-  void set_name(const Endpoint& bound, std::string name) {
-    MutexLock lock(mutex_);
-    names_[bound] = std::move(name);
+    for (const auto& [bound, advertised] : advertised_)
+      if (advertised.endpoint == to) return bound;
+    return to;
   }
 
   std::string name_of(const Endpoint& bound) {
     MutexLock lock(mutex_);
-    const auto found = names_.find(bound);
-    return found == names_.end() ? std::string() : found->second;
+    const auto found = advertised_.find(bound);
+    return found == advertised_.end() ? std::string() : found->second.name;
   }
 
   bool contains(const IpAddress& address, std::uint16_t port) {
@@ -65,6 +61,11 @@ class OwnPorts {
   }
 
  private:
+  struct Advertised {
+    Endpoint endpoint;
+    std::string name;
+  };
+
   bool is_local(const IpAddress& address) GOAKT_REQUIRES(mutex_) {
     static const HostPattern kLoopback = *HostPattern::parse("127.0.0.0/8");
     if (const TimePoint now = SystemClock::instance().now(); now >= next_listing_) {
@@ -93,8 +94,7 @@ class OwnPorts {
 
   Mutex mutex_;
   std::map<std::uint16_t, std::set<IpAddress>> bound_ GOAKT_GUARDED_BY(mutex_);
-  std::map<Endpoint, Endpoint> published_ GOAKT_GUARDED_BY(mutex_);
-  std::map<Endpoint, std::string> names_ GOAKT_GUARDED_BY(mutex_);
+  std::map<Endpoint, Advertised> advertised_ GOAKT_GUARDED_BY(mutex_);  // by the bound endpoint
   std::set<IpAddress> interfaces_ GOAKT_GUARDED_BY(mutex_);
   TimePoint next_listing_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
 };
@@ -105,18 +105,14 @@ void note_own_port(const Endpoint& bound) {
   OwnPorts::instance().add(bound.address(), bound.port());
 }
 
-void note_published_port(const Endpoint& published, const Endpoint& bound) {
-  note_own_port(published);
-  OwnPorts::instance().publish(published, bound);
+void note_advertised_port(const AdvertisedPort& port, std::optional<std::int64_t> process) {
+  note_own_port(port.advertised);
+  OwnPorts::instance().advertise(
+      port, process ? port.advertised.to_string() + " " + std::to_string(*process) + "\n" : "");
 }
 
 Endpoint bypass_nat(const Endpoint& to) {
   return OwnPorts::instance().bypass(to);
-}
-
-void name_own_port(const Endpoint& bound, const Endpoint& advertised, std::int64_t process) {
-  OwnPorts::instance().set_name(bound,
-                                advertised.to_string() + " " + std::to_string(process) + "\n");
 }
 
 std::string own_port_name(const Endpoint& bound) {

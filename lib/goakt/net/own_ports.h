@@ -4,6 +4,7 @@
 #include "goakt/net/endpoint.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,8 +15,15 @@ namespace goakt::net {
 // A port is never forgotten, because a node listens until it ends.
 void note_own_port(const Endpoint& bound);
 
-// Notes that NAT forwards `published` to a port of this process.
-void note_published_port(const Endpoint& published, const Endpoint& bound);
+// A listener of this process, and where other nodes reach it. The two differ behind NAT.
+struct AdvertisedPort {
+  Endpoint bound;
+  Endpoint advertised;
+};
+
+// Notes where other nodes reach a listener. With `process`, which is the birthdate of the node, the
+// listener also gets a name.
+void note_advertised_port(const AdvertisedPort& port, std::optional<std::int64_t> process = {});
 
 // Returns the port of this process to which NAT forwards the endpoint, or else the endpoint itself.
 // Many routers do not forward a connection back to the machine from which it comes.
@@ -24,9 +32,6 @@ Endpoint bypass_nat(const Endpoint& to);
 // A listener with a name responds to a connection that begins with these bytes, after the TLS
 // handshake, with "ADVERTISED-ENDPOINT BIRTHDATE\n", and closes it. See check_port().
 inline constexpr std::string_view kPortQuestion = "goaktd.port\n";
-
-// Gives the listener at `bound` its name. `process` is the birthdate of the node.
-void name_own_port(const Endpoint& bound, const Endpoint& advertised, std::int64_t process);
 
 // Returns the response to kPortQuestion, or an empty text if the listener has no name.
 std::string own_port_name(const Endpoint& bound);

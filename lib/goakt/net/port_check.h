@@ -14,7 +14,7 @@
 
 // NAT may forward a port to any listener, so an accepted connection does not show that it has
 // arrived in the right place. The ports of a member therefore tell who they are, whatever protocol
-// they serve otherwise (see name_own_port).
+// they serve otherwise (see note_advertised_port).
 namespace goakt::net {
 
 struct PortCheck {

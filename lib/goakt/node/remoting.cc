@@ -131,13 +131,8 @@ Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& setting
     log.warn("members on other machines cannot reach this node unless remoting.bind is set",
              {{"address", impl->host}});
   std::unique_ptr<Remoting> remoting(new Remoting(std::move(impl)));
-  if (!is_forwarded) return remoting;
-  net::note_published_port(address.advertised.with_port(remoting->port()),
-                           remoting->impl_->server->local());
-  if (config::topology_of(settings).is_cluster)
-    for (const auto key : {config::kClusterDiscoveryPort, config::kClusterPeersPort})
-      net::note_published_port(address.advertised.with_port(config::advertised_port(settings, key)),
-                               remoting->bind_address(key));
+  if (is_forwarded)
+    for (const net::AdvertisedPort& one : remoting->ports()) net::note_advertised_port(one);
   return remoting;
 }
 
@@ -158,6 +153,16 @@ std::uint16_t Remoting::port() const {
 
 net::Endpoint Remoting::bind_address(config::NumberKey port) const {
   return impl_->server->local().with_port(static_cast<std::uint16_t>(impl_->settings.get(port)));
+}
+
+std::vector<net::AdvertisedPort> Remoting::ports() const {
+  const net::Endpoint own = *net::Endpoint::parse(host(), port());
+  std::vector<net::AdvertisedPort> all{{impl_->server->local(), own}};
+  if (config::topology_of(impl_->settings).is_cluster)
+    for (const auto key : {config::kClusterDiscoveryPort, config::kClusterPeersPort})
+      all.push_back(
+          {bind_address(key), own.with_port(config::advertised_port(impl_->settings, key))});
+  return all;
 }
 
 std::shared_ptr<Extension> Remoting::extension() const {

@@ -7,6 +7,7 @@
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
 #include "goakt/net/endpoint.h"
+#include "goakt/net/own_ports.h"
 #include "goakt/remote/admin_request.h"
 
 #include <chrono>
@@ -17,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace goakt {
 class Extension;
@@ -64,6 +66,8 @@ class GOAKT_INTERNAL_API Remoting {
   std::uint16_t port() const;
   // Returns where the node listens with cluster.discovery-port or cluster.peers-port.
   net::Endpoint bind_address(config::NumberKey port) const;
+  // Returns the port of remoting and, on a member, those of gossip and of the map.
+  std::vector<net::AdvertisedPort> ports() const;
 
   // The extension through which actors resolve addresses on other nodes. Add it to the options of
   // the system that is passed to serve().

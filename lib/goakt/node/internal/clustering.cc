@@ -69,35 +69,26 @@ std::vector<std::string> warnings_beside_go(const config::Settings& settings, bo
 // Lets the three ports of this member tell who they are. Behind NAT, it then dials them as others
 // will, before its records replace those of a node that has the same address. Only a wrong answer
 // proves anything, because many routers do not forward a connection back to where it comes from.
-Status claim_member_ports(const config::Settings& settings, const Remoting& remoting,
-                          const cluster::NodeMeta& node, WallTime birthdate) {
-  GOAKT_TRY(const auto host, net::Endpoint::parse(node.host, 0));
+Status claim_member_ports(const Remoting& remoting, const cluster::NodeMeta& node,
+                          WallTime birthdate) {
   const std::int64_t process =
       std::chrono::duration_cast<std::chrono::nanoseconds>(birthdate.time_since_epoch()).count();
-  net::Endpoint of_remoting = remoting.bind_address(config::kRemotingPort);
-  // The kernel may have chosen this port.
-  if (!config::published_port(settings, config::kRemotingPort))
-    of_remoting = of_remoting.with_port(node.remoting_port);
-  const std::array ports{
-      std::pair(of_remoting, host.with_port(node.remoting_port)),
-      std::pair(remoting.bind_address(config::kClusterDiscoveryPort),
-                host.with_port(node.discovery_port)),
-      std::pair(remoting.bind_address(config::kClusterPeersPort), host.with_port(node.peers_port))};
-  for (const auto& [bound, advertised] : ports) net::name_own_port(bound, advertised, process);
+  const std::vector<net::AdvertisedPort> ports = remoting.ports();
+  for (const net::AdvertisedPort& port : ports) net::note_advertised_port(port, process);
   if (!node.goaktd->is_forwarded) return {};
 
-  std::array<Completion<>, 3> answers;
+  std::vector<Completion<>> answers(ports.size());
   net::LoopThread loop({.name = "goakt-ports"});
   for (std::size_t i = 0; i < ports.size(); ++i)
-    net::check_port(loop,
-                    {ports[i].second, process, cluster::kLinkProbeTimeout, remoting.tls().client},
-                    [&answers, i](Status answer) { answers[i].finish(std::move(answer)); });
+    net::check_port(
+        loop, {ports[i].advertised, process, cluster::kLinkProbeTimeout, remoting.tls().client},
+        [&answers, i](Status answer) { answers[i].finish(std::move(answer)); });
   for (std::size_t i = 0; i < ports.size(); ++i) {
     const Status answer = answers[i].wait();
     if (answer || !answer.error().is(ErrorCode::address_in_use)) continue;
     return unexpected(
         Error(ErrorCode::address_in_use, "remoting.advertise: this node cannot use " +
-                                             ports[i].second.to_string() + ": " +
+                                             ports[i].advertised.to_string() + ": " +
                                              answer.error().message())
             .with_hint("give each node its own remoting.advertise or remoting.advertise-ports, and "
                        "forward each of these ports to the one that it stands for"));
@@ -140,7 +131,7 @@ Result<std::unique_ptr<cluster::Membership>> open_gossip(const config::Settings&
                                                          const SharedStore& store,
                                                          LeaseKeeper* lease,
                                                          cluster::MembershipOptions options) {
-  GOAKT_CHECK(claim_member_ports(settings, remoting, options.node, options.birthdate));
+  GOAKT_CHECK(claim_member_ports(remoting, options.node, options.birthdate));
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.
   if (!store.map) options.store_kind = to_string(config::topology_of(settings).registry);
   options.bind = remoting.bind_address(config::kClusterDiscoveryPort);
