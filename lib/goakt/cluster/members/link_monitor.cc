@@ -117,15 +117,9 @@ coro::Task<LinkMonitor::Probe> LinkMonitor::probe(LinkNode node,
   const std::array ports{std::pair("gossip", node.gossip_port), std::pair("map", node.map_port),
                          std::pair("remoting", node.remoting_port)};
   std::vector<coro::Pending<Status>> attempts;
-  for (const auto& [service, port] : ports) {
-    // Without NAT, the node itself has bound the address, so no other listener can have it.
-    if (node.is_forwarded)
-      attempts.push_back(strand_->call<void>(std::bind_front(
-          &Transport::identify, &transport_, node.host, port, process, kLinkProbeTimeout)));
-    else
-      attempts.push_back(strand_->call<void>(
-          std::bind_front(&Transport::probe, &transport_, node.host, port, kLinkProbeTimeout)));
-  }
+  for (const auto& [service, port] : ports)
+    attempts.push_back(strand_->call<void>(
+        std::bind_front(&Transport::probe, &transport_, node, port, process, kLinkProbeTimeout)));
   Probe result;
   for (std::size_t i = 0; i < ports.size(); ++i) {
     auto& attempt = attempts[i];

@@ -80,13 +80,11 @@ class GOAKT_INTERNAL_API LinkMonitor {
   class Transport {
    public:
     virtual ~Transport() = default;
-    // Opens a TCP connection and closes it. Fails with `unreachable` only if it is refused.
-    virtual void probe(const std::string& host, std::uint16_t port, Duration timeout,
-                       Done done) = 0;
-    // The same, but asks the port who it is; see net::check_port. Fails with address_in_use or
-    // invalid_response if the wrong listener answers.
-    virtual void identify(const std::string& host, std::uint16_t port,
-                          std::optional<std::int64_t> process, Duration timeout, Done done) = 0;
+    // Opens a TCP connection to a port of the node, and closes it. Fails with `unreachable` only if
+    // it is refused. Behind NAT, the port is also asked who it is (see net::check_port), which
+    // fails with address_in_use or invalid_response if the wrong listener answers.
+    virtual void probe(const LinkNode& node, std::uint16_t port,
+                       std::optional<std::int64_t> process, Duration timeout, Done done) = 0;
     // Keeps an idle connection to the ports of the map and of remoting of these nodes, until the
     // next call. Returns the ids of those for which both have had traffic within kLinkInterval.
     virtual void keep_alive(const std::vector<LinkNode>& nodes,

@@ -37,16 +37,11 @@ class Network {
   struct Node final : LinkMonitor::Transport {
     Node(Network& all, LinkNode node) : network(all), self(std::move(node)) {}
 
-    void probe(const std::string& host, std::uint16_t port, Duration timeout,
-               LinkMonitor::Done done) override {
+    void probe(const LinkNode& to, std::uint16_t port, std::optional<std::int64_t>,
+               Duration timeout, LinkMonitor::Done done) override {
       ++network.connections;
-      if (network.accepts(name(), host[0], port)) return done({});
+      if (network.accepts(name(), to.host[0], port)) return done({});
       network.post(timeout, [done] { done(fail(ErrorCode::request_timeout)); });
-    }
-
-    void identify(const std::string& host, std::uint16_t port, std::optional<std::int64_t>,
-                  Duration timeout, LinkMonitor::Done done) override {
-      probe(host, port, timeout, std::move(done));
     }
 
     void keep_alive(const std::vector<LinkNode>& others,

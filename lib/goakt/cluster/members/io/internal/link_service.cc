@@ -26,19 +26,16 @@ LinkService::LinkService(gossip::MemberlistService& service, Executor control,
       on_status_(std::move(on_status)),
       monitor_(SystemClock::instance(), std::move(control), *this, std::move(options)) {}
 
-void LinkService::probe(const std::string& host, std::uint16_t port, Duration timeout,
+void LinkService::probe(const LinkNode& node, std::uint16_t port,
+                        std::optional<std::int64_t> process, Duration timeout,
                         LinkMonitor::Done done) {
-  const auto endpoint = net::Endpoint::parse(host, port);
+  const auto endpoint = net::Endpoint::parse(node.host, port);
   if (!endpoint) return done(fail(ErrorCode::invalid_argument));
-  service_.try_connect(*endpoint, timeout, as_outcome_of_probe(std::move(done)));
-}
-
-void LinkService::identify(const std::string& host, std::uint16_t port,
-                           std::optional<std::int64_t> process, Duration timeout,
-                           LinkMonitor::Done done) {
-  const auto endpoint = net::Endpoint::parse(host, port);
-  if (!endpoint) return done(fail(ErrorCode::invalid_argument));
-  service_.check_port(*endpoint, process, timeout, as_outcome_of_probe(std::move(done)));
+  // Without NAT, the node itself has bound the address, so no other listener can have it.
+  if (node.is_forwarded)
+    service_.check_port(*endpoint, process, timeout, as_outcome_of_probe(std::move(done)));
+  else
+    service_.try_connect(*endpoint, timeout, as_outcome_of_probe(std::move(done)));
 }
 
 void LinkService::keep_alive(const std::vector<LinkNode>& nodes,

@@ -25,10 +25,8 @@ class LinkService final : private LinkMonitor::Transport {
   void stop() { monitor_.close(); }
 
  private:
-  void probe(const std::string& host, std::uint16_t port, Duration timeout,
-             LinkMonitor::Done done) override;
-  void identify(const std::string& host, std::uint16_t port, std::optional<std::int64_t> process,
-                Duration timeout, LinkMonitor::Done done) override;
+  void probe(const LinkNode& node, std::uint16_t port, std::optional<std::int64_t> process,
+             Duration timeout, LinkMonitor::Done done) override;
   void keep_alive(const std::vector<LinkNode>& nodes,
                   Callback<std::set<std::string>> done) override;
   void ask(const std::string& address, std::string bytes, Duration timeout,
