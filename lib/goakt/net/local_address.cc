@@ -195,25 +195,9 @@ Error undecided(const InterfaceTable& candidates, const std::string& why, ErrorC
   return Error(code, "cannot choose among the addresses " + list + ": " + why);
 }
 
-}  // namespace
-
-Result<LocalAddress> local_address(bool needs_v6, const std::vector<RouteTarget>& targets) {
-  GOAKT_TRY(const MachineAddresses machine, machine_addresses());
-  std::string missing;
-  // With one address, no route can change the result, so the start need not wait for a name server.
-  std::vector<TargetRoute> routes;
-  if (machine.usable.size() > 1) routes = find_routes(targets, machine.all, missing);
-  const bool is_v6 = needs_v6 || is_v6_cluster(machine.usable, routes);
-  const std::string family = is_v6 ? "IPv6" : "IPv4";
-  InterfaceTable candidates = machine.usable;
-  std::erase_if(candidates, [&](const auto& one) { return one.first.is_v6() != is_v6; });
-  if (candidates.empty())
-    return fail(ErrorCode::unreachable,
-                std::string("this machine has no ") +
-                    (needs_v6 || !machine.usable.empty() ? "IPv6" : "network") +
-                    " address besides loopback and link-local ones");
-
-  // The most telling routes come first. Later ones only choose among the addresses that remain.
+// Groups the routes, with the most telling ones first. A route of the other family is left out if
+// its target also has one of this family.
+auto ranked_routes(const std::vector<TargetRoute>& routes, bool is_v6) {
   std::map<std::pair<RouteTarget::Role, bool>, std::vector<TargetRoute>> ranks;
   for (const TargetRoute& route : routes) {
     const auto is_better = [&](const TargetRoute& other) {
@@ -222,8 +206,17 @@ Result<LocalAddress> local_address(bool needs_v6, const std::vector<RouteTarget>
     if (route.source.is_v6() == is_v6 || std::ranges::none_of(routes, is_better))
       ranks[{route.target->role, !route.leads_here}].push_back(route);
   }
+  return ranks;
+}
+
+// `candidates` are the usable addresses of one family, at least one. Less telling routes only
+// choose among the addresses that remain.
+Result<LocalAddress> choose_by_routes(const MachineAddresses& machine, InterfaceTable candidates,
+                                      const std::vector<TargetRoute>& routes,
+                                      const std::string& missing) {
+  const bool is_v6 = candidates.begin()->first.is_v6();
   bool has_routes = false;
-  for (const auto& [rank, equals] : ranks) {
+  for (const auto& [rank, equals] : ranked_routes(routes, is_v6)) {
     InterfaceTable indicated;
     std::string reason;
     for (const TargetRoute& route : equals)
@@ -245,14 +238,35 @@ Result<LocalAddress> local_address(bool needs_v6, const std::vector<RouteTarget>
     }
   }
   if (candidates.size() == 1)
-    return LocalAddress{candidates.begin()->first.ip(),
-                        "the only usable " + family + " address of this machine"};
+    return LocalAddress{
+        candidates.begin()->first.ip(),
+        std::string("the only usable ") + (is_v6 ? "IPv6" : "IPv4") + " address of this machine"};
   if (!missing.empty()) return unexpected(undecided(candidates, missing, ErrorCode::unreachable));
   return unexpected(undecided(candidates,
                               has_routes
                                   ? "the routes to seeds and servers use several of them"
                                   : "no seed, database or other server is on another machine",
                               ErrorCode::invalid_argument));
+}
+
+}  // namespace
+
+Result<LocalAddress> local_address(bool needs_v6, const std::vector<RouteTarget>& targets) {
+  GOAKT_TRY(const MachineAddresses machine, machine_addresses());
+  std::string missing;
+  // With one address, no route can change the result, so the start need not wait for a name server.
+  std::vector<TargetRoute> routes;
+  if (machine.usable.size() > 1) routes = find_routes(targets, machine.all, missing);
+  const bool is_v6 = needs_v6 || is_v6_cluster(machine.usable, routes);
+  InterfaceTable candidates = machine.usable;
+  std::erase_if(candidates, [&](const auto& one) { return one.first.is_v6() != is_v6; });
+  if (candidates.empty())
+    return fail(ErrorCode::unreachable,
+                std::string("this machine has no ") +
+                    (needs_v6 || !machine.usable.empty() ? "IPv6" : "network") +
+                    " address besides loopback and link-local ones");
+
+  return choose_by_routes(machine, std::move(candidates), routes, missing);
 }
 
 std::optional<std::string> first_remote_host(const std::vector<RouteTarget>& targets) {

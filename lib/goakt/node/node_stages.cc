@@ -60,6 +60,26 @@ std::map<std::string, std::vector<std::string>> other_endpoints(
   return endpoints;
 }
 
+// Adds the providers that fail to the outcome of a join that has found too few members. Only one
+// that works shows that this node is the first one, or that members are missing.
+Status blame_providers(Status joined, const std::vector<discovery::ProviderStatus>& providers,
+                       const Logger& log) {
+  std::string failures;
+  for (const discovery::ProviderStatus& status : providers) {
+    if (status.last_success && !status.failing_since) continue;
+    const std::string error = status.failing_since ? status.last_error : "no response yet";
+    failures += "; the discovery provider " + status.provider + " fails: " + error;
+    if (joined)
+      log.warn("discovery does not work, so this node starts alone and may be a separate cluster",
+               {{"provider", status.provider}, {"error", error}});
+  }
+  if (joined || failures.empty()) return joined;
+  return unexpected(Error(ErrorCode::cluster_quorum, joined.error().message() + failures)
+                        .with_hint("first check the provider's server and credentials; if they "
+                                   "are right, " +
+                                   joined.error().hint()));
+}
+
 }  // namespace
 
 Status Node::start() {
@@ -201,22 +221,7 @@ Status Node::join() {
   Status joined = membership_->join(reloader_.settings().get(config::kClusterBootstrapTimeout));
   if (joined ? services_->view()->get().size() > 1 : !joined.error().is(ErrorCode::cluster_quorum))
     return joined;
-  // Only a provider that works shows that this node is the first one, or that members are missing.
-  std::string failures;
-  for (const discovery::ProviderStatus& status : peer_finder_->status()) {
-    if (status.last_success && !status.failing_since) continue;
-    const std::string error = status.failing_since ? status.last_error : "no response yet";
-    failures += "; the discovery provider " + status.provider + " fails: " + error;
-    if (joined)
-      options_.log.named("cluster").warn(
-          "discovery does not work, so this node starts alone and may be a separate cluster",
-          {{"provider", status.provider}, {"error", error}});
-  }
-  if (joined || failures.empty()) return joined;
-  return unexpected(Error(ErrorCode::cluster_quorum, joined.error().message() + failures)
-                        .with_hint("first check the provider's server and credentials; if they "
-                                   "are right, " +
-                                   joined.error().hint()));
+  return blame_providers(std::move(joined), peer_finder_->status(), options_.log.named("cluster"));
 }
 
 void Node::follow_members() {
