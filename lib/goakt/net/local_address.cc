@@ -27,7 +27,10 @@ namespace goakt::net {
 
 namespace {
 
+// A node cannot start without the choice of its address, whereas first_remote_host() only looks for
+// a mistake.
 constexpr std::chrono::seconds kTargetLookupTimeout{5};
+constexpr std::chrono::seconds kRemoteHostLookupTimeout{1};
 
 // The interface of each address. All ports are 0.
 using InterfaceTable = std::map<Endpoint, std::string>;
@@ -108,9 +111,10 @@ std::optional<Endpoint> route_source(const Endpoint& to) {
 }
 
 // Resolves all names at the same time, and leaves a lookup behind if it does not end in time.
-std::vector<std::vector<Endpoint>> resolve_targets(const std::vector<RouteTarget>& targets) {
+std::vector<std::vector<Endpoint>> resolve_targets(const std::vector<RouteTarget>& targets,
+                                                   Duration timeout) {
   AbandonablePool pool(16);
-  const TimePoint deadline = SystemClock::instance().now() + kTargetLookupTimeout;
+  const TimePoint deadline = SystemClock::instance().now() + timeout;
   std::vector<std::shared_ptr<Completion<std::vector<Endpoint>>>> lookups;
   for (const RouteTarget& target : targets) {
     const auto lookup = lookups.emplace_back(std::make_shared<Completion<std::vector<Endpoint>>>());
@@ -137,7 +141,7 @@ std::string describe_target(const RouteTarget& target) {
 // targets without any route to `missing`.
 std::vector<TargetRoute> find_routes(const std::vector<RouteTarget>& targets,
                                      const InterfaceTable& own, std::string& missing) {
-  const auto addresses = resolve_targets(targets);
+  const auto addresses = resolve_targets(targets, kTargetLookupTimeout);
   std::vector<TargetRoute> routes;
   for (std::size_t i = 0; i < targets.size(); ++i) {
     bool has_route = false;
@@ -276,7 +280,7 @@ std::optional<std::string> first_remote_host(const std::vector<RouteTarget>& tar
     return is_loopback(address.ip()) || is_unspecified(address.ip()) ||
            machine->all.contains(address);
   };
-  const auto addresses = resolve_targets(targets);
+  const auto addresses = resolve_targets(targets, kRemoteHostLookupTimeout);
   for (std::size_t i = 0; i < targets.size(); ++i)
     if (!addresses[i].empty() && std::ranges::none_of(addresses[i], is_own)) return targets[i].host;
   return std::nullopt;

@@ -37,7 +37,7 @@ struct LocalAddress {
     bool needs_v6, const std::vector<RouteTarget>& targets);
 
 // Returns the host of the first target whose addresses all belong to other machines. A name that
-// cannot be resolved does not count. Blocks like local_address().
+// cannot be resolved within a second does not count.
 GOAKT_INTERNAL_API std::optional<std::string> first_remote_host(
     const std::vector<RouteTarget>& targets);
 
