@@ -189,7 +189,7 @@ class GOAKT_INTERNAL_API Node {
   void stop_datacenters();
 
   // These are declared before the system, whose actors and hooks refer to them.
-  const std::unique_ptr<const Kinds> kinds_;
+  const std::shared_ptr<const Kinds> kinds_;
   const std::unique_ptr<plugin::Application> application_;
   const std::shared_ptr<telemetry::TraceExporter> trace_exporter_;
   const NodeOptions options_;

@@ -1,6 +1,7 @@
 // The start and the stop of a Node: its stages in their order, and what each of them does.
 
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
@@ -17,6 +18,7 @@
 #include "goakt/config/topology.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
+#include "goakt/net/abandonable_pool.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/crash_log_store.h"
 #include "goakt/node/datacenter_role.h"
@@ -49,6 +51,7 @@ constexpr std::chrono::seconds kRemotingCloseTimeout{5};
 // Same as GoAkt's cluster engine.
 constexpr std::chrono::seconds kLeaveTimeout{5};
 constexpr std::chrono::seconds kStartReviewInterval{5};
+constexpr std::chrono::milliseconds kStartCancelDelay{100};
 
 // See crdt::OtherDatacenters. Stale records are better than none, because data merges anywhere.
 std::map<std::string, std::vector<std::string>> other_endpoints(
@@ -155,9 +158,20 @@ Status Node::stop() {
 
 // A node waits for a database that is away, but no waiting helps an application that does not fit.
 // TypeCheck::admit cannot serve here: it writes to the store, which must first be migrated and
-// known to be that of the cluster.
+// known to be that of the cluster. Neither a lookup nor a login can be interrupted, so a start that
+// is cancelled leaves the attempt behind.
 Status Node::try_database() const {
-  Status tried = try_state_engine(reloader_.settings(), *kinds_);
+  if (!needs_state_engine(reloader_.settings(), *kinds_)) return {};
+  const auto attempt = std::make_shared<Completion<>>();
+  net::AbandonablePool pool(1);
+  pool.submit([attempt, settings = reloader_.settings(), kinds = kinds_] {
+    attempt->finish(try_state_engine(settings, *kinds));
+  });
+  while (!attempt->wait_for(kStartCancelDelay))
+    if (options_.is_cancelled && options_.is_cancelled())
+      return fail(ErrorCode::system_shutting_down);
+  pool.finish();
+  Status tried = attempt->wait();
   return !tried && tried.error().is(ErrorCode::state_unreadable) ? std::move(tried) : Status();
 }
 
