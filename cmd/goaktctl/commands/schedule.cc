@@ -143,8 +143,11 @@ Command schedule_create_command() {
       receiver_argument(o->name),
       {"--in", &o->delay, "send the message once, after this delay"},
       {"--every", &o->interval, "send the message periodically, at this interval"},
-      {"--cron", &o->cron, "send the message at these times: second minute hour day month weekday"},
-      Flag{"--zone", &o->zone, "time zone of --cron: utc, local, or a name such as Europe/Berlin"}
+      {"--cron", &o->cron,
+       "send the message at these times: minute hour day month weekday (1 is Monday), or six "
+       "fields that begin with the second (1 is Sunday)"},
+      Flag{"--zone", &o->zone,
+           "time zone of --cron: utc, local, or a name such as Europe/Berlin (default: utc)"}
           .excluding({"--in", "--every"}),
       {"--ref", &o->ref, "reference of the new schedule (default: generated)"}};
   for (Flag& flag : o->message.flags()) flags.push_back(std::move(flag));
@@ -155,7 +158,7 @@ Command schedule_create_command() {
       .http = "POST /v1/schedules",
       .examples = {"goaktctl schedule create hello --in 10s --string hi",
                    "goaktctl schedule create sum --every 1m --int 1 --ref tick",
-                   "goaktctl schedule create sum --cron '0 0 3 * * *' --int 1 --ref nightly"},
+                   "goaktctl schedule create sum --cron '0 3 * * *' --int 1 --ref nightly"},
       .flags = std::move(flags),
       .alternatives = {{"--in"}, {"--every"}, {"--cron"}},
       .run = [o](Session& session) -> int {

@@ -181,6 +181,7 @@ constexpr Field kHour{0, 23};
 constexpr Field kDayOfMonth{1, 31};
 constexpr Field kMonth{1, 12, kMonths};
 constexpr Field kWeekday{1, 7, kWeekdays};
+constexpr Field kUnixWeekday{0, 7, kWeekdays};
 
 std::uint64_t bits(const Values& values) {
   std::uint64_t mask = 0;
@@ -201,13 +202,62 @@ std::string single_spaced(std::string_view text) {
   return out;
 }
 
+// Returns the days of one element of a list of Unix's weekdays.
+Result<Values> unix_weekdays(std::string_view element) {
+  const std::string_view range = element.substr(0, element.find('/'));
+  const auto ends = split(range, '-');
+  // Implementations of cron disagree on whether "1/2" reaches the Sunday with the number 7.
+  if (range != element && range != "*" && ends.size() == 1)
+    return unexpected(invalid_field("step", element)
+                          .value()
+                          .with_hint("a step of weekdays needs a range, as in 1-5/2"));
+  // Sunday is also the end of the week, as in FRI-SUN.
+  const bool ends_on_sunday = ends.size() == 2 && kUnixWeekday.value(ends[0]).value_or(0) != 0 &&
+                              kUnixWeekday.value(ends[1]).value_or(-1) == 0;
+  if (!ends_on_sunday) return kUnixWeekday.parse(element);
+  return kUnixWeekday.parse(std::string(ends[0]).append("-7").append(element.substr(range.size())));
+}
+
+// Translates Unix's weekdays to names, which mean the same with five fields and with six.
+Result<std::string> unix_weekday_names(std::string_view field) {
+  if (is_wildcard(field)) return std::string(field);
+  std::array<bool, kWeekdays.size() + 1> matches{};  // The last element ends each run of days.
+  for (const std::string_view element : split(field, ',')) {
+    GOAKT_TRY(const Values days, unix_weekdays(element));
+    for (const int day : days) matches[static_cast<std::size_t>(day) % kWeekdays.size()] = true;
+  }
+  std::string text;
+  for (std::size_t day = 0; day < kWeekdays.size(); ++day) {
+    if (!matches[day]) continue;
+    if (day == 0 || !matches[day - 1])
+      text.append(text.empty() ? "" : ",").append(kWeekdays[day]);
+    else if (!matches[day + 1])
+      text.append("-").append(kWeekdays[day]);
+  }
+  return text;
+}
+
+// Translates an expression of Unix to six fields, and returns any other as it is.
+Result<std::string> with_seconds_field(std::string text) {
+  const auto fields = split(text, ' ');
+  if (fields.size() != 5) return text;
+  if (!is_wildcard(fields[2]) && !is_wildcard(fields[4]))
+    return unexpected(
+        invalid_cron("day field set twice")
+            .value()
+            .with_hint("Unix runs such an expression on the days that match either field; use one "
+                       "expression for the days of the month and another for the weekdays"));
+  GOAKT_TRY(const std::string weekdays, unix_weekday_names(fields[4]));
+  return "0 " + text.substr(0, text.size() - fields[4].size()) + weekdays;
+}
+
 }  // namespace
 
 class CronParser {
  public:
   static Result<CronExpression> parse(std::string_view text) {
     CronExpression cron;
-    cron.text_ = single_spaced(text);
+    GOAKT_TRY(cron.text_, with_seconds_field(single_spaced(text)));
     std::string_view expression = cron.text_;
     for (const auto& alias : kAliases)
       if (alias.name == cron.text_) expression = alias.expression;
