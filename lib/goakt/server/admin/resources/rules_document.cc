@@ -211,7 +211,11 @@ class RulesReader {
     } else if (schedule.every_ms != 0) {
       fields.add_error("cron", "and everyMs exclude each other");
     } else if (const auto cron = CronExpression::parse(schedule.cron); !cron) {
-      fields.add_error("cron", "is invalid: " + cron.error().message());
+      const std::string& hint = cron.error().hint();
+      fields.add_error("cron",
+                       "is invalid: " + cron.error().message() + (hint.empty() ? "" : "; " + hint));
+    } else {
+      schedule.cron = cron->text();
     }
   }
 

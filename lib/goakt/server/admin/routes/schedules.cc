@@ -190,8 +190,8 @@ Result<KnownSchedule> add_stored_schedule(const operations::LocalNode& node, con
   if (!times.cron)
     rule.at_ms = SystemClock::instance().wall().time_since_epoch() / std::chrono::milliseconds(1) +
                  times.in.value_or(rule.every_ms);
-  else if (const Zone zone = times.options.zone.value_or(Zone::utc); zone != Zone::utc)
-    rule.zone = zone.name();
+  else if (*times.options.zone != Zone::utc)
+    rule.zone = times.options.zone->name();
   if (const MessageContext* const context = message.get()->context)
     rule.meta.insert(context->values.begin(), context->values.end());
   if (const std::string_view key = message.idempotency_key(); !key.empty())
@@ -228,6 +228,8 @@ Prepared add(const Request& request, const operations::LocalNode& node,
       fields.add_error("inMs", "or everyMs or cron is required, and only one of them");
   });
   if (!body) return problem(body.error());
+  // The default of the library depends on the node's time zone and on whether it has a cluster.
+  options.zone = Zone::utc;
   if (zone) {
     const auto named = Zone::named(*zone);
     if (!named) return problem(named.error());
@@ -245,8 +247,9 @@ Prepared add(const Request& request, const operations::LocalNode& node,
     const auto parsed = CronExpression::parse(*cron);
     if (!parsed) return problem(parsed.error());
     const auto now = std::chrono::floor<std::chrono::seconds>(SystemClock::instance().wall());
-    if (!parsed->next_after(now, options.zone.value_or(is_stored ? Zone::utc : Zone::local)))
+    if (!parsed->next_after(now, *options.zone))
       return problem(Error(ErrorCode::trigger_expired).with_hint("no date matches " + *cron));
+    cron = parsed->text();
   }
   if (options.reference && find_known_schedule(*options.reference, request, node))
     return problem(Problem::already_exists, "the schedule " + *options.reference + " exists");
