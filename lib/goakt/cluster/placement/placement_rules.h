@@ -152,8 +152,6 @@ struct GOAKT_INTERNAL_API PlacementRules {
   static constexpr std::size_t kMaxIdleWriters = 256;
   // The policy under this name applies to all kinds without one of their own.
   static constexpr const char* kDefault = "default";
-  // Begins the id of the row of the state database that has a copy of the rules.
-  static constexpr const char* kRowPrefix = "goaktd.placement/";
 
   // By kind, in lower case.
   std::map<std::string, PlacementPolicy> policies = {};

@@ -1,11 +1,10 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/formats/percent_encoding.h"
-#include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/repair.h"
+#include "goakt/durable/storage/reserved_rows.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/storage_client.h"
-#include "goakt/durable/storage/write_check.h"
 #include "goakt/durable/transactions/pruning.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/datacenter_role.h"
@@ -75,7 +74,7 @@ PlannedChange plan_store_operation(operations::Operations& operations, const Req
 // -- The store
 
 HandlerResult get_store(const Request&, const StateStore& store) {
-  const auto status = store.database->status();
+  const auto status = storage::status_of_grains(*store.database);
   if (!status) return read_problem(status.error());
   const auto backlog = store.database->backlog();
   if (!backlog) return read_problem(backlog.error());
@@ -203,17 +202,6 @@ ProblemDetails no_state(const std::string& id) {
       .with_hint("ids have the form KIND/NAME; see goaktctl state list");
 }
 
-// The nodes keep some rows for themselves, which only look like the states of grains.
-OrProblem<void> check_not_reserved_row(const std::string& id) {
-  if (id.starts_with(cluster::PlacementRules::kRowPrefix))
-    return problem(Problem::invalid_argument,
-                   id + " is reserved for the copy of the placement rules",
-                   "change the rules with goaktctl placement apply");
-  if (id == storage::WriteCheck::kTrialId)
-    return problem(Problem::invalid_argument, id + " is reserved for the nodes' trial writes");
-  return {};
-}
-
 // A projection that loses its position replays the feed. Only a reset checks that this is complete.
 OrProblem<void> check_removable_state(const StateStore& store, const std::string& id) {
   const auto projections = storage::all_projections(*store.database, {});
@@ -221,14 +209,15 @@ OrProblem<void> check_removable_state(const StateStore& store, const std::string
   if (std::ranges::count(*projections, id) != 0)
     return problem(Problem::invalid_argument, id + " is a projection",
                    "use goaktctl projection reset, or goaktctl projection drop");
-  return check_not_reserved_row(id);
+  return {};
 }
 
 HandlerResult list_states(const Request& request, const StateStore& store) {
   const auto page = IdPage::of(request);
   if (!page) return problem(page.error());
-  const auto rows = store.database->list_actors(
-      stored_id(store.node, request.query_value("prefix")), page->after, page->limit);
+  const auto rows = storage::list_grain_rows(*store.database,
+                                             stored_id(store.node, request.query_value("prefix")),
+                                             page->after, page->limit);
   if (!rows) return read_problem(rows.error());
   std::vector<Json> items;
   for (const storage::ActorRow& row : *rows) items.push_back(stored_state_json(row));
@@ -270,7 +259,6 @@ OrProblem<storage::Value> encode_state(const StateStore& store, std::string type
 // {"ifVersion", "type", "state"}
 Prepared replace_state(const Request& request, const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
-  if (const auto allowed = check_not_reserved_row(id); !allowed) return problem(allowed.error());
   if (const Status valid = GrainId(id).validate(); !valid)
     return problem(Problem::invalid_argument, valid.error().message());
   const auto body = Json::parse(request.body);

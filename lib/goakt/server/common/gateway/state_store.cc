@@ -1,6 +1,7 @@
 #include "goakt/server/common/gateway/state_store.h"
 
 #include "goakt/base/text.h"
+#include "goakt/durable/storage/reserved_rows.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
@@ -33,6 +34,16 @@ tl::expected<StateStore, ProblemDetails> connect_store(const operations::LocalNo
 tl::expected<StateStore, ProblemDetails> StateStore::of(const operations::LocalNode& node,
                                                         const schema::CurrentTypes& types) {
   return connect_store(node, types, node.system().name());
+}
+
+tl::expected<StateStore, ProblemDetails> StateStore::for_request(
+    const Request& request, const operations::LocalNode& node, const schema::CurrentTypes& types) {
+  const std::string id(request.param("id"));
+  if (const storage::ReservedKind* const kind = storage::find_reserved_kind(id))
+    return problem(ProblemDetails(Problem::invalid_argument,
+                                  id + " is reserved for " + std::string(kind->purpose))
+                       .with_hint(std::string(kind->hint)));
+  return of(node, types);
 }
 
 tl::expected<StateStore, ProblemDetails> StateStore::of_any_system(

@@ -30,7 +30,12 @@ struct StateStore {
   // Errors: feature_disabled, and state_unavailable if the node refuses its database.
   static tl::expected<StateStore, ProblemDetails> of(const operations::LocalNode& node,
                                                      const schema::CurrentTypes& types);
-  // The same, but its requests also succeed if the store belongs to another actor system.
+  // The same for a route. Also invalid_argument if its parameter `id` names a reserved row (see
+  // reserved_rows.h), so that no route can show or change one.
+  static tl::expected<StateStore, ProblemDetails> for_request(const Request& request,
+                                                              const operations::LocalNode& node,
+                                                              const schema::CurrentTypes& types);
+  // As of(), but its requests also succeed if the store belongs to another actor system.
   static tl::expected<StateStore, ProblemDetails> of_any_system(const operations::LocalNode& node,
                                                                 const schema::CurrentTypes& types);
 
@@ -47,7 +52,7 @@ std::string stored_id(const operations::LocalNode& node, std::string_view id);
 template <class F>
 auto with_store(const operations::LocalNode& node, const schema::CurrentTypes& types, F function) {
   return [&node, &types, function](const Request& request) {
-    const auto store = StateStore::of(node, types);
+    const auto store = StateStore::for_request(request, node, types);
     return store ? function(request, *store) : problem(store.error());
   };
 }
