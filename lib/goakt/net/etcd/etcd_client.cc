@@ -28,7 +28,7 @@ constexpr std::size_t kPageBytes = 2'000'000;
 
 struct GetCall {
   TimePoint limit;
-  std::string key;
+  KeyRead read;
   Callback<std::optional<KeyValue>> done;
 
   void fail(Error error) const { done(unexpected(std::move(error))); }
@@ -115,8 +115,8 @@ void complete(const std::vector<Call>& calls, Result<std::vector<T>> results) {
 }
 
 void send_batch(Gateway& gateway, std::vector<GetCall> calls) {
-  std::vector<std::string> keys;
-  for (const GetCall& call : calls) keys.push_back(call.key);
+  std::vector<KeyRead> keys;
+  for (const GetCall& call : calls) keys.push_back(call.read);
   complete(calls,
            gateway.post("/v3/kv/txn", encode_gets(keys), limit_of(calls))
                .and_then([&](const std::string& body) { return decode_gets(body, calls.size()); }));
@@ -200,7 +200,8 @@ Result<Renewal> renew_key(Gateway& gateway, const std::string& key, LeaseId leas
             gateway.post("/v3/lease/keepalive", encode_lease(lease), limit));
   GOAKT_TRY(const bool is_alive, decode_keep_alive(renewed));
   if (!is_alive) return Renewal();
-  GOAKT_TRY(const std::string read, gateway.post("/v3/kv/txn", encode_gets({&key, 1}), limit));
+  const KeyRead keys[] = {{key}};
+  GOAKT_TRY(const std::string read, gateway.post("/v3/kv/txn", encode_gets(keys), limit));
   GOAKT_TRY(const auto entries, decode_gets(read, 1));
   return Renewal{true, entries.front() ? entries.front()->lease : 0};
 }
@@ -325,7 +326,13 @@ Client::Client(Options options) : impl_(std::make_unique<Impl>(std::move(options
 Client::~Client() = default;
 
 void Client::get(std::string key, Callback<std::optional<KeyValue>> done) {
-  impl_->reads.call_in_batch(impl_->gets, {impl_->limit(), std::move(key), std::move(done)});
+  impl_->reads.call_in_batch(impl_->gets,
+                             {impl_->limit(), KeyRead{std::move(key)}, std::move(done)});
+}
+
+void Client::get_without_value(std::string key, Callback<std::optional<KeyValue>> done) {
+  KeyRead read{.key = std::move(key), .omits_value = true};
+  impl_->reads.call_in_batch(impl_->gets, {impl_->limit(), std::move(read), std::move(done)});
 }
 
 void Client::list_after(std::string prefix, std::string after, std::size_t count,

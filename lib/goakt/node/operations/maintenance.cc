@@ -43,7 +43,7 @@ coro::Task<> Maintenance::run() {
     co_await runner_.strand().sleep(kMaintenanceInterval);
     drainer_.follow_rules();
     co_await rules().repair();
-    runner_.strand().output([this] { rules().refresh(); });
+    runner_.strand().start(rules().refresh());
     co_await rebalancer_.tick();
   }
 }

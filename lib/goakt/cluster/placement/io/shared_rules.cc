@@ -8,7 +8,6 @@
 #include "goakt/base/random.h"
 #include "goakt/cluster/store/store.h"
 
-#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -20,7 +19,6 @@ namespace goakt::cluster {
 namespace {
 
 constexpr const char* kRulesKey = "goaktd.placement";
-constexpr std::size_t kMaxRulesBytes = 512 << 10;
 constexpr int kUpdateAttempts = 10;
 constexpr std::chrono::seconds kRulesBackupTimeout{2};
 constexpr std::chrono::seconds kRulesBackupInterval{1};
@@ -32,7 +30,68 @@ std::uint64_t wall_milliseconds() {
   return static_cast<std::uint64_t>(std::chrono::floor<std::chrono::milliseconds>(time).count());
 }
 
+struct RuleBudget {
+  const char* contents;
+  std::size_t bytes;
+  const char* remedy;
+  PlacementRules (*part_of)(const PlacementRules&);
+
+  // The result must not depend on who has changed a rule or on whether a schedule is paused, or
+  // resuming one could exceed the budget. So each rule counts with a stamp of the usual length.
+  std::size_t used_by(const PlacementRules& rules) const {
+    PlacementRules part = part_of(rules);
+    for (auto& [reference, schedule] : part.schedules) schedule.is_paused = false;
+    part.stamp(PlacementRules(), std::string(15, '0'), 1'000'000'000'000);
+    return part.encode().size();
+  }
+
+  Error error(const char* verb, std::size_t used) const {
+    return Error(ErrorCode::invalid_argument, std::string("the ") + contents + " " + verb + " " +
+                                                  std::to_string(used) + " bytes; their limit is " +
+                                                  std::to_string(bytes))
+        .with_hint(remedy);
+  }
+};
+
+// Their sum must fit into a request to etcd, which has at most 1.5 MiB. Members of release 3.0 add
+// nothing to rules of 512 KiB in all, so the schedules leave them room for cordons.
+constexpr RuleBudget kRuleBudgets[] = {
+    {"stored schedules", 384 << 10,
+     "remove some with goaktctl schedule cancel, first those with large messages; use reminders of "
+     "durable grains instead of many schedules",
+     [](const PlacementRules& all) { return PlacementRules{.schedules = all.schedules}; }},
+    {"pins and policies", 512 << 10,
+     "remove some with goaktctl placement unpin; use roles instead of many pins",
+     [](const PlacementRules& all) {
+       return PlacementRules{.policies = all.policies, .pins = all.pins};
+     }},
+    {"cordons and weights", 128 << 10,
+     "remove those of former nodes with goaktctl placement apply; keep the reasons short",
+     [](const PlacementRules& all) {
+       return PlacementRules{.weights = all.weights, .cordons = all.cordons};
+     }},
+};
+
+// A part that is too large already may stay so, and may shrink.
+Status check_rule_budgets(const PlacementRules& before, const PlacementRules& after) {
+  for (const RuleBudget& budget : kRuleBudgets) {
+    if (budget.part_of(before) == budget.part_of(after)) continue;
+    const std::size_t used = budget.used_by(after);
+    if (at_limit(Limit::placement_rules, used > budget.bytes && used > budget.used_by(before)))
+      return unexpected(budget.error("would have", used));
+  }
+  return {};
+}
+
 }  // namespace
+
+std::vector<Error> exceeded_budgets(const PlacementRules& rules) {
+  std::vector<Error> errors;
+  for (const RuleBudget& budget : kRuleBudgets)
+    if (const std::size_t used = budget.used_by(rules); used > budget.bytes)
+      errors.push_back(budget.error("have", used));
+  return errors;
+}
 
 PlacementRules stored_rules(std::string_view text) {
   if (text.empty()) return {};
@@ -49,13 +108,38 @@ class SharedRules::Cache {
     return rules_;
   }
 
+  // Returns null unless an entry with the same version is certain to have the same value.
+  std::shared_ptr<const StoreEntry> comparable_entry() const {
+    MutexLock lock(mutex_);
+    return is_comparable_ ? entry_ : nullptr;
+  }
+
+  // An etcd that was restored during an outage uses its versions again.
+  void note_outage() {
+    MutexLock lock(mutex_);
+    is_comparable_ = false;
+  }
+
+  // Returns the rules of `entry`, merged with the cached ones.
+  PlacementRules merged_with(const StoreEntry& entry) const {
+    MutexLock lock(mutex_);
+    const auto own = rules_;
+    const bool is_merged = entry == *entry_;
+    lock.unlock();
+    if (is_merged) return *own;
+    PlacementRules rules = stored_rules(entry.value);
+    rules.merge(*own);
+    return rules;
+  }
+
   // With `previous`, does nothing unless that is still the cached value: a slow read must not undo
   // a later write.
   void set(const StoreEntry& entry, const PlacementRules* previous = nullptr) {
     MutexLock lock(mutex_);
     if (previous != nullptr && previous != rules_.get()) return;
-    if (entry != entry_) {
-      entry_ = entry;
+    is_comparable_ = entry.version != 0;
+    if (entry != *entry_) {
+      entry_ = std::make_shared<const StoreEntry>(entry);
       const PlacementRules stored = stored_rules(entry.value);
       PlacementRules merged = stored;
       merged.merge(*rules_);
@@ -97,7 +181,9 @@ class SharedRules::Cache {
 
  private:
   mutable Mutex mutex_;
-  StoreEntry entry_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<const StoreEntry> entry_ GOAKT_GUARDED_BY(mutex_) =
+      std::make_shared<const StoreEntry>();
+  bool is_comparable_ GOAKT_GUARDED_BY(mutex_) = false;
   // No value until the backup has been read.
   std::optional<std::uint64_t> backup_revision_ GOAKT_GUARDED_BY(mutex_);
   std::string backup_error_ GOAKT_GUARDED_BY(mutex_);
@@ -120,12 +206,31 @@ std::shared_ptr<const PlacementRules> SharedRules::cached() const {
   return cache_->get();
 }
 
-void SharedRules::refresh() {
-  if (cache_->is_refreshing.exchange(true)) return;
-  store_->get(kRulesKey, [cache = cache_, previous = cached()](const auto& entry) {
-    if (entry) cache->set(entry->value_or(StoreEntry()), previous.get());
-    cache->is_refreshing = false;
-  });
+coro::Task<Result<std::shared_ptr<const StoreEntry>>> SharedRules::load() {
+  const auto previous = cached();
+  std::shared_ptr<const StoreEntry> entry = cache_->comparable_entry();
+  if (entry) {
+    auto comparison = store_->is_unchanged(entry);
+    Result<bool> is_same = co_await comparison;
+    if (!is_same) {
+      cache_->note_outage();
+      co_return unexpected(std::move(is_same).error());
+    }
+    if (!*is_same) entry.reset();
+  }
+  if (!entry) {
+    GOAKT_CO_TRY(auto stored, co_await store_->get(kRulesKey));
+    entry = std::make_shared<const StoreEntry>(std::move(stored).value_or(StoreEntry()));
+  }
+  cache_->set(*entry, previous.get());
+  co_return entry;
+}
+
+coro::Task<> SharedRules::refresh() {
+  if (cache_->is_refreshing.exchange(true)) co_return;
+  auto loading = load();
+  static_cast<void>(co_await loading);
+  cache_->is_refreshing = false;
 }
 
 Result<PlacementRules> SharedRules::read() {
@@ -133,17 +238,9 @@ Result<PlacementRules> SharedRules::read() {
 }
 
 coro::Task<Result<PlacementRules>> SharedRules::fetch() {
-  const auto previous = cached();
-  GOAKT_CO_TRY(const auto stored, co_await store_->get(kRulesKey));
-  const StoreEntry entry = stored.value_or(StoreEntry());
-  cache_->set(entry, previous.get());
-  co_return merged_with(entry);
-}
-
-PlacementRules SharedRules::merged_with(const StoreEntry& entry) const {
-  PlacementRules rules = stored_rules(entry.value);
-  rules.merge(*cached());
-  return rules;
+  auto loading = load();
+  GOAKT_CO_TRY(const auto entry, co_await loading);
+  co_return cache_->merged_with(*entry);
 }
 
 coro::Task<> SharedRules::repair() {
@@ -205,25 +302,17 @@ coro::Task<Result<bool>> SharedRules::apply(Change change) {
   if (!stored) co_return unexpected(std::move(stored).error());
   StoreEntry entry = stored->value_or(StoreEntry());
   for (int attempt = 0; attempt < kUpdateAttempts; ++attempt) {
-    const PlacementRules before = merged_with(entry);
+    const PlacementRules before = cache_->merged_with(entry);
     PlacementRules rules = before;
     ++rules.revision;
-    const std::size_t limit = std::max(kMaxRulesBytes, rules.encode().size());
     if (!change(rules)) {
       // Another member may have made this very change, and the caller goes on with cached().
       cache_->set(entry, previous.get());
       co_return false;
     }
+    GOAKT_CO_CHECK(check_rule_budgets(before, rules));
     rules.stamp(before, writer_, wall_milliseconds());
-    const std::string value = rules.encode();
-    // A merge may exceed the limit. It must still be possible to store it, and to remove rules.
-    if (at_limit(Limit::placement_rules,
-                 value.size() > limit && rules.stamps.size() >= before.stamps.size()))
-      co_return unexpected(Error(ErrorCode::invalid_argument,
-                                 "the placement rules would have " + std::to_string(value.size()) +
-                                     " bytes; the limit is " + std::to_string(kMaxRulesBytes))
-                               .with_hint("use roles instead of many pins"));
-    auto write = store_->put(kRulesKey, value, entry.version);
+    auto write = store_->put(kRulesKey, rules.encode(), entry.version);
     auto written = co_await write;
     if (!written) co_return unexpected(std::move(written).error());
     entry = written->entry;

@@ -11,6 +11,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace goakt::cluster {
 
@@ -20,6 +21,11 @@ struct StoreEntry;
 // Decodes rules that were stored. An invalid text counts as empty, so that the next change repairs
 // it.
 PlacementRules stored_rules(std::string_view text);
+
+// Each part of the rules has a budget of bytes, so that it cannot take the room of another part.
+// A change cannot exceed one, but a merge or a member of release 3.0 can. Returns an error with a
+// hint for each part that is too large.
+GOAKT_INTERNAL_API std::vector<Error> exceeded_budgets(const PlacementRules& rules);
 
 // Merges rules into a copy that survives a restart of the whole cluster, and returns that copy. The
 // callback runs on any thread.
@@ -43,8 +49,8 @@ class GOAKT_INTERNAL_API SharedRules {
 
   // Returns the rules that were last read or written. Never null.
   std::shared_ptr<const PlacementRules> cached() const;
-  // Begins to read the rules, unless an earlier call is still doing so. Does not block.
-  void refresh();
+  // Brings cached() up to date, unless an earlier call is still doing so.
+  coro::Task<> refresh();
   // Writes the rules if the last read has found that the store lacks changes.
   coro::Task<> repair();
 
@@ -62,9 +68,9 @@ class GOAKT_INTERNAL_API SharedRules {
   coro::Task<Result<PlacementRules>> fetch();
   // Changes the rules atomically. `change` gets them with the next revision, again if another
   // member has changed them meanwhile, and returns false to leave them as they are. That is also
-  // the result. Blocks. Errors: those of the store; invalid_argument if the rules become too large.
-  // It waits for the backup, but succeeds without it: operators must be able to act while the
-  // database is down.
+  // the result. Blocks. Errors: those of the store; invalid_argument if a part of the rules grows
+  // beyond its budget. It waits for the backup, but succeeds without it: operators must be able to
+  // act while the database is down.
   [[nodiscard]] Result<bool> update(const Change& change);
   // The same for the coroutines of a strand.
   coro::Task<Result<bool>> apply(Change change);
@@ -72,7 +78,8 @@ class GOAKT_INTERNAL_API SharedRules {
  private:
   class Cache;
 
-  PlacementRules merged_with(const StoreEntry& entry) const;
+  // Returns the entry of the store, whose value is transferred only if it has changed.
+  coro::Task<Result<std::shared_ptr<const StoreEntry>>> load();
   coro::Task<> await_backup();
 
   const std::shared_ptr<Store> store_;

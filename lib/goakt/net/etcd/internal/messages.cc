@@ -57,8 +57,10 @@ std::vector<KeyValue> entries_of(const Json& range) {
   return entries;
 }
 
-Json read(const std::string& key) {
-  return {{"request_range", {{"key", base64_encode(key)}}}};
+Json read(const std::string& key, bool omits_value = false) {
+  Json range = {{"key", base64_encode(key)}};
+  if (omits_value) range["keys_only"] = true;
+  return {{"request_range", std::move(range)}};
 }
 
 // Returns the first key behind all keys that start with `prefix`. "\0" means: no end.
@@ -108,9 +110,9 @@ Json operation(const Transaction& transaction) {
 
 }  // namespace
 
-std::string encode_gets(std::span<const std::string> keys) {
+std::string encode_gets(std::span<const KeyRead> keys) {
   Json reads = Json::array();
-  for (const std::string& key : keys) reads.push_back(read(key));
+  for (const KeyRead& one : keys) reads.push_back(read(one.key, one.omits_value));
   return Json{{"success", std::move(reads)}}.dump();
 }
 

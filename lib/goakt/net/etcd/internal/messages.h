@@ -16,8 +16,13 @@
 // that parse return an error for any text that is not the expected response.
 namespace goakt::etcd {
 
+struct KeyRead {
+  std::string key;
+  bool omits_value = false;
+};
+
 // Reads several keys at once.
-std::string encode_gets(std::span<const std::string> keys);
+std::string encode_gets(std::span<const KeyRead> keys);
 // Returns an element for each key.
 [[nodiscard]] Result<std::vector<std::optional<KeyValue>>> decode_gets(std::string_view body,
                                                                        std::size_t keys);
