@@ -291,7 +291,8 @@ def behind_nat(folder, source):
                       for place in ((shared, 0, 1000), (shared, 1, 2000), (single, 0, 0))]
         flags = joining_flags(folder, stack, source, containers[0].seed, server)
         nodes = [stack.enter_context(Node(folder / str(number), "--cluster", *jobs.FLAGS, *flags, *container.flags,
-                                          preexec_fn=container.enter)).ready() for number, container in enumerate(containers)]
+                                          "--admin.listen=127.0.0.1:4258", preexec_fn=container.enter)).ready()
+                 for number, container in enumerate(containers)]
         yield nodes, containers
 
 
@@ -303,6 +304,8 @@ def test_nodes_behind_nat_announce_their_published_addresses(folder):
         for number, container in enumerate(containers):
             member = members(nodes[0])[container.id]
             assert {name: member[f"{name}Port"] for name in PORTS} == container.ports
+            # The console links to this port, which is not that of the node if NAT translates ports.
+            assert member.get("adminPort") == (4258 if container.ports == PORTS else None)
             actor = json.loads(nodes[0].ctl("spawn", f"a{number}", "--kind", "demo.counter", "--node", container.id, "-o", "json"))
             assert actor["address"] == f"goakt://goakt@{container.host.address}:{container.ports['remoting']}/a{number}"
             assert [int(node.ctl("ask", actor["address"], "--int", "1", "--jq", ".message")) for node in nodes] == [1, 2, 3]

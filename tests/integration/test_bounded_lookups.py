@@ -7,9 +7,11 @@ import pathlib
 import select
 import socket
 import struct
+import time
 
 import pytest
 
+from support.admin import metric
 from support.cluster import members
 from support.discovery import providers
 from support.etcd import Etcd
@@ -17,7 +19,7 @@ from support.mounts import replacing
 from support.nats import Nats
 from support.node import Node
 from support.tokens import provider_flags
-from support.waiting import eventually
+from support.waiting import DEADLINE, eventually
 
 MAX_LOOKUPS_OF_PROVIDER = 64
 MAX_SEED_ATTEMPTS = 128
@@ -34,7 +36,7 @@ class Lan(contextlib.ExitStack):
     def __init__(self, folder, network):
         super().__init__()
         self.folder, self.hosts = folder, network.hosts
-        self.asked = set()
+        self.asked, self.lookups = set(), set()
         with self.hosts[3].entered():
             self.name_server, self.announcer = (self.enter_context(socket.socket(type=socket.SOCK_DGRAM)) for _ in range(2))
         self.name_server.bind((self.hosts[3].address, 53))
@@ -52,9 +54,11 @@ class Lan(contextlib.ExitStack):
             **options))
 
     def names_asked(self):
-        """Returns the first labels of the names in all queries so far."""
+        """Returns the first labels of the names in all queries so far. Each lookup has its own source port, which `lookups` collects."""
         with contextlib.suppress(BlockingIOError):
-            while query := self.name_server.recv(512):
+            while True:
+                query, source = self.name_server.recvfrom(512)
+                self.lookups.add(source)
                 self.asked.add(query[13:13 + query[12]].decode())
         return self.asked
 
@@ -88,6 +92,20 @@ def lan(folder, network):
 def count(node, what):
     """Returns the number of descriptors (`fd`) or threads (`task`)."""
     return len(list(pathlib.Path(f"/proc/{node.process.pid}/{what}").iterdir()))
+
+
+def reaches(node, limit, effect):
+    eventually(f"{limit} is counted", lambda: metric(node, f'goakt_limit_reached_total{{limit="{limit}",effect="{effect}"}}') > 0)
+
+
+def test_the_limits_of_discovery_are_counted(lan, folder):
+    (folder / "hosts").write_text("".join("127.1.%d.%d many.example\n" % divmod(number, 256) for number in range(1, 300)), encoding="ascii")
+    node = lan.start(0, "--discovery.providers=static,mdns", "--cluster.bootstrap-timeout=1s",
+                     "--discovery.static.hosts=many.example:3322").ready()
+    reaches(node, "discovered_addresses", "evicted")
+    reaches(node, "join_attempts", "delayed")
+    lan.announce(node, [f"silent{number}.example" for number in range(MAX_LOOKUPS_OF_PROVIDER + 1)])
+    reaches(node, "discovery_lookups", "delayed")
 
 
 @pytest.mark.long
@@ -139,6 +157,7 @@ SERVERS = {
     "store": ["--cluster.store=etcd", "--etcd.endpoints=silent.example:2379"],
     "etcd-control-plane": [*DATACENTER, "--datacenter.control-plane=etcd", "--etcd.endpoints=silent.example:2379"],
     "nats-control-plane": [*DATACENTER, "--datacenter.control-plane=nats", "--nats.servers=silent.example:4222"],
+    "postgres": ["--database=host=silent.example", "--state.timeout=10m"],
     "jwt": provider_flags("https://silent.example/keys"),
 }
 
@@ -169,6 +188,41 @@ def test_a_node_stops_during_the_lookup_of_a_nats_server_that_it_has_lost(lan, f
     node.stop()
 
 
+@pytest.mark.slow
+def test_the_attempts_to_reach_nats_share_one_lookup(lan):
+    with lan.hosts[1].socket() as other:
+        other.bind((lan.hosts[1].address, 4222))
+        other.listen()
+        other.settimeout(DEADLINE)
+        lan.start(0, "--discovery.providers=nats", f"--nats.servers=silent.example:4222,{lan.hosts[1].address}:4222")
+        # Each attempt tries both servers at most twice.
+        for _ in range(4):
+            other.accept()[0].close()
+    assert lan.names_asked() == {"silent"} and len(lan.lookups) == 1
+
+
+@pytest.mark.slow
+def test_discovery_returns_to_a_nats_server_whose_name_cannot_be_resolved_any_more(lan, folder):
+    with Nats(folder, host=lan.hosts[1]) as server:
+        node = lan.start(0, "--discovery.providers=nats", f"--nats.servers=known.example:{server.port}").ready()
+        eventually("the server is used", lambda: providers(node)[0]["addresses"])
+        (folder / "hosts").write_text("127.0.0.1 localhost\n", encoding="ascii")
+        server.kill()
+        node.said("discovery failed, retrying")
+        server.start()
+        node.said("discovery works again")
+
+
+@pytest.mark.timing
+def test_the_default_address_does_not_wait_for_a_slow_name_server(lan, folder):
+    with Node(folder, "--cluster", "--discovery.static.hosts=slow.example:3322", "--cluster.bootstrap-timeout=1s",
+              preexec_fn=lambda: [step() for step in (lan.hosts[0].enter, *lan.mounts)]) as node:
+        eventually("the lookup has begun", lambda: "slow" in lan.names_asked())
+        began = time.monotonic()
+        node.said("members on other machines cannot reach this node unless remoting.bind is set")
+        assert time.monotonic() - began < 4, "the choice among several addresses waits for five seconds, but this check must not"
+
+
 def test_a_node_stops_during_the_lookup_of_the_collector_of_traces(lan):
     node = lan.start(0, "--tracing.endpoint=http://silent.example:4318", "--tracing.sample-ratio=1", "--demo.kinds=true",
                      "--api.listen=127.0.0.1:8080").ready()
@@ -195,9 +249,10 @@ def test_silent_names_of_a_datacenter_delay_neither_another_nor_the_shutdown(lan
     with Etcd(folder, host=lan.hosts[1]) as etcd, lan.hosts[1].socket() as member:
         member.bind((lan.hosts[1].address, 50052))
         member.listen()
-        register("far", [f"silent{number}.example:50052" for number in range(MAX_ENDPOINTS)])
+        register("far", [f"silent{number}.example:50052" for number in range(MAX_ENDPOINTS + 1)])
         register("near", ["known.example:50052"])
         node = lan.start(0, *DATACENTER, "--datacenter.control-plane=etcd", f"--etcd.endpoints={etcd.endpoint}").ready()
         eventually("the lookups have begun", lambda: call("far") or len(lan.names_asked()) == MAX_ENDPOINTS)
         eventually("the other datacenter is dialled", lambda: call("near") or select.select([member], [], [], 0)[0])
+        reaches(node, "datacenter_endpoints", "evicted")
         node.stop()

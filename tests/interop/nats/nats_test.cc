@@ -279,6 +279,24 @@ TEST_CASE("the certificates of server and client are verified") {
   CHECK_FALSE(publish_error(others));
 }
 
+TEST_CASE("a server with a host name must prove that name instead of its address") {
+  const TestFolder folder;
+  for (const std::string subject : {"DNS:localhost", "IP:127.0.0.1"}) {
+    const net::Identity identity("server", nullptr, subject);
+    const std::string certificate = folder.write("server.pem", identity.certificate());
+    const NatsServer server("tls { cert_file: \"" + certificate + "\", key_file: \"" +
+                            folder.write("server.key", identity.key()) + "\" }\n");
+    NatsOptions options = options_for({&server});
+    options.client.tls.ca_file = certificate;
+    const bool has_name = subject == "DNS:localhost";
+    // This also waits for the server.
+    if (!has_name) REQUIRE(is_published(*node(1, options)));
+    const std::string url = server.url();
+    options.client.servers = {"localhost" + url.substr(url.rfind(':'))};
+    CHECK((has_name ? is_published(*node(1, options)) : !publish_error(options)));
+  }
+}
+
 TEST_CASE("a certificate can be replaced while the node runs") {
   const TestFolder folder;
   const auto write = [&] {
