@@ -280,7 +280,7 @@ paths:
       parameters:
         - {name: to, in: query, schema: {type: string}, description: KIND/NAME of the receiver}
         - {name: failed, in: query, schema: {type: boolean}, description: "only those of which an attempt has failed, including activities and dead letters"}
-        - {name: reminders, in: query, schema: {type: boolean}, description: only reminders}
+        - {name: reminders, in: query, schema: {type: boolean}, description: only reminders and the expiries of states}
         - {name: activities, in: query, schema: {type: boolean}, description: only activities and their unhandled outcomes}
         - {name: dead, in: query, schema: {type: boolean}, description: only dead letters}
         - {$ref: "#/components/parameters/limit"}
@@ -1293,7 +1293,9 @@ components:
         estimated: {type: boolean, description: "The tables are large, so actors, emptyRows, messages, reminders and idempotencyKeys are estimates."}
         emptyRows: {type: integer, minimum: 0, description: rows without a state}
         messages: {type: integer, minimum: 0, description: "waiting messages, without reminders"}
-        reminders: {type: integer, minimum: 0}
+        reminders: {type: integer, minimum: 0, description: "those that grains have set; a node of release 3.0 includes activities, expiries and the positions of projections"}
+        activities: {type: integer, minimum: 0, description: including outcomes that await their handlers}
+        expiries: {type: integer, minimum: 0, description: states with a time to live}
         failedMessages: {type: integer, minimum: 0, description: "messages and reminders that have failed and will be retried, without activities"}
         deadLetters: {type: integer, minimum: 0, description: messages and reminders that have used up their attempts}
         messageDelaySeconds: {type: number, minimum: 0, description: how long the oldest due message has been due}

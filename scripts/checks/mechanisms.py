@@ -87,6 +87,10 @@ RULES = [
           # These send its batches.
           "cluster/placement/io/placement_service.cc", "cluster/placement/io/grain_hand_over.cc")),
 
+    # Durable work (docs/design/073-typed-durable-work.md)
+    Rule(r'"(?:\.expiry|\.position|activity[:;]|goakt\.StoredActivity)|\b(?:due|message)\.number (?:<|<=|==) 0\b|\.number = -',
+         "let the codec of durable/storage/durable_work.h tell the type of a row", ("durable/storage/durable_work.cc",)),
+
     # Settings
     Rule(r"\bkCluster(?:Store|SplitBrainStrategy|Enabled)\b|\bkDatacenterEnabled\b", "ask the config::Topology", ("config/",)),
     Rule(r'\b(?:TypedKey<[\w:]+>|(?:Text|Number|Flag|Duration)Key|config::Key|config::find_key)(?: \w+)?[({](?:\.name = )?"',

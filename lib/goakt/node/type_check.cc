@@ -5,7 +5,7 @@
 #include "goakt/durable/activities/activity_factory.h"
 #include "goakt/durable/catalog/recorded_types.h"
 #include "goakt/durable/projections/projection.h"
-#include "goakt/durable/storage/activity_row.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/message_body.h"
 
@@ -81,7 +81,7 @@ std::set<std::string> replace_handlers(std::map<std::string, std::string>& versi
 std::string type_of_waiting(const storage::MessageRow& row) {
   const Result<storage::MessageBody> body = storage::decode_message_body(row.message.body);
   if (!body) return {};
-  if (StoredActivity activity; body->message.type == internal::kStoredActivityType &&
+  if (StoredActivity activity; storage::work::Activity::is_unfinished(body->message) &&
                                activity.ParseFromString(body->message.bytes))
     return kActivityLabel + activity.kind();
   return body->message.type;

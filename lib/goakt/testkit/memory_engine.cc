@@ -3,9 +3,11 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/net_effects.h"
+#include "goakt/durable/storage/overloaded.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
 #include "goakt/testkit/internal/memory_copy.h"
@@ -346,7 +348,12 @@ class MemoryConnection final : public Connection {
     for (const auto& [id, actor] : db_->actors)
       ++(actor.state.type.empty() ? status.empty_rows : status.actors);
     for (const auto& [key, row] : db_->messages.rows())
-      ++(row.message.reminder.empty() ? status.messages : status.reminders);
+      std::visit(
+          Overloaded{[&](const work::Message&) { ++status.messages; },
+                     [&](const work::Reminder&) { ++status.reminders; },
+                     [&](const work::Activity&) { ++status.activities; },
+                     [&](const work::Expiry&) { ++status.expiries; }, [](const work::Position&) {}},
+          work_of(row.message));
     return status;
   }
 

@@ -4,8 +4,8 @@
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/durable.h"
 #include "goakt/durable/storage/activation.h"
-#include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/delivery_failed.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/transactions/durability.h"
 #include "tests/simulation/state/races.h"
 
@@ -30,7 +30,6 @@ namespace {
 
 using goakt::Pid;
 using goakt::ReceiveContext;
-using goakt::internal::activity_of_reminder;
 using Number = google::protobuf::UInt64Value;      // a letter or an event
 using SlowNumber = google::protobuf::UInt32Value;  // a letter whose handler waits first
 
@@ -283,7 +282,9 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
 
   std::string reminder_name() { return scene_.one_of({"first", "second"}); }
 
-  std::string activity_row() { return goakt::internal::reminder_of_activity(reminder_name()); }
+  std::string activity_row() {
+    return goakt::storage::row_name(goakt::storage::work::Activity{reminder_name()});
+  }
 
   Id act(const Run& run, ReceiveContext& ctx) {
     const Id id = ledger_.add(run);
@@ -307,7 +308,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     if (run.refusal == ErrorCode::state_too_large)
       change().mutable_value()->append(Scene::kMaxSize, ' ');
     if (run.records) record(wrap<Number>(id));
-    if (const auto activity = activity_of_reminder(run.cancels); !activity.empty())
+    if (const auto activity = goakt::storage::activity_name(run.cancels); !activity.empty())
       cancel_activity(activity);
     else if (!run.cancels.empty())
       cancel_reminder(run.cancels);
@@ -325,7 +326,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   void store(const Letter& letter, const M& message);
 
   void start_errand(Id letter) {
-    start<Errand>(this, activity_of_reminder(ledger_.letter(letter).reminder),
+    start<Errand>(this, goakt::storage::activity_name(ledger_.letter(letter).reminder),
                   wrap<Number>(letter));
   }
 

@@ -2,8 +2,8 @@
 
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/durable.h"
-#include "goakt/durable/storage/activity_row.h"
 #include "goakt/durable/storage/delivery_failed.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
@@ -278,7 +278,7 @@ bool Ledger::is_work_owed(ActorIndex actor) const {
   const TimePoint end = *actors_[actor].expiry;
   const auto rows = *connection_->list_messages({.id = id_of(actor), .limit = kAllRows});
   return std::ranges::any_of(rows, [&](const db::MessageRow& row) {
-    if (row.is_dead_letter || row.message.reminder == db::Expiry::kReminder) return false;
+    if (row.is_dead_letter || db::is_row_of<db::work::Expiry>(row.message.reminder)) return false;
     const Letter& work = letter(letter_in(row));
     const TimePoint due = time_in_world(row.due);
     return work.is_activity || row.message.attempts > 0 || due < end ||
@@ -425,7 +425,7 @@ std::set<Id> Ledger::read_messages() {
   for (const db::MessageRow& row : rows) {
     if (row.id == kProjectionId) continue;
     if (actor_of(row.id).expired != 0 && !row.message.reminder.empty()) continue;
-    if (row.message.reminder == db::Expiry::kReminder) {
+    if (db::is_row_of<db::work::Expiry>(row.message.reminder)) {
       require(!std::exchange(expiries[index_of(row.id)], time_in_world(row.due)), "expiry",
               "a state has two expiries");
       continue;
@@ -436,8 +436,7 @@ std::set<Id> Ledger::read_messages() {
     if (letter(id).recurs) check_recurrence(id, row);
     if (!letter(id).is_activity)
       check_attempts(id, row);
-    else if (db::decode_message_body(row.message.body)->message.type ==
-             goakt::internal::kStoredActivityType)
+    else if (db::work::Activity::is_unfinished(db::decode_message_body(row.message.body)->message))
       without_outcome_.insert(id);
   }
   for (ActorIndex actor = 0; actor < kMaxActors; ++actor)

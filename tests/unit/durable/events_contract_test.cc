@@ -1,6 +1,6 @@
 // The feed and the histories of actors, on all engines.
 
-#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/projection_position.h"
 #include "tests/unit/durable/contract.h"
 
@@ -93,9 +93,8 @@ ON_EACH_ENGINE("retention stops at the slowest projection, up to the maximum age
 }
 
 ON_EACH_ENGINE("the load of an expiring state returns the messages that wait for it") {
-  Writer(db, "a/2").commit({{Effect::Op::remind, std::string(Expiry::kReminder), 3'600'000},
-                            {Effect::Op::send, "a/2"},
-                            {Effect::Op::send, "a/1"}});
+  Writer(db, "a/2").commit(
+      {add_row(work::Expiry{}, 1h), {Effect::Op::send, "a/2"}, {Effect::Op::send, "a/1"}});
   const std::string_view ids[] = {"a/1", "a/2"};
   CHECK(value_of(db.load(ids)).at(1).waiting.empty());
   store.pass(2h);
@@ -103,7 +102,7 @@ ON_EACH_ENGINE("the load of an expiring state returns the messages that wait for
   CHECK(rows.at(0).waiting.empty());
   REQUIRE(rows.at(1).waiting.size() == 2);
   const WaitingMessage &expiry = rows[1].waiting[0], &sent = rows[1].waiting[1];
-  CHECK(expiry.reminder == Expiry::kReminder);
+  CHECK(is_row_of<work::Expiry>(expiry.reminder));
   CHECK((sent.reminder.empty() && sent.due < expiry.due && !sent.has_failed));
 }
 

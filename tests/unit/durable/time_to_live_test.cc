@@ -74,7 +74,7 @@ TEST_CASE_FIXTURE(Expiring, "an expired state is removed without a message, and 
   kit.advance(2s);
   CHECK(!kit.is_active(clerk));
   const storage::StoreStatus status = *database->connection->status();
-  CHECK(status.actors + status.empty_rows + status.reminders == 0);
+  CHECK(status.actors + status.empty_rows + status.reminders + status.expiries == 0);
 }
 
 TEST_CASE_FIXTURE(Expiring, "a grain that stays active loses its state, too") {

@@ -11,6 +11,11 @@
 
 namespace goakt {
 
+namespace internal {
+// Begins the name of the actor that runs one attempt.
+inline constexpr std::string_view kAttemptActorPrefix = "GoAktActivity-";
+}  // namespace internal
+
 class ActorSystem;
 
 enum class AttemptEnd : std::uint8_t {

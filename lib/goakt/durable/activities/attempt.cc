@@ -13,9 +13,9 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/uuid.h"
 #include "goakt/durable/activities/activity_kinds.h"
+#include "goakt/durable/activities/activity_metrics.h"
 #include "goakt/durable/activities/error_marks.h"
 #include "goakt/durable/activities/open_http_request.h"
-#include "goakt/durable/storage/activity_row.h"
 
 #include <chrono>
 #include <typeinfo>

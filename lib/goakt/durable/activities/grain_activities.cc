@@ -12,7 +12,7 @@
 #include "goakt/durable/activities/attempt.h"
 #include "goakt/durable/activities/error_marks.h"
 #include "goakt/durable/durable.h"
-#include "goakt/durable/storage/activity_row.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/failed_attempt.h"
 #include "goakt/durable/storage/stable_id.h"
 
@@ -52,7 +52,7 @@ storage::Value new_activity(std::string_view kind, std::string_view nonce, stora
   stored.set_id(storage::activity_id(nonce));
   stored.mutable_request()->set_type_url(std::string(kTypeUrlPrefix) + request.type);
   stored.mutable_request()->set_value(std::move(request.bytes));
-  return {std::string(kStoredActivityType), stored.SerializeAsString()};
+  return storage::work::Activity::unfinished(stored.SerializeAsString());
 }
 
 void add_replacement(std::vector<Effect>& effects, Effect row) {
@@ -74,7 +74,7 @@ struct GrainActivities::Entry {
   }
 
   Effect row(Duration delay) const {
-    return row_with({std::string(kStoredActivityType), stored.SerializeAsString()}, delay);
+    return row_with(storage::work::Activity::unfinished(stored.SerializeAsString()), delay);
   }
 
   // If an activity is repeated after a restore, its notice may have another count of attempts or
@@ -114,7 +114,7 @@ struct GrainActivities::Entry {
 
   template <class Notice>
   storage::Value with_activity(Notice notice) const {
-    notice.set_name(std::string(activity_of_reminder(reminder)));
+    notice.set_name(std::string(storage::activity_name(reminder)));
     notice.set_kind(stored.kind());
     notice.set_id(stored.id());
     *notice.mutable_request() = stored.request();
@@ -176,10 +176,11 @@ void GrainActivities::replace_row(const std::string& reminder, std::optional<Eff
 void GrainActivities::on_effects(std::vector<Effect>& effects) {
   for (Effect& effect : effects) {
     if (effect.op == Effect::Op::forget) cancel(effect.key);
-    if (effect.op != Effect::Op::remind || activity_of_reminder(effect.key).empty()) continue;
+    if (effect.op != Effect::Op::remind || !storage::is_row_of<storage::work::Activity>(effect.key))
+      continue;
     Result<storage::MessageBody> body = storage::decode_message_body(effect.body);
     GOAKT_ASSERT(body.has_value());
-    if (body->message.type != kStoredActivityType) continue;  // It is an outcome.
+    if (!storage::work::Activity::is_unfinished(body->message)) continue;
     // If this node cannot run it, the row stays due, and on_due() reports that.
     if (auto entry = read(effect.key, *std::move(body))) effect = admit(*std::move(entry));
   }
@@ -280,7 +281,7 @@ Effect GrainActivities::begin_attempt(Entry& entry, SlotPtr slot) {
   stored.set_attempts(stored.attempts() + 1);
   stored.set_running(true);
   stored.set_waits(0);
-  AttemptInfo info{stored.id(), std::string(activity_of_reminder(entry.reminder)),
+  AttemptInfo info{stored.id(), std::string(storage::activity_name(entry.reminder)),
                    grain_id_of(cell_), stored.attempts()};
   if (!entry.context.empty()) info.context = make_context(entry.context);
   entry.ticket.reset();
@@ -319,15 +320,16 @@ void GrainActivities::record_failure(const Entry& entry, const Error& error) {
   if (is_accepted && http.status == 0) http.status = acceptance_in(error).status();
   const ContextRef context =
       make_context(entry.context, {.http_request_id = entry.http_request_id});
-  host_.record_failure({.kind = storage::Failure::Kind::activity,
-                        .name = std::string(activity_of_reminder(entry.reminder)),
-                        .message_type = entry.kind->factory()->request->name,
-                        .attempt = entry.stored.attempts(),
-                        .error_type = std::string(is_accepted ? kAcceptedErrorType : ""),
-                        .http_request = std::move(http.request),
-                        .http_status = http.status,
-                        .http_body = std::move(http.body)},
-                       error, context.get());
+  host_.record_failure(
+      {.kind = storage::Failure::Kind::activity,
+       .name = std::string(storage::activity_name(entry.reminder)),
+       .message_type = entry.kind->factory()->request->name,
+       .attempt = entry.stored.attempts(),
+       .error_type = std::string(is_accepted ? storage::Failure::kAcceptedErrorType : ""),
+       .http_request = std::move(http.request),
+       .http_status = http.status,
+       .http_body = std::move(http.body)},
+      error, context.get());
 }
 
 void GrainActivities::conclude(const Entry& entry, storage::Value message) {

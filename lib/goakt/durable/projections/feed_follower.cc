@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/stable_id.h"
 
 #include <algorithm>
@@ -18,10 +19,8 @@ using storage::ProjectionPosition;
 
 Result<std::shared_ptr<FeedFollower>> FeedFollower::start(Host host, const storage::Loaded& row) {
   ProjectionPosition position;
-  const auto stored =
-      std::ranges::find_if(row.reminders, [](const storage::StoredReminder& reminder) {
-        return reminder.name == ProjectionPosition::kReminder;
-      });
+  const auto stored = std::ranges::find_if(
+      row.reminders, storage::is_row_of<storage::work::Position>, &storage::StoredReminder::name);
   if (stored != row.reminders.end()) {
     GOAKT_TRY(position, ProjectionPosition::decode(stored->schedule));
   }
@@ -183,7 +182,7 @@ void FeedFollower::store_position(storage::Transaction& changes) {
 }
 
 void FeedFollower::renew(storage::Save& save) {
-  const storage::DueMessage stored{.reminder = std::string(ProjectionPosition::kReminder)};
+  const storage::DueMessage stored{.reminder = storage::row_name(storage::work::Position{})};
   const auto removes_it = [&](const storage::Effect& effect) { return forgets(effect, stored); };
   if (std::ranges::any_of(save.effects, removes_it)) save.effects.push_back(position_.reminder());
   is_removed_ = false;

@@ -94,10 +94,14 @@ inline std::chrono::seconds retry_delay(int earlier_failures) {
   return std::chrono::seconds(earlier_failures < 10 ? 1 << earlier_failures : 600);
 }
 
-// A load returns at most one reminder more than this, which shows that there are too many.
+// A load returns all reminders of a grain, or more than this, which shows that there are too many.
 inline constexpr std::size_t kMaxLoadedReminders = 10'000;
+// Likewise for its activities, unless it has too many reminders.
+inline constexpr std::size_t kMaxLoadedActivities = 10'000;
+// Has room for both, for an expiry, a position and one more row; see rest_of_load().
+inline constexpr std::size_t kMaxLoadedNames = kMaxLoadedReminders + kMaxLoadedActivities + 3;
 
-// A reminder without its message.
+// A row that has a name, without its message. For its type, see durable_work.h.
 struct StoredReminder {
   std::string name;             // Effect::key
   WallTime due{};               // see MessageRow::due
@@ -134,7 +138,7 @@ struct Loaded {
   bool has_more_keys = false;  // than that
   // Distinguishes the row from earlier and later ones of the actor. It is greater for newer rows.
   std::int64_t created = 0;
-  // The actor's reminders, in the bytewise order of their names; see kMaxLoadedReminders.
+  // The actor's rows that have names, in the bytewise order of these; see kMaxLoadedReminders.
   std::vector<StoredReminder> reminders = {};
   WallTime now{};  // by the database's clock
   // The actor's messages with the lowest numbers. They are read only if Expiry::is_due().
@@ -318,8 +322,10 @@ struct StoreStatus {
   std::string version;          // of the database, for example "SQLite 3.40.1"
   std::int64_t actors = 0;      // rows with a state
   std::int64_t empty_rows = 0;  // rows without one
-  std::int64_t messages = 0;    // without reminders
+  std::int64_t messages = 0;    // that were sent
   std::int64_t reminders = 0;   // including those that are not due
+  std::int64_t activities = 0;  // including outcomes that await their handlers
+  std::int64_t expiries = 0;    // states with a time to live
   std::int64_t last_event = 0;  // the highest position that was assigned
   std::int64_t keys = 0;        // idempotency keys, including expired ones that are still stored
   bool is_estimate = false;     // A table is too large to be counted.

@@ -1,50 +1,19 @@
 #include "goakt/durable/storage/expiry.h"
 
 #include "goakt/base/checked_time.h"
-#include "goakt/durable/storage/activity_row.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
-#include <optional>
-#include <string>
+#include <variant>
 
 namespace goakt::storage {
 
 namespace {
 
-constexpr std::chrono::milliseconds kLongestTimeToLive = std::chrono::years(100);
-
-// What the reminder says. Its schedule is the time to live with which it was set, in milliseconds.
-// During a delay, `end` and `limit` follow, in nanoseconds since 1970.
-struct StoredExpiry {
-  std::chrono::milliseconds promised{};
-  WallTime end{};                      // of that time
-  std::optional<WallTime> limit = {};  // of the delay
-
-  static StoredExpiry of(const StoredReminder& reminder) {
-    std::string_view text = reminder.schedule;
-    const auto next_number = [&text] {
-      std::int64_t number = 0;
-      const char* const rest = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
-      text.remove_prefix(std::min(text.size(), static_cast<std::size_t>(rest - text.data()) + 1));
-      return std::max<std::int64_t>(number, 0);
-    };
-    const auto promised = std::min(std::chrono::milliseconds(next_number()), kLongestTimeToLive);
-    if (text.empty()) return {promised, reminder.due};
-    const WallTime end{Duration(next_number())};
-    return {promised, end, WallTime(Duration(next_number()))};
-  }
-
-  // Requires a limit.
-  std::string schedule() const {
-    return std::to_string(promised.count()) + " " + std::to_string(end.time_since_epoch().count()) +
-           " " + std::to_string(limit->time_since_epoch().count());
-  }
-};
-
-bool names_activity(std::string_view reminder) {
-  return !internal::activity_of_reminder(reminder).empty();
+// Returns null if the state has none.
+const StoredReminder* row_of_expiry(const Loaded& row) {
+  const bool has_one = !row.reminders.empty() && is_row_of<work::Expiry>(row.reminders[0].name);
+  return has_one ? &row.reminders[0] : nullptr;
 }
 
 // A message that is sent at the very end of a state is one for the next state.
@@ -53,8 +22,9 @@ bool was_due_by(const WaitingMessage& message, WallTime end) {
 }
 
 bool is_owed_at(const WaitingMessage& message, WallTime end) {
-  return message.reminder != Expiry::kReminder &&
-         (was_due_by(message, end) || message.has_failed || names_activity(message.reminder));
+  return !is_row_of<work::Expiry>(message.reminder) &&
+         (was_due_by(message, end) || message.has_failed ||
+          is_row_of<work::Activity>(message.reminder));
 }
 
 // Returns the changes that remove a state and its reminders. Those that were owed to it in vain
@@ -70,7 +40,8 @@ Transaction erasure_of(const Loaded& row, WallTime end) {
     changes.effects.push_back(
         {Effect::Op::give_up, "the state of the grain has expired", message.number});
   }
-  if (kept.empty() || row.reminders.size() > kMaxLoadedReminders)
+  if (kept.empty() || count_rows<work::Reminder>(row.reminders) > kMaxLoadedReminders ||
+      count_rows<work::Activity>(row.reminders) > kMaxLoadedActivities)
     return {.state = Value(), .effects = {Effect{Effect::Op::forget}}};
   for (const StoredReminder& reminder : row.reminders)
     if (!kept.contains(reminder.name))
@@ -78,52 +49,56 @@ Transaction erasure_of(const Loaded& row, WallTime end) {
   return changes;
 }
 
-Effect forget_expiry() {
-  return {Effect::Op::forget, std::string(Expiry::kReminder)};
-}
-
 }  // namespace
 
+bool Expiry::is_due(const Loaded& row) {
+  const StoredReminder* const stored = row_of_expiry(row);
+  if (stored == nullptr) return false;
+  return stored->due <= row.now || std::get<work::Expiry>(work_of(*stored)).delay.has_value();
+}
+
 Expiry::Expiry(Duration time_to_live)
-    : time_to_live_(std::chrono::ceil<std::chrono::milliseconds>(
-          std::clamp<Duration>(time_to_live, Duration::zero(), kLongestTimeToLive))) {}
+    : time_to_live_(std::chrono::ceil<std::chrono::milliseconds>(std::clamp<Duration>(
+          time_to_live, Duration::zero(), work::Expiry::kLongestTimeToLive))) {}
 
 Transaction Expiry::on_load(Loaded& row, TimePoint now) {
   deadline_ = TimePoint::max();
   delay_.reset();
-  const StoredReminder* const stored = reminder_in(row);
+  const StoredReminder* const stored = row_of_expiry(row);
   Transaction changes;
   if (!applies_to(row.state)) {
-    if (stored != nullptr) changes.effects.push_back(forget_expiry());
+    if (stored != nullptr) changes.effects.push_back(remove_row(work::Expiry{}));
     return changes;
   }
-  // Nothing says when a state without the reminder was changed, so its time begins now.
-  const auto [promised, promised_end, stored_limit] =
-      stored ? StoredExpiry::of(*stored) : StoredExpiry{.end = row.now};
+  // Nothing says when a state without the row was changed, so its time begins now.
+  const auto [promised, stored_delay] =
+      stored ? std::get<work::Expiry>(work_of(*stored)) : work::Expiry{};
+  const WallTime promised_end = stored_delay ? stored_delay->end : stored ? stored->due : row.now;
   const Duration age = saturated_sum(promised, row.now - promised_end);
   // During an update, a longer time may be that of a newer version, and an erasure is final.
   const std::chrono::milliseconds lifetime = std::max(time_to_live_, promised);
   if (age >= lifetime) {
     const WallTime end = promised_end + (lifetime - promised);
-    const WallTime limit = stored_limit.value_or(row.now + kLongestDelay);
-    if (row.now < limit) begin_delay(row, end, StoredExpiry{lifetime, end, limit}.schedule());
+    const WallTime limit = stored_delay ? stored_delay->limit : row.now + kLongestDelay;
+    if (row.now < limit) begin_delay(row, {lifetime, work::Expiry::Delay{end, limit}});
     if (!delay_) {
       row.state = {};
       return erasure_of(row, end);
     }
     deadline_ = time_after(now, limit - row.now);
-    if (stored->due < limit) set_reminder(changes.effects, limit - row.now);
+    if (stored->due < limit) set_row(changes.effects, limit - row.now);
     return changes;
   }
   const Duration left = saturated_sum(lifetime, -age);
   deadline_ = time_after(now, left);
-  if (promised < time_to_live_) set_reminder(changes.effects, left);
+  if (promised < time_to_live_) set_row(changes.effects, left);
   return changes;
 }
 
 // Has no effect unless work is owed.
-void Expiry::begin_delay(const Loaded& row, WallTime end, std::string schedule) {
-  Delay delay{std::move(schedule), {}, {}};
+void Expiry::begin_delay(const Loaded& row, const work::Expiry& stored) {
+  const WallTime end = stored.delay->end;
+  Delay delay{stored, {}, {}};
   for (const WaitingMessage& message : row.waiting) {
     if (!is_owed_at(message, end)) continue;
     const WorkKey key = key_of(message.reminder, message.number);
@@ -148,11 +123,11 @@ bool Expiry::is_last_attempt(const DueMessage& message, TimePoint now) const {
 void Expiry::follow_owed_work(std::vector<Effect>& effects) {
   for (const Effect& effect : effects) {
     if (effect.op == Effect::Op::forget) settle({.reminder = effect.key}, Effect::Op::done);
-    if (effect.op == Effect::Op::remind && names_activity(effect.key))
+    if (effect.op == Effect::Op::remind && is_row_of<work::Activity>(effect.key))
       delay_->owed.insert(key_of(effect.key, 0));
   }
   if (!delay_->owed.empty()) return;
-  set_reminder(effects, Duration::zero());
+  set_row(effects, Duration::zero());
   deadline_ = TimePoint::min();
   delay_.reset();
 }
@@ -164,16 +139,13 @@ void Expiry::on_write(const Value& state, const Clock& clock) {
 
 // Whatever erases a state also removes all reminders.
 void Expiry::renew(Save& save) const {
-  if (save.state && applies_to(*save.state)) set_reminder(save.effects, time_to_live_);
+  if (save.state && applies_to(*save.state)) set_row(save.effects, time_to_live_);
 }
 
-void Expiry::set_reminder(std::vector<Effect>& effects, Duration left) const {
-  effects.push_back(forget_expiry());
-  effects.push_back(
-      {.op = Effect::Op::remind,
-       .key = std::string(kReminder),
-       .number = std::chrono::ceil<std::chrono::milliseconds>(left).count(),
-       .schedule = delay_ ? delay_->schedule : std::to_string(time_to_live_.count())});
+void Expiry::set_row(std::vector<Effect>& effects, Duration left) const {
+  const Work expiry = delay_ ? delay_->stored : work::Expiry{time_to_live_};
+  effects.push_back(remove_row(expiry));
+  effects.push_back(add_row(expiry, left));
 }
 
 }  // namespace goakt::storage

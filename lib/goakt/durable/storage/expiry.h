@@ -1,7 +1,9 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/durable/storage/activation.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/engine.h"
 
 #include <chrono>
@@ -17,32 +19,26 @@ namespace goakt::storage {
 
 // The time to live of one actor's state, without I/O.
 //
-// It is a reminder that each change of the state sets again, and that no handler gets. Only a load
-// lets a state expire, by the clock of the database; an actor that is running at that time loads
-// its state again. So the result does not depend on whether the actor was active.
+// It is a work::Expiry that each change of the state sets again, and that no handler gets. Only a
+// load lets a state expire, by the clock of the database; an actor that is running at that time
+// loads its state again. So the result does not depend on whether the actor was active.
 //
 // An expiry is delayed, for kLongestDelay at most, while work is owed to the state: messages and
 // reminders that were due before its end or wait for a retry, and activities.
 class Expiry {
  public:
-  // The name of the reminder. No actor can use it, and it sorts before all that actors can use.
-  static constexpr std::string_view kReminder = ".expiry";
   // It counts from the first load that finds owed work, so an outage before does not use it up. No
   // retry_delay() is longer.
   static constexpr std::chrono::minutes kLongestDelay{10};
 
   // Returns true if the stored time to live has ended, so that on_load() needs Loaded::waiting.
-  static bool is_due(const Loaded& row) {
-    const StoredReminder* const stored = reminder_in(row);
-    return stored != nullptr &&
-           (stored->due <= row.now || stored->schedule.find(' ') != std::string::npos);
-  }
+  GOAKT_INTERNAL_API static bool is_due(const Loaded& row);
 
   // A time of zero stands for a kind whose state does not expire.
   explicit Expiry(Duration time_to_live);
 
   // Returns the first changes of an activation. If the state has expired, they erase it, and it is
-  // removed from `row`. Otherwise they adapt the reminder to a delay, or to a kind whose time has
+  // removed from `row`. Otherwise they adapt the row to a delay, or to a kind whose time has
   // changed.
   Transaction on_load(Loaded& row, TimePoint now);
   // Notes the effect `done`, `fail` or `give_up` for a message. Call it before on_step().
@@ -54,7 +50,7 @@ class Expiry {
     if (delay_) follow_owed_work(changes.effects);
   }
 
-  // Sets the reminder again if the save has a state, once for all the steps that it covers.
+  // Sets the row again if the save has a state, once for all the steps that it covers.
   void renew(Save& save) const;
 
   // Returns true if the actor must load its state again before it handles a message.
@@ -77,16 +73,10 @@ class Expiry {
 
   // An expiry that waits for owed work.
   struct Delay {
-    std::string schedule;  // of the reminder
+    work::Expiry stored;
     std::set<WorkKey> owed;
     std::set<WorkKey> untried;  // those of them that are due, and have not failed
   };
-
-  static const StoredReminder* reminder_in(const Loaded& row) {
-    return !row.reminders.empty() && row.reminders.front().name == kReminder
-               ? &row.reminders.front()
-               : nullptr;
-  }
 
   static WorkKey key_of(const std::string& reminder, std::int64_t number) {
     return {reminder, reminder.empty() ? number : 0};
@@ -99,9 +89,9 @@ class Expiry {
   }
 
   void on_write(const Value& state, const Clock& clock);
-  void begin_delay(const Loaded& row, WallTime end, std::string schedule);
+  void begin_delay(const Loaded& row, const work::Expiry& stored);
   void follow_owed_work(std::vector<Effect>& effects);
-  void set_reminder(std::vector<Effect>& effects, Duration left) const;
+  void set_row(std::vector<Effect>& effects, Duration left) const;
 
   const std::chrono::milliseconds time_to_live_;
   TimePoint deadline_ = TimePoint::max();

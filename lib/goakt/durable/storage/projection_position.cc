@@ -1,6 +1,7 @@
 #include "goakt/durable/storage/projection_position.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/failed_attempt.h"
 
 #include <algorithm>
@@ -50,7 +51,7 @@ void ProjectionPosition::stop(std::string event_type, const Error& error) {
 }
 
 Effect ProjectionPosition::removal() {
-  return {Effect::Op::forget, std::string(kReminder)};
+  return remove_row(work::Position{});
 }
 
 Effect ProjectionPosition::reminder() const {
@@ -62,10 +63,7 @@ Effect ProjectionPosition::reminder() const {
         .set("attempts", failure->attempts);
   const std::chrono::milliseconds delay =
       failure ? std::min(retry_delay(failure->attempts - 1), kLongestProjectionRetry) : kNeverDue;
-  return {.op = Effect::Op::remind,
-          .key = std::string(kReminder),
-          .number = delay.count(),
-          .schedule = json.dump()};
+  return add_row(work::Position{json.dump()}, delay);
 }
 
 }  // namespace goakt::storage

@@ -15,12 +15,9 @@ namespace goakt::storage {
 
 // How far a projection has followed the feed. Plain value.
 //
-// It is stored as the schedule of a reminder that no handler gets, so a load reads it and a save
-// replaces it. That reminder becomes due only if the projection has stopped, and begins the retry.
+// It is stored as a work::Position, which a load reads and a save replaces, and which no handler
+// gets. That row becomes due only if the projection has stopped, and begins the retry.
 struct GOAKT_INTERNAL_API ProjectionPosition {
-  // The name of the reminder. No actor can use it.
-  static constexpr std::string_view kReminder = ".position";
-
   // Why the projection cannot get past next().
   struct Failure {
     std::string event_type;  // empty if the feed does not continue there

@@ -1,7 +1,6 @@
 #include "goakt/durable/storage/repair.h"
 
-#include "goakt/durable/storage/expiry.h"
-#include "goakt/durable/storage/projection_position.h"
+#include "goakt/durable/storage/durable_work.h"
 
 #include <algorithm>
 #include <string_view>
@@ -33,7 +32,7 @@ Result<std::optional<MessageRow>> find_message(Connection& database, const std::
 
 // A projection that kept its state and lost its position would count each event again.
 Status check_removable(std::string_view reminder) {
-  if (reminder != ProjectionPosition::kReminder) return {};
+  if (!is_row_of<work::Position>(reminder)) return {};
   return unexpected(
       Error(ErrorCode::invalid_argument, "the position of a projection cannot be removed alone")
           .with_hint("use goaktctl projection skip, or goaktctl projection reset"));
@@ -47,8 +46,7 @@ Repair put_state(const std::string& id, std::int64_t version, Value state) {
     return (row ? row->version : 0) == version;
   };
   // The next load begins the time to live again.
-  return {
-      id, has_version, std::move(state), {{Effect::Op::forget, std::string(Expiry::kReminder)}}};
+  return {id, has_version, std::move(state), {remove_row(work::Expiry{})}};
 }
 
 Repair delete_state(const std::string& id) {

@@ -9,7 +9,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/span.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/durable/storage/activity_row.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/failed_attempt.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
@@ -37,7 +37,8 @@ namespace goakt::internal {
 namespace {
 
 bool is_activity(const storage::DueMessage& due, const storage::MessageBody& body) {
-  return !activity_of_reminder(due.reminder).empty() && body.message.type == kStoredActivityType;
+  return storage::is_row_of<storage::work::Activity>(due.reminder) &&
+         storage::work::Activity::is_unfinished(body.message);
 }
 
 // An event passes for a due message whose number is its negative position in the feed.
@@ -196,18 +197,19 @@ Envelope* Durability::begin_due_message() {
   if (has_unstored_outcome()) return begin_unstored_outcome();
   if (!activation_->has_message()) return begin_event();
   storage::DueMessage due = activation_->take_message();
-  if (follower_ && due.reminder == storage::ProjectionPosition::kReminder) {
+  if (follower_ && storage::is_row_of<storage::work::Position>(due.reminder)) {
     end_step(follower_->retry(due));
     return nullptr;
   }
-  if (due.reminder == storage::Expiry::kReminder || expiry_.has_passed(cell_.system->clock)) {
+  if (storage::is_row_of<storage::work::Expiry>(due.reminder) ||
+      expiry_.has_passed(cell_.system->clock)) {
     reload();  // The message stays in its row.
     return nullptr;
   }
   Result<Message> message = storage::decode_message_body(due.body).and_then(
       [&](storage::MessageBody body) -> Result<Message> {
         GOAKT_CHECK(check_zone_of_run(due));
-        if (!due.reminder.empty() && activity_of_reminder(due.reminder).empty())
+        if (storage::is_row_of<storage::work::Reminder>(due.reminder))
           begin_new_trace(*cell_.system->facade, kind_.name, body.context);
         if (!is_activity(due, body)) return read_stored(std::move(body));
         return use_activities().on_due(due, std::move(body)).map([] { return Message(); });

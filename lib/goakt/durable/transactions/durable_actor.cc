@@ -4,7 +4,7 @@
 #include "goakt/base/random.h"
 #include "goakt/durable/activities/grain_activities.h"
 #include "goakt/durable/durable.h"
-#include "goakt/durable/storage/activity_row.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
 #include "goakt/durable/transactions/durability.h"
@@ -185,22 +185,23 @@ void DurableActor::remove_reminder(std::string_view name) {
 void DurableActor::add_activity(std::string_view name, std::string_view kind,
                                 const Message& request) {
   Durability& durability = Durability::of_handler(*this);
-  storage::MessageBody body = durability.body_of(reminder_of_activity(name), request, 0);
+  const storage::work::Activity activity{name};
+  storage::MessageBody body = durability.body_of(storage::row_name(activity), request, 0);
   body.message = new_activity(kind, std::exchange(body.nonce, {}), std::move(body.message));
   remove_activity(name);
   durability.use_activities();
-  durability.add_effect({Op::remind, reminder_of_activity(name), 0, encode(body)});
+  durability.add_effect(storage::add_row(activity, Duration::zero(), encode(body)));
 }
 
 void DurableActor::remove_activity(std::string_view name) {
   Durability& durability = Durability::of_handler(*this);
   check_row_name(name, "an activity");
-  durability.add_effect({Op::forget, reminder_of_activity(name)});
+  durability.add_effect(storage::remove_row(storage::work::Activity{name}));
 }
 
 std::string_view DurableActor::ended_activity() const {
   const storage::DueMessage* const due = durability_ ? durability_->due_message() : nullptr;
-  return due != nullptr ? activity_of_reminder(due->reminder) : std::string_view();
+  return due != nullptr ? storage::activity_name(due->reminder) : std::string_view();
 }
 
 void DurableActor::add_deferral(std::string& handle) {

@@ -2,36 +2,23 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
-#include "goakt/base/names.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/recurrence.h"
 
 #include <algorithm>
 #include <chrono>
-#include <string_view>
 #include <utility>
 
 namespace goakt::internal {
 
-namespace {
-
-// The runtime's own reminders, such as .expiry, .position and activity:NAME, have names that
-// remind() and cancel_reminder() refuse.
-bool is_internal_reminder(std::string_view name) {
-  return !names::check_user_actor(name);
-}
-
-}  // namespace
-
 Reminders::Reminders(const storage::Loaded& row, TimePoint now) {
   observe_clock(row.now, now);
-  is_complete_ =
-      !at_limit(Limit::listed_reminders, row.reminders.size() > storage::kMaxLoadedReminders);
   for (const storage::StoredReminder& stored : row.reminders)
     add(stored.name, {stored.due, stored.schedule, stored.is_dead_letter});
 }
 
 void Reminders::add(const std::string& name, Entry entry) {
-  if (!is_complete_ || is_internal_reminder(name)) return;
+  if (!is_complete_ || !storage::is_row_of<storage::work::Reminder>(name)) return;
   entries_.insert_or_assign(name, std::move(entry));
   is_complete_ = !at_limit(Limit::listed_reminders, entries_.size() > storage::kMaxLoadedReminders);
   if (!is_complete_) entries_.clear();

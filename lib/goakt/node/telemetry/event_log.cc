@@ -4,7 +4,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
-#include "goakt/durable/storage/activity_row.h"
+#include "goakt/durable/activities/activity_metrics.h"
 
 #include <charconv>
 #include <utility>

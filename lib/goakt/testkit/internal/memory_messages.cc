@@ -1,11 +1,12 @@
 #include "goakt/testkit/internal/memory_messages.h"
 
 #include "goakt/base/checked_time.h"
-#include "goakt/durable/storage/projection_position.h"
+#include "goakt/durable/storage/durable_work.h"
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <limits>
 #include <tuple>
 
 namespace goakt::storage {
@@ -186,12 +187,16 @@ std::vector<DueMessage> MemoryMessages::fetch(const Verify& verify, WallTime now
 
 std::vector<StoredReminder> MemoryMessages::reminders_of(const std::string& id) const {
   std::vector<StoredReminder> reminders;
-  for (auto it = reminders_.lower_bound({id, std::string(), 0});
-       it != reminders_.end() && std::get<0>(*it) == id && reminders.size() <= kMaxLoadedReminders;
-       ++it) {
-    const MessageRow& row = rows_.at({id, std::get<2>(*it)});
-    reminders.push_back({row.message.reminder, row.due, row.message.schedule, row.is_dead_letter});
-  }
+  const auto read = [&](const std::string& after, std::size_t most) {
+    for (auto it = reminders_.upper_bound({id, after, std::numeric_limits<std::int64_t>::max()});
+         most != 0 && it != reminders_.end() && std::get<0>(*it) == id; --most, ++it) {
+      const MessageRow& row = rows_.at({id, std::get<2>(*it)});
+      reminders.push_back(
+          {row.message.reminder, row.due, row.message.schedule, row.is_dead_letter});
+    }
+  };
+  read({}, kMaxLoadedNames);
+  if (const auto after = rest_of_load(reminders)) read(*after, kMaxLoadedReminders + 1);
   return reminders;
 }
 
@@ -208,9 +213,8 @@ std::vector<WaitingMessage> MemoryMessages::waiting_for(const std::string& id) c
 
 std::vector<MessageRow> MemoryMessages::list(const MessageQuery& query) const {
   if (query.only_positions)
-    return list({.reminder = std::string(ProjectionPosition::kReminder),
-                 .only_reminders = true,
-                 .limit = rows_.size()});
+    return list(
+        {.reminder = row_name(work::Position{}), .only_reminders = true, .limit = rows_.size()});
   const auto name_key = [](const MessageRow& row) {
     return std::tie(row.id, row.message.reminder);
   };

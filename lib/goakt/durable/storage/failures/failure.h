@@ -33,6 +33,9 @@ struct GOAKT_INTERNAL_API Failure {
     dead_letter = 4,  // the last attempt to handle one of those
   };
 
+  // The `error_type` of an attempt of an activity that has succeeded without a result.
+  static constexpr std::string_view kAcceptedErrorType = "goakt.ActivityAccepted";
+
   static constexpr std::size_t kMaxText = 1'024;   // in bytes, of each member but the stack
   static constexpr std::size_t kMaxStack = 4'096;  // in bytes
 

@@ -1,14 +1,14 @@
 #include "goakt/server/admin/resources/activity_json.h"
 
 #include "goakt/durable/activities/activity.h"
-#include "goakt/durable/storage/activity_row.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/server/admin/resources/visibility.h"
 
 namespace goakt::admin {
 
 void describe_activity(const storage::Value& content, server::Role role, Json& message) {
-  if (content.type != goakt::internal::kStoredActivityType) return;
+  if (!storage::work::Activity::is_unfinished(content)) return;
   StoredActivity stored;
   if (!stored.ParseFromString(content.bytes)) return;
   Json& activity = message["activity"];
@@ -22,7 +22,7 @@ bool has_failed(const storage::MessageRow& row) {
   if (row.message.attempts > 0) return true;
   const auto body = storage::decode_message_body(row.message.body);
   StoredActivity stored;
-  return body && body->message.type == goakt::internal::kStoredActivityType &&
+  return body && storage::work::Activity::is_unfinished(body->message) &&
          stored.ParseFromString(body->message.bytes) && stored.failures() > 0;
 }
 

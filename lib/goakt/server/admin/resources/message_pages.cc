@@ -1,7 +1,7 @@
 #include "goakt/server/admin/resources/message_pages.h"
 
 #include "goakt/base/text.h"
-#include "goakt/durable/storage/activity_row.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/server/admin/resources/activity_json.h"
 #include "goakt/server/common/query.h"
 
@@ -39,7 +39,7 @@ std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
   reminders.only_reminders = true;
   // The failed attempts of an activity are part of its message, which the database cannot read.
   storage::MessageQuery activities = reminders;
-  activities.reminder_prefix = goakt::internal::kActivityPrefix;
+  activities.reminder_prefix = storage::row_name(storage::work::Activity{});
   activities.only_failed = false;
   if (filter.only_failed) activities.limit = kExaminedActivities;
 
@@ -50,8 +50,11 @@ std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
 }
 
 bool passes_filter(const storage::MessageRow& row, const MessageFilter& filter) {
-  const bool is_activity = row.message.reminder.starts_with(goakt::internal::kActivityPrefix);
-  if (is_activity && filter.only_reminders) return false;
+  // Release 3.0 has documented that the list of reminders shows when a state expires.
+  const std::string& name = row.message.reminder;
+  if (filter.only_reminders && !storage::is_row_of<storage::work::Reminder>(name) &&
+      !storage::is_row_of<storage::work::Expiry>(name))
+    return false;
   return !filter.only_failed || has_failed(row);
 }
 

@@ -42,7 +42,7 @@ struct MessageFilter {
   std::string to = {};  // empty: all receivers
   bool only_failed = false;
   bool only_dead_letters = false;
-  bool only_reminders = false;  // without activities
+  bool only_reminders = false;  // and expiries
   bool only_activities = false;
 };
 

@@ -1,9 +1,9 @@
 #include "goakt/server/admin/resources/timeline.h"
 
 #include "goakt/base/grain_id.h"
-#include "goakt/durable/storage/activity_row.h"
-#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/feed.h"
+#include "goakt/durable/storage/overloaded.h"
 #include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/message_pages.h"
@@ -86,11 +86,16 @@ std::string failure_summary(const Json& failure) {
 }
 
 std::string waiting_subject(const Json& waiting) {
-  const std::string reminder = waiting.text("reminder");
-  if (reminder.empty()) return "message " + waiting.text("messageType");
-  if (reminder == storage::Expiry::kReminder) return "expiry of the state";
-  const std::string_view activity = goakt::internal::activity_of_reminder(reminder);
-  return activity.empty() ? "reminder " + reminder : "activity " + std::string(activity);
+  namespace work = storage::work;
+  const std::string name = waiting.text("reminder");
+  return std::visit(
+      storage::Overloaded{
+          [&](const work::Message&) { return "message " + waiting.text("messageType"); },
+          [](const work::Reminder& reminder) { return "reminder " + std::string(reminder.name); },
+          [](const work::Activity& activity) { return "activity " + std::string(activity.name); },
+          [](const work::Expiry&) { return std::string("expiry of the state"); },
+          [](const work::Position&) { return std::string("position of the projection"); }},
+      storage::decode_work(name));
 }
 
 std::string waiting_summary(const Json& waiting, bool is_dead_letter) {
@@ -141,7 +146,7 @@ Status add_failures(Timeline& timeline, const std::string& id, Role role, const 
   for (const storage::FailureRow& row : rows) {
     const Json json = stored_failure_json(row, role);
     // Nobody must take it for work that is still to be done.
-    const bool is_accepted = row.failure.error_type == goakt::internal::kAcceptedErrorType;
+    const bool is_accepted = row.failure.error_type == storage::Failure::kAcceptedErrorType;
     timeline.past.push_back(
         {"failure-" + std::to_string(static_cast<std::uint64_t>(row.failure.digest())),
          is_accepted ? "accepted" : "failed", row.last_at, failure_subject(json),

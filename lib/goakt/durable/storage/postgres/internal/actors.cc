@@ -1,3 +1,4 @@
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
@@ -151,6 +152,8 @@ class ServerConnection::Exchange {
       if (!results[i]) return after_failure(std::move(results[i]).error());
       GOAKT_CHECK((this->*readers_[i])(*results[i]));
     }
+    if (Status read = read_rest_of_loads(deadline); !read)
+      return after_failure(std::move(read).error());
     return std::move(responses_);
   }
 
@@ -175,6 +178,29 @@ class ServerConnection::Exchange {
     if (!responses_.loaded.empty() && !is_rejection(error))
       return fail(ErrorCode::state_outcome_unknown, error.message());
     return unexpected(std::move(error));
+  }
+
+  // Only a grain with more than kMaxLoadedActivities needs this further round trip.
+  Status read_rest_of_loads(TimePoint deadline) {
+    Status status;
+    for (std::size_t i = 0; i < responses_.loaded.size(); ++i) {
+      Loaded& actor = responses_.loaded[i];
+      const std::optional<std::string> after = rest_of_load(actor.reminders);
+      if (!after) continue;
+      actor.is_deferred = true;
+      if (!status) continue;
+      Statement read = connection_.store_->named_read("load.names_after");
+      read.parameters = {text(requests_.loads[i]), text(*after),
+                         row_limit(kMaxLoadedReminders + 1)};
+      Result<Table> rows = std::move(connection_.execute_all(deadline, std::move(read))[0]);
+      if (!rows) {
+        status = unexpected(std::move(rows).error());
+        continue;
+      }
+      for (int row = 0; row < rows->rows(); ++row) add_loaded_part(*rows, row, 0, actor);
+      actor.is_deferred = false;
+    }
+    return status;
   }
 
   Parameter loaded_ids() const {
@@ -221,7 +247,7 @@ class ServerConnection::Exchange {
   Statement reading() const {
     return statement(Access::read, "SELECT * FROM {schema}.read_actors($1, $2, $3, $4, $5, $6)",
                      loaded_ids(), row_limit(connection_.options_.max_loaded_keys + 1),
-                     row_limit(kMaxLoadedReminders + 1), row_limit(WaitingMessage::kMaxLoaded),
+                     row_limit(kMaxLoadedNames), row_limit(WaitingMessage::kMaxLoaded),
                      row_limit(kMaxResponseBytes));
   }
 

@@ -1,5 +1,7 @@
 #include "goakt/durable/storage/sqlite/internal/maintenance.h"
 
+#include "goakt/durable/storage/durable_work.h"
+
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
@@ -43,6 +45,21 @@ TreeSize measure_tree(Database& db, std::string_view name) {
   return seen;
 }
 
+// Divides the rows that have names among their types, in the proportions of the first ones.
+void count_by_type(Database& db, std::int64_t named, StoreStatus& status) {
+  constexpr std::int64_t kMaxCounted = 250'000;
+  const std::string activity = row_name(work::Activity{}), expiry = row_name(work::Expiry{}),
+                    position = row_name(work::Position{});
+  auto row = db.query("maintenance.count_names", activity, expiry, position, kMaxCounted);
+  if (!row.next()) return;
+  const std::int64_t counted = row.number(0);
+  const std::int64_t all = counted < kMaxCounted ? counted : std::max(named, counted);
+  const auto scaled = [&](std::int64_t rows) { return rows == 0 ? 0 : rows * all / counted; };
+  status.activities = scaled(row.number(1));
+  status.expiries = scaled(row.number(2));
+  status.reminders = scaled(counted - row.number(1) - row.number(2) - row.number(3));
+}
+
 }  // namespace
 
 // Each number is that of the entries of an index, which has fewer pages than its table.
@@ -55,8 +72,9 @@ StoreStatus Maintenance::status(Uuid store) {
     status.is_estimate |= size.is_estimate;
     return size.entries;
   };
-  status.reminders = count("reminders");
-  status.messages = count("messages_by_id") - status.reminders;
+  const std::int64_t named = count("reminders");
+  count_by_type(db_, named, status);
+  status.messages = count("messages_by_id") - named;
   // The difference of two estimates is worse than leaving out the failed messages.
   if (status.is_estimate) status.messages = count("sent_queue");
   status.actors = count("stamps");

@@ -2,7 +2,7 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
-#include "goakt/durable/storage/projection_position.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
 
 #include <algorithm>
@@ -158,9 +158,12 @@ void Messages::add_prefetch(const std::string& id, std::vector<Prefetch>& prefet
 
 std::vector<StoredReminder> Messages::reminders_of(std::string_view id) {
   std::vector<StoredReminder> reminders;
-  for (auto row = db_.query("messages.reminders_of", id, row_limit(kMaxLoadedReminders + 1));
-       row.next();)
-    reminders.push_back({row.bytes(0), time_in(row, 1), row.bytes(2), row.number(3) != 0});
+  const auto read = [&](const std::string& after, std::size_t most) {
+    for (auto row = db_.query("messages.reminders_of", id, after, row_limit(most)); row.next();)
+      reminders.push_back({row.bytes(0), time_in(row, 1), row.bytes(2), row.number(3) != 0});
+  };
+  read({}, kMaxLoadedNames);
+  if (const auto after = rest_of_load(reminders)) read(*after, kMaxLoadedReminders + 1);
   return reminders;
 }
 
@@ -174,7 +177,8 @@ std::vector<WaitingMessage> Messages::waiting_for(std::string_view id) {
 
 std::vector<MessageRow> Messages::positions() {
   std::vector<MessageRow> rows;
-  auto row = db_.query("messages.projection_positions", ProjectionPosition::kReminder);
+  const std::string name = row_name(work::Position{});
+  auto row = db_.query("messages.projection_positions", name);
   while (row.next()) rows.push_back({row.bytes(5), message_in(row), time_in(row, 6)});
   return rows;
 }

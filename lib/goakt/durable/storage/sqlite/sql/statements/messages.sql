@@ -45,9 +45,9 @@ WHERE id = :id AND name = '' AND attempts = 0 LIMIT 2);
 SELECT number, name, body, schedule, attempts FROM messages INDEXED BY retry_queue
 WHERE id = :id AND attempts > 0 AND dead = 0 AND due <= :now ORDER BY due, number LIMIT :most;
 
--- name: reminders_of(id, most)
+-- name: reminders_of(id, after, most)
 SELECT name, due, schedule, dead FROM messages INDEXED BY reminders
-WHERE id = :id AND name <> '' ORDER BY name LIMIT :most;
+WHERE id = :id AND name <> '' AND name > :after ORDER BY name LIMIT :most;
 
 -- name: waiting_for(id, most)
 SELECT number, name, due, attempts FROM messages INDEXED BY messages_by_id
