@@ -102,13 +102,13 @@ goakt_planted_fault(gate-always-open ${durability}
   "activation_->confirmed()" "activation_->confirmed() + activation_->unconfirmed()")
 goakt_planted_fault(output-before-wait-denied ${durability}
   "note_effect(origin)" "void()")
-goakt_planted_fault(corrupt-state-accepted ${durability}
-  "codec.parse(object().state_value(), encoded_)" "codec.parse(object().state_value(), encoded_) || true")
+goakt_planted_fault(corrupt-state-accepted durable/transactions/accepted_state.cc
+  "type_.codec->parse(live, encoded_)" "type_.codec->parse(live, encoded_) || true")
 goakt_planted_fault(tells-overtaken-after-outage ${durability}
   "!aside.empty()" "false")
 goakt_planted_fault(retry-before-first-commit ${durability}
-  "keys_.may_contain(key)" "keys_.may_contain(key) && activation_->unconfirmed() == 0")
-goakt_planted_fault(duplicate-uses-old-lookup ${durability}
+  "use->needs_lookup" "use->needs_lookup && activation_->unconfirmed() == 0")
+goakt_planted_fault(duplicate-uses-old-lookup durable/transactions/idempotency_keys.cc
   "looked_up_.erase(key)" "std::size_t()")
 goakt_planted_fault(rejection-not-stored ${durability}
   "uses_up_key(*rejection)" "false")

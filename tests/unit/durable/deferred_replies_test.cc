@@ -1,8 +1,7 @@
 #include "goakt/actor/inspection/tap.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/base/problem/ask_outcome.h"
-#include "goakt/durable/transactions/deferred_call.h"
-#include "goakt/durable/transactions/reply_waiters.h"
+#include "goakt/durable/transactions/deferred_replies.h"
 #include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 #include "tests/unit/durable/durable_fixture.h"
@@ -297,7 +296,7 @@ TEST_CASE_FIXTURE(BookingFixture, "deferred: a retry sees a completion during it
 
 TEST_CASE_FIXTURE(BookingFixture, "deferred: one waiter too many replaces the oldest") {
   std::vector<TestAsk<Int64Value>> asks;
-  for (std::size_t i = 0; i < internal::ReplyWaiters::kMaxWaiters; ++i)
+  for (std::size_t i = 0; i < internal::DeferredReplies::kMaxWaiters; ++i)
     asks.push_back(book("k", "trip", i == 0 ? 10s : 1h));
   kit.advance(10s);
   asks.front() = book("k");  // It takes the place of the one that has timed out.

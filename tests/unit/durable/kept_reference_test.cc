@@ -1,6 +1,6 @@
 #include "goakt/base/log.h"
 #include "goakt/durable/durable.h"
-#include "goakt/durable/transactions/state_audit.h"
+#include "goakt/durable/transactions/accepted_state.h"
 #include "goakt/testkit/testkit.h"
 
 #include <doctest/doctest.h>
@@ -19,7 +19,7 @@ using namespace goakt;
 using google::protobuf::Struct;
 using google::protobuf::Value;
 
-constexpr std::size_t kBudget = internal::StateAudit::kBytesPerMessage;
+constexpr std::size_t kBudget = internal::AcceptedState::kAuditedBytes;
 
 struct Fill {
   std::size_t padding = 0;

@@ -1,29 +1,26 @@
+#include "goakt/durable/transactions/deferred_replies.h"
+
 #include "goakt/actor/internal/origin.h"
-#include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/messages.h"
-#include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/formats/msgpack.h"
 #include "goakt/base/handler_error.h"
+#include "goakt/base/limits.h"
 #include "goakt/base/random.h"
-#include "goakt/durable/transactions/durability.h"
-#include "goakt/durable/transactions/stored_reply.h"
+#include "goakt/base/text.h"
 
-#include <algorithm>
 #include <chrono>
-#include <memory>
-#include <optional>
-#include <span>
-#include <string>
-#include <utility>
-
-// How a durable actor defers a reply. The deferring transaction stores a pending reply under the
-// key of the message, and the completing one overwrites it. See docs/design/023-durable-state.md.
+#include <iterator>
 
 namespace goakt::internal {
 
 namespace {
 
 constexpr auto kWaiterCheckInterval = std::chrono::seconds(1);
+
+// For example because of its timeout.
+constexpr auto kHasStoppedWaiting = [](const auto& waiter) { return !is_waiting(waiter.origin); };
 
 // A client would retry a temporary error for ever, and get the stored one each time.
 Error final_rejection(Error error) {
@@ -32,128 +29,158 @@ Error final_rejection(Error error) {
       Error(ErrorCode::no_reply, "the deferred reply was rejected: " + error.message()));
 }
 
+void tell_to_retry(const DeferredCall& call, std::uint64_t origin, const char* reason) {
+  complete_with_error(
+      origin,
+      Error(ErrorCode::state_outcome_unknown, std::string("the reply is deferred, and ") + reason)
+          .with_hint(call.key.empty() ? "only a call with an idempotency key can resume its wait"
+                                      : "retry with the same idempotency key to resume the wait"));
+}
+
 }  // namespace
 
-// -- In a handler
+// A handle is the deadline, the digest and the key as MessagePack values, in base64url.
+std::string DeferredCall::handle() const {
+  std::string bytes;
+  msgpack::Writer writer(bytes);
+  writer.number(static_cast<std::uint64_t>(deadline.time_since_epoch().count()));
+  writer.number(digest);
+  writer.raw(key);
+  return base64url_encode(bytes);
+}
 
-void Durability::defer_reply(std::string& handle) {
-  if (kind_.max_deferral <= Duration::zero())
+Result<DeferredCall> DeferredCall::of_handle(std::string_view handle) {
+  const std::string bytes = base64url_decode(handle).value_or("");
+  msgpack::Reader reader(bytes);
+  const auto next = [&](msgpack::Type type) {
+    const std::optional<msgpack::Token> token = reader.next();
+    return token && token->type == type ? token : std::nullopt;
+  };
+  const auto time = next(msgpack::Type::positive);
+  const auto hash = next(msgpack::Type::positive);
+  const auto text = next(msgpack::Type::bytes);
+  if (!time || !hash || !text || !is_storable_key(text->bytes))
+    return fail(ErrorCode::invalid_argument,
+                "the handle of a deferred reply must be a text that defer_reply() has written");
+  return DeferredCall{WallTime(Duration(static_cast<Duration::rep>(time->number))), hash->number,
+                      std::string(text->bytes)};
+}
+
+std::optional<DeferredCall> DeferredCall::of_retry(const Message& retry, const KeyUse& use) {
+  const std::optional<WallTime> until = deadline_of_pending(*use.stored);
+  if (!until || origin_kind(retry.get()->origin) != OriginKind::slot) return std::nullopt;
+  const Result<std::uint64_t> own = matching_digest(use.digest, *use.stored);
+  return own ? std::optional(DeferredCall{*until, *own, use.key}) : std::nullopt;
+}
+
+// -- The running handler
+
+void DeferredReplies::defer(std::string& handle) {
+  if (host_.max_deferral <= Duration::zero())
     throw Error(ErrorCode::invalid_argument,
                 "a class that calls defer_reply() must declare a positive `static constexpr "
                 "goakt::Timespan max_deferral`");
-  if (!handling_->deferral) {
-    const std::optional<Key>& key = handling_->key;
-    handling_->deferral = std::make_unique<DeferredCall>(
-        DeferredCall{time_after(database_time(), Duration(kind_.max_deferral)),
-                     key ? key->digest : Rng::local()(), key ? key->text : std::string()});
-  }
-  std::string own = handling_->deferral->handle();
+  if (const auto& key = host_.keys.current(); !deferral_)
+    deferral_ = DeferredCall{time_after(host_.database_time(), host_.max_deferral),
+                             key ? key->digest : Rng::local()(), key ? key->text : std::string()};
+  std::string own = deferral_->handle();
   // Nobody could complete the call whose handle is overwritten.
   if (!handle.empty() && handle != own)
-    complete_reply(handle,
-                   fail(ErrorCode::no_reply, "a later call has taken the place of this one"));
+    complete(handle, fail(ErrorCode::no_reply, "a later call has taken the place of this one"));
   handle = std::move(own);
 }
 
-bool Durability::complete_reply(std::string& handle, Result<Message> result) {
-  if (handle.empty()) return false;
+bool DeferredReplies::complete(std::string& handle, Result<Message> result) {
   Result<DeferredCall> call = DeferredCall::of_handle(handle);
   if (!call) throw std::move(call).error();
   handle.clear();
   // Callers may have been told that it has failed, and its key may belong to a new call.
-  if (call->deadline <= database_time()) return false;
+  if (call->deadline <= host_.database_time()) return false;
   if (!result) result = unexpected(final_rejection(std::move(result).error()));
-  std::string stored = encode_reply(call->digest, result, client_->options().max_size);
-  handling_->completions.push_back({*std::move(call), std::move(stored)});
+  std::string stored = host_.keys.encode(call->digest, result);
+  completions_.emplace_back(*std::move(call), std::move(stored));
   return true;
 }
 
-// -- At the end of a handler that has succeeded
-
-// The key outlasts the deadline, so that a client that keeps retrying gets the error, and does not
-// run the handler again.
-Duration Durability::pending_key_retention() const {
-  return Timespan(key_retention() + std::max<Duration>(kind_.max_deferral, {}));
+void DeferredReplies::commit(const Message& message, storage::Transaction& changes) {
+  if (const std::optional<DeferredCall> call = std::exchange(deferral_, std::nullopt)) {
+    host_.keys.store_pending(call->deadline, changes);
+    const std::uint64_t origin = message.get()->origin;
+    const bool is_ask = origin_kind(origin) == OriginKind::slot;
+    if (is_ask && message.attributes().skips_deferred_reply)
+      host_.gate.hold(Reply{origin, Message::make<Ack>()});
+    else if (is_ask)
+      add_waiter(*call, {origin, false});
+  }
+  for (auto& [call, stored] : std::exchange(completions_, {})) {
+    if (const auto entry = waiters_.extract(call))
+      for (const Waiter waiter : entry.mapped()) answer(waiter, call, stored);
+    if (!call.key.empty()) host_.keys.overwrite(std::move(call.key), std::move(stored), changes);
+  }
 }
 
-void Durability::begin_deferral(Handling& handling, const Message& message,
-                                storage::Transaction& changes) {
-  const DeferredCall& call = *handling.deferral;
-  if (std::exchange(handling.key, std::nullopt))
-    store_reply(call.key, encode_pending(call.digest, call.deadline), pending_key_retention(),
-                changes);
-  if (origin_kind(handling.origin) != OriginKind::slot) return;
-  if (message.attributes().skips_deferred_reply)
-    gate_.hold(Reply{handling.origin, Message::make<Ack>()});
-  else
-    add_waiter(call, {handling.origin, false});
+void DeferredReplies::roll_back() {
+  deferral_.reset();
+  completions_.clear();
 }
 
-void Durability::end_deferral(Completion completion, storage::Transaction& changes) {
-  auto& [call, stored] = completion;
-  if (waiters_) answer_waiters(waiters_->take(call), call.digest, stored);
-  if (!call.key.empty())
-    store_reply(std::move(call.key), std::move(stored), key_retention(), changes);
-}
+// -- The waiting asks
 
-// -- Waiters
-
-// Returns false, and does nothing, unless the message is an ask whose stored reply is pending.
-bool Durability::resume_wait(const Message& retry, const std::string& key, RequestDigest digest,
-                             std::string_view stored) {
-  const std::uint64_t origin = retry.get()->origin;
-  const std::optional<WallTime> deadline = deadline_of_pending(stored);
-  if (origin_kind(origin) != OriginKind::slot || !deadline) return false;
-  const Result<std::uint64_t> own = matching_digest(digest, stored);
-  if (!own) return false;
-  const ReplyWaiters::Waiter waiter{origin, retry.attributes().reports_replay};
+void DeferredReplies::resume(const Message& retry, const DeferredCall& call) {
+  const Waiter waiter{retry.get()->origin, retry.attributes().reports_replay};
   if (retry.attributes().skips_deferred_reply)
-    answer_waiters({&waiter, 1}, *own,
-                   encode_reply(*own, Message::make<Ack>(), client_->options().max_size));
-  else if (*deadline <= database_time())
-    answer_waiters({&waiter, 1}, *own, stored);
+    answer(waiter, call, host_.keys.encode(call.digest, Message::make<Ack>()));
+  else if (call.deadline <= host_.database_time())
+    answer(waiter, call, encode_pending(call.digest, call.deadline));
   else
-    add_waiter({*deadline, *own, key}, waiter);
-  // If this activation is fenced, its successor would complete the call.
-  activation_->verify_next_step();
-  end_step({});
-  return true;
+    add_waiter(call, waiter);
+  host_.end_verified_step();
 }
 
-void Durability::add_waiter(const DeferredCall& call, ReplyWaiters::Waiter waiter) {
-  if (!waiters_) waiters_ = std::make_unique<ReplyWaiters>();
-  waiters_->add(call, waiter);
-  watch_waiters();
+void DeferredReplies::dismiss_waiters() {
+  for (const auto& [call, waiters] : std::exchange(waiters_, {}))
+    for (const Waiter waiter : waiters)
+      tell_to_retry(call, waiter.origin, "the grain was deactivated, moved or restarted");
 }
 
-void Durability::answer_waiters(std::span<const ReplyWaiters::Waiter> waiters, std::uint64_t digest,
-                                std::string_view stored) {
-  for (const auto& [origin, wants_replay] : waiters)
-    gate_.hold(
-        Reply{origin, (wants_replay ? wrap_replay : decode_reply)({digest, digest}, stored)});
+// If too many wait for that call, the oldest is told to retry. Its client has probably given up,
+// which the grain cannot see.
+void DeferredReplies::add_waiter(const DeferredCall& call, Waiter waiter) {
+  std::vector<Waiter>& waiters = waiters_[call];
+  std::erase_if(waiters, kHasStoppedWaiting);
+  if (at_limit(Limit::reply_waiters, waiters.size() >= kMaxWaiters)) {
+    tell_to_retry(call, waiters.front().origin, "too many later retries wait for it");
+    waiters.erase(waiters.begin());
+  }
+  // Whatever ends the wait, the caller must not hear that its message was not applied.
+  note_effect(waiter.origin);
+  waiters.push_back(waiter);
+  watch_deadlines();
 }
 
-void Durability::watch_waiters() {
-  if (std::exchange(watches_waiters_, true)) return;
-  call_at(cell_.system->clock.now() + kWaiterCheckInterval, &Durability::check_waiters);
+void DeferredReplies::answer(Waiter waiter, const DeferredCall& call, std::string_view stored) {
+  const auto read = waiter.wants_replay ? wrap_replay : decode_reply;
+  host_.gate.hold(Reply{waiter.origin, read({call.digest, call.digest}, stored)});
 }
 
-void Durability::check_waiters() {
-  watches_waiters_ = false;
-  if (!waiters_) return;
-  GOAKT_ASSERT(activation_);
-  waiters_->prune();
-  const ReplyWaiters::Calls overdue = waiters_->take_overdue(database_time());
-  for (const auto& [call, waiters] : overdue)
-    answer_waiters(waiters, call.digest, encode_pending(call.digest, call.deadline));
-  if (waiters_->empty())
-    waiters_.reset();
-  else
-    watch_waiters();
-  if (overdue.empty()) return;
-  // If this activation is fenced, its successor may have completed them in time.
-  activation_->verify_next_step();
-  end_step({});
+// Forgets the asks that have ended, and answers those whose calls are overdue.
+void DeferredReplies::watch_deadlines() {
+  timer_.start(host_.cell, kWaiterCheckInterval, [this] {
+    const WallTime now = host_.database_time();
+    bool has_answered = false;
+    for (auto entry = waiters_.begin(); entry != waiters_.end();) {
+      auto& [call, waiters] = *entry;
+      std::erase_if(waiters, kHasStoppedWaiting);
+      if (call.deadline <= now)
+        for (const Waiter waiter : std::exchange(waiters, {})) {
+          answer(waiter, call, encode_pending(call.digest, call.deadline));
+          has_answered = true;
+        }
+      entry = waiters.empty() ? waiters_.erase(entry) : std::next(entry);
+    }
+    if (!waiters_.empty()) watch_deadlines();
+    if (has_answered) host_.end_verified_step();
+  });
 }
 
 }  // namespace goakt::internal

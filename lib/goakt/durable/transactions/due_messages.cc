@@ -227,8 +227,7 @@ Envelope* Durability::begin_due_message() {
       system.filters_messages && !system.hooks.quarantine->admit_message(cell_, *message->get())) {
     constexpr auto kCheckInterval = std::chrono::milliseconds(500);
     activation_->put_back(std::move(due));
-    is_held_off_ = true;
-    call_at(system.clock.now() + kCheckInterval, &Durability::end_hold_off);
+    hold_off_.start(cell_, kCheckInterval, [] {});
     return nullptr;
   }
   handling_ = Handling{.due_message = std::move(due)};
@@ -338,8 +337,9 @@ Envelope* Durability::begin_unstored_outcome() {
 
 bool Durability::is_ready_for_outcome() const {
   if (call_ && fetches_due_messages(call_->request)) return false;
-  return cell_.masked == 0 && !extension_of(cell_).start && !is_held_off_ && !owes_messages_ &&
-         !activation_->has_messages_left() && activation_->confirmed() >= fetch_after_;
+  return cell_.masked == 0 && !extension_of(cell_).start && !hold_off_.is_pending() &&
+         !owes_messages_ && !activation_->has_messages_left() &&
+         activation_->confirmed() >= fetch_after_;
 }
 
 bool Durability::has_room() const {

@@ -18,7 +18,6 @@
 #include "goakt/base/handler_error.h"
 #include "goakt/base/limits.h"
 #include "goakt/durable/query/index_set.h"
-#include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/transaction_size.h"
 #include "goakt/durable/transactions/pending_request.h"
 #include "goakt/durable/transactions/stored_reply.h"
@@ -32,27 +31,12 @@ namespace goakt::internal {
 
 namespace {
 
-using storage::Effect;
-
 // Two owners of a name fence each other until the registry stops one. The delay lets each work.
 constexpr Backoff kLoadBackoff{std::chrono::milliseconds(5), std::chrono::seconds(2)};
 constexpr auto kAbortWindow = std::chrono::seconds(10);
-// Roughly what a database needs for a row and its indexes, besides the content.
-constexpr std::size_t kRowOverhead = 128;
 
 Error state_error(ErrorCode code, const std::string& reason) {
   return Error(code, std::string(error_text(code)) + ": " + reason);
-}
-
-Error stray_change() {
-  return Error(ErrorCode::invalid_argument,
-               "the state was changed through a reference that was kept from an earlier change(); "
-               "call change() in each handler that writes");
-}
-
-// Returns true for the stored errors that are no rejections. A tell has no use for them.
-bool is_result_of_applied(const Error& error) {
-  return error.code() == ErrorCode::no_reply || error.code() == ErrorCode::invalid_response;
 }
 
 // The failure of such a message is rolled back, and says nothing about the next one. What an actor
@@ -71,6 +55,9 @@ Durability::Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<stor
       kind_(kind),
       id_(std::string(kind.name).append("/").append(grain_id_of(cell).name())),
       gate_(cell),
+      state_(cell, *kind.state),
+      keys_(kind_, client_->options(), cell.system->clock),
+      budget_(client_->user_budgets(), id_),
       expiry_(kind.time_to_live) {}
 
 Durability::~Durability() {
@@ -107,7 +94,9 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   storage::Loaded& row = response->row;
 
   storage::Transaction expiry = expiry_.on_load(row, cell_.system->clock.now());
-  if (Status restored = restore(row.state); !restored) {
+  void* const live = object().state_value();
+  const auto upgrade = [&] { return object().convert_state(row.state.type, row.state.bytes); };
+  if (Status restored = state_.restore(live, row.state, upgrade); !restored) {
     const std::string reason =
         id_ + " is stored as " + row.state.type + ": " + restored.error().message();
     on_unreadable_state(reason);
@@ -115,14 +104,13 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   }
   GOAKT_CO_CHECK(follow_feed(row));
   object().durability_ = this;
-  stored_size_ =
-      row.state.type.empty()
-          ? 0
-          : size_of_state(encoded_,
-                          grain_kind_of(cell_).indexes->entries_of(object().state_value()));
+  if (row.state.type.empty())
+    budget_.clear_state();
+  else
+    budget_.set_state(state_.size(), grain_kind_of(cell_).indexes->entries_of(live));
   return_stash(cell_);
   begin_activation(row);
-  keys_ = storage::KnownKeys(row, pending_key_retention(), cell_.system->clock.now());
+  keys_.on_load(row);
   reminders_ = Reminders(row, cell_.system->clock.now());
   has_expired_inactive_ = expiry.state && extension_of(cell_).start->is_activation;
   if (expiry.state && activities_) activities_->on_activation_end(std::nullopt);
@@ -132,25 +120,16 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   co_return Status();
 }
 
-Status Durability::restore(storage::Value stored) {
-  const WireCodec& codec = *kind_.state->codec;
-  if (stored.type.empty() || stored.type == kind_.state->name) {
-    encoded_ = std::move(stored.bytes);
-    if (codec.parse(object().state_value(), encoded_)) return {};
-    return fail(ErrorCode::state_unreadable, "its bytes are corrupt");
-  }
-  GOAKT_CHECK(object().convert_state(stored.type, stored.bytes));
-  if (codec.serialize(object().state_value(), encoded_)) return {};
-  return fail(ErrorCode::state_unreadable, "the result of upgrade() cannot be encoded");
-}
-
 bool Durability::drain() {
   // A handler that was destroyed while it waited has made no changes.
   handling_.reset();
+  keys_.current().reset();
   gate_.drop_staged();
-  waiters_.reset();  // No handler will complete their calls.
-  if (std::exchange(audit_, {}).is_behind() && has_stray_change()) {
-    log_stray_change();
+  if (deferred_) {
+    deferred_->roll_back();
+    deferred_->dismiss_waiters();
+  }
+  if (state_.audit_at_stop()) {
     Handling last{.write = Write::changed};
     if (auto changes = commit(last)) end_step(std::move(*changes));
   }
@@ -163,22 +142,12 @@ bool Durability::drain() {
 
 void Durability::watch_drain() {
   drain_deadline_ = time_after(cell_.system->clock.now(), client_->options().timeout);
-  call_at(*drain_deadline_, &Durability::check_drain);
-}
-
-void Durability::check_drain() {
-  if (!drain_deadline_ || cell_.system->clock.now() < *drain_deadline_) return;
-  // An actor that restarts could not load before the database is back, so it loses nothing by
-  // waiting.
-  if (extension_of(cell_).stop_mode == StopMode::restart) return watch_drain();
-  abort(state_error(ErrorCode::state_outcome_unknown, "the actor has stopped"));
-}
-
-void Durability::call_at(TimePoint time, void (Durability::*function)()) {
-  cell_.system->timers.at(time, [pid = pid_of(cell_), function] {
-    post(pid, [function](Cell& cell) {
-      if (Durability* const self = durability_of(cell)) (self->*function)();
-    });
+  call_in_turn(cell_, *drain_deadline_, [this] {
+    if (!drain_deadline_ || cell_.system->clock.now() < *drain_deadline_) return;
+    // An actor that restarts could not load before the database is back, so it loses nothing by
+    // waiting.
+    if (extension_of(cell_).stop_mode == StopMode::restart) return watch_drain();
+    abort(state_error(ErrorCode::state_outcome_unknown, "the actor has stopped"));
   });
 }
 
@@ -189,12 +158,12 @@ void Durability::end_activation(const Error& cause) {
     const ErrorCode code = activation_->error_of(step, cause.code());
     return code == cause.code() ? cause.clone() : Error(code);
   });
-  waiters_.reset();
+  if (deferred_) deferred_->dismiss_waiters();
   activation_.reset();
   follower_.reset();
   time_slicer_ = {};
   fetch_after_ = 0;
-  looked_up_.clear();
+  keys_.forget_lookup();
   count_pending(0);
   cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
 }
@@ -233,7 +202,7 @@ void Durability::advance() {
       if (follower_) follower_->renew(*save);
     }
     if (auto* const lookups = std::get_if<storage::Lookups>(&*request))
-      lookups->keys = keys_to_look_up();
+      lookups->keys = keys_.to_look_up(extension_of(cell_).stash);
     const auto done = [pid = pid_of(cell_), id = ++calls_](Result<storage::Response> response) {
       post(pid, [id, response = std::move(response)](Cell& cell) mutable {
         Durability* const self = durability_of(cell);
@@ -261,10 +230,12 @@ void Durability::count_pending(std::size_t bytes) {
 
 void Durability::on_response(Result<storage::Response> response) {
   if (!response) return abort(response.error());
-  if (const auto* lookups = std::get_if<storage::Lookups>(&call_->request))
-    on_looked_up(*lookups, std::move(response->replies));
-  else if (!looked_up_.empty() && !has_waiting(cell_))
-    looked_up_.clear();  // Their messages have expired.
+  if (const auto* lookups = std::get_if<storage::Lookups>(&call_->request)) {
+    keys_.on_looked_up(*lookups, std::move(response->replies), *activation_);
+    return_stash(cell_);
+  } else if (!has_waiting(cell_)) {
+    keys_.forget_lookup();  // Its messages have expired.
+  }
   const storage::CallPtr call = std::exchange(call_, nullptr);
   const bool has_fetched_any = !response->messages.empty();
   if (has_fetched_any)
@@ -307,22 +278,40 @@ Envelope* Durability::begin_message(Envelope* envelope) {
     if (expiry_.has_passed(cell_.system->clock)) reload();
     return nullptr;
   }
-  if (!keys_.empty()) keys_.expire(cell_.system->clock.now());
+  keys_.forget_expired();
   if (!message.idempotency_key().empty()) return begin_keyed(std::move(message));
   return begin_handler(std::move(message), std::nullopt);
 }
 
+// A message whose key may be stored comes here again after the lookup.
+Envelope* Durability::begin_keyed(Message message) {
+  Result<KeyUse> use = keys_.check(message);
+  if (use && use->needs_lookup) {
+    activation_->look_up();
+    set_aside(std::move(message));
+  } else if (use && !use->stored) {
+    return begin_handler(std::move(message),
+                         IdempotencyKeys::Key{std::move(use->key), use->digest.canonical});
+  } else if (const auto call = use ? DeferredCall::of_retry(message, *use) : std::nullopt) {
+    use_deferred_replies().resume(message, *call);
+  } else if (replay_result(std::move(message), std::move(use), gate_)) {
+    end_step({});
+  }
+  return nullptr;
+}
+
 // The budget is checked before the handler, because a rollback could not undo all its effects. A
 // tell is never refused, because nobody would retry it.
-Envelope* Durability::begin_handler(Message message, std::optional<Key> key) {
+Envelope* Durability::begin_handler(Message message, std::optional<IdempotencyKeys::Key> key) {
   const std::uint64_t origin = message.get()->origin;
   const Caller& caller = message.attributes().caller;
-  if (origin_kind(origin) == OriginKind::slot && is_over_budget(caller)) {
+  if (origin_kind(origin) == OriginKind::slot && budget_.is_exhausted(caller)) {
     fail_ask(*message.get(),
              Error(ErrorCode::budget_exhausted).with_hint("state.user-budget sets the limit"));
     return nullptr;
   }
-  handling_ = Handling{.origin = origin, .caller = caller, .key = std::move(key)};
+  handling_ = Handling{.origin = origin, .caller = caller};
+  keys_.current() = std::move(key);
   return message.release();
 }
 
@@ -333,19 +322,15 @@ void Durability::set_aside(Message message) {
 }
 
 void Durability::await_database() {
-  if (std::exchange(awaits_database_, true)) return;
-  call_at(cell_.system->clock.now() + storage::Client::kPollInterval, &Durability::check_database);
-}
-
-void Durability::check_database() {
-  awaits_database_ = false;
-  if (!activation_ || extension_of(cell_).stash.empty()) return;  // A restart returns them.
-  // Tells wait for the end of an outage, whereas the asks behind a lookup must learn of its start.
-  if (const bool is_up = health().has_value(); is_looking_up() ? !is_up : is_up)
-    return_stash(cell_);
-  else
-    await_database();
-  advance();
+  database_check_.start(cell_, storage::Client::kPollInterval, [this] {
+    if (!activation_ || extension_of(cell_).stash.empty()) return;  // A restart returns them.
+    // Tells wait for the end of an outage, but the asks behind a lookup must learn of its start.
+    if (const bool is_up = health().has_value(); is_looking_up() ? !is_up : is_up)
+      return_stash(cell_);
+    else
+      await_database();
+    advance();
+  });
 }
 
 void Durability::hold(Output output) {
@@ -372,23 +357,21 @@ void Durability::note_effect_on_release(std::uint64_t origin) {
 void Durability::before_wait() {
   if (!handling_) return;
   time_slicer_.on_wait();
-  if (handling_->has_changes())
+  if (has_made_changes(*handling_))
     throw Error(ErrorCode::invalid_argument,
                 "a durable grain must not co_await after a change; wait first and then call "
                 "change(), or use an activity");
-  if (gate_.has_staged() && !audit_.is_behind() &&
-      audit_.is_due(this_thread.handling, encoded_.size()) && has_stray_change()) {
-    handling_->write = Write::changed;
-    throw stray_change();
-  }
+  if (gate_.has_staged())
+    if (Status audited = state_.audit_before_wait(this_thread.handling, handling_->write); !audited)
+      throw std::move(audited).error();
   storage::Transaction changes;
   if (const Result<Message>* reply = gate_.staged_reply(handling_->origin)) {
     handling_->has_replied = true;
-    if (*reply || uses_up_key(reply->error())) store_key(*handling_, *reply, changes);
+    if (*reply || uses_up_key(reply->error())) keys_.store(*reply, changes);
   }
   const bool has_output = gate_.has_staged();
   if (has_output) note_effect_on_release(handling_->origin);
-  charge(handling_->caller, changes);
+  budget_.charge(handling_->caller, changes);
   // The wait may be long, and the output may reveal the outcome of an activity.
   if (has_unstored_outcome()) activities_->add_outcome_to(changes);
   if (has_output || !changes.empty()) end_step(std::move(changes));
@@ -397,19 +380,7 @@ void Durability::before_wait() {
 Result<storage::Transaction> Durability::commit(Handling& handling) {
   storage::Transaction changes{.effects = std::move(handling.effects)};
   if (handling.write != Write::none) {
-    const WireCodec& codec = *kind_.state->codec;
-    auto& [type, bytes] = changes.state.emplace();
-    if (!codec.serialize(object().state_value(), bytes))
-      return unexpected(state_error(ErrorCode::state_too_large, "it cannot be encoded"));
-    // Protobuf writes some values that it refuses to read. The actor could never start again. The
-    // test uses another object, so that pointers into the state stay valid.
-    GOAKT_TRY(Message copy, Message::of_type(*kind_.state));
-    if (!codec.parse(copy.mutable_value(), bytes))
-      return unexpected(mark_handler_error(
-          Error(ErrorCode::invalid_argument,
-                "the state has a string that is not UTF-8, or is nested too deeply")));
-    // A handler can write after erase() through an earlier reference.
-    if (handling.write == Write::changed || !bytes.empty()) type = kind_.state->name;
+    GOAKT_TRY(changes.state, state_.encode(handling.write));
   }
   if (const std::size_t limit = client_->options().max_size; changes.size() > limit)
     return unexpected(state_error(ErrorCode::state_too_large,
@@ -422,48 +393,18 @@ Result<storage::Transaction> Durability::commit(Handling& handling) {
                     "the handler has made " + std::to_string(changes.effects.size()) +
                         " changes to messages, reminders and events, and the limit is " +
                         std::to_string(kLimit)));
-  if (changes.state && !changes.state->type.empty()) {
-    GOAKT_TRY(changes.indexed,
-              grain_kind_of(cell_).indexes->entries_of_change(object().state_value(), encoded_));
-  }
-  if (changes.state) encoded_ = changes.state->bytes;
+  if (changes.state) GOAKT_CHECK(state_.accept(changes));
   return changes;
 }
 
-void Durability::roll_back() {
-  gate_.drop_staged();
-  const WireCodec& codec = *kind_.state->codec;
-  void* const value = object().state_value();
-  // The entries of a map have a new order now, which has_stray_change() must not take for a change.
-  if (codec.parse(value, encoded_)) static_cast<void>(codec.serialize(value, encoded_));
-}
-
-// Returns true if the state differs from the accepted one. Requires that this object has encoded
-// that one, which holds after a commit of the state and after a rollback.
-bool Durability::has_stray_change() const {
-  thread_local std::string bytes;  // Spares each read an allocation.
-  return !kind_.state->codec->serialize(object().state_value(), bytes) || bytes != encoded_;
-}
-
-void Durability::log_stray_change() const {
-  cell_.system->options.logger.log(
-      LogLevel::error, "a durable grain has modified its state without calling change()",
-      stray_change(), {{"actor", GrainId(id_).text()}});
-}
-
-// Makes a stray write a change of this handler, which has not called change(). Fails if the handler
-// is certainly its author. Otherwise it may have been acknowledged, and must be stored.
-Status Durability::audit(Handling& handling, const MessageType& message) {
-  const bool is_due = audit_.is_due(&message, encoded_.size());
-  if (!is_due || !has_stray_change()) {
-    audit_.on_read(&message, is_due);
-    return {};
-  }
-  handling.write = Write::changed;
-  if (!audit_.is_behind()) return unexpected(stray_change());
-  log_stray_change();
-  audit_.on_change();
-  return {};
+// Returns true if the handler has done nothing but reply to an ask with data. A rejection and an
+// acknowledgement are no reads: they settle a command, which a late duplicate must not apply.
+bool Durability::is_read(const Handling& handling, const Message& message) const {
+  if (has_made_changes(handling) || handling.has_side_effect ||
+      origin_kind(handling.origin) != OriginKind::slot || message.attributes().always_stores_key)
+    return false;
+  const Result<Message>* const reply = gate_.staged_reply(handling.origin);
+  return reply != nullptr && reply->has_value() && !(*reply)->is<Ack>();
 }
 
 bool Durability::end_message(ReceiveContext& ctx) {
@@ -475,12 +416,13 @@ bool Durability::end_message(ReceiveContext& ctx) {
   std::unique_ptr<Error> failure = std::move(Access::error(ctx));
   std::unique_ptr<Error> rejection = std::move(Access::rejection(ctx));
   if (handling.write == Write::none)
-    if (Status audited = audit(handling, message.type()); !audited && !failure)
+    if (Status audited = state_.audit(&message.type(), handling.write); !audited && !failure)
       failure = std::make_unique<Error>(std::move(audited).error());
-  const bool has_changes = handling.has_changes();
+  const bool has_changes = has_made_changes(handling);
+  const bool defers = deferred_ && deferred_->is_deferring();
 
   const bool forwards = (Access::outcome(ctx) & Access::kForward) != 0;
-  if (handling.deferral && !failure && !rejection &&
+  if (defers && !failure && !rejection &&
       (forwards || gate_.staged_reply(handling.origin) != nullptr))
     failure = std::make_unique<Error>(
         ErrorCode::invalid_argument,
@@ -489,8 +431,8 @@ bool Durability::end_message(ReceiveContext& ctx) {
   // A handler that only forwards its message leaves the key to the next actor.
   bool is_final = !failure && (rejection ? uses_up_key(*rejection) : has_changes || !forwards);
 
-  if (handling.key && is_read(handling, message)) {
-    handling.key.reset();
+  if (keys_.current() && is_read(handling, message)) {
+    keys_.current().reset();
     // If this activation is fenced, its successor may have applied a message with that key.
     if (activation_) activation_->verify_next_step();
   }
@@ -508,25 +450,25 @@ bool Durability::end_message(ReceiveContext& ctx) {
   }
   const Error* const refusal = failure ? failure.get() : rejection.get();
   const bool is_rolled_back = refusal != nullptr && has_changes;
-  if (is_rolled_back) roll_back();
+  if (is_rolled_back) {
+    gate_.drop_staged();
+    state_.roll_back();
+  }
+  if (deferred_ && refusal != nullptr) deferred_->roll_back();
   if (failure) {
     const bool is_free = handling.due_message || is_from_another(cell_, *message.get());
     actor_failed(cell_, failure->clone(), message.get(),
                  is_free ? Restart::free : Restart::counted);
   }
 
-  if (refusal == nullptr) {
-    if (handling.deferral) begin_deferral(handling, message, changes);
-    for (Completion& completion : handling.completions)
-      end_deferral(std::move(completion), changes);
-  }
-  if (handling.key && is_final) {
+  if (deferred_) deferred_->commit(message, changes);
+  if (keys_.current() && is_final) {
     if (const Result<Message>* reply = gate_.staged_reply(handling.origin))
-      store_key(handling, *reply, changes);
+      keys_.store(*reply, changes);
     else
-      store_key(handling, unexpected(rejection ? rejection->clone() : Error(ErrorCode::no_reply)),
-                changes);
+      keys_.store(unexpected(rejection ? rejection->clone() : Error(ErrorCode::no_reply)), changes);
   }
+  keys_.current().reset();
   if (handling.due_message) settle(*handling.due_message, refusal, changes);
   // If a handler rejects a call, that is its answer and no failure.
   if (refusal != nullptr && handling.due_message)
@@ -553,13 +495,13 @@ bool Durability::end_message(ReceiveContext& ctx) {
       gate_.hold(Reply{origin, unexpected(mark_handler_error(failure->clone()))});
     else if (rejection)
       gate_.hold(Reply{origin, unexpected(rejection->clone())});
-    else if ((Access::outcome(ctx) & Access::kAnswered) == 0 && !handling.deferral)
+    else if ((Access::outcome(ctx) & Access::kAnswered) == 0 && !defers)
       gate_.hold(Reply{origin, fail(ErrorCode::no_reply)});
   } else if (!handling.due_message) {
     gate_.hold(OutputGate::Handled{std::move(message),
                                    rejection ? std::optional(rejection->message()) : std::nullopt});
   }
-  charge(handling.caller, changes);
+  budget_.charge(handling.caller, changes);
   end_step(std::move(changes));
   if (handling.due_message) rest_after_slice();
   return true;
@@ -567,7 +509,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
 
 void Durability::end_step(storage::Transaction changes) {
   if (!activation_) {  // It has ended while the handler was waiting.
-    waiters_.reset();
+    if (deferred_) deferred_->dismiss_waiters();
     gate_.seal(0);
     return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
   }
@@ -581,130 +523,6 @@ void Durability::add_step(storage::Transaction changes) {
   reminders_.apply(changes.effects, cell_.system->clock);
   gate_.seal(activation_->add_step(std::move(changes)));
   advance();
-}
-
-// -- Budgets of end users
-
-bool Durability::is_over_budget(const Caller& caller) {
-  return caller.is_user() &&
-         at_limit(Limit::user_budget,
-                  client_->user_budgets().take(id_view(caller), false) > Duration::zero());
-}
-
-// A state replaces the previous one, so only its growth counts. Nothing is refunded, because a user
-// could otherwise gain by removing the data of others.
-void Durability::charge(const Caller& caller, const storage::Transaction& changes) {
-  const std::size_t before = stored_size_;
-  if (changes.state)
-    stored_size_ =
-        changes.state->type.empty() ? 0 : size_of_state(changes.state->bytes, changes.indexed);
-  if (changes.empty() || !caller.is_user()) return;
-  const std::size_t growth = stored_size_ > before ? stored_size_ - before : 0;
-  const std::size_t effects =
-      size_of_rows(changes.effects.size(), storage::size_of(std::nullopt, changes.effects));
-  client_->user_budgets().charge(id_view(caller), static_cast<double>(growth + effects));
-}
-
-std::size_t Durability::size_of_state(std::string_view bytes,
-                                      const storage::Indexed& indexed) const {
-  return size_of_rows(1 + indexed.entries.size(), bytes.size() + indexed.size());
-}
-
-std::size_t Durability::size_of_rows(std::size_t rows, std::size_t content) const {
-  return rows * (kRowOverhead + id_.size()) + content;
-}
-
-// -- Idempotency keys
-
-Duration Durability::key_retention() const {
-  return kind_.key_retention.count() > 0 ? kind_.key_retention : client_->options().key_retention;
-}
-
-// Like begin_message(). A message whose key may be stored comes here again after the lookup.
-Envelope* Durability::begin_keyed(Message message) {
-  Result<RequestDigest> digest = digest_of_keyed(message);
-  if (!digest) {
-    replay(std::move(message), unexpected(std::move(digest).error()));
-    return nullptr;
-  }
-  std::string key = stored_key_of(message);
-  if (const auto answer = looked_up_.extract(key)) {
-    if (const storage::Found& stored = answer.mapped()) {
-      if (resume_wait(message, key, *digest, *stored)) return nullptr;
-      const bool wraps = message.attributes().reports_replay && is_ask_in_mailbox(*message.get());
-      replay(std::move(message), (wraps ? wrap_replay : decode_reply)(*digest, *stored));
-      return nullptr;
-    }
-  } else if (keys_.may_contain(key)) {
-    activation_->look_up();
-    set_aside(std::move(message));
-    return nullptr;
-  }
-  return begin_handler(std::move(message), Key{std::move(key), digest->canonical});
-}
-
-// One lookup serves all messages that are set aside, so that they can share a commit afterwards.
-std::vector<std::string> Durability::keys_to_look_up() {
-  std::vector<std::string> keys;
-  EnvelopeList& aside = extension_of(cell_).stash;
-  for (std::size_t left = aside.size(); left > 0; --left) {
-    Message message(aside.pop_front());
-    if (keys.size() < storage::Lookups::kMaxKeys && !message.idempotency_key().empty() &&
-        check_idempotency_key(message.idempotency_key()))
-      if (std::string stored = stored_key_of(message); keys_.may_contain(stored))
-        keys.push_back(std::move(stored));
-    aside.push_back(message.release());
-  }
-  return keys;
-}
-
-// A message whose key has got no answer causes the next lookup. So does one whose reply was
-// pending, and has been completed meanwhile by the handler of a durable message.
-void Durability::on_looked_up(const storage::Lookups& lookups,
-                              std::vector<storage::Found> replies) {
-  looked_up_.clear();
-  for (std::size_t i = 0; i < replies.size(); ++i)
-    if (!replies[i] || !activation_->will_store_reply(lookups.keys[i]))
-      looked_up_.emplace(lookups.keys[i], std::move(replies[i]));
-  return_stash(cell_);
-}
-
-// Returns true if the handler has done nothing but reply to an ask with data. A rejection and an
-// acknowledgement are no reads: they settle a command, which a late duplicate must not apply.
-bool Durability::is_read(const Handling& handling, const Message& message) const {
-  if (handling.has_changes() || handling.has_side_effect ||
-      origin_kind(handling.origin) != OriginKind::slot || message.attributes().always_stores_key)
-    return false;
-  const Result<Message>* const reply = gate_.staged_reply(handling.origin);
-  return reply != nullptr && reply->has_value() && !(*reply)->is<Ack>();
-}
-
-// Gives a message its result without a handler, in the order of all output.
-void Durability::replay(Message message, Result<Message> result) {
-  if (const std::uint64_t origin = message.get()->origin; origin_kind(origin) == OriginKind::slot)
-    gate_.hold(Reply{origin, std::move(result)});
-  else if (!result && !is_result_of_applied(result.error()))
-    gate_.hold(OutputGate::Handled{std::move(message), result.error().message()});
-  else
-    return;
-  end_step({});
-}
-
-void Durability::store_key(Handling& handling, const Result<Message>& result,
-                           storage::Transaction& changes) {
-  std::optional<Key> key = std::exchange(handling.key, std::nullopt);
-  if (!key) return;
-  store_reply(std::move(key->text), encode_reply(key->digest, result, client_->options().max_size),
-              key_retention(), changes);
-}
-
-void Durability::store_reply(std::string key, std::string stored, Duration retention,
-                             storage::Transaction& changes) {
-  looked_up_.erase(key);  // A waiting duplicate must not find the key unused, or pending.
-  keys_.add(key, cell_.system->clock.now());
-  changes.effects.push_back({Effect::Op::reply, std::move(key),
-                             std::chrono::ceil<std::chrono::milliseconds>(retention).count(),
-                             std::move(stored)});
 }
 
 // -- Changes
@@ -723,9 +541,19 @@ Durability& Durability::of_handler(DurableActor& actor) {
 
 void Durability::write_state(bool is_erased) {
   handling_->write = is_erased ? Write::erased : Write::changed;
-  // From here on a stray write would pass for one of this handler.
-  if (audit_.is_behind() && has_stray_change()) log_stray_change();
-  audit_.on_change();
+  state_.on_change();
+}
+
+DeferredReplies& Durability::use_deferred_replies() {
+  const auto end_verified_step = [this] {
+    activation_->verify_next_step();
+    end_step({});
+  };
+  if (!deferred_)
+    deferred_ = std::make_unique<DeferredReplies>(
+        DeferredReplies::Host{cell_, keys_, gate_, kind_.max_deferral,
+                              [this] { return database_time(); }, end_verified_step});
+  return *deferred_;
 }
 
 }  // namespace goakt::internal

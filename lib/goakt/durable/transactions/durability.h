@@ -11,23 +11,22 @@
 #include "goakt/durable/projections/feed_follower.h"
 #include "goakt/durable/storage/activation.h"
 #include "goakt/durable/storage/expiry.h"
-#include "goakt/durable/storage/known_keys.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/storage_client.h"
-#include "goakt/durable/transactions/deferred_call.h"
+#include "goakt/durable/transactions/accepted_state.h"
+#include "goakt/durable/transactions/deferred_replies.h"
+#include "goakt/durable/transactions/idempotency_keys.h"
 #include "goakt/durable/transactions/output_gate.h"
 #include "goakt/durable/transactions/reminders.h"
-#include "goakt/durable/transactions/reply_waiters.h"
-#include "goakt/durable/transactions/state_audit.h"
-#include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/durable/transactions/time_slicer.h"
+#include "goakt/durable/transactions/turn_timer.h"
+#include "goakt/durable/transactions/write_budget.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -63,7 +62,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
 
   bool is_busy() const override;
 
-  bool has_state() const override { return !encoded_.empty(); }
+  bool has_state() const override { return state_.size() != 0; }
 
   void wake(std::uint64_t origin, std::string_view prefetch) override;
 
@@ -74,7 +73,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   }
 
   bool has_due_message() const override {
-    return activation_ && !is_held_off_ &&
+    return activation_ && !hold_off_.is_pending() &&
            (activation_->has_message() || has_unstored_outcome() ||
             (follower_ && follower_->has_work()));
   }
@@ -123,29 +122,16 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   // Returns what is stored of a message that the running handler sends. `name` is the id of its
   // receiver, or the name of its reminder.
   storage::MessageBody body_of(std::string_view name, const Message& message, int max_attempts);
-  // See Durable::defer_reply and Durable::complete_reply.
-  void defer_reply(std::string& handle);
-  bool complete_reply(std::string& handle, Result<Message> result);
+  // Creates them at their first use, so that other grains pay nothing.
+  DeferredReplies& use_deferred_replies();
 
  private:
-  enum class Write : std::uint8_t { none, changed, erased };
-
-  // The idempotency key of a message.
-  struct Key {
-    std::string text;
-    std::uint64_t digest;  // of the message
-  };
+  using Write = AcceptedState::Write;
 
   // What the handler of a durable message derives the ids of its own messages from.
   struct Cause {
     std::string id;
     std::map<std::string, int> uses = {};  // of each nonce, because equal sends must differ
-  };
-
-  // The result that a handler has given to a deferred call.
-  struct Completion {
-    DeferredCall call;
-    std::string stored;  // see encode_reply()
   };
 
   // What a handler has done so far.
@@ -154,19 +140,17 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
     std::optional<storage::DueMessage> due_message = {};  // if the message is a durable one
     std::uint64_t origin = 0;                             // of the message
     Caller caller = {};                                   // of the message
-    std::optional<Key> key = {};                          // until it is stored
     bool has_replied = false;                             // before a wait
     bool has_side_effect = false;                         // a timer, or output other than its reply
     Write write = Write::none;
     std::vector<storage::Effect> effects = {};
-    std::unique_ptr<Cause> cause = {};            // null until it is needed
-    std::unique_ptr<DeferredCall> deferral = {};  // of the message, if its reply is deferred
-    std::vector<Completion> completions = {};
-
-    bool has_changes() const {
-      return write != Write::none || !effects.empty() || deferral || !completions.empty();
-    }
+    std::unique_ptr<Cause> cause = {};  // null until it is needed
   };
+
+  bool has_made_changes(const Handling& handling) const {
+    return handling.write != Write::none || !handling.effects.empty() ||
+           (deferred_ && deferred_->has_changes());
+  }
 
   DurableActor& object() const { return static_cast<DurableActor&>(*cell_.actor); }
 
@@ -178,7 +162,6 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   // Fails while the database is down, or does not serve the request of this actor.
   Status health() const { return client_->health(call_); }
 
-  Status restore(storage::Value stored);
   void on_unreadable_state(std::string reason);
   // Returns an empty message if the grain leaves for a newer member, which is no failed attempt.
   Result<Message> read_stored(storage::MessageBody body);
@@ -200,35 +183,10 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void reload();
   void deactivate_if_unused();
   Envelope* begin_keyed(Message message);
-  std::vector<std::string> keys_to_look_up();
-  void on_looked_up(const storage::Lookups& lookups, std::vector<storage::Found> replies);
-  Envelope* begin_handler(Message message, std::optional<Key> key);
+  Envelope* begin_handler(Message message, std::optional<IdempotencyKeys::Key> key);
   bool is_read(const Handling& handling, const Message& message) const;
-  bool is_over_budget(const Caller& caller);
-  void charge(const Caller& caller, const storage::Transaction& changes);
-  std::size_t size_of_rows(std::size_t rows, std::size_t content) const;
-  std::size_t size_of_state(std::string_view bytes, const storage::Indexed& indexed) const;
   void set_aside(Message message);
-  void replay(Message message, Result<Message> result);
-  void store_key(Handling& handling, const Result<Message>& result, storage::Transaction& changes);
-  void store_reply(std::string key, std::string stored, Duration retention,
-                   storage::Transaction& changes);
-  Duration key_retention() const;
-  Duration pending_key_retention() const;
-  void begin_deferral(Handling& handling, const Message& message, storage::Transaction& changes);
-  void end_deferral(Completion completion, storage::Transaction& changes);
-  bool resume_wait(const Message& retry, const std::string& key, RequestDigest digest,
-                   std::string_view stored);
-  void add_waiter(const DeferredCall& call, ReplyWaiters::Waiter waiter);
-  void answer_waiters(std::span<const ReplyWaiters::Waiter> waiters, std::uint64_t digest,
-                      std::string_view stored);
-  void watch_waiters();
-  void check_waiters();
   Result<storage::Transaction> commit(Handling& handling);
-  void roll_back();
-  bool has_stray_change() const;
-  void log_stray_change() const;
-  Status audit(Handling& handling, const MessageType& message);
   void note_effect_on_release(std::uint64_t origin);
   void end_step(storage::Transaction changes);
   void add_step(storage::Transaction changes) override;
@@ -242,13 +200,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void on_response(Result<storage::Response> response);
   void end_activation(const Error& cause);
   void watch_drain();
-  void check_drain();
   void await_database();
-  void check_database();
-
-  void end_hold_off() { is_held_off_ = false; }
-
-  void call_at(TimePoint time, void (Durability::*function)());
   Duration delay_of_load();
 
   Cell& cell_;
@@ -258,35 +210,31 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   OutputGate gate_;
 
   std::optional<storage::Activation> activation_;
-  std::string encoded_;          // the state after the last message that was accepted
-  std::size_t stored_size_ = 0;  // of that state and its index entries; see charge()
-  StateAudit audit_;
+  AcceptedState state_;
   std::optional<Handling> handling_;
-  storage::KnownKeys keys_;
+  IdempotencyKeys keys_;
+  std::unique_ptr<DeferredReplies> deferred_;  // null until the first one
+  WriteBudget budget_;
   Reminders reminders_;
   storage::Expiry expiry_;
   std::shared_ptr<GrainActivities> activities_;  // null until the first one
   std::shared_ptr<FeedFollower> follower_;       // of the activation of a projection
-  bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
-  // The results of the last lookup, by key. Each waiting message takes one.
-  std::multimap<std::string, storage::Found> looked_up_;
-  std::unique_ptr<ReplyWaiters> waiters_;    // of the activation; null if there are none
-  bool watches_waiters_ = false;             // check_waiters() will be called
-  bool awaits_database_ = false;             // check_database() will be called
-  storage::CallPtr call_;                    // the request in flight
-  std::uint64_t calls_ = 0;                  // identifies it
-  std::size_t pending_bytes_ = 0;            // what the client counts for this actor
-  std::optional<TimePoint> drain_deadline_;  // set while a stop waits
+  storage::CallPtr call_;                        // the request in flight
+  std::uint64_t calls_ = 0;                      // identifies it
+  std::size_t pending_bytes_ = 0;                // what the client counts for this actor
+  std::optional<TimePoint> drain_deadline_;      // set while a stop waits
   TimeSlicer time_slicer_;
   std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch
-  // The actor has been woken or has fetched messages, and may not have settled all of them.
-  bool owes_messages_ = false;
   // During a load, the number of a prefetched message if nothing else is owed. Otherwise 0.
   std::int64_t announced_ = 0;
   storage::Activation::Step fetch_after_ =
       0;  // the last step for which fetch_after_commit() was called
+  // The actor has been woken or has fetched messages, and may not have settled all of them.
+  bool owes_messages_ = false;
+  bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
+  TurnTimer database_check_;           // for the messages that are set aside
   // The first fetched message must not run now, because of crashes, and the others wait behind it.
-  bool is_held_off_ = false;
+  TurnTimer hold_off_;
   unsigned recent_aborts_ = 0;
   TimePoint last_abort_{};
 };

@@ -205,11 +205,12 @@ std::string_view DurableActor::ended_activity() const {
 }
 
 void DurableActor::add_deferral(std::string& handle) {
-  Durability::of_handler(*this).defer_reply(handle);
+  Durability::of_handler(*this).use_deferred_replies().defer(handle);
 }
 
 bool DurableActor::add_completion(std::string& handle, Result<Message> result) {
-  return Durability::of_handler(*this).complete_reply(handle, std::move(result));
+  Durability& durability = Durability::of_handler(*this);
+  return !handle.empty() && durability.use_deferred_replies().complete(handle, std::move(result));
 }
 
 void DurableActor::add_event(const Message& event) {

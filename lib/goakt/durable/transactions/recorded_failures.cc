@@ -32,15 +32,13 @@ void Durability::record_failure(storage::Failure failure, const Error& error,
   }
   if (context != nullptr && context->caller.is_user()) {
     // Tells and activations are not refused for a debt, so their failures must be.
-    if (is_over_budget(context->caller)) return;
+    if (budget_.is_exhausted(context->caller)) return;
     // The frames get their names later, on another thread.
     constexpr std::size_t kFrameSize = 128;
     const std::size_t stack =
         std::min(kFrameSize * error.stack().size(), storage::Failure::kMaxStack);
     failure.sanitize();
-    client_->user_budgets().charge(
-        id_view(context->caller),
-        static_cast<double>(size_of_rows(1, storage::encode(failure).size() + stack)));
+    budget_.charge_rows(context->caller, 1, storage::encode(failure).size() + stack);
   }
   client_->failures().record(id_, std::move(failure), error.stack(), at);
 }

@@ -1,0 +1,100 @@
+#pragma once
+
+#include "goakt/durable/transactions/idempotency_keys.h"
+#include "goakt/durable/transactions/output_gate.h"
+#include "goakt/durable/transactions/turn_timer.h"
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt::internal {
+
+// A call whose reply a handler has deferred. It has all that is needed to store that reply, so a
+// completion reads nothing from the database. Each retry of the call gives an equal value.
+struct DeferredCall {
+  WallTime deadline;     // for the reply, by the database's clock
+  std::uint64_t digest;  // of the message; random if the call has no key
+  std::string key;       // see stored_key_of(); empty if the call has none
+
+  // Returns the text that stands for the call in the state of a grain.
+  std::string handle() const;
+  // Error: invalid_argument.
+  static Result<DeferredCall> of_handle(std::string_view handle);
+  // Returns nothing unless the message is an ask whose stored reply is pending.
+  static std::optional<DeferredCall> of_retry(const Message& retry, const KeyUse& use);
+
+  // The earliest deadline comes first.
+  auto operator<=>(const DeferredCall&) const = default;
+};
+
+// The deferred replies of a durable grain (docs/design/023-durable-state.md). The deferring
+// transaction stores a pending reply under the key of the message, and the completing one
+// overwrites it. The asks that wait meanwhile are only in memory: the database knows the calls, and
+// a retry waits again. For the thread that runs the actor's turn.
+class DeferredReplies {
+ public:
+  // Of one call. The bound of open asks limits the number of calls.
+  static constexpr std::size_t kMaxWaiters = 64;
+
+  // What it needs from its grain.
+  struct Host {
+    Cell& cell;
+    IdempotencyKeys& keys;
+    OutputGate& gate;
+    Duration max_deferral;
+    std::function<WallTime()> database_time;
+    // Ends a step of no handler. Its output leaves only if the activation has not been fenced,
+    // because a successor may have completed the call.
+    std::function<void()> end_verified_step;
+  };
+
+  explicit DeferredReplies(Host host) : host_(std::move(host)) {}
+
+  // -- The running handler
+
+  // See Durable::defer_reply and Durable::complete_reply. The second requires a handle.
+  void defer(std::string& handle);
+  bool complete(std::string& handle, Result<Message> result);
+
+  bool is_deferring() const { return deferral_.has_value(); }
+
+  bool has_changes() const { return deferral_ || !completions_.empty(); }
+
+  // Each handler ends with one of these. The first adds the keys to `changes`, lets the asker of
+  // `message` wait, and answers those who wait for the completed calls.
+  void commit(const Message& message, storage::Transaction& changes);
+  void roll_back();
+
+  // -- The waiting asks
+
+  // Lets a retry wait for its call, or answers it if it cannot wait.
+  void resume(const Message& retry, const DeferredCall& call);
+  // Tells all to retry, because no handler of this activation will complete their calls.
+  void dismiss_waiters();
+
+ private:
+  struct Waiter {
+    std::uint64_t origin;
+    bool wants_replay;  // It takes the reply as wrap_replay() returns it.
+  };
+
+  void add_waiter(const DeferredCall& call, Waiter waiter);
+  void answer(Waiter waiter, const DeferredCall& call, std::string_view stored);
+  void watch_deadlines();
+
+  const Host host_;
+  std::optional<DeferredCall> deferral_;
+  std::vector<std::pair<DeferredCall, std::string>> completions_;  // with their stored results
+  std::map<DeferredCall, std::vector<Waiter>> waiters_;
+  TurnTimer timer_;
+};
+
+}  // namespace goakt::internal

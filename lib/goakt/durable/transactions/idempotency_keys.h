@@ -1,0 +1,88 @@
+#pragma once
+
+#include "goakt/actor/detail/durable_kind.h"
+#include "goakt/actor/internal/cell/envelope_list.h"
+#include "goakt/actor/state_options.h"
+#include "goakt/durable/storage/activation.h"
+#include "goakt/durable/storage/known_keys.h"
+#include "goakt/durable/transactions/output_gate.h"
+#include "goakt/durable/transactions/stored_reply.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::internal {
+
+// What a grain knows of the idempotency key of a message that has arrived.
+struct KeyUse {
+  std::string key;  // see stored_key_of()
+  RequestDigest digest;
+  bool needs_lookup = false;   // Only the database can tell whether the key is new.
+  storage::Found stored = {};  // the result of an earlier message with that key
+};
+
+// The idempotency keys of a durable grain. The result of a message is stored under its key, in the
+// transaction of its handler, and a retry gets that result instead of a handler. Most new keys are
+// recognized in memory. With any other, the message waits for a lookup, and is then checked again.
+// For the thread that runs the actor's turn.
+class IdempotencyKeys {
+ public:
+  struct Key {
+    std::string text;
+    std::uint64_t digest;  // of the message
+  };
+
+  IdempotencyKeys(const DurableKind& kind, const storage::Options& options, const Clock& clock)
+      : kind_(kind), options_(options), clock_(clock) {}
+
+  void on_load(const storage::Loaded& row) { known_ = {row, pending_retention(), clock_.now()}; }
+
+  void forget_expired() {
+    if (!known_.empty()) known_.expire(clock_.now());
+  }
+
+  // -- Before a handler
+
+  // Uses up one result of the last lookup. Errors: those of digest_of_keyed().
+  Result<KeyUse> check(const Message& keyed);
+  // One lookup serves all messages that wait, so that they can share a commit afterwards.
+  std::vector<std::string> to_look_up(EnvelopeList& waiting) const;
+  void on_looked_up(const storage::Lookups& lookups, std::vector<storage::Found> replies,
+                    const storage::Activation& activation);
+
+  void forget_lookup() { looked_up_.clear(); }
+
+  // -- Storing results
+
+  // The key of the running handler's message, until it is stored or dropped.
+  std::optional<Key>& current() { return current_; }
+
+  // These store the current key, if there is one: with its result, or as pending until `deadline`.
+  void store(const Result<Message>& result, storage::Transaction& changes);
+  void store_pending(WallTime deadline, storage::Transaction& changes);
+
+  // Returns the stored form of a result, and overwrites a pending key with that form.
+  std::string encode(std::uint64_t digest, const Result<Message>& result) const;
+  void overwrite(std::string key, std::string stored, storage::Transaction& changes);
+
+ private:
+  Duration retention() const;
+  Duration pending_retention() const;
+  void add(std::string key, std::string stored, Duration kept, storage::Transaction& changes);
+
+  const DurableKind& kind_;
+  const storage::Options& options_;
+  const Clock& clock_;
+  storage::KnownKeys known_;
+  std::multimap<std::string, storage::Found> looked_up_;  // Each waiting message takes one.
+  std::optional<Key> current_;
+};
+
+// Gives a message its stored result, or the error of IdempotencyKeys::check(), in the order of all
+// output. Returns false if there is no output, as for a tell that was applied before.
+bool replay_result(Message message, Result<KeyUse> use, OutputGate& gate);
+
+}  // namespace goakt::internal
