@@ -207,7 +207,7 @@ def test_discovery_returns_to_a_nats_server_whose_name_cannot_be_resolved_any_mo
         node = lan.start(0, "--discovery.providers=nats", f"--nats.servers=known.example:{server.port}").ready()
         eventually("the server is used", lambda: providers(node)[0]["addresses"])
         (folder / "hosts").write_text("127.0.0.1 localhost\n", encoding="ascii")
-        server.kill()
+        server.stop()
         node.said("discovery failed, retrying")
         server.start()
         node.said("discovery works again")

@@ -282,7 +282,7 @@ TEST_CASE("the certificates of server and client are verified") {
 TEST_CASE("a server with a host name must prove that name instead of its address") {
   const TestFolder folder;
   for (const std::string subject : {"DNS:localhost", "IP:127.0.0.1"}) {
-    const net::Identity identity("server", nullptr, subject);
+    const net::Identity identity("server", nullptr, subject.c_str());
     const std::string certificate = folder.write("server.pem", identity.certificate());
     const NatsServer server("tls { cert_file: \"" + certificate + "\", key_file: \"" +
                             folder.write("server.key", identity.key()) + "\" }\n");
