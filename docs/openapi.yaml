@@ -614,7 +614,7 @@ components:
         discoveryPort: {type: integer}
         peersPort: {type: integer}
         remotingPort: {type: integer, minimum: 0, maximum: 65535}
-        adminPort: {type: integer}
+        adminPort: {type: integer, description: "the port of admin.listen; absent if that is the default, or if the node has remoting.advertise-ports"}
         roles: {type: array, items: {type: string}}
         state: {type: string, x-extensible-enum: [starting, active, paused, cordoned, draining, drained, leaving, stopping, suspect, failed, left, forgotten]}
         ready: {type: boolean, description: "the result of GET /readyz on that node; absent if it has not responded, or was not asked"}
