@@ -382,9 +382,9 @@ class MemoryConnection final : public Connection {
     return db_->messages.list(query);
   }
 
-  Result<bool> retry_message(std::string_view id, std::int64_t number) override {
+  Result<bool> retry_message(const MessageRow& listed) override {
     MutexLock lock(db_->mutex);
-    return db_->messages.retry(std::string(id), number, now());
+    return db_->messages.retry(listed, now());
   }
 
   Result<EventRows> list_events(const EventRange& range) override {

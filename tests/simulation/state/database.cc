@@ -129,7 +129,7 @@ class Database::Attempt final : public db::Connection {
     return respond([&] { return *db_.connection_->list_messages(query); });
   }
 
-  Result<bool> retry_message(std::string_view, std::int64_t) override { return not_for_nodes(); }
+  Result<bool> retry_message(const db::MessageRow&) override { return not_for_nodes(); }
 
   Result<db::EventRows> list_events(const db::EventRange& range) override {
     return respond([&] { return *db_.connection_->list_events(range); });

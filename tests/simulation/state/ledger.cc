@@ -498,8 +498,7 @@ void Ledger::retry_dead_letters() {
     const Id id = letter_in(row);
     log("an operator retries letter " + std::to_string(id));
     ++letters_[id - 1].retries;
-    require(*connection_->retry_message(row.id, row.message.number), "attempts",
-            "there is no row for letter", id);
+    require(*connection_->retry_message(row), "attempts", "there is no row for letter", id);
   }
 }
 

@@ -27,7 +27,7 @@ struct Limited : ClerkFixture {
 
   void retry() {
     const storage::MessageRow row = only_message();
-    REQUIRE(*database->connection->retry_message(row.id, row.message.number));
+    REQUIRE(*database->connection->retry_message(row));
     kit.advance(1s);
   }
 

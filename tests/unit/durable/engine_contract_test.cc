@@ -240,10 +240,35 @@ ON_EACH_ENGINE("a message that is given up is a dead letter until it is retried"
   Writer again(db, "a/1");
   CHECK(again.row.reminders.at(0).is_dead_letter);
 
-  CHECK(value_of(db.retry_message("a/1", number)));
+  CHECK(value_of(db.retry_message(row)));
   CHECK(listed(db, {.only_dead_letters = true}) == "");
   CHECK(polled(db) == Ids{"a/1"});
   CHECK(again.due() == "x");
+}
+
+ON_EACH_ENGINE("a retry leaves a message alone that has changed since it was listed") {
+  Writer actor(db, "a/1");
+  const auto only_row = [&] { return value_of(db.list_messages({})).at(0); };
+  actor.commit({reminder("r", 1h, "first")});
+  const MessageRow replaced = only_row();
+  actor.commit({{Op::forget, "r"}, reminder("r", 2h, "second")});
+  CHECK(!value_of(db.retry_message(replaced)));
+  CHECK(actor.due() == "");
+
+  const MessageRow waiting = only_row();
+  const std::int64_t number = waiting.message.number;
+  actor.commit(std::vector<Effect>(11, {Op::fail, "no", number}));
+  CHECK(value_of(db.retry_message(waiting)));
+  CHECK(actor.due() == "second");
+
+  actor.commit({{Op::give_up, "never", number}});
+  CHECK(!value_of(db.retry_message(waiting)));
+  const MessageRow dead = only_row();
+  CHECK(dead.is_dead_letter);
+
+  actor.commit({{Op::done, {}, number}});
+  CHECK(!value_of(db.retry_message(dead)));
+  CHECK(listed(db) == "");
 }
 
 ON_EACH_ENGINE("a failed message is due again after a growing delay") {
@@ -767,9 +792,10 @@ ON_EACH_ENGINE("operators list and retry messages") {
   CHECK(listed(db, {.only_failed = true}) == "x");
   CHECK(listed(db, {.only_reminders = true}) == "y");
 
-  CHECK(!value_of(db.retry_message("a/1", number)));
+  const MessageRow failed = value_of(db.list_messages({.only_failed = true})).at(0);
+  CHECK(!value_of(db.retry_message({"a/1", failed.message})));
   CHECK(actor.due() == "");
-  CHECK(value_of(db.retry_message("a/2", number)));
+  CHECK(value_of(db.retry_message(failed)));
   CHECK(actor.due() == "x");
   CHECK(std::ranges::count(polled(db), "a/2") == 1);
 }

@@ -168,7 +168,7 @@ void check_all_refused(Writer& writer, std::string_view text) {
   refused(db.list_actors("", "", 10));
   refused(db.get_actor(writer.id));
   refused(db.list_messages({}));
-  refused(db.retry_message(writer.id, 1));
+  refused(db.retry_message({writer.id, {.number = 1}}));
   refused(db.list_events({}));
   refused(db.delete_events(writer.id));
   refused(db.add_failures({}));

@@ -517,8 +517,10 @@ class Connection {
   virtual Result<std::optional<ActorRow>> get_actor(std::string_view id) = 0;
   // Returns the waiting messages and reminders that match.
   virtual Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) = 0;
-  // Makes a message or a dead letter due at once. Returns false if there is none of that number.
-  virtual Result<bool> retry_message(std::string_view id, std::int64_t number) = 0;
+  // Makes a listed message or dead letter due at once. Returns false, and changes nothing, if it
+  // has since been removed, got another body under the same number, or become or ceased to be a
+  // dead letter. Further failed attempts do not count as a change.
+  virtual Result<bool> retry_message(const MessageRow& listed) = 0;
   // Reads only the rows that it returns. Readers use read_events() of feed.h.
   virtual Result<EventRows> list_events(const EventRange& range) = 0;
 

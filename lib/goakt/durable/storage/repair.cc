@@ -22,14 +22,6 @@ Result<bool> has_reminder(Connection& database, const std::string& id, const std
   return !rows.empty();
 }
 
-Result<std::optional<MessageRow>> find_message(Connection& database, const std::string& id,
-                                               std::int64_t number) {
-  const MessageQuery query{.id = id, .after_id = id, .after_number = number - 1, .limit = 1};
-  GOAKT_TRY(auto rows, database.list_messages(query));
-  if (rows.empty() || rows.front().message.number != number) return std::nullopt;
-  return std::move(rows.front());
-}
-
 // A projection that kept its state and lost its position would count each event again.
 Status check_removable(std::string_view reminder) {
   if (!is_row_of<work::Position>(reminder)) return {};
@@ -39,6 +31,14 @@ Status check_removable(std::string_view reminder) {
 }
 
 }  // namespace
+
+Result<std::optional<MessageRow>> find_message(Connection& database, const std::string& id,
+                                               std::int64_t number) {
+  const MessageQuery query{.id = id, .after_id = id, .after_number = number - 1, .limit = 1};
+  GOAKT_TRY(auto rows, database.list_messages(query));
+  if (rows.empty() || rows.front().message.number != number) return std::nullopt;
+  return std::move(rows.front());
+}
 
 Repair put_state(const std::string& id, std::int64_t version, Value state) {
   const auto has_version = [id, version](Connection& database) -> Result<bool> {

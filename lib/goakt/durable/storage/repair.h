@@ -28,6 +28,11 @@ struct Repair {
   std::function<Result<std::vector<Effect>>(Connection&)> find_effects = {};
 };
 
+// Returns no value if the actor has no message or reminder of that number.
+GOAKT_INTERNAL_API Result<std::optional<MessageRow>> find_message(Connection& database,
+                                                                  const std::string& id,
+                                                                  std::int64_t number);
+
 // Replaces the state if it has that version. Version 0 stands for an actor without a state.
 GOAKT_INTERNAL_API Repair put_state(const std::string& id, std::int64_t version, Value state);
 // Removes the state and the reminders, if there are any.

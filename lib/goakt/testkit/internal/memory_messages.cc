@@ -113,13 +113,16 @@ void MemoryMessages::postpone_failed(const std::string& id, const Effect& effect
   add(*std::move(row));
 }
 
-bool MemoryMessages::retry(const std::string& id, std::int64_t number, WallTime now) {
-  std::optional<MessageRow> row = extract(id, number);
-  if (!row) return false;
-  row->is_dead_letter = false;
-  row->due = now;
-  add(*std::move(row));
-  wake_now(id, {now});
+bool MemoryMessages::retry(const MessageRow& listed, WallTime now) {
+  const auto stored = rows_.find({listed.id, listed.message.number});
+  if (stored == rows_.end() || stored->second.message.body != listed.message.body ||
+      stored->second.is_dead_letter != listed.is_dead_letter)
+    return false;
+  MessageRow row = *extract(listed.id, listed.message.number);
+  row.is_dead_letter = false;
+  row.due = now;
+  add(std::move(row));
+  wake_now(listed.id, {now});
   update_wake_ups(now);
   return true;
 }

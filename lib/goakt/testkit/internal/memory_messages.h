@@ -32,7 +32,7 @@ class MemoryMessages {
 
   // -- Other requests
 
-  bool retry(const std::string& id, std::int64_t number, WallTime now);
+  bool retry(const MessageRow& listed, WallTime now);
   std::vector<DueActor> poll(const Poll& poll, WallTime now);
   Outlook outlook_of(const std::string& id, WallTime now) const;
   std::vector<DueMessage> fetch(const Verify& verify, WallTime now) const;

@@ -239,8 +239,8 @@ class SimulatedConnection final : public Connection {
     return call(Access::read, &Connection::list_messages, query);
   }
 
-  Result<bool> retry_message(std::string_view id, std::int64_t number) override {
-    return call(Access::write, &Connection::retry_message, id, number);
+  Result<bool> retry_message(const MessageRow& listed) override {
+    return call(Access::write, &Connection::retry_message, listed);
   }
 
   Result<EventRows> list_events(const EventRange& range) override {

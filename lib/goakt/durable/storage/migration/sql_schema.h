@@ -12,7 +12,7 @@
 namespace goakt::storage {
 
 // The schema version of this release. See docs/recipes/change-the-store.md before you change it.
-inline constexpr std::int64_t kSchemaVersion = 6;
+inline constexpr std::int64_t kSchemaVersion = 7;
 // Nodes of this and later schema versions can use a store of kSchemaVersion. Only a major release
 // may raise it.
 inline constexpr std::int64_t kOldestSchemaVersion = 6;

@@ -395,12 +395,12 @@ class FileConnection final : public Connection {
     return read<std::vector<MessageRow>>([&](Database& db) { return Messages(db).list(query); });
   }
 
-  Result<bool> retry_message(std::string_view id, std::int64_t number) override {
+  Result<bool> retry_message(const MessageRow& listed) override {
     return write<bool>([&](Database& db) {
       Messages messages(db);
-      const bool exists = messages.retry(std::string(id), number);
+      const bool is_due = messages.retry(listed);
       messages.update_wake_ups();
-      return exists;
+      return is_due;
     });
   }
 

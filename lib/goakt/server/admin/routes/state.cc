@@ -374,32 +374,43 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
                          found->last ? found->last->text() : "");
 }
 
-Prepared retry_stored_message(const Request& request, const StateStore& store) {
-  const std::string id(request.param("id"));
+// Returns the message if the operator may retry it.
+OrProblem<storage::MessageRow> find_retriable(const StateStore& store, const std::string& id,
+                                              bool is_forced) {
   const auto message = MessageId::parse(id);
   if (!message) return problem(no_message(id));
-  const auto run = [=]() -> HandlerResult {
-    const auto is_due = store.database->retry_message(message->actor, message->number);
-    if (!is_due) return problem(is_due.error());
-    if (!*is_due) return problem(no_message(id));
-    wake_durable(store.node.system(), message->actor);
-    return no_content();
-  };
-  const auto rows = store.database->list_messages({.id = message->actor,
-                                                   .after_id = message->actor,
-                                                   .after_number = message->number - 1,
-                                                   .limit = 1});
-  if (!rows) return read_problem(rows.error());
-  if (rows->empty() || rows->front().message.number != message->number)
-    return problem(no_message(id));
+  auto found = storage::find_message(*store.database, message->actor, message->number);
+  if (!found) return read_problem(found.error());
+  if (!*found) return problem(no_message(id));
+  storage::MessageRow& row = **found;
   // Only a sender that has limited the attempts gets DeliveryFailed.
-  const auto body = storage::decode_message_body(rows->front().message.body);
-  if (rows->front().is_dead_letter && body && body->max_attempts > 0 &&
-      !query_flag(request, "force"))
+  const auto body = storage::decode_message_body(row.message.body);
+  if (row.is_dead_letter && body && body->max_attempts > 0 && !is_forced)
     return problem(
         Problem::wrong_state,
         "the sender of " + id + " was told of its failure, and may have undone or repeated it",
         "drop the message; if the sender has done neither, add --force");
+  return std::move(row);
+}
+
+Prepared retry_stored_message(const Request& request, const StateStore& store) {
+  const std::string id(request.param("id"));
+  const bool is_forced = query_flag(request, "force");
+  const auto row = find_retriable(store, id, is_forced);
+  if (!row) return problem(row.error());
+  const auto run = [store, id, is_forced, listed = *row]() -> HandlerResult {
+    const auto is_due = store.database->retry_message(listed);
+    if (!is_due) return problem(is_due.error());
+    if (!*is_due) {
+      if (const auto current = find_retriable(store, id, is_forced); !current)
+        return problem(current.error());
+      return problem(Problem::wrong_state,
+                     "the message " + id + " has just changed, and was not retried",
+                     "look at it again with goaktctl state messages");
+    }
+    wake_durable(store.node.system(), listed.id);
+    return no_content();
+  };
   return PlannedChange{"state.retry", id, "would deliver the message " + id + " now", run};
 }
 

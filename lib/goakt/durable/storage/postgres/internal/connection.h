@@ -34,7 +34,7 @@ class ServerConnection final : public Connection {
   Result<std::vector<DueActor>> poll(const Poll& poll) override;
   Result<Backlog> backlog() override;
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override;
-  Result<bool> retry_message(std::string_view id, std::int64_t number) override;
+  Result<bool> retry_message(const MessageRow& listed) override;
 
   // events.cc
   Result<EventRows> list_events(const EventRange& range) override;

@@ -75,9 +75,11 @@ Result<std::vector<MessageRow>> ServerConnection::list_messages(const MessageQue
   return messages;
 }
 
-Result<bool> ServerConnection::retry_message(std::string_view id, std::int64_t number) {
+Result<bool> ServerConnection::retry_message(const MessageRow& listed) {
   GOAKT_TRY(const Table row,
-            execute("SELECT * FROM {schema}.retry_message($1, $2, $3)", text(id), bigint(number)));
+            execute("SELECT * FROM {schema}.retry_unchanged_message($1, $2, $3, $4, $5)",
+                    text(listed.id), bigint(listed.message.number), bytea(listed.message.body),
+                    boolean(listed.is_dead_letter)));
   GOAKT_CHECK(check_rows(row, 1));
   return row.number(0, 0) != 0;
 }

@@ -67,9 +67,11 @@ void Messages::postpone_failed(const std::string& id, const Effect& effect) {
   changed_.try_emplace(id);
 }
 
-bool Messages::retry(const std::string& id, std::int64_t number) {
-  if (db_.run("messages.retry", ticks_of(now_), id, number) == 0) return false;
-  wake_now(id, {now_});
+bool Messages::retry(const MessageRow& listed) {
+  if (db_.run("messages.retry", ticks_of(now_), listed.id, listed.message.number,
+              Blob{listed.message.body}, std::int64_t{listed.is_dead_letter}) == 0)
+    return false;
+  wake_now(listed.id, {now_});
   return true;
 }
 

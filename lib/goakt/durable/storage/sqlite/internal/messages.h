@@ -27,7 +27,7 @@ class Messages final : public DueWakeUps {
   void forget(const std::string& id, const Effect& effect);
   void remove(const std::string& id, std::int64_t number);
   void postpone_failed(const std::string& id, const Effect& effect);
-  bool retry(const std::string& id, std::int64_t number);
+  bool retry(const MessageRow& listed);
 
   void update_wake_ups();
 

@@ -21,17 +21,25 @@ CREATE FUNCTION settle_message(actor text, outcome handled_message) RETURNS void
   END IF;
 END $$ LANGUAGE plpgsql;
 
--- Makes a message or a dead letter due at once. Returns false if there is none of that number.
-CREATE FUNCTION retry_message(caller text[], actor text, message bigint) RETURNS bool AS $$ BEGIN
+-- Makes a message or a dead letter due at once. Returns false if there is none of that number, or if it
+-- is no longer what the operator's node has checked. A listed value of NULL matches any.
+CREATE FUNCTION retry_unchanged_message(caller text[], actor text, message bigint, listed_body bytea, was_dead bool)
+RETURNS bool AS $$ BEGIN
   PERFORM guard(caller);
   -- The new place may be before the front. The lock keeps saves from passing it until it is visible.
   -- If the actor has no row to lock, one that exists only within this transaction makes its load wait.
   INSERT INTO actors (id) VALUES (actor) ON CONFLICT (id) DO UPDATE SET fronts = NULL;
   DELETE FROM actors WHERE id = actor AND token IS NULL AND type = '';
-  UPDATE messages SET due = now(), postponed_to = NULL, dead = false WHERE id = actor AND number = message;
+  UPDATE messages SET due = now(), postponed_to = NULL, dead = false
+  WHERE id = actor AND number = message AND (body = listed_body AND dead = was_dead) IS NOT FALSE;
   IF NOT FOUND THEN RETURN false; END IF;
   INSERT INTO wake_ups (id, kind, at) VALUES (actor, wake_up_kind(actor), now());
   RETURN true;
+END $$ LANGUAGE plpgsql;
+
+-- For nodes of schema version 6.
+CREATE FUNCTION retry_message(caller text[], actor text, message bigint) RETURNS bool AS $$ BEGIN
+  RETURN retry_unchanged_message(caller, actor, message, listed_body => NULL, was_dead => NULL);
 END $$ LANGUAGE plpgsql;
 
 -- See MessageQuery in engine.h.

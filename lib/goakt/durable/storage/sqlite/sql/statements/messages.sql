@@ -25,8 +25,9 @@ SELECT attempts FROM messages WHERE number = :number;
 UPDATE messages SET attempts = attempts + 1, error = :error, due = :due, dead = :is_dead
 WHERE id = :id AND number = :number;
 
--- name: retry(now, id, number)
-UPDATE messages SET due = :now, dead = 0 WHERE id = :id AND number = :number;
+-- name: retry(now, id, number, body, is_dead)
+UPDATE messages SET due = :now, dead = 0
+WHERE id = :id AND number = :number AND CAST(body AS BLOB) = :body AND dead = :is_dead;
 
 -- name: due_reminders(id, now, most)
 SELECT number, name, body, schedule, attempts FROM messages INDEXED BY reminder_queue
