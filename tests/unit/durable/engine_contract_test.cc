@@ -789,6 +789,7 @@ ON_EACH_ENGINE("operators list and retry messages") {
   CHECK(listed(db, {.id = "a/2"}) == "xy");
   CHECK(listed(db, {.id = "a/2", .after_id = "a/2", .after_number = number}) == "y");
   CHECK(listed(db, {.id = "a/1", .after_id = "a/2"}) == "");
+  CHECK(listed(db, {.last_id = "a/2"}) == "wxy");
   CHECK(listed(db, {.only_failed = true}) == "x");
   CHECK(listed(db, {.only_reminders = true}) == "y");
 
@@ -798,6 +799,37 @@ ON_EACH_ENGINE("operators list and retry messages") {
   CHECK(value_of(db.retry_message(failed)));
   CHECK(actor.due() == "x");
   CHECK(std::ranges::count(polled(db), "a/2") == 1);
+}
+
+ON_EACH_ENGINE("failed messages and dead letters are listed in one order, and in pages") {
+  Writer first(db, "a/1");
+  Writer second(db, "a/2");
+  second.commit({send_to("a/2", "d"), reminder("z", 0s, "e"), reminder("y", 0s, "F"),
+                 reminder("x", 0s, "-")});
+  first.commit(
+      {send_to("a/1", "A"), send_to("a/1", "-"), send_to("a/1", "b"), send_to("a/1", "C")});
+  // The capitals become dead letters.
+  for (const MessageRow& row : value_of(db.list_messages({})))
+    if (const char letter = row.message.body.at(0); letter != '-')
+      (row.id == "a/1" ? first : second)
+          .commit({{letter < 'a' ? Op::give_up : Op::fail, "no", row.message.number}});
+
+  CHECK(listed(db, {.only_failed = true, .only_sent = true}) == "AbCd");
+  CHECK(listed(db, {.only_failed = true, .only_reminders = true}) == "Fe");
+  CHECK(listed(db, {.only_sent = true, .only_dead_letters = true}) == "AC");
+  CHECK(listed(db, {.only_reminders = true, .only_dead_letters = true}) == "F");
+  CHECK(listed(db, {.id = "a/1", .only_failed = true}) == "AbC");
+  CHECK(listed(db, {.only_failed = true, .last_id = "a/1"}) == "AbC");
+  const auto page = value_of(db.list_messages({.only_failed = true, .limit = 2}));
+  REQUIRE(page.size() == 2);
+  CHECK(listed(db, {.only_failed = true,
+                    .only_sent = true,
+                    .after_id = "a/1",
+                    .after_number = page[1].message.number}) == "Cd");
+  CHECK(listed(db, {.only_failed = true,
+                    .only_reminders = true,
+                    .after_id = "a/2",
+                    .after_reminder = "y"}) == "e");
 }
 
 ON_EACH_ENGINE("reminders are listed by name, so one that is set again keeps its place") {

@@ -98,14 +98,18 @@ void check_large_table(Store& store, const std::string& table, const std::string
   CHECK(size->rows > kRows / 2);
   CHECK(size->bytes > kRows * 20);
 
+  const std::vector<MessageRow> rows = value_of(db->list_messages({.only_sent = true}));
+  REQUIRE(rows.size() == 1);
+  CHECK(rows[0].ends_scan);
+  CHECK(rows[0].id == "a/110000");
+
+  // These examine none of the rows, so nothing ends their scans.
   for (const MessageQuery& query :
-       {MessageQuery{.only_sent = true},
-        MessageQuery{.reminder_prefix = "activity:", .only_reminders = true}}) {
-    const std::vector<MessageRow> rows = value_of(db->list_messages(query));
-    REQUIRE(rows.size() == 1);
-    CHECK(rows[0].ends_scan);
-    CHECK(rows[0].id == "a/110000");
-  }
+       {MessageQuery{.only_failed = true, .only_sent = true},
+        MessageQuery{.only_failed = true, .only_reminders = true},
+        MessageQuery{.only_reminders = true, .only_dead_letters = true},
+        MessageQuery{.reminder_prefix = "activity:", .only_reminders = true}})
+    CHECK(value_of(db->list_messages(query)).empty());
 
   store.sql("UPDATE " + table + " SET body = " + megabyte + " WHERE id <= 'a/100012'");
   const std::vector<MessageRow> large = value_of(db->list_messages({}));

@@ -366,15 +366,25 @@ struct MessageQuery {
   std::string after_id = {};        // of the last row of the previous page
   std::int64_t after_number = 0;    // of that row, unless `only_reminders` is set
   std::string after_reminder = {};  // of that row, if it is set
+  std::string last_id = {};         // unless it is empty, no later actors are examined
   std::size_t limit = 100;          // of rows
 
-  // Bounds the work for filters that few rows pass; see MessageRow::ends_scan.
+  // Bounds the work for filters that few rows pass; see MessageRow::ends_scan. While fewer messages
+  // than this have failed, `only_failed` and `only_dead_letters` examine no others.
   static constexpr std::int64_t kMaxExamined = 10'000;
+  // A name without `reminder_prefix` is skipped within an index. About this many of them count as
+  // one examined row.
+  static constexpr std::int64_t kSkippedPerRow = 100;
+
+  bool selects_name(std::string_view name) const {
+    return name.starts_with(reminder_prefix) && (name.empty() ? !only_reminders : !only_sent) &&
+           (!only_reminders || reminder.empty() || name == reminder);
+  }
 
   // Returns true if a row passes the filters for which a database may have no index.
   bool passes(std::string_view name, int attempts, bool is_dead_letter) const {
-    return name.starts_with(reminder_prefix) && (!only_sent || name.empty()) &&
-           (!only_failed || attempts > 0) && (!only_dead_letters || is_dead_letter);
+    return selects_name(name) && (!only_failed || attempts > 0) &&
+           (!only_dead_letters || is_dead_letter);
   }
 };
 

@@ -232,7 +232,8 @@ std::vector<MessageRow> MemoryMessages::list(const MessageQuery& query) const {
   for (auto it = rows_.upper_bound({query.after_id, query.only_reminders ? 0 : query.after_number});
        it != rows_.end() && (query.only_reminders || rows.size() < query.limit); ++it) {
     const MessageRow& row = it->second;
-    if ((query.id.empty() || row.id == query.id) && has_selected_name(row) &&
+    if ((query.id.empty() || row.id == query.id) &&
+        (query.last_id.empty() || row.id <= query.last_id) && has_selected_name(row) &&
         (!query.only_failed || row.message.attempts > 0) &&
         (!query.only_dead_letters || row.is_dead_letter))
       rows.push_back(row);

@@ -22,6 +22,7 @@ MessagePlace place_of_message(const storage::MessageRow& row) {
 }
 
 // Returns queries whose results together contain the first `limit` rows of the list after a place.
+// Those that may have to examine many other rows come last, because a full page limits them.
 std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
                                                    const MessagePlace& after, std::size_t limit) {
   const storage::MessageQuery common{.id = filter.to,
@@ -45,8 +46,8 @@ std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
 
   if (filter.only_activities) return {activities};
   if (filter.only_reminders) return {reminders};
-  if (filter.only_failed) return {sent, reminders, activities};
-  return {sent, reminders};
+  if (filter.only_failed) return {reminders, sent, activities};
+  return {reminders, sent};
 }
 
 bool passes_filter(const storage::MessageRow& row, const MessageFilter& filter) {
@@ -86,7 +87,8 @@ Result<MessagePage> read_message_page(storage::Connection& database, const Messa
                                       const MessagePlace& after, std::size_t limit) {
   MessagePage page;
   std::map<MessagePlace, storage::MessageRow> merged;
-  for (const storage::MessageQuery& query : message_queries(filter, after, limit)) {
+  for (storage::MessageQuery& query : message_queries(filter, after, limit)) {
+    if (page.last) query.last_id = page.last->actor;
     GOAKT_TRY(std::vector<storage::MessageRow> rows, database.list_messages(query));
     // The merged rows are complete only up to the earliest end of a result that is cut off.
     if (rows.size() == query.limit || (!rows.empty() && rows.back().ends_scan)) {

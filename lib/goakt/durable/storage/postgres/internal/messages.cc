@@ -62,12 +62,18 @@ Result<std::vector<MessageRow>> ServerConnection::list_messages(const MessageQue
     wanted.add(boolean(filter));
   wanted.add(text(query.after_id)).add(bigint(query.after_number)).add(text(query.after_reminder));
   wanted.add(row_limit(query.limit));
-  GOAKT_TRY(
-      const Table rows,
-      query.only_positions
-          ? execute_read("SELECT * FROM {schema}.projection_positions($1)")
-          : execute_read("SELECT * FROM {schema}.list_messages($1, $2, $3, $4)", wanted.finish(),
-                         bigint(MessageQuery::kMaxExamined), row_limit(kMaxResponseBytes)));
+  const auto read = [&] {
+    if (query.only_positions)
+      return execute_read("SELECT * FROM {schema}.projection_positions($1)");
+    // The check of a plugin uses this on a store that has yet to be migrated.
+    if (query.last_id.empty())
+      return execute_read("SELECT * FROM {schema}.list_messages($1, $2, $3, $4)", wanted.finish(),
+                          bigint(MessageQuery::kMaxExamined), row_limit(kMaxResponseBytes));
+    return execute_read("SELECT * FROM {schema}.list_messages_up_to($1, $2, $3, $4, $5)",
+                        wanted.finish(), text(query.last_id), bigint(MessageQuery::kMaxExamined),
+                        row_limit(kMaxResponseBytes));
+  };
+  GOAKT_TRY(const Table rows, read());
   std::vector<MessageRow> messages;
   for (int i = 0; i < rows.rows(); ++i)
     messages.push_back({rows.text(i, 5), message_of(rows, i), rows.time(i, 6), rows.text(i, 7),

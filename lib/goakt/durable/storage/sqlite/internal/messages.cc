@@ -187,21 +187,31 @@ std::vector<MessageRow> Messages::positions() {
 
 std::vector<MessageRow> Messages::list(const MessageQuery& query) {
   if (query.only_positions) return positions();
+  const bool of_failed = query.only_failed || query.only_dead_letters;
+  auto key =
+      of_failed ? db_.query("messages.list_failed", query.id, query.after_id, query.after_number,
+                            query.after_reminder, std::int64_t{query.only_reminders},
+                            std::int64_t{query.only_dead_letters}, MessageQuery::kMaxExamined)
+      : query.only_reminders
+          ? db_.query("messages.list_by_name", query.id, query.after_id, query.after_reminder,
+                      query.reminder)
+          : db_.query("messages.list_by_number", query.id, query.after_id, query.after_number);
+  const bool skips_in_index = query.only_reminders && !of_failed;
   std::vector<MessageRow> rows;
-  auto row = query.only_reminders ? db_.query("messages.list_by_name", query.id, query.after_id,
-                                              query.after_reminder, query.reminder)
-                                  : db_.query("messages.list_by_number", query.id, query.after_id,
-                                              query.after_number);
   std::size_t bytes = 0;
-  for (auto left = MessageQuery::kMaxExamined;
-       left > 0 && rows.size() < query.limit && row.next();) {
-    const bool is_dead = row.number(8) != 0;
-    if (--left > 0 && !query.passes(row.bytes(1), static_cast<int>(row.number(4)), is_dead))
-      continue;
-    rows.push_back({row.bytes(5), message_in(row), time_in(row, 6), row.bytes(7), is_dead});
+  for (auto left = MessageQuery::kMaxExamined * MessageQuery::kSkippedPerRow;
+       left > 0 && rows.size() < query.limit && key.next();) {
+    if (!query.last_id.empty() && key.bytes(0) > query.last_id) break;
+    const bool is_selected = query.selects_name(key.bytes(1));
+    left -= skips_in_index && !is_selected ? 1 : MessageQuery::kSkippedPerRow;
+    if (left > 0 && !is_selected) continue;
+    auto row = db_.query("messages.listed_row", key.number(2));
+    if (!row.next()) break;
+    rows.push_back(
+        {row.bytes(5), message_in(row), time_in(row, 6), row.bytes(7), row.number(8) != 0});
     bytes += rows.back().message.body.size();
     if (bytes >= kMaxResponseBytes) left = 0;
-    rows.back().ends_scan = left == 0;
+    rows.back().ends_scan = left <= 0;
   }
   return rows;
 }

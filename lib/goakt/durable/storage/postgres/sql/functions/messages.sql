@@ -53,38 +53,97 @@ CREATE TYPE listed_message AS (
   number bigint, name text, body bytea, schedule text, attempts int, id text, due timestamptz, error text, dead bool
 );
 
--- Each call is planned anew, because the best index depends on the filters.
--- The query has only the conditions that an index serves, so its limit bounds the work.
-CREATE FUNCTION list_messages(caller text[], wanted message_query, max_examined bigint, max_bytes bigint)
+-- The conditions of a query that the index for its order serves. The planner inlines them.
+CREATE FUNCTION is_in_range(wanted message_query, last_id text, id text, name text, number bigint) RETURNS bool IMMUTABLE AS $$
+  SELECT (wanted.id = '' OR id = wanted.id) AND (last_id = '' OR id <= last_id) AND CASE WHEN wanted.only_reminders
+    THEN name IS NOT NULL AND (id, name) > (wanted.after_id, wanted.after_reminder)
+      AND (wanted.reminder = '' OR name = wanted.reminder) AND (wanted.reminder_prefix = '' OR name ^@ wanted.reminder_prefix)
+    ELSE (id, number) > (wanted.after_id, wanted.after_number)
+      AND (wanted.id = '' OR wanted.id <> wanted.after_id OR number > wanted.after_number) END
+$$ LANGUAGE sql;
+
+-- Returns at least the failed messages that a query selects, in no order. It reads only indexes of such
+-- messages: `dead_letters`, `retries` and, for one actor, its queue.
+CREATE FUNCTION failed_messages(wanted message_query) RETURNS SETOF queued_messages STABLE AS $$
+  SELECT * FROM queued_messages WHERE dead AND id >= wanted.after_id AND (wanted.id = '' OR id = wanted.id)
+  UNION ALL
+  SELECT * FROM queued_messages WHERE NOT wanted.only_dead_letters AND NOT dead
+    AND CASE WHEN wanted.id = '' THEN attempts > 0 ELSE id = wanted.id AND queue = 'retries' END
+$$ LANGUAGE sql;
+
+-- Returns the first actor with a reminder that is roughly `distance` rows behind an actor, or NULL near the
+-- end of the table. To count the rows would cost more than the scan that this limits, so it uses the
+-- planner's histogram, whose buckets have equal numbers of rows.
+CREATE FUNCTION actor_behind(actor text, distance bigint) RETURNS text STABLE AS $$
+DECLARE
+  bounds text[] COLLATE "C";
+  total float8 := (SELECT greatest(reltuples, 1) FROM pg_class WHERE oid = 'messages'::regclass);
+  bound text;
+BEGIN
+  IF total <= distance THEN RETURN NULL; END IF;
+  SELECT histogram_bounds::text INTO bounds FROM pg_stats
+  WHERE schemaname = current_schema() AND tablename = 'messages' AND attname = 'id';
+  bound := bounds[width_bucket(actor, bounds) + ceil(cardinality(bounds) * distance / total)::int];
+  RETURN (SELECT id FROM messages WHERE name IS NOT NULL AND id >= bound ORDER BY id, name LIMIT 1);
+END $$ LANGUAGE plpgsql;
+
+-- Each call is planned anew, because the best index depends on the filters. The query has only the
+-- conditions that an index serves, so its limit bounds the work. There are two shortcuts:
+--
+-- No index has the failed messages in the order of the list. If they are few, they are sorted. If they
+-- are many, a scan of all messages finds enough of them.
+--
+-- The index of reminders skips the names without a prefix, and does not read their rows. The limit does
+-- not count these, so such a scan stops at an actor; see MessageQuery::kSkippedPerRow.
+CREATE FUNCTION list_messages_up_to(caller text[], wanted message_query, last_id text, max_examined bigint, max_bytes bigint)
 RETURNS TABLE (number bigint, name text, body bytea, schedule text, attempts int, id text, due timestamptz,
   error text, dead bool, ends_scan bool)
-SET plan_cache_mode = force_custom_plan SET enable_sort = off AS $$
+STABLE SET plan_cache_mode = force_custom_plan SET enable_sort = off AS $$
 #variable_conflict use_column
 DECLARE
+  are_few bool := false;
+  stop_id text;
+  candidates refcursor;
   examined bigint := 0;
   returned bigint := 0;
   bytes bigint := 0;
 BEGIN
   PERFORM guard(caller);
-  FOR number, name, body, schedule, attempts, id, due, error, dead IN
-    SELECT number, name, body, schedule, attempts, id, due, error, dead FROM queued_messages
-    WHERE (wanted.id = '' OR id = wanted.id) AND (NOT wanted.only_dead_letters OR dead)
-      AND CASE WHEN wanted.only_reminders
-        THEN name IS NOT NULL AND (id, name) > (wanted.after_id, wanted.after_reminder)
-          AND (wanted.reminder = '' OR name = wanted.reminder)
-        ELSE (id, number) > (wanted.after_id, wanted.after_number)
-          AND (wanted.id = '' OR wanted.id <> wanted.after_id OR number > wanted.after_number) END
+  IF wanted.only_failed OR wanted.only_dead_letters THEN
+    SELECT count(*) < max_examined INTO are_few FROM (SELECT FROM failed_messages(wanted) LIMIT max_examined) failed;
+  END IF;
+  IF are_few THEN
+    -- OFFSET keeps the planner from using another index for the conditions and the order.
+    OPEN candidates FOR SELECT number, name, body, schedule, attempts, id, due, error, dead
+    FROM (SELECT * FROM failed_messages(wanted) OFFSET 0) failed WHERE is_in_range(wanted, last_id, id, name, number)
+    ORDER BY id, CASE WHEN wanted.only_reminders THEN name END, number;
+  ELSE
+    IF wanted.reminder_prefix <> '' AND wanted.id = '' THEN stop_id := actor_behind(wanted.after_id, 100 * max_examined); END IF;
+    OPEN candidates FOR SELECT number, name, body, schedule, attempts, id, due, error, dead FROM queued_messages
+    WHERE is_in_range(wanted, last_id, id, name, number) AND (stop_id IS NULL OR id < stop_id)
+      AND (wanted.only_reminders OR NOT wanted.only_dead_letters OR dead)
     ORDER BY id, CASE WHEN wanted.only_reminders THEN name END, CASE WHEN NOT wanted.only_reminders THEN number END
-    LIMIT max_examined
+    LIMIT max_examined;
+  END IF;
   LOOP
+    FETCH candidates INTO number, name, body, schedule, attempts, id, due, error, dead;
+    EXIT WHEN NOT FOUND;
     examined := examined + 1;
-    CONTINUE WHEN examined < max_examined AND (wanted.only_failed AND attempts = 0 OR wanted.only_sent AND name IS NOT NULL
-      OR NOT starts_with(coalesce(name, ''), wanted.reminder_prefix));
+    CONTINUE WHEN examined < max_examined AND (wanted.only_failed AND attempts = 0 OR wanted.only_dead_letters AND NOT dead
+      OR wanted.only_sent AND name IS NOT NULL);
     returned := returned + 1;
-    EXIT WHEN returned > wanted.most;
+    IF returned > wanted.most THEN RETURN; END IF;
     bytes := bytes + coalesce(length(body), 0);
     ends_scan := examined = max_examined OR bytes >= max_bytes;
     RETURN NEXT;
-    EXIT WHEN ends_scan OR returned = wanted.most;
+    IF ends_scan OR returned = wanted.most THEN RETURN; END IF;
   END LOOP;
+  RETURN QUERY SELECT number, name, body, schedule, attempts, id, due, error, dead, true FROM queued_messages
+  WHERE id = stop_id AND name IS NOT NULL AND (last_id = '' OR id <= last_id) ORDER BY name LIMIT 1;
+END $$ LANGUAGE plpgsql;
+
+CREATE FUNCTION list_messages(caller text[], wanted message_query, max_examined bigint, max_bytes bigint)
+RETURNS TABLE (number bigint, name text, body bytea, schedule text, attempts int, id text, due timestamptz,
+  error text, dead bool, ends_scan bool) AS $$ BEGIN
+  RETURN QUERY SELECT * FROM list_messages_up_to(caller, wanted, '', max_examined, max_bytes);
 END $$ LANGUAGE plpgsql;

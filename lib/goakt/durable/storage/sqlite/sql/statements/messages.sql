@@ -67,18 +67,33 @@ WHERE name <> '' AND id = kind || '/main' AND name = :name;
 -- name: list_by_number(id, after_id, after_number)
 -- The caller applies the filters, and ends the scan. A BLOB sorts behind every TEXT. SQLite cannot seek
 -- to a row value that includes the rowid, so the rest of the first actor is read separately.
-SELECT number, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY messages_by_id
+SELECT id, name, number FROM messages INDEXED BY messages_by_id
 WHERE :id IN ('', :after_id) AND id = :after_id AND number > :after_number
 UNION ALL
-SELECT number, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY messages_by_id
+SELECT id, name, number FROM messages INDEXED BY messages_by_id
 WHERE id BETWEEN max(:id, :after_id || char(0)) AND iif(:id = '', x'', :id)
 ORDER BY id, number;
 
 -- name: list_by_name(id, after_id, after_name, name)
-SELECT number, name, body, schedule, attempts, id, due, error, dead FROM messages INDEXED BY reminders
+-- This reads only the index.
+SELECT id, name, number FROM messages INDEXED BY reminders
 WHERE name <> '' AND (id, name) >= (max(:id, :after_id), iif(:id > :after_id, :name, max(:name, :after_name)))
   AND id <= iif(:id = '', x'', :id) AND (id <> :after_id OR name <> :after_name) AND (:name = '' OR name = :name)
 ORDER BY id, name;
+
+-- name: list_failed(id, after_id, after_number, after_name, by_name, only_dead, most)
+-- Both indexes have only failed messages, and begin with the actor, so only those of one actor are sorted.
+SELECT id, name, number, iif(:by_name, name, number) AS place FROM messages INDEXED BY dead_letters
+WHERE dead AND id BETWEEN max(:id, :after_id) AND iif(:id = '', x'', :id)
+  AND (id <> :after_id OR place > iif(:by_name, :after_name, :after_number))
+UNION ALL
+SELECT id, name, number, iif(:by_name, name, number) AS place FROM messages INDEXED BY retry_queue
+WHERE NOT :only_dead AND attempts > 0 AND dead = 0 AND id BETWEEN max(:id, :after_id) AND iif(:id = '', x'', :id)
+  AND (id <> :after_id OR place > iif(:by_name, :after_name, :after_number))
+ORDER BY id, place LIMIT :most;
+
+-- name: listed_row(number)
+SELECT number, name, body, schedule, attempts, id, due, error, dead FROM messages WHERE number = :number;
 
 -- name: count_failed(most)
 SELECT count(*) FROM (SELECT 1 FROM messages INDEXED BY retry_queue
