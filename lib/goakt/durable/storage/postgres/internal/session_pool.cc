@@ -8,17 +8,22 @@ namespace goakt::storage::postgres {
 namespace {
 
 constexpr auto kInspectionInterval = std::chrono::milliseconds(500);
+// After a longer pause, the server may have vanished or a firewall may have forgotten the session.
+// Finding that out would cost an operator a timeout.
+constexpr auto kMaxPauseOfSession = std::chrono::seconds(10);
 
 }  // namespace
 
 void SessionPool::attach() {
   MutexLock lock(mutex_);
-  ++connections_;
+  if (connections_++ == 0 && SystemClock::instance().now() > last_detach_ + kMaxPauseOfSession)
+    idle_.clear();
 }
 
 void SessionPool::detach() {
   MutexLock lock(mutex_);
-  if (--connections_ < idle_.size()) idle_.pop_front();
+  last_detach_ = SystemClock::instance().now();
+  if (std::max<std::size_t>(--connections_, 1) < idle_.size()) idle_.pop_front();
 }
 
 std::vector<Result<Table>> SessionPool::execute_all(const Caller& caller,

@@ -26,7 +26,8 @@ class SessionPool {
   SessionPool(std::shared_ptr<Store> store, std::size_t capacity)
       : store_(std::move(store)), capacity_(capacity) {}
 
-  // Each connection calls these. No more sessions are kept open than there are connections.
+  // Each connection calls these. No more sessions are kept open than there are connections, except
+  // that the last one awaits a successor: each request of an operator has a connection of its own.
   void attach();
   void detach();
 
@@ -67,6 +68,7 @@ class SessionPool {
   mutable Mutex mutex_;
   CondVar given_back_;
   std::size_t connections_ GOAKT_GUARDED_BY(mutex_) = 0;
+  TimePoint last_detach_ GOAKT_GUARDED_BY(mutex_){};
   std::deque<SessionPtr> idle_ GOAKT_GUARDED_BY(mutex_);
   std::size_t busy_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::vector<Overdue> overdue_ GOAKT_GUARDED_BY(mutex_);
