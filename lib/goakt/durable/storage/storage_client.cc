@@ -38,7 +38,7 @@ Client::Client(Options options, Host host, DueMessagePoller::Host of_poller)
                     std::bind_front(&Client::send_background<ProjectionMonitor::Statuses>, this,
                                     std::ref(projection_reading_))}),
       failures_(
-          {host_.logger, host_.timers,
+          {host_.logger, host_.timers, host_.has_threads,
            std::bind_front(&Client::send_background<void>, this, std::ref(failure_writing_))}),
       batcher_(options_.timeout, options_.connections),
       free_connections_(options_.connections) {}
@@ -48,6 +48,7 @@ Client::~Client() {
 }
 
 void Client::close() {
+  failures_.close();
   if (options_.index_pool) options_.index_pool->close();
   options_.pool->close();
 }

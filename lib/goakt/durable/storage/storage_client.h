@@ -66,7 +66,8 @@ class GOAKT_INTERNAL_API Client {
   struct Host {
     const Clock& clock;
     Logger logger;
-    Executor timers;  // must not run tasks after close()
+    Executor timers;   // must not run tasks after close()
+    bool has_threads;  // false in a system with a seed
   };
 
   // Uses `options.pool`, not the engine.

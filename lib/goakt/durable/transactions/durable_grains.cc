@@ -96,7 +96,9 @@ std::shared_ptr<storage::Client> make_state_client(System& system) {
   const auto can_run = [&system] { return system.running() && !system.pause.has_begun(); };
   const auto attempts = std::make_shared<IsolatedRetries>(system, workers);
   return std::make_shared<storage::Client>(
-      std::move(options), storage::Client::Host{system.clock, system.options.logger, timers},
+      std::move(options),
+      storage::Client::Host{system.clock, system.options.logger, timers,
+                            !system.dispatcher.seeded()},
       storage::DueMessagePoller::Host{system.clock, system.options.logger, workers,
                                       std::bind_front(&IsolatedRetries::wake, attempts), can_run,
                                       briefly});

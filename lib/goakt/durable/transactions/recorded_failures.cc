@@ -34,7 +34,7 @@ void Durability::record_failure(storage::Failure failure, const Error& error,
     // Tells and activations are not refused for a debt, so their failures must be.
     if (budget_.is_exhausted(context->caller)) return;
     // The frames get their names later, on another thread.
-    constexpr std::size_t kFrameSize = 128;
+    constexpr std::size_t kFrameSize = 256;
     const std::size_t stack =
         std::min(kFrameSize * error.stack().size(), storage::Failure::kMaxStack);
     failure.sanitize();

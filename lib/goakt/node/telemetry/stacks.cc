@@ -16,6 +16,7 @@
 #include <dirent.h>
 #include <execinfo.h>
 #include <fstream>
+#include <span>
 #include <sys/syscall.h>
 #include <thread>
 #include <unistd.h>
@@ -66,10 +67,15 @@ std::string first_line(const std::string& file) {
   return line;
 }
 
-void append_frame(std::string& out, int number, void* address) {
-  char text[64];
-  std::snprintf(text, sizeof text, "  #%-2d ", number);
-  out.append(text).append(frame_text(address)) += '\n';
+// All frames but the first are return addresses, which may belong to the line after the call.
+void append_frames(std::string& out, std::span<void*> frames) {
+  for (std::size_t i = 1; i < frames.size(); ++i) frames[i] = static_cast<char*>(frames[i]) - 1;
+  int number = 0;
+  for (const std::string& frame : frame_texts(frames)) {
+    char text[64];
+    std::snprintf(text, sizeof text, "  #%-2d ", number++);
+    out.append(text).append(frame) += '\n';
+  }
 }
 
 // Interrupts a thread, which then stores its stack. Returns false if it does not do so in time.
@@ -135,11 +141,11 @@ std::string thread_stacks() {
     if (id == this_thread_id()) {
       std::array<void*, kFrames> frames{};
       const int count = ::backtrace(frames.data(), kFrames);
-      for (int i = 0; i < count; ++i) append_frame(out, i, frames[static_cast<std::size_t>(i)]);
+      append_frames(out, std::span(frames.begin(), frames.begin() + count));
     } else if (capture_stack(id, signal)) {
       // Skip the frames of the signal handler.
-      for (int i = std::min(2, c.count); i < c.count; ++i)
-        append_frame(out, i - 2, c.frames[static_cast<std::size_t>(i)]);
+      append_frames(out,
+                    std::span(c.frames.begin() + std::min(2, c.count), c.frames.begin() + c.count));
       c.phase.store(Phase::none);
     } else {
       out += "  no response\n";

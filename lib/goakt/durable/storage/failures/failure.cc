@@ -31,8 +31,10 @@ void Failure::sanitize() {
 }
 
 std::int64_t Failure::digest() const {
+  // The file and the offset identify a place, whether or not a node has the symbols to name it.
+  const std::string address = place.substr(0, place.find(' ', place.find("+0x")));
   std::string identity(name_of(kind));
-  for (const std::string& part : {name, message_type, error_type, without_digits(error), place,
+  for (const std::string& part : {name, message_type, error_type, without_digits(error), address,
                                   without_digits(http_request), std::to_string(http_status)})
     identity.append("\n").append(part);
   return static_cast<std::int64_t>(stable_hash(identity));

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <memory>
 
 namespace goakt::storage {
 
@@ -93,30 +92,29 @@ std::vector<FailureRecorder::Waiting> FailureRecorder::take_next() {
 // A request that fails is not repeated, because it may have been applied.
 void FailureRecorder::send_next() {
   MutexLock lock(mutex_);
-  const auto failures = std::make_shared<std::vector<Waiting>>(take_next());
-  is_sending_ = !failures->empty();
+  std::vector<Waiting> failures = take_next();
+  is_sending_ = !failures.empty();
   lock.unlock();
-  if (failures->empty()) return;
-  const auto request = [failures, logger = host_.logger](Connection& database) {
-    return store(*failures, logger, database);
-  };
-  host_.send(request, [this](const Status&) { host_.timers(kPause, [this] { send_next(); }); });
+  if (failures.empty()) return;
+  if (!host_.has_threads) return store(std::move(failures));
+  namer_.submit([this, taken = std::move(failures)]() mutable { store(std::move(taken)); });
 }
 
-Status FailureRecorder::store(std::vector<Waiting>& failures, const Logger& logger,
-                              Connection& database) {
+void FailureRecorder::store(std::vector<Waiting> failures) {
   std::vector<FailureRow> rows;
   for (Waiting& waiting : failures) {
     Failure& failure = waiting.row.failure;
+    for (const std::string& frame : frame_texts(waiting.stack))
+      failure.stack.append(failure.stack.empty() ? "" : "\n").append(frame);
     failure.place = place_in(waiting.stack);
-    for (const void* const frame : waiting.stack)
-      failure.stack.append(failure.stack.empty() ? "" : "\n").append(frame_text(frame));
     failure.sanitize();
-    if (waiting.row.count != 0) log_stored_failure(logger, waiting.row);
+    if (waiting.row.count != 0) log_stored_failure(host_.logger, waiting.row);
     rows.push_back(std::move(waiting.row));
   }
   std::ranges::stable_sort(rows, {}, &FailureRow::id);
-  return database.add_failures(rows);
+  host_.send(
+      [sorted = std::move(rows)](Connection& database) { return database.add_failures(sorted); },
+      [this](const Status&) { host_.timers(kPause, [this] { send_next(); }); });
 }
 
 }  // namespace goakt::storage

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
@@ -34,6 +35,7 @@ class GOAKT_INTERNAL_API FailureRecorder {
   struct Host {
     Logger logger;
     Executor timers;
+    bool has_threads;  // Otherwise the frames of stacks are named on the calling thread.
     // Runs the request on a thread that may block, and then the callback.
     std::function<void(std::function<Status(Connection&)>, Callback<void>)> send;
   };
@@ -45,6 +47,9 @@ class GOAKT_INTERNAL_API FailureRecorder {
   // Drops the failures of a grain whose state is being removed, also those in flight.
   void forget(const std::string& id);
 
+  // Waits until the failures that are being prepared have been passed to Host::send.
+  void close() { namer_.finish(); }
+
  private:
   struct Waiting {
     FailureRow row;
@@ -54,7 +59,7 @@ class GOAKT_INTERNAL_API FailureRecorder {
 
   std::vector<Waiting> take_next() GOAKT_REQUIRES(mutex_);
   void send_next();
-  static Status store(std::vector<Waiting>& failures, const Logger& logger, Connection& database);
+  void store(std::vector<Waiting> failures);
 
   const Host host_;
   Mutex mutex_;
@@ -63,6 +68,8 @@ class GOAKT_INTERNAL_API FailureRecorder {
   std::deque<std::string> line_ GOAKT_GUARDED_BY(mutex_);  // those that have any, once
   std::size_t size_ GOAKT_GUARDED_BY(mutex_) = 0;          // of all those failures
   bool is_sending_ GOAKT_GUARDED_BY(mutex_) = false;       // send_next() will be called
+  // Naming frames reads files, for which neither an actor nor a connection of theirs may wait.
+  BlockingPool namer_{"goakt-stacks", 1};  // last, because its task uses the others
 };
 
 }  // namespace goakt::storage
