@@ -7,7 +7,6 @@
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/net_effects.h"
-#include "goakt/durable/storage/overloaded.h"
 #include "goakt/durable/storage/retention.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
 #include "goakt/testkit/internal/memory_copy.h"

@@ -115,7 +115,7 @@ goakt_planted_fault(rejection-not-stored ${durability}
 goakt_planted_fault(unapplied-attempt-uses-key ${durability}
   "is_final = false" "is_final = true")
 goakt_planted_fault(rolled-back-message-costs-back-off ${durability}
-  "handling.due_message || is_from_another(cell_, *message.get())" "false")
+  "handling.due || is_from_another(cell_, *message.get())" "false")
 
 set(activities durable/activities/grain_activities.cc)
 goakt_planted_fault(attempt-before-commit ${activities}
@@ -127,15 +127,15 @@ goakt_planted_fault(attempt-outlasts-other-writer ${activities}
 goakt_planted_fault(new-id-for-each-attempt ${activities}
   "stored.set_waits(0)" "stored.set_id(Uuid::random().to_string())")
 goakt_planted_fault(unstored-outcome-shown-before-wait ${durability}
-  "activities_->add_outcome_to(changes)" "void()")
-goakt_planted_fault(refused-outcome-not-stored durable/transactions/due_messages.cc
+  "due_.activities()->add_outcome_to(changes)" "void()")
+goakt_planted_fault(refused-outcome-not-stored ${activities}
   "!is_refused" "true")
-goakt_planted_fault(handled-outcome-removes-next-activity durable/transactions/due_messages.cc
+goakt_planted_fault(handled-outcome-removes-next-activity ${activities}
   "effects.begin()" "effects.end()")
 goakt_planted_fault(slots-unlimited durable/activities/activity_kind.cc
   "metric_.running == options_.concurrency" "false")
 goakt_planted_fault(new-request-id-for-each-run durable/transactions/request_id.cc
-  "durability->id_of_due_message()" "Uuid::random().to_string()")
+  "durability->due().id_of(*durability->due_source())" "Uuid::random().to_string()")
 
 set(follower durable/projections/feed_follower.cc)
 goakt_planted_fault(failed-event-skipped ${follower}

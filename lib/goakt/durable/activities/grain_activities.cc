@@ -44,6 +44,12 @@ std::string failure_type_of(const Error& error) {
   return std::string(error_name(error.code()));
 }
 
+// Adds the effects that put `row` in the place of the one with its name.
+void add_replacement(std::vector<Effect>& effects, Effect row) {
+  effects.push_back({Effect::Op::forget, row.key});
+  effects.push_back(std::move(row));
+}
+
 }  // namespace
 
 storage::Value new_activity(std::string_view kind, std::string_view nonce, storage::Value request) {
@@ -55,9 +61,15 @@ storage::Value new_activity(std::string_view kind, std::string_view nonce, stora
   return storage::work::Activity::unfinished(stored.SerializeAsString());
 }
 
-void add_replacement(std::vector<Effect>& effects, Effect row) {
-  effects.push_back({Effect::Op::forget, row.key});
-  effects.push_back(std::move(row));
+// The row is removed by its name, before the handler's effects can use that name again. After a
+// refusal, the outcome is stored, and its further failures are counted as those of any message.
+void UnstoredOutcome::settle(bool is_refused, std::vector<Effect>& effects) const {
+  if (!is_refused) {
+    effects.insert(effects.begin(), Effect{Effect::Op::forget, row.reminder});
+    return;
+  }
+  const std::chrono::milliseconds delay = storage::retry_delay(0);
+  add_replacement(effects, {Effect::Op::remind, row.reminder, delay.count(), row.body});
 }
 
 // It has a ticket while it waits, and an attempt, with its slot, until the outcome arrives.
@@ -132,7 +144,8 @@ struct GrainActivities::Entry {
   std::shared_ptr<Attempt> attempt;
 };
 
-GrainActivities::GrainActivities(Cell& cell, Host& host) : cell_(cell), host_(host) {}
+GrainActivities::GrainActivities(Cell& cell, Host& host, Queue& queue)
+    : cell_(cell), host_(host), queue_(queue) {}
 
 GrainActivities::~GrainActivities() = default;
 
@@ -218,7 +231,7 @@ Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageB
       Error::user("interrupted", std::to_string(kMaxInterruptions) +
                                      " attempts in a row were interrupted, for example by a crash");
   record_failure(**entry, error);
-  host_.fetch_after_commit();
+  queue_.fetch_after_commit();
   replace_row(due.reminder, (*entry)->row_of_outcome((*entry)->failure_notice(error)), &due);
   return {};
 }
@@ -339,7 +352,7 @@ void GrainActivities::conclude(const Entry& entry, storage::Value message) {
   // poll, which leaves the trace that IsolatedRetries needs if the process ends again.
   if (entry.stored.interruptions() != 0) return replace_row(entry.reminder, std::move(row));
   unstored_outcome_ = storage::DueMessage{.reminder = entry.reminder, .body = std::move(row.body)};
-  if (entry.stored.attempts() > 1 || is_suspended_ || !host_.is_ready_for_outcome())
+  if (entry.stored.attempts() > 1 || is_suspended_ || !queue_.is_ready_for_outcome())
     store_outcome();
 }
 
@@ -347,7 +360,7 @@ void GrainActivities::add_outcome_to(storage::Transaction& changes) {
   storage::DueMessage outcome = *std::exchange(unstored_outcome_, std::nullopt);
   add_replacement(changes.effects,
                   {Effect::Op::remind, outcome.reminder, 0, std::move(outcome.body)});
-  host_.fetch_after_commit();
+  queue_.fetch_after_commit();
 }
 
 void GrainActivities::store_outcome() {
@@ -414,7 +427,7 @@ void GrainActivities::hand_back() {
   for (const auto& [reminder, entry] : std::exchange(entries_, {})) {
     if (!host_.has_room()) break;  // The other rows become due by themselves.
     entry->stored.set_running(false);
-    host_.fetch_after_commit();
+    queue_.fetch_after_commit();
     replace_row(reminder, entry->row(Duration::zero()));
   }
 }

@@ -27,8 +27,13 @@ struct Cell;
 // Returns the message of the row of a new activity, whose id follows from the nonce.
 storage::Value new_activity(std::string_view kind, std::string_view nonce, storage::Value request);
 
-// Adds the effects that put `row`, a reminder, in the place of the one with its name.
-void add_replacement(std::vector<storage::Effect>& effects, storage::Effect row);
+// The outcome of an activity that goes to its handler while the row still shows a running attempt.
+struct UnstoredOutcome {
+  storage::DueMessage row;  // that it would become, except for the number
+
+  // Completes the effects of that handler.
+  void settle(bool is_refused, std::vector<storage::Effect>& effects) const;
+};
 
 // The activities that one durable grain is working on (docs/design/050-activities.md).
 //
@@ -60,12 +65,8 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
     virtual bool has_room() const = 0;
     // Returns false if the database has not served the grain for some time.
     virtual bool is_served() const = 0;
-    // Returns true if a handler can run now, and no stored message is known to be ahead of it.
-    virtual bool is_ready_for_outcome() const = 0;
     // Runs the action when the next step is committed.
     virtual void after_commit(Action action) = 0;
-    // Fetches the due messages when the next step is committed.
-    virtual void fetch_after_commit() = 0;
     // Adds a step that belongs to no handler.
     virtual void add_step(storage::Transaction changes) = 0;
     // Completes the failure from the other arguments, and stores it. `context` may be null.
@@ -76,10 +77,22 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
     ~Host() = default;
   };
 
+  // The due messages of the grain. Both functions require an activation.
+  class Queue {
+   public:
+    // Returns true if a handler can run now, and no stored message is known to be ahead of it.
+    virtual bool is_ready_for_outcome() const = 0;
+    // Fetches the due messages when the next step is committed.
+    virtual void fetch_after_commit() = 0;
+
+   protected:
+    ~Queue() = default;
+  };
+
   // Identifies all that has been saved for a grain: Loaded::created and Loaded::version.
   using Version = std::pair<std::int64_t, std::int64_t>;
 
-  GrainActivities(Cell& cell, Host& host);
+  GrainActivities(Cell& cell, Host& host, Queue& queue);
   ~GrainActivities();
 
   bool is_busy() const { return !entries_.empty(); }
@@ -92,11 +105,10 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   // Stores the slots and outcomes that have arrived, as far as there is room.
   void proceed();
 
-  // The outcome that awaits its handler, or is being handled, while the row still shows a running
-  // attempt. It has the form of the reminder that it would become, with the number 0.
+  // Returns the UnstoredOutcome::row of the outcome that awaits its handler, or is being handled.
   const std::optional<storage::DueMessage>& unstored_outcome() const { return unstored_outcome_; }
 
-  // Makes it that reminder with the next step, which must have these changes.
+  // Stores that row with the next step, which must have these changes.
   void add_outcome_to(storage::Transaction& changes);
   // Likewise, in a step of its own. Does nothing if there is none.
   void store_outcome();
@@ -150,6 +162,7 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
 
   Cell& cell_;
   Host& host_;
+  Queue& queue_;
   Entries entries_;
   std::deque<Update> updates_;  // at most one for each entry
   std::optional<storage::DueMessage> unstored_outcome_;

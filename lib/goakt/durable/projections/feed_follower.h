@@ -22,6 +22,11 @@
 
 namespace goakt::internal {
 
+// An event that a handler of a projection gets.
+struct FollowedEvent {
+  std::string id;  // Unlike its position in the feed, this survives a restore.
+};
+
 // Supplies one activation of a projection with events, and keeps its position
 // (docs/design/052-projections.md). For the thread that runs the actor's turn.
 //
@@ -60,11 +65,7 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   // now, the result is empty, and `changes` are those of a step without a handler.
   Message next_event(storage::Transaction& changes);
 
-  // Returns the position of that event.
-  std::int64_t position_of_event() const { return current().position; }
-
-  // Returns its id, which does not depend on that position.
-  std::string identity_of_event() const { return storage::event_id(current()); }
+  FollowedEvent current_event() const { return {storage::event_id(current())}; }
 
   // The handler has accepted the event, or `refusal` says why not.
   void settle(const Error* refusal, storage::Transaction& changes);

@@ -1,7 +1,5 @@
 #include "goakt/durable/storage/durable_work.h"
 
-#include "goakt/durable/storage/overloaded.h"
-
 #include <charconv>
 #include <cstdint>
 #include <utility>

@@ -67,6 +67,15 @@ struct Position {
 using Work =
     std::variant<work::Message, work::Reminder, work::Activity, work::Expiry, work::Position>;
 
+// A visitor for std::visit, with one function for each alternative.
+template <class... Functions>
+struct Overloaded : Functions... {
+  using Functions::operator()...;
+};
+
+template <class... Functions>
+Overloaded(Functions...) -> Overloaded<Functions...>;
+
 // -- From rows. These do not allocate.
 
 // The name is empty for a row that has none.

@@ -58,10 +58,10 @@ Durability::Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<stor
       state_(cell, *kind.state),
       keys_(kind_, client_->options(), cell.system->clock),
       budget_(client_->user_budgets(), id_),
-      expiry_(kind.time_to_live) {}
+      due_(DueMessages::Grain{*this, cell, *client_, kind_, id_, activation_}) {}
 
 Durability::~Durability() {
-  pass_on_wake_ups();
+  due_.wake_ups().pass_on(cell_, *client_, id_);
   if (!activation_) return;
   auto release = activation_->release();
   end_activation(Error(ErrorCode::state_outcome_unknown));
@@ -76,7 +76,8 @@ Duration Durability::delay_of_load() {
 }
 
 Task<Status> Durability::load(ReceiveContext& ctx) {
-  if (activation_ && activities_) activities_->on_activation_end(activation_->saved_version());
+  if (activation_ && due_.activities())
+    due_.activities()->on_activation_end(activation_->saved_version());
   if (activation_) end_activation(Error(ErrorCode::state_unavailable));
   gate_.drop_staged();
   if (const Duration delay = delay_of_load(); delay.count() > 0) {
@@ -93,7 +94,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   if (!response) co_return unexpected(std::move(response).error());
   storage::Loaded& row = response->row;
 
-  storage::Transaction expiry = expiry_.on_load(row, cell_.system->clock.now());
+  storage::Transaction expiry = due_.expiry().on_start(cell_, row);
   void* const live = object().state_value();
   const auto upgrade = [&] { return object().convert_state(row.state.type, row.state.bytes); };
   if (Status restored = state_.restore(live, row.state, upgrade); !restored) {
@@ -102,20 +103,18 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
     on_unreadable_state(reason);
     co_return unexpected(state_error(ErrorCode::state_unreadable, reason));
   }
-  GOAKT_CO_CHECK(follow_feed(row));
+  GOAKT_CO_CHECK(due_.on_load(row));
   object().durability_ = this;
   if (row.state.type.empty())
     budget_.clear_state();
   else
     budget_.set_state(state_.size(), grain_kind_of(cell_).indexes->entries_of(live));
   return_stash(cell_);
-  begin_activation(row);
+  activation_.emplace(id_, row, kind_.reads == Reads::verified);
   keys_.on_load(row);
-  reminders_ = Reminders(row, cell_.system->clock.now());
-  has_expired_inactive_ = expiry.state && extension_of(cell_).start->is_activation;
-  if (expiry.state && activities_) activities_->on_activation_end(std::nullopt);
+  if (expiry.state && due_.activities()) due_.activities()->on_activation_end(std::nullopt);
   if (!expiry.empty()) end_step(std::move(expiry));
-  if (activities_) activities_->resume({row.created, row.version});
+  if (due_.activities()) due_.activities()->resume({row.created, row.version});
   advance();
   co_return Status();
 }
@@ -133,8 +132,8 @@ bool Durability::drain() {
     Handling last{.write = Write::changed};
     if (auto changes = commit(last)) end_step(std::move(*changes));
   }
-  if (activation_ && activities_)
-    activities_->suspend(extension_of(cell_).stop_mode == StopMode::restart);
+  if (activation_ && due_.activities())
+    due_.activities()->suspend(extension_of(cell_).stop_mode == StopMode::restart);
   if (!activation_ || activation_->unconfirmed() == 0) return true;
   watch_drain();
   return false;
@@ -160,9 +159,7 @@ void Durability::end_activation(const Error& cause) {
   });
   if (deferred_) deferred_->dismiss_waiters();
   activation_.reset();
-  follower_.reset();
-  time_slicer_ = {};
-  fetch_after_ = 0;
+  due_.on_activation_end();
   keys_.forget_lookup();
   count_pending(0);
   cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
@@ -178,12 +175,12 @@ void Durability::abort(const Error& cause) {
   const TimePoint now = system.clock.now();
   if (now - std::exchange(last_abort_, now) > kAbortWindow) recent_aborts_ = 0;
   ++recent_aborts_;
-  if (activities_) {
+  if (due_.activities()) {
     const auto* const save = call_ ? std::get_if<storage::Save>(&call_->request) : nullptr;
     if (save != nullptr && cause.is(ErrorCode::state_unavailable))
-      activities_->on_rejected_save({save->created, save->version - 1});
+      due_.activities()->on_rejected_save({save->created, save->version - 1});
     else
-      activities_->on_activation_end(std::nullopt);
+      due_.activities()->on_activation_end(std::nullopt);
   }
   end_activation(cause);
   if (std::exchange(drain_deadline_, std::nullopt)) return finish_stop(cell_);
@@ -197,10 +194,7 @@ void Durability::abort(const Error& cause) {
 void Durability::advance() {
   gate_.release(activation_->confirmed());
   if (auto request = activation_->next_request()) {
-    if (auto* const save = std::get_if<storage::Save>(&*request)) {
-      expiry_.renew(*save);
-      if (follower_) follower_->renew(*save);
-    }
+    due_.on_request(*request);
     if (auto* const lookups = std::get_if<storage::Lookups>(&*request))
       lookups->keys = keys_.to_look_up(extension_of(cell_).stash);
     const auto done = [pid = pid_of(cell_), id = ++calls_](Result<storage::Response> response) {
@@ -236,15 +230,14 @@ void Durability::on_response(Result<storage::Response> response) {
   } else if (!has_waiting(cell_)) {
     keys_.forget_lookup();  // Its messages have expired.
   }
-  const storage::CallPtr call = std::exchange(call_, nullptr);
-  const bool has_fetched_any = !response->messages.empty();
-  if (has_fetched_any)
-    reminders_.observe_clock(response->messages.front().fetched_at, cell_.system->clock.now());
+  call_ = nullptr;
+  std::optional<WallTime> fetched_at;
+  if (!response->messages.empty()) fetched_at = response->messages.front().fetched_at;
   activation_->on_success(std::move(response->messages));
-  on_request_done(call->request, has_fetched_any);
+  due_.on_response(fetched_at);
   advance();
-  if (activities_) activities_->proceed();
-  if (has_expired_inactive_) deactivate_if_unused();
+  if (due_.activities()) due_.activities()->proceed();
+  due_.expiry().deactivate_if_unused(cell_, *this);
   if (activation_->unconfirmed() == 0 && std::exchange(drain_deadline_, std::nullopt))
     finish_stop(cell_);
 }
@@ -253,14 +246,31 @@ void Durability::on_response(Result<storage::Response> response) {
 
 bool Durability::is_busy() const {
   return has_due_message() || (activation_ && activation_->unconfirmed() != 0) ||
-         !extension_of(cell_).stash.empty() || (activities_ && activities_->is_busy());
+         !extension_of(cell_).stash.empty() || (due_.activities() && due_.activities()->is_busy());
+}
+
+bool Durability::is_due_message_next(bool may_have_mail) {
+  return due_.has_next() && due_.time_slicer().is_due_message_next(*activation_, may_have_mail,
+                                                                   cell_.system->clock.now());
+}
+
+bool Durability::has_used_due_slice() const {
+  return due_.time_slicer().has_used_due_slice(cell_.system->clock.now());
+}
+
+Envelope* Durability::begin_due_message() {
+  DueMessages::Next next = due_.take();
+  if (!next.changes.empty()) end_step(std::move(next.changes));
+  if (!next.message) return nullptr;
+  handling_ = Handling{.due = std::move(next.source)};
+  return next.message.release();
 }
 
 Envelope* Durability::begin_message(Envelope* envelope) {
   GOAKT_ASSERT(activation_);
   if (cell_.system->hooks.grains->pass_to_newer_member(cell_, envelope)) return nullptr;
   Message message(envelope);
-  time_slicer_.on_mail();
+  due_.time_slicer().on_mail();
   Status served = health();
   if (!served && origin_kind(envelope->origin) == OriginKind::slot) {
     fail_ask(*envelope, std::move(served).error());
@@ -273,9 +283,9 @@ Envelope* Durability::begin_message(Envelope* envelope) {
     set_aside(std::move(message));
     return nullptr;
   }
-  if (expiry_.blocks_mailbox(cell_.system->clock) && !envelope->as<PostStart>()) {
+  if (due_.expiry().blocks_mailbox(cell_.system->clock) && !envelope->as<PostStart>()) {
     set_aside(std::move(message));
-    if (expiry_.has_passed(cell_.system->clock)) reload();
+    if (due_.expiry().has_passed(cell_.system->clock)) GrainExpiry::reload(cell_);
     return nullptr;
   }
   keys_.forget_expired();
@@ -356,7 +366,7 @@ void Durability::note_effect_on_release(std::uint64_t origin) {
 
 void Durability::before_wait() {
   if (!handling_) return;
-  time_slicer_.on_wait();
+  due_.time_slicer().on_wait();
   if (has_made_changes(*handling_))
     throw Error(ErrorCode::invalid_argument,
                 "a durable grain must not co_await after a change; wait first and then call "
@@ -373,7 +383,7 @@ void Durability::before_wait() {
   if (has_output) note_effect_on_release(handling_->origin);
   budget_.charge(handling_->caller, changes);
   // The wait may be long, and the output may reveal the outcome of an activity.
-  if (has_unstored_outcome()) activities_->add_outcome_to(changes);
+  if (due_.has_unstored_outcome()) due_.activities()->add_outcome_to(changes);
   if (has_output || !changes.empty()) end_step(std::move(changes));
 }
 
@@ -456,7 +466,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
   }
   if (deferred_ && refusal != nullptr) deferred_->roll_back();
   if (failure) {
-    const bool is_free = handling.due_message || is_from_another(cell_, *message.get());
+    const bool is_free = handling.due || is_from_another(cell_, *message.get());
     actor_failed(cell_, failure->clone(), message.get(),
                  is_free ? Restart::free : Restart::counted);
   }
@@ -469,11 +479,9 @@ bool Durability::end_message(ReceiveContext& ctx) {
       keys_.store(unexpected(rejection ? rejection->clone() : Error(ErrorCode::no_reply)), changes);
   }
   keys_.current().reset();
-  if (handling.due_message) settle(*handling.due_message, refusal, changes);
-  // If a handler rejects a call, that is its answer and no failure.
-  if (refusal != nullptr && handling.due_message)
-    record_failed_attempt(*handling.due_message, *refusal, &message, changes);
-  else if (failure || has_refused_commit)
+  if (handling.due)
+    due_.settle(*handling.due, &message, refusal, changes);
+  else if (failure || has_refused_commit)  // A rejection of a call is its answer, and no failure.
     record_failure({.message_type = message.type_name()}, *refusal, handling.context.get());
   // The next receiver may refuse the message, which does not undo this step.
   if (forwards && !is_rolled_back && (has_changes || gate_.has_staged()))
@@ -489,7 +497,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
   if (forwards && !is_rolled_back) {
     // The reply leaves first, and the next receiver would take the message for an expired ask.
     if (is_ask && gate_.staged_reply(origin) != nullptr) message.get()->origin = 0;
-    gate_.hold(Ref(Access::forward_to(ctx)), std::move(message), !is_ask && !handling.due_message);
+    gate_.hold(Ref(Access::forward_to(ctx)), std::move(message), !is_ask && !handling.due);
   } else if (is_ask) {
     if (failure)
       gate_.hold(Reply{origin, unexpected(mark_handler_error(failure->clone()))});
@@ -497,13 +505,13 @@ bool Durability::end_message(ReceiveContext& ctx) {
       gate_.hold(Reply{origin, unexpected(rejection->clone())});
     else if ((Access::outcome(ctx) & Access::kAnswered) == 0 && !defers)
       gate_.hold(Reply{origin, fail(ErrorCode::no_reply)});
-  } else if (!handling.due_message) {
+  } else if (!handling.due) {
     gate_.hold(OutputGate::Handled{std::move(message),
                                    rejection ? std::optional(rejection->message()) : std::nullopt});
   }
   budget_.charge(handling.caller, changes);
   end_step(std::move(changes));
-  if (handling.due_message) rest_after_slice();
+  if (handling.due) due_.rest_after_slice();
   return true;
 }
 
@@ -513,14 +521,14 @@ void Durability::end_step(storage::Transaction changes) {
     gate_.seal(0);
     return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
   }
-  if (activities_) activities_->on_effects(changes.effects);
+  if (due_.activities()) due_.activities()->on_effects(changes.effects);
   add_step(std::move(changes));
 }
 
 void Durability::add_step(storage::Transaction changes) {
   if (changes.state && changes.state->type.empty()) client_->failures().forget(id_);
-  expiry_.on_step(changes, cell_.system->clock);
-  reminders_.apply(changes.effects, cell_.system->clock);
+  due_.expiry().on_step(changes, cell_.system->clock);
+  due_.reminders().apply(changes.effects, cell_.system->clock);
   gate_.seal(activation_->add_step(std::move(changes)));
   advance();
 }

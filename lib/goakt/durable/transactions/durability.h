@@ -6,19 +6,15 @@
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/task.h"
-#include "goakt/durable/activities/grain_activities.h"
 #include "goakt/durable/durable.h"
-#include "goakt/durable/projections/feed_follower.h"
 #include "goakt/durable/storage/activation.h"
-#include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/accepted_state.h"
 #include "goakt/durable/transactions/deferred_replies.h"
+#include "goakt/durable/transactions/due_messages.h"
 #include "goakt/durable/transactions/idempotency_keys.h"
 #include "goakt/durable/transactions/output_gate.h"
-#include "goakt/durable/transactions/reminders.h"
-#include "goakt/durable/transactions/time_slicer.h"
 #include "goakt/durable/transactions/turn_timer.h"
 #include "goakt/durable/transactions/write_budget.h"
 
@@ -36,7 +32,7 @@ namespace goakt::internal {
 // Connects a durable actor to the store: runs the requests of its storage::Activation, turns each
 // message into a transaction, and opens its OutputGate. It lasts as long as the grain's cell,
 // and has a new activation after each restart. For the thread that runs the actor's turn.
-class Durability final : public Transactions, public Gate, private GrainActivities::Host {
+class Durability final : public Transactions, public Gate, private DueMessages::Host {
  public:
   Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<storage::Client> client);
   Durability(const Durability&) = delete;
@@ -64,19 +60,11 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
 
   bool has_state() const override { return state_.size() != 0; }
 
-  void wake(std::uint64_t origin, std::string_view prefetch) override;
-
-  // Returns true if it has been woken or has fetched messages, and not all of them are settled.
-  // For a projection, the events that it has found at its start count as such messages.
-  bool owes_messages() const {
-    return owes_messages_ || (follower_ && follower_->is_catching_up());
+  void wake(std::uint64_t origin, std::string_view prefetch) override {
+    if (due_.wake_ups().add(origin, prefetch, activation_)) advance();
   }
 
-  bool has_due_message() const override {
-    return activation_ && !hold_off_.is_pending() &&
-           (activation_->has_message() || has_unstored_outcome() ||
-            (follower_ && follower_->has_work()));
-  }
+  bool has_due_message() const override { return due_.has_next(); }
 
   bool is_due_message_next(bool may_have_mail) override;
   bool has_used_due_slice() const override;
@@ -96,19 +84,21 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   bool end_message(ReceiveContext& ctx) override;
 
   // Returns null unless a handler is running, and its message is a durable one.
-  const storage::DueMessage* due_message() const {
-    return handling_ && handling_->due_message ? &*handling_->due_message : nullptr;
+  const DueSource* due_source() const {
+    return handling_ && handling_->due ? &*handling_->due : nullptr;
   }
 
-  // Returns its ReceiveContext::request_id(). Requires due_message().
-  std::string id_of_due_message() const;
+  DueMessages& due() { return due_; }
 
   // KIND/NAME, with the kind as the class spells it and the name without escapes.
   const std::string& id() const { return id_; }
 
   // -- Reminders
 
-  WallTime database_time() const;
+  WallTime database_time() const {
+    return due_.reminders().database_time(cell_.system->clock.now());
+  }
+
   // Includes the effects of the running handler. Throws if there are too many.
   std::vector<ReminderInfo> list_reminders() const;
 
@@ -117,8 +107,6 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   static Durability& of_handler(DurableActor& actor);
   void write_state(bool is_erased);
   void add_effect(storage::Effect effect);
-  // Must precede the first effect that starts an activity. Other grains pay nothing for them.
-  GrainActivities& use_activities();
   // Returns what is stored of a message that the running handler sends. `name` is the id of its
   // receiver, or the name of its reminder.
   storage::MessageBody body_of(std::string_view name, const Message& message, int max_attempts);
@@ -137,11 +125,11 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   // What a handler has done so far.
   struct Handling {
     ContextRef context = {};
-    std::optional<storage::DueMessage> due_message = {};  // if the message is a durable one
-    std::uint64_t origin = 0;                             // of the message
-    Caller caller = {};                                   // of the message
-    bool has_replied = false;                             // before a wait
-    bool has_side_effect = false;                         // a timer, or output other than its reply
+    std::optional<DueSource> due = {};  // if the message is a durable one
+    std::uint64_t origin = 0;           // of the message
+    Caller caller = {};                 // of the message
+    bool has_replied = false;           // before a wait
+    bool has_side_effect = false;       // a timer, or output other than its reply
     Write write = Write::none;
     std::vector<storage::Effect> effects = {};
     std::unique_ptr<Cause> cause = {};  // null until it is needed
@@ -157,31 +145,14 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   // Returns true while a message waits for the reply that may be stored under its key.
   bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
 
-  bool has_unstored_outcome() const { return activities_ && activities_->unstored_outcome(); }
-
   // Fails while the database is down, or does not serve the request of this actor.
   Status health() const { return client_->health(call_); }
 
   void on_unreadable_state(std::string reason);
-  // Returns an empty message if the grain leaves for a newer member, which is no failed attempt.
-  Result<Message> read_stored(storage::MessageBody body);
-  Result<Message> upgrade_stored(const storage::Value& stored);
-  void on_request_done(const storage::Request& request, bool has_fetched_any);
-  void begin_activation(storage::Loaded& row);
-  void acknowledge_wake_ups();
-  void pass_on_wake_ups();
-  Status follow_feed(const storage::Loaded& row);
-  Envelope* begin_event();
-  Envelope* begin_unstored_outcome();
+  Result<Message> upgrade_stored(const storage::Value& stored) override;
   std::string next_nonce(std::string_view name, const Message& message);
-  void rest_after_slice();
-  void settle(const storage::DueMessage& due, const Error* refusal, storage::Transaction& changes);
   void record_failure(storage::Failure failure, const Error& error,
                       const MessageContext* context) override;
-  void record_failed_attempt(const storage::DueMessage& due, const Error& error,
-                             const Message* handled, const storage::Transaction& settled);
-  void reload();
-  void deactivate_if_unused();
   Envelope* begin_keyed(Message message);
   Envelope* begin_handler(Message message, std::optional<IdempotencyKeys::Key> key);
   bool is_read(const Handling& handling, const Message& message) const;
@@ -190,11 +161,13 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void note_effect_on_release(std::uint64_t origin);
   void end_step(storage::Transaction changes);
   void add_step(storage::Transaction changes) override;
-  bool has_room() const override;
-  bool is_served() const override;
-  bool is_ready_for_outcome() const override;
-  void after_commit(Action action) override;
-  void fetch_after_commit() override;
+
+  bool has_room() const override { return !activation_->is_full(); }
+
+  bool is_served() const override { return activation_ && health(); }
+
+  void after_commit(Action action) override { gate_.hold(std::move(action)); }
+
   void advance();
   void count_pending(std::size_t bytes);
   void on_response(Result<storage::Response> response);
@@ -215,26 +188,12 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   IdempotencyKeys keys_;
   std::unique_ptr<DeferredReplies> deferred_;  // null until the first one
   WriteBudget budget_;
-  Reminders reminders_;
-  storage::Expiry expiry_;
-  std::shared_ptr<GrainActivities> activities_;  // null until the first one
-  std::shared_ptr<FeedFollower> follower_;       // of the activation of a projection
-  storage::CallPtr call_;                        // the request in flight
-  std::uint64_t calls_ = 0;                      // identifies it
-  std::size_t pending_bytes_ = 0;                // what the client counts for this actor
-  std::optional<TimePoint> drain_deadline_;      // set while a stop waits
-  TimeSlicer time_slicer_;
-  std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch
-  // During a load, the number of a prefetched message if nothing else is owed. Otherwise 0.
-  std::int64_t announced_ = 0;
-  storage::Activation::Step fetch_after_ =
-      0;  // the last step for which fetch_after_commit() was called
-  // The actor has been woken or has fetched messages, and may not have settled all of them.
-  bool owes_messages_ = false;
-  bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
-  TurnTimer database_check_;           // for the messages that are set aside
-  // The first fetched message must not run now, because of crashes, and the others wait behind it.
-  TurnTimer hold_off_;
+  DueMessages due_;
+  storage::CallPtr call_;                    // the request in flight
+  std::uint64_t calls_ = 0;                  // identifies it
+  std::size_t pending_bytes_ = 0;            // what the client counts for this actor
+  std::optional<TimePoint> drain_deadline_;  // set while a stop waits
+  TurnTimer database_check_;                 // for the messages that are set aside
   unsigned recent_aborts_ = 0;
   TimePoint last_abort_{};
 };

@@ -1,3 +1,4 @@
+#include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
@@ -7,6 +8,7 @@
 #include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
+#include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/transactions/durability.h"
 
 #include <google/protobuf/timestamp.pb.h>
@@ -48,6 +50,24 @@ std::string body_of_runs(storage::MessageBody body) {
 
 void Durability::add_effect(storage::Effect effect) {
   handling_->effects.push_back(std::move(effect));
+}
+
+// An idempotency key is no cause to derive from: once it has expired, it may begin other work.
+std::string Durability::next_nonce(std::string_view name, const Message& message) {
+  if (!handling_->due) return storage::random_nonce();
+  std::unique_ptr<Cause>& cause = handling_->cause;
+  if (!cause) cause = std::make_unique<Cause>(Cause{due_.id_of(*handling_->due)});
+  const storage::Value content{std::string(message.type_name()), comparable_bytes(message)};
+  std::string nonce = storage::derived_nonce(cause->id, name, content);
+  const int earlier = cause->uses[nonce]++;
+  return earlier == 0 ? nonce : storage::derived_nonce(nonce, std::to_string(earlier), {});
+}
+
+std::vector<ReminderInfo> Durability::list_reminders() const {
+  const Clock& clock = cell_.system->clock;
+  if (!handling_) return due_.reminders().list(clock.now());
+  return due_.reminders().list_after(std::get_if<storage::DueMessage>(due_source()),
+                                     handling_->effects, clock);
 }
 
 storage::MessageBody Durability::body_of(std::string_view name, const Message& message,
@@ -189,7 +209,7 @@ void DurableActor::add_activity(std::string_view name, std::string_view kind,
   storage::MessageBody body = durability.body_of(storage::row_name(activity), request, 0);
   body.message = new_activity(kind, std::exchange(body.nonce, {}), std::move(body.message));
   remove_activity(name);
-  durability.use_activities();
+  durability.due().use_activities();
   durability.add_effect(storage::add_row(activity, Duration::zero(), encode(body)));
 }
 
@@ -200,8 +220,10 @@ void DurableActor::remove_activity(std::string_view name) {
 }
 
 std::string_view DurableActor::ended_activity() const {
-  const storage::DueMessage* const due = durability_ ? durability_->due_message() : nullptr;
-  return due != nullptr ? storage::activity_name(due->reminder) : std::string_view();
+  const DueSource* const source = durability_ ? durability_->due_source() : nullptr;
+  const auto* const outcome = std::get_if<UnstoredOutcome>(source);
+  const auto* const row = outcome ? &outcome->row : std::get_if<storage::DueMessage>(source);
+  return row != nullptr ? storage::activity_name(row->reminder) : std::string_view();
 }
 
 void DurableActor::add_deferral(std::string& handle) {

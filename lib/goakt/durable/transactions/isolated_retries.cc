@@ -238,9 +238,9 @@ void IsolatedRetries::check_handlers() {
       continue;
     }
     post(grain, [passed, enough = since + kSufficientAttempt](Cell& cell) {
-      const Durability* const durability = durability_of(cell);
-      const bool has_more =
-          durability != nullptr && durability->owes_messages() && cell.system->clock.now() < enough;
+      Durability* const durability = durability_of(cell);
+      const bool has_more = durability != nullptr && durability->due().owes_messages() &&
+                            cell.system->clock.now() < enough;
       if (!has_more && (cell.masked & kMaskAwaiting) == 0) passed();
     });
   }

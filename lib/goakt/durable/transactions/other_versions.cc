@@ -33,17 +33,18 @@ void Durability::on_unreadable_state(std::string reason) {
       .last_unreadable.set({system.clock.now(), id_, std::move(reason)});
 }
 
-Result<Message> Durability::read_stored(storage::MessageBody body) {
+Result<Message> DueMessages::read_stored(storage::MessageBody body) {
+  Cell& cell = grain_.cell;
   const auto& [type, bytes] = body.message;
   Result<Message> message = Message::parse(type, bytes);
-  if (message ? is_for_newer_member(cell_, *message) : has_newer_member(cell_, type)) {
-    GOAKT_CHECK(check_newer_member_is_ready(cell_, type));
-    leave_for_newer_member(cell_, type);
+  if (message ? is_for_newer_member(cell, *message) : has_newer_member(cell, type)) {
+    GOAKT_CHECK(check_newer_member_is_ready(cell, type));
+    leave_for_newer_member(cell, type);
     return Message();
   }
-  if (!message || !has_handler_for(cell_, *message)) {
+  if (!message || !has_handler_for(cell, *message)) {
     // Without a conversion, the message fails for its own reason.
-    Result<Message> upgraded = upgrade_stored(body.message);
+    Result<Message> upgraded = grain_.host.upgrade_stored(body.message);
     if (upgraded || upgraded.error().code() != ErrorCode::unhandled) message = std::move(upgraded);
   }
   if (!message) return message;

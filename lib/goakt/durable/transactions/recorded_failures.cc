@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/message/trace_parent.h"
 #include "goakt/base/host_port.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/transactions/durability.h"
 
@@ -55,27 +56,36 @@ void Durability::on_failed_start(const Error& error) {
   return_stash(cell_);
 }
 
-// `handled` is null if the message has not reached a handler. `settled` has the effects of
-// settle().
-void Durability::record_failed_attempt(const storage::DueMessage& due, const Error& error,
-                                       const Message* handled,
-                                       const storage::Transaction& settled) {
+// `settled` has the effects of settle().
+void DueMessages::record_failed_attempt(const DueSource& source, const Message* handled,
+                                        const Error& error, const storage::Transaction& settled) {
   using Kind = storage::Failure::Kind;
-  storage::Failure failure{.kind = due.reminder.empty() ? Kind::message : Kind::reminder,
-                           .name = due.reminder,
-                           .attempt = due.attempts + 1};
-  if (due.number < 0) failure.attempt = 0;  // The attempts of an event are counted elsewhere.
+  const auto of_row = [](const storage::DueMessage& row) {
+    return storage::Failure{.kind = row.reminder.empty() ? Kind::message : Kind::reminder,
+                            .name = row.reminder,
+                            .attempt = row.attempts + 1};
+  };
+  // The position of a projection counts the attempts of its event.
+  storage::Failure failure =
+      std::visit(storage::Overloaded{
+                     of_row, [&](const UnstoredOutcome& outcome) { return of_row(outcome.row); },
+                     [](const FollowedEvent&) { return storage::Failure{.kind = Kind::message}; }},
+                 source);
   if (std::ranges::count(settled.effects, storage::Effect::Op::give_up, &storage::Effect::op) != 0)
     failure.kind = Kind::dead_letter;
   ContextRef context;
   if (handled != nullptr) {
     failure.message_type = handled->type_name();
     context = ContextRef::share(handled->get()->context);
-  } else if (Result<storage::MessageBody> body = storage::decode_message_body(due.body)) {
+  } else if (auto body = storage::decode_message_body(std::get<storage::DueMessage>(source).body)) {
+    if (failure.kind == Kind::reminder && storage::work::Activity::is_unfinished(body->message)) {
+      failure.kind = Kind::activity;
+      failure.name = std::string(storage::activity_name(failure.name));
+    }
     failure.message_type = std::move(body->message.type);
     context = make_context(std::move(body->context), {.http_request_id = body->http_request_id});
   }
-  record_failure(std::move(failure), error, context.get());
+  grain_.host.record_failure(std::move(failure), error, context.get());
 }
 
 }  // namespace goakt::internal

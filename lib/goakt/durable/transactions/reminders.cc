@@ -1,9 +1,12 @@
 #include "goakt/durable/transactions/reminders.h"
 
+#include "goakt/actor/message/trace_parent.h"
+#include "goakt/actor/span.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
 #include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/recurrence.h"
+#include "goakt/durable/storage/stable_id.h"
 
 #include <algorithm>
 #include <chrono>
@@ -24,11 +27,44 @@ void Reminders::add(const std::string& name, Entry entry) {
   if (!is_complete_) entries_.clear();
 }
 
-void Reminders::settle(const storage::DueMessage& message, storage::Effect::Op how, TimePoint now) {
-  const auto found = entries_.find(message.reminder);
+// Each run has a trace of its own, if it is sampled. Otherwise a reminder that sets itself again
+// would extend one trace for ever.
+Status Reminders::begin_run(const ActorSystem& system, std::string_view kind,
+                            const storage::DueMessage& run, storage::MessageBody& body) {
+  if (const auto rule = storage::Recurrence::decode(run.schedule)) {
+    GOAKT_CHECK(rule->check_zone());
+  }
+  body.context.erase(std::string(TraceParent::kHeader));
+  body.context.erase(std::string(TraceParent::kStateHeader));
+  const Span root = Span::of_request(system, "remind " + std::string(kind), {});
+  if (const ContextRef& trace = root.context())
+    body.context.insert(trace->values.begin(), trace->values.end());
+  return {};
+}
+
+bool Reminders::skips_failed_run(const storage::DueMessage& run) {
+  const auto rule = storage::Recurrence::decode(run.schedule);
+  return rule && rule->skip_after > 0 && run.attempts >= rule->skip_after - 1 && rule->check_zone();
+}
+
+void Reminders::end_run(std::string_view grain, const storage::DueMessage& run,
+                        std::vector<storage::Effect>& effects, TimePoint now) {
+  entries_.erase(run.reminder);
+  std::optional<storage::Effect> next = next_run(run, effects, now);
+  if (!next) return;
+  // A recurring reminder that release 2.0 has stored gets its nonce with its next run.
+  if (auto body = storage::decode_message_body(run.body); body && body->nonce.empty()) {
+    body->nonce =
+        storage::derived_nonce(storage::message_id(grain, run), run.reminder, body->message);
+    next->body = encode(*body);
+  }
+  effects.push_back(*std::move(next));
+}
+
+void Reminders::on_failure(const storage::DueMessage& run, storage::Effect::Op how, TimePoint now) {
+  const auto found = entries_.find(run.reminder);
   if (found == entries_.end()) return;
-  if (how == storage::Effect::Op::done) return static_cast<void>(entries_.erase(found));
-  found->second.due = database_time(now) + storage::retry_delay(message.attempts);
+  found->second.due = database_time(now) + storage::retry_delay(run.attempts);
   found->second.is_dead_letter = how == storage::Effect::Op::give_up;
 }
 
@@ -79,6 +115,19 @@ std::vector<ReminderInfo> Reminders::list(TimePoint now) const {
     }
   }
   return all;
+}
+
+std::vector<ReminderInfo> Reminders::list_after(const storage::DueMessage* run,
+                                                std::span<const storage::Effect> effects,
+                                                const Clock& clock) const {
+  if (run == nullptr && effects.empty()) return list(clock.now());
+  Reminders after = *this;
+  if (run != nullptr) {
+    after.entries_.erase(run->reminder);
+    if (const auto next = next_run(*run, effects, clock.now())) after.apply({&*next, 1}, clock);
+  }
+  after.apply(effects, clock);
+  return after.list(clock.now());
 }
 
 }  // namespace goakt::internal

@@ -3,12 +3,14 @@
 #include "goakt/base/clock.h"
 #include "goakt/durable/durable.h"
 #include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/message_body.h"
 
 #include <functional>
 #include <map>
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::internal {
@@ -28,19 +30,27 @@ class Reminders {
   // Returns the time of the database. The result is too early by the latency of that response.
   WallTime database_time(TimePoint now) const { return epoch_ + now.time_since_epoch(); }
 
-  // Notes the effect `done`, `fail` or `give_up` for a message. Call it before apply().
-  void settle(const storage::DueMessage& message, storage::Effect::Op how, TimePoint now);
+  // Prepares the body of a reminder for its handler. Fails if this node lacks its time zone,
+  // because there would be no next run.
+  static Status begin_run(const ActorSystem& system, std::string_view kind,
+                          const storage::DueMessage& run, storage::MessageBody& body);
+  // Returns true if the reminder continues with its next run after this attempt has failed.
+  static bool skips_failed_run(const storage::DueMessage& run);
+
+  // Call one of these before apply(). They ignore rows of other types. The first adds the next run
+  // to the effects of the handler. The second notes the effect `fail` or `give_up`.
+  void end_run(std::string_view grain, const storage::DueMessage& run,
+               std::vector<storage::Effect>& effects, TimePoint now);
+  void on_failure(const storage::DueMessage& run, storage::Effect::Op how, TimePoint now);
   // Notes the effects that add and remove reminders.
   void apply(std::span<const storage::Effect> effects, const Clock& clock);
 
-  // Returns the effect that stores the next run of a recurring reminder, unless the effects of the
-  // handler that has accepted it cancel or replace it.
-  std::optional<storage::Effect> next_run(const storage::DueMessage& message,
-                                          std::span<const storage::Effect> effects,
-                                          TimePoint now) const;
-
   // Throws if the actor has had more than storage::kMaxLoadedReminders.
   std::vector<ReminderInfo> list(TimePoint now) const;
+  // Likewise, as if a handler with these effects had ended. `run` is its row, and may be null.
+  std::vector<ReminderInfo> list_after(const storage::DueMessage* run,
+                                       std::span<const storage::Effect> effects,
+                                       const Clock& clock) const;
 
  private:
   struct Entry {
@@ -50,6 +60,11 @@ class Reminders {
   };
 
   void add(const std::string& name, Entry entry);
+  // Returns the effect that stores the next run of a recurring reminder, unless the effects of the
+  // handler that has accepted it cancel or replace it.
+  std::optional<storage::Effect> next_run(const storage::DueMessage& message,
+                                          std::span<const storage::Effect> effects,
+                                          TimePoint now) const;
 
   WallTime epoch_{};  // the time of the database at TimePoint()
   std::map<std::string, Entry, std::less<>> entries_;

@@ -9,9 +9,9 @@ namespace goakt {
 
 std::string ReceiveContext::request_id() const {
   const internal::Cell& cell = *internal::PidAccess::cell(self_);
-  const internal::Durability* const durability = internal::durability_of(cell);
-  if (durability != nullptr && durability->due_message() != nullptr)
-    return durability->id_of_due_message();
+  internal::Durability* const durability = internal::durability_of(cell);
+  if (durability != nullptr && durability->due_source() != nullptr)
+    return durability->due().id_of(*durability->due_source());
   const std::string receiver =
       cell.has(internal::kGrain) ? grain().text() : std::string(cell.name());
   if (const MessageContext* const sent = envelope_ ? envelope_->context : nullptr;

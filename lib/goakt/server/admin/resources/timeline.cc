@@ -3,7 +3,6 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/feed.h"
-#include "goakt/durable/storage/overloaded.h"
 #include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/message_pages.h"

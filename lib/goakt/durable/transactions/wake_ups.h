@@ -1,0 +1,43 @@
+#pragma once
+
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/durable/storage/activation.h"
+#include "goakt/durable/storage/storage_client.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::internal {
+
+// The wake-ups that one grain has received (docs/design/038-wake-ups.md). Each is acknowledged when
+// its messages are fetched. No poll returns the grain for some time afterwards, so the grain owes
+// these messages until a save has settled them.
+class WakeUps {
+ public:
+  // Returns true if the activation has to fetch. There is none during a load.
+  bool add(std::uint64_t origin, std::string_view prefetch,
+           std::optional<storage::Activation>& activation);
+  // Corrects the row for the wake-ups that have arrived during its load.
+  void on_load(storage::Loaded& row);
+  void on_response(const storage::Activation& activation, bool was_fetch, bool has_fetched_any);
+  // The grain has ended. Wakes its next activation if messages are owed.
+  void pass_on(Cell& cell, storage::Client& client, const std::string& id);
+
+  bool owes_messages() const { return owes_messages_; }
+
+  // The grain has made one of its own rows due.
+  void owe_messages() { owes_messages_ = true; }
+
+ private:
+  void acknowledge();
+
+  std::vector<std::uint64_t> origins_;  // of those that wait for a fetch
+  // During a load, the number of a prefetched message if nothing else is owed. Otherwise 0.
+  std::int64_t announced_ = 0;
+  bool owes_messages_ = false;
+};
+
+}  // namespace goakt::internal
