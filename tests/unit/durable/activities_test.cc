@@ -422,6 +422,29 @@ TEST_CASE_FIXTURE(Shop,
   CHECK(text() == "pay=x;");
 }
 
+TEST_CASE_FIXTURE(Shop, "a row that cannot run is recorded as a failure of its activity") {
+  start<Buyer>();
+  charge();
+  kit.advance(10s);
+  const auto rows = *database->connection->list_failures("buyer/a");
+  REQUIRE(rows.size() == 1);
+  CHECK(rows[0].failure.kind == storage::Failure::Kind::activity);
+  CHECK(rows[0].failure.name == "pay");
+}
+
+TEST_CASE_FIXTURE(Shop, "waiting activities do not keep a grain from listing its reminders") {
+  open({.delay = 1h, .options = {.timeout = 2h}});
+  run([](Buyer& self) { self.remind(&self, text_of(""), 1h, "later"); });
+  // The changes of one message have a limit.
+  for (std::size_t started = 0; started < storage::kMaxLoadedReminders;)
+    run([&](Buyer& self) {
+      for (int i = 0; i < 1'000; ++i) self.charge(std::to_string(started++), "x");
+    });
+  run([](Buyer& self) { CHECK(self.reminders().size() == 1); });
+  kit.crash(buyer);
+  run([](Buyer& self) { CHECK(self.reminders().size() == 1); });
+}
+
 // -- Cancellation
 
 TEST_CASE_FIXTURE(Shop, "an activity that is removed while it runs is stopped, and sends nothing") {

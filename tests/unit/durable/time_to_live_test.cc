@@ -4,7 +4,9 @@
 #include "goakt/durable/storage/repair.h"
 #include "stores.h"
 
+#include <algorithm>
 #include <string>
+#include <utility>
 
 namespace time_to_live_test {
 
@@ -94,6 +96,34 @@ TEST_CASE_FIXTURE(Expiring, "changes that share a save set the expiry only once"
   database->resume();
   CHECK(text().size() == 100);
   CHECK(messages().at(0).message.number <= 2);
+}
+
+TEST_CASE_FIXTURE(Expiring, "the time to live does not count against the limit of reminders") {
+  kit.register_grain<Session>();
+  run([](Clerk& self) {
+    self.append("a");
+    for (std::size_t i = 0; i < storage::kMaxLoadedReminders; ++i)
+      self.remind(&self, text_of(""), 1h, std::to_string(i));
+  });
+  kit.deactivate(clerk);
+  run([](Clerk& self) { CHECK(self.reminders().size() == storage::kMaxLoadedReminders); });
+}
+
+TEST_CASE("an expiry keeps owed work as dead letters while no type of rows exceeds its limit") {
+  const WallTime end(1h), now = end + storage::Expiry::kLongestDelay;
+  const storage::Effect expiry = storage::add_row(
+      storage::work::Expiry{20s, storage::work::Expiry::Delay{end, now}}, Duration::zero());
+  storage::Loaded row{.token = {}, .state = {"test.State", ""}, .now = now};
+  row.reminders.push_back({expiry.key, now, expiry.schedule});
+  for (std::size_t i = 0; i < storage::kMaxLoadedActivities; ++i) {
+    const std::string name = storage::row_name(storage::work::Activity{std::to_string(i)});
+    row.reminders.push_back({name, now});
+    row.waiting.push_back({std::ssize(row.reminders), name, now});
+  }
+  const storage::Transaction erasure = storage::Expiry(20s).on_load(row, TimePoint());
+  const auto given_up =
+      std::ranges::count(erasure.effects, storage::Effect::Op::give_up, &storage::Effect::op);
+  CHECK(std::cmp_equal(given_up, storage::kMaxLoadedActivities));
 }
 
 TEST_CASE_FIXTURE(Expiring, "an erased state has no time to live") {
