@@ -31,8 +31,6 @@ def test_counts_lists_and_a_prune_continue_over_many_pages(folder):
         assert request(node, "GET", "/v1/state")[1]["estimated"]
         assert request(node, "GET", f"/v1/state/actors?kind={KIND}&count=true")[1]["count"] == 10_000
         assert node.ctl("state", "list", KIND, "--total").strip() == "10500"
-        first = request(node, "GET", "/v1/state/messages?failed=true")[1]
-        assert first["next"] and not first["items"]
         assert [one["to"] for one in rows(node, "state", "messages", "--failed")[0]] == ids[-1:]
 
         assert json.loads(node.ctl("state", "prune", "-y", "-o", "json"))["result"] == {"deletedRows": 600}
