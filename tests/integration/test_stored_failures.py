@@ -1,6 +1,8 @@
 """Tests that the failures of durable grains are stored and logged with the request that has caused them."""
 import contextlib
 import json
+import re
+import shutil
 import subprocess
 
 from support import build
@@ -60,6 +62,7 @@ def test_failures_name_a_request_to_another_node_and_survive_a_restart_of_all(fo
             assert (failure["requestId"], failure["traceId"]) == (name, TRACE)
         [thrown], [sent], [called] = stored.values()
         assert "thrown as ordered" in thrown["error"] and "Counter::add" in function_at(thrown["place"])
+        assert "Counter::" in thrown["place"]
         assert lines["thrown"]["place"] == thrown["place"] and thrown["stack"].startswith(thrown["place"])
         assert (sent["of"], sent["errorType"]) == ("dead-letter", "durable.Refused")
         assert (called["httpRequest"], called["httpStatus"], called["httpBody"]) == (f"POST {service.url}/status/422", 422, '"hunter2"')
@@ -74,3 +77,23 @@ def test_failures_name_a_request_to_another_node_and_survive_a_restart_of_all(fo
 
         node.ctl("state", "delete", grains["thrown"], "--yes")
         assert failures(node, grains["thrown"]) == []
+
+
+def test_frames_have_names_unless_the_plugin_is_stripped_and_are_grouped_alike(folder):
+    plugin = folder / "durable_plugin.so"
+
+    def failure_after(count):
+        with Node(folder / str(count), f"--plugin={plugin}", f"--state.sqlite.path={folder}/state.db") as node:
+            assert call(node.ready(), f"{COUNTER}/a", "durable.Add", {"then": "throw with a line"}, str(count)) != 200
+            eventually("the failure is stored", lambda: any(one["requestId"] == str(count) for one in failures(node, f"{COUNTER}/a")))
+            [failure] = failures(node, f"{COUNTER}/a")
+            return failure
+
+    shutil.copy(build.plugin("durable_plugin"), plugin)
+    named = failure_after(1)
+    address, line = named["place"].split()[0], re.search(r"in line (\d+)", named["error"])[1]
+    assert re.fullmatch(rf"durable_plugin\.so\+0x\w+ throw_own_line\(\).* at located_throw\.cc:{line}", named["place"])
+    assert "(anonymous namespace)::Counter::" in named["stack"]
+
+    subprocess.run(["strip", plugin], check=True)
+    assert failure_after(2)["place"] == address

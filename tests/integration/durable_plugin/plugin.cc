@@ -3,6 +3,7 @@
 #include "flows.h"
 #include "goakt/durable/storage/delivery_failed.h"
 #include "goakt/goakt.h"
+#include "located_throw.h"
 
 #include <chrono>
 #include <csignal>
@@ -41,6 +42,7 @@ class Counter final : public goakt::Durable<Count> {
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     if (order.then() == "reject") return goakt::fail("durable.Refused", "refused as ordered");
     if (order.then() == "throw") throw std::runtime_error("thrown as ordered");
+    if (order.then() == "throw with a line") throw_own_line();
     if (order.then() == "sleep") std::this_thread::sleep_for(std::chrono::milliseconds(50));
     if (order.then() == "crash") std::raise(SIGSEGV);
     if (order.then() == "exit") std::_Exit(137);
