@@ -20,8 +20,9 @@ class Pacing {
  public:
   // No batch holds back calls for longer, so one that is stuck delays only its own.
   static constexpr auto kPatience = std::chrono::milliseconds(20);
-  // The work of this many small calls outweighs that of one more transaction.
-  static constexpr std::size_t kWorthwhileCalls = 16;
+  // A transaction with its round trip costs about as much CPU time as a dozen small calls in it.
+  // With this many, that is about a quarter of the batch.
+  static constexpr std::size_t kWorthwhileCalls = 32;
 
   // Returns until when the queued calls are held back, unless a batch returns earlier.
   std::optional<TimePoint> hold_until(const Batcher& batcher, TimePoint now) const;
