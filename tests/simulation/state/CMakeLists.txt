@@ -103,7 +103,7 @@ goakt_planted_fault(gate-always-open ${durability}
 goakt_planted_fault(output-before-wait-denied ${durability}
   "note_effect(origin)" "void()")
 goakt_planted_fault(corrupt-state-accepted durable/transactions/accepted_state.cc
-  "type_.codec->parse(live, encoded_)" "type_.codec->parse(live, encoded_) || true")
+  "type().codec->parse(live, encoded_)" "type().codec->parse(live, encoded_) || true")
 goakt_planted_fault(tells-overtaken-after-outage ${durability}
   "!aside.empty()" "false")
 goakt_planted_fault(retry-before-first-commit ${durability}

@@ -21,33 +21,37 @@ Error stray_change() {
 
 }  // namespace
 
+const MessageType& AcceptedState::type() const {
+  return *grain_kind_of(grain_).durable->state;
+}
+
 Status AcceptedState::restore(void* live, const storage::Value& stored,
                               const std::function<Status()>& upgrade) {
   live_ = live;
-  if (stored.type.empty() || stored.type == type_.name) {
+  if (stored.type.empty() || stored.type == type().name) {
     encoded_ = std::string(stored.bytes);  // Releases the memory of a larger state.
-    if (type_.codec->parse(live, encoded_)) return {};
+    if (type().codec->parse(live, encoded_)) return {};
     return fail(ErrorCode::state_unreadable, "its bytes are corrupt");
   }
   GOAKT_CHECK(upgrade());
-  if (type_.codec->serialize(live, encoded_)) return {};
+  if (type().codec->serialize(live, encoded_)) return {};
   return fail(ErrorCode::state_unreadable, "the result of upgrade() cannot be encoded");
 }
 
 Result<storage::Value> AcceptedState::encode(Write write) const {
   storage::Value state;
   if (constexpr ErrorCode kCode = ErrorCode::state_too_large;
-      !type_.codec->serialize(live_, state.bytes))
+      !type().codec->serialize(live_, state.bytes))
     return fail(kCode, std::string(error_text(kCode)) + ": it cannot be encoded");
   // Protobuf writes some values that it refuses to read. The actor could never start again. The
   // test uses another object, so that pointers into the state stay valid.
-  GOAKT_TRY(Message copy, Message::of_type(type_));
-  if (!type_.codec->parse(copy.mutable_value(), state.bytes))
+  GOAKT_TRY(Message copy, Message::of_type(type()));
+  if (!type().codec->parse(copy.mutable_value(), state.bytes))
     return unexpected(mark_handler_error(
         Error(ErrorCode::invalid_argument,
               "the state has a string that is not UTF-8, or is nested too deeply")));
   // A handler can write after erase() through an earlier reference.
-  if (write == Write::changed || !state.bytes.empty()) state.type = type_.name;
+  if (write == Write::changed || !state.bytes.empty()) state.type = type().name;
   return state;
 }
 
@@ -60,7 +64,7 @@ Status AcceptedState::accept(storage::Transaction& changes) {
 }
 
 void AcceptedState::roll_back() {
-  const WireCodec& codec = *type_.codec;
+  const WireCodec& codec = *type().codec;
   // The entries of a map have a new order now, which has_stray_change() must not take for a change.
   if (codec.parse(live_, encoded_)) static_cast<void>(codec.serialize(live_, encoded_));
 }
@@ -110,7 +114,7 @@ bool AcceptedState::is_audit_due(const MessageType* message) const {
 // state and after a rollback.
 bool AcceptedState::has_stray_change() const {
   thread_local std::string bytes;  // Spares each read an allocation.
-  return !type_.codec->serialize(live_, bytes) || bytes != encoded_;
+  return !type().codec->serialize(live_, bytes) || bytes != encoded_;
 }
 
 // Returns true if a handler that was not audited may have made a stray change, and there is one.

@@ -26,7 +26,7 @@ class AcceptedState {
   // What a handler has done to the live state.
   enum class Write : std::uint8_t { none, changed, erased };
 
-  AcceptedState(const Cell& grain, const MessageType& type) : grain_(grain), type_(type) {}
+  explicit AcceptedState(const Cell& grain) : grain_(grain) {}
 
   std::size_t size() const { return encoded_.size(); }
 
@@ -53,12 +53,12 @@ class AcceptedState {
   bool audit_at_stop();
 
  private:
+  const MessageType& type() const;
   bool is_audit_due(const MessageType* message) const;
   bool has_stray_change() const;
   bool log_missed_change() const;
 
   const Cell& grain_;
-  const MessageType& type_;
   void* live_ = nullptr;
   std::string encoded_;
   bool has_changed_ = false;   // No reference can exist before the first call of change().

@@ -55,7 +55,7 @@ Durability::Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<stor
       kind_(kind),
       id_(std::string(kind.name).append("/").append(grain_id_of(cell).name())),
       gate_(cell),
-      state_(cell, *kind.state),
+      state_(cell),
       keys_(kind_, client_->options(), cell.system->clock),
       budget_(client_->user_budgets(), id_),
       due_(DueMessages::Grain{*this, cell, *client_, kind_, id_, activation_}) {}

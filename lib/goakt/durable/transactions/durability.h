@@ -31,9 +31,12 @@ namespace goakt::internal {
 
 // Connects a durable actor to the store: runs the requests of its storage::Activation, turns each
 // message into a transaction, and opens its OutputGate. It lasts as long as the grain's cell,
-// and has a new activation after each restart. For the thread that runs the actor's turn.
+// and has a new activation after each restart. Idempotency keys, deferred replies, due work and the
+// budgets of users have classes of their own, which add to its transactions. For the thread that
+// runs the actor's turn.
 class Durability final : public Transactions, public Gate, private DueMessages::Host {
  public:
+  // `kind` must outlive this object.
   Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<storage::Client> client);
   Durability(const Durability&) = delete;
   Durability& operator=(const Durability&) = delete;
@@ -178,7 +181,7 @@ class Durability final : public Transactions, public Gate, private DueMessages::
 
   Cell& cell_;
   const std::shared_ptr<storage::Client> client_;
-  const DurableKind kind_;
+  const DurableKind& kind_;
   const std::string id_;
   OutputGate gate_;
 

@@ -1,5 +1,6 @@
 #include "goakt/durable/transactions/durable_grains.h"
 
+#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
@@ -150,8 +151,9 @@ Status DurableGrains::check_name(const DurableKind& kind, const GrainId& id) con
                                                GrainId(id.kind(), kProjectionName).to_string());
 }
 
-std::unique_ptr<Transactions> DurableGrains::attach(Cell& cell, const DurableKind& kind) {
-  return std::make_unique<Durability>(cell, kind, client_);
+// The argument is a temporary copy of the description that all grains of the kind share.
+std::unique_ptr<Transactions> DurableGrains::attach(Cell& cell, const DurableKind&) {
+  return std::make_unique<Durability>(cell, *grain_kind_of(cell).durable, client_);
 }
 
 }  // namespace goakt::internal
