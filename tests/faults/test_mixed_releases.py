@@ -17,8 +17,9 @@ from faults.runs import RECOVERY, keeping_evidence
 from faults.test_replaced_nodes import SLOTS, Phase
 from support import build, ledger
 from support.actors import actors_of
+from support.admin import create_actor, post, request
 from support.anchored import AnchoredCluster, cut_off, wait_until_united
-from support.cluster import Cluster, members
+from support.cluster import Cluster, members, rows
 from support.findings import check_says_healthy
 from support.ports import free_ports
 from support.postgres import Postgres
@@ -199,3 +200,26 @@ def test_a_mixed_cluster_continues_without_its_oldest_member_and_takes_it_back(f
                     bank.wait_until_served_by(*others)
                     holds_for(LONG, "the loser commits nothing", lambda: not commits(oldest))
         check_says_healthy(*cluster.nodes)
+
+
+def test_a_member_of_the_old_release_reads_and_keeps_a_full_budget_of_schedules(folder, old):
+    def add(message):
+        return post(new_node, "/v1/schedules", {"target": "echo", "cron": "30 9 * * 1-5", "type": "google.protobuf.StringValue",
+                                                "message": message})[0]
+
+    def schedules(node):
+        return request(node, "GET", "/v1/placement-rules")[1]["schedules"]
+
+    cluster = Cluster(folder, 2, "--demo.kinds=true")
+    with cluster.start(0, program=old / "bin/goaktd") as old_node, cluster.start(1) as new_node:
+        cluster.settled()
+        create_actor(new_node, {"name": "echo", "kind": "demo.echo"})
+        for size in (40_000, 4_000):
+            while add("x" * size) == 201:
+                pass
+        created = schedules(new_node)
+        assert [one["expression"] for one in rows(old_node, "schedule", "list")[0]] == ["0 30 9 * * MON-FRI"] * len(created)
+        old_node.ctl("cordon", "self")
+        copy = folder / "1/data/placement-goakt.json"
+        eventually("the new member notices it", lambda: copy.exists() and json.loads(copy.read_text())["cordons"])
+        assert schedules(old_node) == schedules(new_node) == created != {}

@@ -4,16 +4,19 @@ import contextlib
 import http.server
 import json
 import re
+import sqlite3
 import threading
 
 import pytest
 import yaml
 
+from support import build
 from support.admin import request
-from support.cluster import Cluster, members, wait_for_partitions
+from support.cluster import Cluster, members, rows, wait_for_partitions
 from support.findings import findings
 from support.waiting import eventually
 
+ROW = "goaktd.placement/goakt"
 DOCUMENT = """\
 revision: 0
 policies:
@@ -58,6 +61,11 @@ def condition(node):
     return own["state"], own["weight"]
 
 
+def copy_in(database):
+    with contextlib.closing(sqlite3.connect(database)) as connection:
+        return b"".join(state for state, in connection.execute("SELECT state FROM actors WHERE id = ? AND type <> ''", [ROW]))
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("backup", ["file", "database"])
 def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
@@ -70,8 +78,8 @@ def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
             copy = folder / "1/data/placement-goakt.json"
             eventually("the copy", lambda: copy.exists() and b"new disk" in copy.read_bytes())
         else:
-            eventually("the copy", lambda: "new disk" in second.try_ctl("state", "get", "goaktd.placement/goakt", "-o", "json").stdout)
-            for row in ("goaktd.placement/goakt", "goakt.trial/write"):
+            eventually("the copy", lambda: b"new disk" in copy_in(folder / "state.db"))
+            for row in (ROW, "goakt.trial/write"):
                 assert "is reserved" in second.ctl("state", "delete", row, "-y", code=2)
     # Without a database, the rules appear only when the second node joins.
     (folder / "0/data/placement-goakt.json").unlink(missing_ok=True)
@@ -83,6 +91,34 @@ def test_rules_survive_a_restart_of_all_nodes_at_new_addresses(folder, backup):
         first.ctl("uncordon", "self")
         assert rules(first)["cordons"] == {}
         eventually("the policy applies", lambda: re.search(r"n1 .*exclude", first.ctl("placement", "explain", "kind/demo.counter")))
+
+
+def test_the_copy_in_the_database_is_no_grain_but_belongs_to_backups(folder):
+    def count():
+        return request(node, "GET", "/v1/state")[1]["actors"]
+
+    flags = (f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db")
+    with Cluster(folder, 1, *flags).start(0) as node:
+        node.ready().ctl("node", "set", "self", "--weight", "7")
+        eventually("the copy", lambda: copy_in(folder / "state.db"))
+        assert (rows(node, "state", "list")[0], count()) == ([], 0)
+
+        # The row lies between these two, and must neither end a page nor shorten it.
+        grains = ["durable.counter/a", "later.kind/b"]
+        for grain in grains:
+            node.ctl("state", "put", grain, "{}", "--type", "durable.Count", "--if-version", "0", "-y")
+        page = request(node, "GET", "/v1/state/actors?limit=2")[1]
+        assert ([one["id"] for one in page["items"]], count()) == (grains, 2)
+        assert request(node, "GET", "/v1/state/actors?prefix=goaktd.")[1]["items"] == []
+        assert request(node, "GET", "/v1/state/actors?kind=goaktd.placement")[0] >= 400
+        path = "/v1/state/actors/" + ROW.replace("/", "%2F")
+        for method, rest in (("GET", ""), ("GET", "/timeline"), ("PUT", ""), ("DELETE", ""), ("POST", "/erase"),
+                             ("DELETE", "/reminders/any")):
+            status, problem = request(node, method, path + rest)
+            assert status == 400 and "is reserved" in problem["detail"], (method, rest, problem)
+
+        node.ctl("state", "backup", f"{folder}/backup.db")
+        assert copy_in(folder / "backup.db") == copy_in(folder / "state.db")
 
 
 def test_documents_are_checked_and_no_change_is_lost(folder):

@@ -2,8 +2,12 @@
 import contextlib
 import json
 
-from support.admin import create_actor, post
+import pytest
+
+from support import build
+from support.admin import create_actor, post, request
 from support.cluster import Cluster, rows
+from support.node import Node
 from support.waiting import becomes, eventually
 
 HOUR = 3_600_000
@@ -62,3 +66,33 @@ def test_schedules_outlive_their_node_and_a_restart_of_all_nodes(folder):
         node.ctl("schedule", "resume", "held")
         node.ctl("schedule", "cancel", "tick", "child", "-y")
         assert schedules(node) == [("held", True, False)]
+
+
+@pytest.mark.parametrize("topology", ["standalone", "cluster"])
+def test_a_schedule_uses_utc_whatever_the_time_zone_of_the_node(folder, topology):
+    def hour_of_next_run(*flags):
+        schedule = json.loads(node.ctl("schedule", "create", "sum", "--cron", "0 30 9 * * ?", "--int", "1", "-o", "json", *flags))
+        return schedule["zone"], schedule["next"][11:13]
+
+    tokyo = {"TZ": "JST-9"}
+    with (Node(folder, "--demo.kinds=true", environment=tokyo) if topology == "standalone"
+          else Cluster(folder, 1, "--demo.kinds=true").start(0, environment=tokyo)) as node:
+        create_actor(node.ready(), {"name": "sum", "kind": "demo.counter"})
+        assert hour_of_next_run() == ("utc", "09")
+        assert hour_of_next_run("--zone", "local") == ("local", "00")
+
+
+def test_five_fields_of_cron_are_stored_as_six(folder):
+    flags = ("--demo.kinds=true", f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db")
+    with Cluster(folder, 1, *flags).start(0) as node:
+        create_actor(node.ready(), {"name": "sum", "kind": "demo.counter"})
+        node.ctl("placement", "apply", "-f", "-",
+                 stdin="schedules: {applied: {target: sum, cron: 0 3 * * 0, type: google.protobuf.Int64Value}}")
+        node.ctl("schedule", "create", "sum", "--cron", "30 9 * * 1-5", "--int", "1", "--ref", "created")
+        stored = request(node, "GET", "/v1/placement-rules")[1]["schedules"]
+        assert {name: one["cron"] for name, one in stored.items()} == {"applied": "0 0 3 * * SUN", "created": "0 30 9 * * MON-FRI"}
+        assert add(node, "sum", ref="own", cron="0 0 * * 6,7", stored=False) == 201
+        assert request(node, "GET", "/v1/schedules/own")[1]["expression"] == "0 0 0 * * SUN,SAT"
+        node.ctl("ask", "durable.counter/a", "--type", "durable.Remind", "--json", '{"name": "weekly", "cron": "0 8 * * 1"}')
+        assert "0 0 8 * * MON UTC" in node.ctl("reminder", "list", "-o", "json")
+        assert "match either field" in node.ctl("schedule", "create", "sum", "--cron", "0 9 1 * 1", "--int", "1", code=2)

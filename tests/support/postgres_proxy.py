@@ -34,6 +34,7 @@ class PostgresProxy:
         self.is_open.set()
         self.marker, self.hangs_up, self.lost = None, False, 0
         self.clients, self.refuses = set(), False
+        self.response_bytes = 0
 
     def __enter__(self):
         threading.Thread(target=self.accept, daemon=True).start()
@@ -104,6 +105,8 @@ class PostgresProxy:
     def forward_responses(self, server, client, loses):
         discarded, delays = b"", list(self.delays)
         for chunk in chunks(server):
+            with self.lock:
+                self.response_bytes += len(chunk)
             if delays:
                 time.sleep(delays.pop(0))
             self.is_open.wait()

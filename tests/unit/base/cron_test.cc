@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 
 #include <cstdlib>
+#include <utility>
 
 namespace goakt::cron_test {
 namespace {
@@ -102,6 +103,31 @@ TEST_CASE("errors of malformed expressions have GoAkt's texts") {
     ++count;
   }
   CHECK(count >= 90);
+}
+
+TEST_CASE("five fields have the weekdays of Unix, and become six") {
+  const std::pair<const char*, const char*> cases[] = {
+      {"* * * * *", "0 * * * * *"},
+      {" */5  8-18 1,15 JAN ? ", "0 */5 8-18 1,15 JAN ?"},
+      {"0 9 * * 0", "0 0 9 * * SUN"},
+      {"0 9 * * 1", "0 0 9 * * MON"},
+      {"0 9 * * 7", "0 0 9 * * SUN"},
+      {"0 9 * * 1-5", "0 0 9 * * MON-FRI"},
+      {"0 9 * * 0-7", "0 0 9 * * SUN-SAT"},
+      {"0 9 * * 0-0", "0 0 9 * * SUN"},
+      {"0 9 * * 5-7", "0 0 9 * * SUN,FRI-SAT"},
+      {"0 9 * * fri-sun", "0 0 9 * * SUN,FRI-SAT"},
+      {"0 9 * * */2", "0 0 9 * * SUN,TUE,THU,SAT"},
+      {"0 9 * * MON-SUN/3", "0 0 9 * * SUN-MON,THU"},
+      {"0 9 ? * 6,Wed,1-2", "0 0 9 ? * MON-WED,SAT"}};
+  for (const auto& [five, six] : cases) CHECK(parsed(five).text() == six);
+  // The year 2024 has begun on a Monday.
+  CHECK(write_time(next(parsed("30 9 * * 2"), read_time("2024-01-01T00:00:00"))) ==
+        "2024-01-02T09:30:00");
+  for (const std::string text :
+       {"0 9 1 * 1", "0 9 */2 * MON", "0 9 * * 8", "0 9 * * 5-1", "0 9 * * 1/2", "0 9 * * 5L",
+        "0 9 * * 1#2", "0 9 * * 1,", "0 0 0 * *"})
+    CHECK_MESSAGE(!CronExpression::parse(text).has_value(), text);
 }
 
 // A random valid field: wildcard, number, range, steps or a list of these.
