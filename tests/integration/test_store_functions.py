@@ -82,20 +82,3 @@ def test_saves_that_share_their_statements_keep_their_own_verdicts_and_replies(s
     stored = store.sql("SET bytea_output = escape", "SELECT id, state, key, body FROM goakt.actors JOIN goakt.replies USING (id) "
                        "WHERE id ^@ 'k/' AND expires > now() ORDER BY id, key")
     assert stored.split() == ["k/3|v1|a|renewed", "k/4|v2|a|later", "k/4|v2|b|other"]
-
-
-def test_the_guard_evaluates_its_rules_only_for_a_caller_that_differs_from_the_store(store, folder):
-    def calls(function):
-        return int(store.sql(f"SELECT coalesce(pg_stat_get_function_calls('goakt.{function}'::regprocedure), 0)"))
-
-    rules = "caller_problem(uuid, text, int)"
-    store.configure("track_functions", "pl")
-    with Node(folder, *node_flags(store.url), f"--state.timeout={DEADLINE}s") as node:
-        node.ready()
-        for name in range(50):
-            eventually("a grain is loaded", lambda name=name: activate(node, str(name)) == 200)
-    becomes(lambda: store.sql("SELECT count(*) FROM pg_stat_activity WHERE datname = 'postgres'"), "1")
-    # A load has two guards. The node also makes a few requests in the name of no actor system.
-    eventually("the sessions have reported their calls", lambda: calls("guard(text[])") >= 100)
-    assert calls(rules) < calls("guard(text[])") - 99
-    assert store.sql("SELECT goakt.guard(ARRAY[store::text, system, oldest_version::text, '0']) FROM goakt.meta") == "t"

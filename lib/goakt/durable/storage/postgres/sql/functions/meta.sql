@@ -19,61 +19,44 @@ END;
 
 -- Returns why the store does not admit a caller, or NULL.
 CREATE FUNCTION caller_problem(expected_store uuid, own_system text, own_version int) RETURNS text STABLE AS $$
-DECLARE
-  stored record;
-BEGIN
-  SELECT store, system, oldest_version, layout INTO STRICT stored FROM {schema}.meta;
-  IF stored.store <> expected_store THEN
-    RETURN format('the store has the id %s instead of %s', stored.store, expected_store);
-  ELSIF own_version < stored.oldest_version THEN
-    RETURN format('the store has schema version %s, which nodes of schema version %s cannot use; upgrade this node',
-      stored.layout, own_version);
-  ELSIF own_version > stored.layout THEN
-    RETURN format('the store has schema version %s, and has yet to be migrated to version %s', stored.layout, own_version);
-  ELSIF own_system NOT IN ('', stored.system) THEN
-    RETURN format('the store belongs to the actor system "%s", not to "%s"; give each system its own '
-      'state.postgres.schema, or take the store over with goaktctl state reassign', stored.system, own_system);
-  END IF;
-  RETURN NULL;
-END $$ LANGUAGE plpgsql;
+  SELECT CASE
+    WHEN store <> expected_store THEN format('the store has the id %s instead of %s', store, expected_store)
+    WHEN own_version < oldest_version THEN
+      format('the store has schema version %s, which nodes of schema version %s cannot use; upgrade this node',
+        layout, own_version)
+    WHEN own_version > layout THEN
+      format('the store has schema version %s, and has yet to be migrated to version %s', layout, own_version)
+    WHEN own_system NOT IN ('', system) THEN
+      format('the store belongs to the actor system "%s", not to "%s"; give each system its own '
+        'state.postgres.schema, or take the store over with goaktctl state reassign', system, own_system)
+  END FROM {schema}.meta
+$$ LANGUAGE sql;
 
 -- Fails unless the caller may use the store on this server. It is part of every request, because
 -- settings and the store's system can change, and a pooler can change the server. It reads one page,
 -- because `meta` changes only with the members of the cluster.
 --
--- Each transaction compiles every expression that it reaches, with all branches of a CASE or an OR. So the
--- rules are reached only if the caller differs from the store, or a setting from its default.
---
 -- All schema versions must keep this signature, so that older nodes learn why they are refused.
 CREATE FUNCTION guard(caller text[]) RETURNS bool STABLE AS $$
 DECLARE
-  admitted text[];
-  last_epoch bigint;
-  valid_tickets bigint[];
-  problem text;
+  admitted record;
 BEGIN
-  SELECT ARRAY[store::text, system, layout::text], epoch, tickets INTO STRICT admitted, last_epoch, valid_tickets
-  FROM {schema}.meta;
-  IF caller[:3] <> admitted THEN
-    problem := {schema}.caller_problem(caller[1]::uuid, caller[2], caller[3]::int);
+  SELECT store, system, oldest_version, layout, epoch, tickets INTO STRICT admitted FROM {schema}.meta;
+  IF caller[1]::uuid <> admitted.store OR caller[2] NOT IN ('', admitted.system)
+      OR caller[3]::int NOT BETWEEN admitted.oldest_version AND admitted.layout
+      OR {schema}.server_problem() IS NOT NULL THEN
+    RAISE object_not_in_prerequisite_state USING MESSAGE =
+      coalesce({schema}.caller_problem(caller[1]::uuid, caller[2], caller[3]::int), {schema}.server_problem());
   END IF;
-  IF ARRAY[current_setting('transaction_read_only'), current_setting('fsync'), current_setting('synchronous_commit'),
-    current_setting('client_min_messages')] <> '{off, on, on, notice}'
-  THEN
-    problem := coalesce(problem, {schema}.server_problem());
-    -- Only a warning tells that a commit has not reached the standby.
-    IF current_setting('client_min_messages') = 'error' THEN
-      PERFORM set_config('client_min_messages', 'warning', true);
-    END IF;
+  IF (CASE cardinality(caller)
+      WHEN 4 THEN cardinality(admitted.tickets) > 0
+      WHEN 5 THEN caller[4]::bigint <> ALL (admitted.tickets) OR caller[5]::bigint > admitted.epoch
+      WHEN 6 THEN caller[5]::bigint > admitted.epoch END) THEN
+    PERFORM {schema}.guard_lease(caller[4] <> '0' OR cardinality(caller) = 6, caller[5]::bigint, admitted.epoch);
   END IF;
-  IF problem IS NOT NULL THEN RAISE object_not_in_prerequisite_state USING MESSAGE = problem; END IF;
-
-  IF cardinality(caller) > 4 THEN
-    IF caller[5]::bigint > last_epoch OR cardinality(caller) = 5 AND caller[4]::bigint <> ALL (valid_tickets) THEN
-      PERFORM {schema}.guard_lease(caller[4] <> '0' OR cardinality(caller) = 6, caller[5]::bigint, last_epoch);
-    END IF;
-  ELSIF valid_tickets <> '{}' AND cardinality(caller) = 4 THEN
-    PERFORM {schema}.guard_lease(caller[4] <> '0', NULL, last_epoch);
+  -- Only a warning tells that a commit has not reached the standby.
+  IF current_setting('client_min_messages') = 'error' THEN
+    PERFORM set_config('client_min_messages', 'warning', true);
   END IF;
   RETURN true;
 END $$ LANGUAGE plpgsql;

@@ -206,21 +206,18 @@ END $$ LANGUAGE plpgsql;
 -- the wake-up that the remaining ones need. `fronts` says where its queues begin; see fronts.sql.
 CREATE FUNCTION change_own_messages(request actor_save, fronts queue_fronts, drawn bigint) RETURNS void AS $$
 DECLARE
-  has_removed bool := false;
-  message handled_message;
-  cancelled text;
+  has_removed bool := request.handled IS NOT NULL;
   reminder new_reminder;
   due_at timestamptz;
   outcome text;
   earliest timestamptz;  -- of the added reminders
   former removed_wake_ups;
 BEGIN
-  FOREACH message IN ARRAY coalesce(request.handled, '{}') LOOP
-    PERFORM settle_message(request.id, message);
-    has_removed := true;
+  FOR i IN 1..coalesce(cardinality(request.handled), 0) LOOP
+    PERFORM settle_message(request.id, request.handled[i]);
   END LOOP;
-  FOREACH cancelled IN ARRAY coalesce(request.cancelled, '{}') LOOP
-    IF cancel_reminders(request.id, cancelled, fronts) THEN has_removed := true; END IF;
+  FOR i IN 1..coalesce(cardinality(request.cancelled), 0) LOOP
+    IF cancel_reminders(request.id, request.cancelled[i], fronts) THEN has_removed := true; END IF;
   END LOOP;
   FOREACH reminder IN ARRAY coalesce(request.reminders, '{}') LOOP
     due_at := coalesce(after(reminder.delay_ms), timestamptz 'epoch' + reminder.epoch_ms * interval '1 millisecond');
