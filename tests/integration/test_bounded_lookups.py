@@ -100,7 +100,7 @@ def reaches(node, limit, effect):
 
 def test_the_limits_of_discovery_are_counted(lan, folder):
     (folder / "hosts").write_text("".join("127.1.%d.%d many.example\n" % divmod(number, 256) for number in range(1, 300)), encoding="ascii")
-    node = lan.start(0, "--discovery.providers=static,mdns", "--cluster.bootstrap-timeout=1s",
+    node = lan.start(0, "--discovery.providers=mdns,static", "--cluster.bootstrap-timeout=1s",
                      "--discovery.static.hosts=many.example:3322").ready()
     reaches(node, "discovered_addresses", "evicted")
     reaches(node, "join_attempts", "delayed")
