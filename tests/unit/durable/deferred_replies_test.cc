@@ -1,7 +1,8 @@
+#include "goakt/durable/transactions/deferred_replies.h"
+
 #include "goakt/actor/inspection/tap.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/base/problem/ask_outcome.h"
-#include "goakt/durable/transactions/deferred_replies.h"
 #include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 #include "tests/unit/durable/durable_fixture.h"
