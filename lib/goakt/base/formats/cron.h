@@ -18,15 +18,15 @@ namespace goakt {
 //
 // or one of @yearly, @monthly, @weekly, @daily and @hourly. Each field is `*`, `?` (the same as
 // `*`), or a comma-separated list of numbers, ranges `a-b`, and steps `a/n`, `a-b/n` and `*/n`.
-// Months and weekdays can be written as English names of three letters; weekday 1 is Sunday.
-// Further forms:
+// Months and weekdays may be English names of three letters; weekday 1 is Sunday. Further forms:
 //
 //   day-of-month  L     the last day of the month        L-n  n days before the last day
 //                 nW    the working day nearest to day n  LW   the last working day
 //   day-of-week   dL    the last weekday d of the month; L alone means 7L
 //                 d#n   the n-th weekday d of the month
 //
-// Only one of the two day fields may be set. Immutable value.
+// Only one of the two day fields may be set. An expression with five fields is one of Unix: it has
+// no second, Monday is 1, Sunday is 0 or 7, and dL and d#n do not exist. Immutable value.
 class GOAKT_API CronExpression {
  public:
   // Parses an expression. Error: invalid_cron, with GoAkt's text.
@@ -41,7 +41,7 @@ class GOAKT_API CronExpression {
   std::optional<std::chrono::sys_seconds> next_after(std::chrono::sys_seconds moment,
                                                      Zone zone) const;
 
-  // The expression with redundant spaces removed.
+  // The expression without redundant spaces. Five fields are translated to the six of GoAkt.
   const std::string& text() const noexcept { return text_; }
 
  private:
