@@ -6,6 +6,7 @@ export interface StateStore {
   actors: number;
   messages: number;
   reminders: number;
+  activities: number;
   failedMessages: number;
   deadLetters: number;
   messageDelaySeconds: number;

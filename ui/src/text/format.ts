@@ -22,8 +22,8 @@ export function bytes(value: number): string {
   return value >= 2 ** 30 ? `${count(value / 2 ** 30)} GiB` : `${count(value / 2 ** 20)} MiB`;
 }
 
-export function plural(value: number, noun: string): string {
-  return `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
+export function plural(value: number, noun: string, nouns = `${noun}s`): string {
+  return `${count(value)} ${value === 1 ? noun : nouns}`;
 }
 
 /** Two units at most: "250 ms", "42 s", "3 min 20 s", "2 d 5 h". */

@@ -35,9 +35,10 @@ function Totals({ store }: { store: StateStore }) {
       <Stat title="Stored grains" value={count(store.actors)}>
         <a href={href("stored")}>Find grains</a>
       </Stat>
-      <Stat title="Waiting" value={count(store.messages + store.reminders)}>
+      <Stat title="Waiting" value={count(store.messages + store.reminders + store.activities)}>
         <a href={href("messages", { show: "all" })}>
-          {plural(store.messages, "message")}, {plural(store.reminders, "reminder")}
+          {plural(store.messages, "message")}, {plural(store.reminders, "reminder")},{" "}
+          {plural(store.activities, "activity", "activities")}
         </a>
       </Stat>
       <Stat title="Being retried" value={count(store.failedMessages)}>
