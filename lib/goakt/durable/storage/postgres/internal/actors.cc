@@ -182,25 +182,18 @@ class ServerConnection::Exchange {
 
   // Only a grain with more than kMaxLoadedActivities needs this further round trip.
   Status read_rest_of_loads(TimePoint deadline) {
-    Status status;
     for (std::size_t i = 0; i < responses_.loaded.size(); ++i) {
       Loaded& actor = responses_.loaded[i];
       const std::optional<std::string> after = rest_of_load(actor.reminders);
       if (!after) continue;
-      actor.is_deferred = true;
-      if (!status) continue;
       Statement read = connection_.store_->named_read("load.names_after");
       read.parameters = {text(requests_.loads[i]), text(*after),
                          row_limit(kMaxLoadedReminders + 1)};
-      Result<Table> rows = std::move(connection_.execute_all(deadline, std::move(read))[0]);
-      if (!rows) {
-        status = unexpected(std::move(rows).error());
-        continue;
-      }
-      for (int row = 0; row < rows->rows(); ++row) add_loaded_part(*rows, row, 0, actor);
+      GOAKT_TRY(const Table rows, std::move(connection_.execute_all(deadline, std::move(read))[0]));
+      for (int row = 0; row < rows.rows(); ++row) add_loaded_part(rows, row, 0, actor);
       actor.is_deferred = false;
     }
-    return status;
+    return {};
   }
 
   Parameter loaded_ids() const {
@@ -258,6 +251,9 @@ class ServerConnection::Exchange {
       add_loaded_part(rows, i, connection_.options_.max_loaded_keys,
                       responses_.loaded.at(begun - 1));
     }
+    // An incomplete load stays deferred if any statement fails before read_rest_of_loads() ends.
+    for (Loaded& actor : responses_.loaded)
+      if (rest_of_load(actor.reminders)) actor.is_deferred = true;
     return {};
   }
 
