@@ -13,7 +13,7 @@ namespace {
 struct ConcurrentAsks {
   // Sends the next ask, awaits its reply, and repeats that until none is left or the deadline has
   // passed. Several of these loops run side by side, so their number is the limit of open asks.
-  Task<> ask_in_turn(ReceiveContext& ctx) {
+  Task<> ask_one_by_one(ReceiveContext& ctx) {
     while (next < receivers.size()) {
       const Duration left = deadline - ctx.clock().now();
       if (left <= Duration::zero()) break;
@@ -52,7 +52,7 @@ Task<std::vector<Result<Message>>> ask_concurrently(ReceiveContext& ctx, std::ve
   ConcurrentAsks asks{receivers, message_for, replies, time_after(ctx.clock().now(), timeout)};
   std::vector<Task<>> loops(std::min(limit, receivers.size()));
   for (Task<>& loop : loops) {
-    loop = asks.ask_in_turn(ctx);
+    loop = asks.ask_one_by_one(ctx);
     loop.handle().resume();
   }
   for (const Task<>& loop : loops) {

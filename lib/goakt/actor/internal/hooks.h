@@ -218,7 +218,7 @@ class DurabilityHooks : public Feature {
                                                         const SpawnOptions& options) = 0;
   // Error: invalid_argument if the kind cannot have a grain with that id.
   virtual Status check_name(const DurableKind& kind, const GrainId& id) const = 0;
-  virtual std::unique_ptr<Transactions> attach(Cell& cell, const DurableKind& kind) = 0;
+  virtual std::unique_ptr<Transactions> attach(Cell& cell) = 0;
 };
 
 // The interface through which the core reaches activities, which run code of the application on

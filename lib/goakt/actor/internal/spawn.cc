@@ -131,9 +131,9 @@ void apply_options(Cell& cell, SpawnRequest& request) {
     flags |= kCountPassivation;
   if (request.spec.singleton) flags |= kSingleton;
   if (request.spec.starts_async) flags |= kStartsAsync;
-  if (const auto& kind = request.spec.durable) {
+  if (request.spec.durable) {
     flags |= kDurable | kStartsAsync;
-    extension_of(cell).transactions = cell.system->hooks.durability->attach(cell, *kind);
+    extension_of(cell).transactions = cell.system->hooks.durability->attach(cell);
   }
   if (o.delivery) {
     flags |= kLongLived;

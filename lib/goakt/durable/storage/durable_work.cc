@@ -9,8 +9,9 @@ namespace goakt::storage {
 namespace {
 
 // No grain can give one of these names to a reminder. The first two sort before all that it can
-// use, so no limit keeps them from a load. Of PostgreSQL's functions, which release 3.0 has fixed,
-// read_actors() knows the row of an expiry, and projection_positions() that of a position.
+// use, so no limit keeps them from a load. PostgreSQL's schema, which nodes of release 3.0 share,
+// repeats them: read_actors() knows the row of an expiry, and projection_positions() and the index
+// `positions` know that of a position.
 constexpr std::string_view kExpiryName = ".expiry";
 constexpr std::string_view kPositionName = ".position";
 constexpr std::string_view kActivityPrefix = "activity:";

@@ -56,6 +56,7 @@ class AcceptedState {
   const MessageType& type() const;
   bool is_audit_due(const MessageType* message) const;
   bool has_stray_change() const;
+  // Returns true, and logs it, if the state has changed without change().
   bool log_missed_change() const;
 
   const Cell& grain_;

@@ -68,9 +68,10 @@ class DeferredReplies {
 
   bool has_changes() const { return deferral_ || !completions_.empty(); }
 
-  // Each handler ends with one of these. The first adds the keys to `changes`, lets the asker of
-  // `message` wait, and answers those who wait for the completed calls.
+  // Ends a handler: adds the keys to `changes`, lets the asker of `message` wait, and answers those
+  // who wait for the completed calls.
   void commit(const Message& message, storage::Transaction& changes);
+  // Discards what the running handler has deferred or completed.
   void roll_back();
 
   // -- The waiting asks

@@ -220,7 +220,7 @@ bool DueMessages::is_ready_for_outcome() const {
 void DueMessages::fetch_after_commit() {
   fetch_after_ = grain_.activation->last_step() + 1;
   grain_.host.after_commit([this] {
-    wake_ups_.owe_messages();
+    wake_ups_.on_own_row_due();
     grain_.activation->wake();
   });
 }

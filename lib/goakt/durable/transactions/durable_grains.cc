@@ -151,8 +151,7 @@ Status DurableGrains::check_name(const DurableKind& kind, const GrainId& id) con
                                                GrainId(id.kind(), kProjectionName).to_string());
 }
 
-// The argument is a temporary copy of the description that all grains of the kind share.
-std::unique_ptr<Transactions> DurableGrains::attach(Cell& cell, const DurableKind&) {
+std::unique_ptr<Transactions> DurableGrains::attach(Cell& cell) {
   return std::make_unique<Durability>(cell, *grain_kind_of(cell).durable, client_);
 }
 

@@ -44,7 +44,7 @@ class DurableGrains final : public DurabilityHooks {
   Result<std::shared_ptr<const IndexSet>> admit(std::string_view name, const DurableKind& kind,
                                                 const SpawnOptions& options) override;
   Status check_name(const DurableKind& kind, const GrainId& id) const override;
-  std::unique_ptr<Transactions> attach(Cell& cell, const DurableKind& kind) override;
+  std::unique_ptr<Transactions> attach(Cell& cell) override;
 
  private:
   System& system_;

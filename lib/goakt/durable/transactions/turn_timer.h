@@ -9,7 +9,8 @@
 namespace goakt::internal {
 
 // Calls `function` in the turn of a durable grain, at that time. It may refer to all that the
-// grain's Transactions own, because it is not called once these are destroyed.
+// grain's Transactions own, because it is not called once these are destroyed, and a Pid never
+// gets others.
 template <class F>
 void call_in_turn(Cell& grain, TimePoint time, F function) {
   grain.system->timers.at(time, [pid = pid_of(grain), function] {

@@ -29,7 +29,7 @@ class WakeUps {
   bool owes_messages() const { return owes_messages_; }
 
   // The grain has made one of its own rows due.
-  void owe_messages() { owes_messages_ = true; }
+  void on_own_row_due() { owes_messages_ = true; }
 
  private:
   void acknowledge();

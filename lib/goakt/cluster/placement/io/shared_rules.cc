@@ -54,7 +54,7 @@ struct RuleBudget {
 };
 
 // Their sum must fit into a request to etcd, which has at most 1.5 MiB. Members of release 3.0 add
-// nothing to rules of 512 KiB in all, so the schedules leave them room for cordons.
+// nothing to rules of 512 KiB in all, so the schedules alone must stay well below that.
 constexpr RuleBudget kRuleBudgets[] = {
     {"stored schedules", 384 << 10,
      "remove some with goaktctl schedule cancel, first those with large messages; use reminders of "

@@ -1,5 +1,3 @@
--- This is not a function, because a store of release 3.0 would lack it.
-
 -- name: names_after(caller, id, after, most)
 -- Continues the 'reminder' rows of read_actors(); see rest_of_load() in durable_work.h.
 SELECT 'reminder'::text, name, NULL::bytea, NULL::bigint, NULL::bigint, schedule, due, dead
