@@ -1,5 +1,5 @@
 -- An exchange that reads only a sample of the table of nodes; see LeaseSample in lease/lease_connection.h. The two
--- statements share a transaction. They are not a function, because a store of release 3.0 would lack that.
+-- statements share a transaction.
 
 -- name: begin_sample(caller)
 -- The functions of the store expect the settings of exchange_lease(); see function_settings.sql. The lock has its

@@ -1,5 +1,3 @@
--- These are not functions, because a store of release 3.0 would lack them.
-
 -- name: transaction_id_age(caller)
 -- All databases of a server share its transaction ids, so the oldest one stops the writes of all. A
 -- connection limit of -2 marks a database whose removal was interrupted, which does not count.
