@@ -5,6 +5,7 @@
 #include "goakt/server/admin/resources/activity_json.h"
 #include "goakt/server/common/query.h"
 
+#include <algorithm>
 #include <limits>
 #include <map>
 #include <utility>
@@ -13,8 +14,9 @@ namespace goakt::admin {
 
 namespace {
 
-// How many activities a page examines for failed attempts.
-constexpr std::size_t kExaminedActivities = 1'000;
+// How many rows a query reads if passes_filter() may reject them. With the limit of a small page
+// instead, a client would need a request for every few rejected rows.
+constexpr std::size_t kRowsBeforeFilter = 1'000;
 
 MessagePlace place_of_message(const storage::MessageRow& row) {
   const storage::DueMessage& message = row.message;
@@ -38,11 +40,12 @@ std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
   sent.only_sent = true;
   storage::MessageQuery reminders = common;
   reminders.only_reminders = true;
+  if (filter.only_reminders) reminders.limit = std::max(limit, kRowsBeforeFilter);
   // The failed attempts of an activity are part of its message, which the database cannot read.
   storage::MessageQuery activities = reminders;
   activities.reminder_prefix = storage::row_name(storage::work::Activity{});
   activities.only_failed = false;
-  if (filter.only_failed) activities.limit = kExaminedActivities;
+  if (filter.only_failed) activities.limit = std::max(limit, kRowsBeforeFilter);
 
   if (filter.only_activities) return {activities};
   if (filter.only_reminders) return {reminders};
