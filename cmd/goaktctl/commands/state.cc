@@ -256,9 +256,8 @@ Command listing_messages(Command command, bool of_reminders) {
        {"--dead", &o->dead, "only dead letters, which have used up their attempts"}},
       o->paging);
   if (!of_reminders)
-    command.flags.insert(
-        command.flags.begin() + 1,
-        Flag{"--activities", &o->activities, "list the activities that grains wait for instead"});
+    command.flags.insert(command.flags.begin() + 1,
+                         Flag{"--activities", &o->activities, "only activities, with their kinds"});
   command.run = [o, of_reminders](Session& session) -> int {
     Query query("/v1/state/messages");
     query.add_switch("reminders", of_reminders).add_switch("activities", o->activities);
@@ -393,7 +392,7 @@ std::vector<Command> state_commands() {
       listing_messages(
           {.noun = "state",
            .verb = "messages",
-           .summary = "List the durable messages, reminders or activities that are waiting",
+           .summary = "List the durable messages, reminders and activities that are waiting",
            .examples = {"goaktctl state messages --failed",
                         "goaktctl state messages account/4711 -o wide",
                         "goaktctl state messages --activities --failed"}},

@@ -1,10 +1,12 @@
 #include "goakt/durable/storage/repair.h"
 
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/durable/storage/durable_work.h"
 
 #include <algorithm>
 #include <string_view>
 #include <utility>
+#include <variant>
 
 namespace goakt::storage {
 
@@ -22,12 +24,30 @@ Result<bool> has_reminder(Connection& database, const std::string& id, const std
   return !rows.empty();
 }
 
-// A projection that kept its state and lost its position would count each event again.
-Status check_removable(std::string_view reminder) {
-  if (!is_row_of<work::Position>(reminder)) return {};
-  return unexpected(
-      Error(ErrorCode::invalid_argument, "the position of a projection cannot be removed alone")
-          .with_hint("use goaktctl projection skip, or goaktctl projection reset"));
+// Returns an error for the types of rows that belong to a state.
+Status check_removable(const std::string& id, std::string_view name) {
+  const auto refuse = [](std::string message, std::string hint) -> Status {
+    return unexpected(
+        Error(ErrorCode::invalid_argument, std::move(message)).with_hint(std::move(hint)));
+  };
+  return std::visit(
+      Overloaded{[](const work::Message&) -> Status { return {}; },
+                 [](const work::Reminder&) -> Status { return {}; },
+                 [](const work::Activity&) -> Status { return {}; },
+                 // The next load would begin the time to live again.
+                 [&](const work::Expiry&) -> Status {
+                   return refuse("the expiry of " + id +
+                                     " cannot be removed, because its kind sets the time to live",
+                                 "each change of the state restarts that time; to delete the "
+                                 "state now, use goaktctl state delete " +
+                                     hint_word("grain", id));
+                 },
+                 // A projection that kept its state would count each event again.
+                 [&](const work::Position&) -> Status {
+                   return refuse("the position of a projection cannot be removed alone",
+                                 "use goaktctl projection skip, or goaktctl projection reset");
+                 }},
+      decode_work(name));
 }
 
 }  // namespace
@@ -61,7 +81,7 @@ Repair drop_message(const std::string& id, std::int64_t number) {
   const auto is_waiting = [id, number](Connection& database) -> Result<bool> {
     GOAKT_TRY(const auto row, find_message(database, id, number));
     if (!row) return false;
-    GOAKT_CHECK(check_removable(row->message.reminder));
+    GOAKT_CHECK(check_removable(id, row->message.reminder));
     return true;
   };
   return {id, is_waiting, {}, {{Effect::Op::done, {}, number}}};
@@ -69,7 +89,7 @@ Repair drop_message(const std::string& id, std::int64_t number) {
 
 Repair cancel_reminder(const std::string& id, const std::string& name) {
   const auto is_waiting = [id, name](Connection& database) -> Result<bool> {
-    GOAKT_CHECK(check_removable(name));
+    GOAKT_CHECK(check_removable(id, name));
     return name.empty() ? false : has_reminder(database, id, name);
   };
   return {id, is_waiting, {}, {{Effect::Op::forget, name}}};

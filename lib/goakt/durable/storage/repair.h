@@ -37,7 +37,8 @@ GOAKT_INTERNAL_API Result<std::optional<MessageRow>> find_message(Connection& da
 GOAKT_INTERNAL_API Repair put_state(const std::string& id, std::int64_t version, Value state);
 // Removes the state and the reminders, if there are any.
 GOAKT_INTERNAL_API Repair delete_state(const std::string& id);
-// Removes a message or a reminder by its number, if it is waiting.
+// Removes a message or a reminder by its number, if it is waiting. The conditions of this repair
+// and the next fail with invalid_argument for an expiry and for the position of a projection.
 GOAKT_INTERNAL_API Repair drop_message(const std::string& id, std::int64_t number);
 // Removes a reminder by its name, if it is waiting.
 GOAKT_INTERNAL_API Repair cancel_reminder(const std::string& id, const std::string& name);

@@ -15,8 +15,8 @@ import { useStoredPages } from "../../state/search";
 import { count, UNKNOWN } from "../../text/format";
 import { Stored } from "./DurablePage";
 
-// It has the position of a projection, and only a reset of the projection removes it.
-const POSITION = ".position";
+// The end of a time to live and the position of a projection are removed only with their state.
+const PARTS_OF_STATE = [".expiry", ".position"];
 
 function origin(row: StoredMessage): string | undefined {
   const activity = activityName(row);
@@ -68,7 +68,7 @@ function Buttons({ row }: { row: StoredMessage }) {
       {row.error && !row.activity?.running && (
         <ActionButton label="Retry" opens={<RetryDialog row={row} />} />
       )}
-      {row.reminder !== POSITION && <Removal row={row} />}
+      {!PARTS_OF_STATE.includes(row.reminder ?? "") && <Removal row={row} />}
     </div>
   );
 }

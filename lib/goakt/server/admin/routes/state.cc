@@ -1,5 +1,6 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/durable/storage/durable_work.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/reserved_rows.h"
@@ -32,6 +33,7 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <variant>
 
 // The rows of durable actors: their state, and the messages and reminders that wait for them.
 namespace goakt::admin {
@@ -354,8 +356,61 @@ Prepared erase_grain(operations::Operations& operations, const Request& request,
 // -- Messages and reminders
 
 ProblemDetails no_message(const std::string& id) {
+  std::string hint = "ids have the form KIND/NAME/NUMBER; see goaktctl state messages";
+  if (const auto message = MessageId::parse(id))
+    hint =
+        "it has been handled, or has a new id: that of an activity changes while it runs or waits "
+        "for a slot, and that of a reminder when it is set again; take the current id from "
+        "goaktctl state messages " +
+        hint_word("grain", message->actor) +
+        ", or remove it by its name with goaktctl reminder cancel";
   return ProblemDetails(Problem::not_found, "no message \"" + id + "\" is waiting")
-      .with_hint("ids have the form KIND/NAME/NUMBER; see goaktctl state messages");
+      .with_hint(std::move(hint));
+}
+
+OrProblem<storage::MessageRow> find_waiting(const StateStore& store, const std::string& id) {
+  const auto message = MessageId::parse(id);
+  if (!message) return problem(no_message(id));
+  auto found = storage::find_message(*store.database, message->actor, message->number);
+  if (!found) return read_problem(found.error());
+  if (!*found) return problem(no_message(id));
+  return std::move(**found);
+}
+
+// What a retry and a removal do to a row, in the words of a dry run.
+struct RowSummaries {
+  std::string retry;
+  std::string removal = {};  // empty if the repair refuses the row
+};
+
+// `id` is that of the message, and `name` that of its row.
+RowSummaries row_summaries(const std::string& grain, std::string_view name,
+                           const std::string& id = {}) {
+  namespace work = storage::work;
+  const auto named = [&](std::string_view own) {
+    return '"' + std::string(own) + "\" of " + grain;
+  };
+  return std::visit(
+      storage::Overloaded{
+          [&](const work::Message&) -> RowSummaries {
+            return {"would deliver the message " + id + " now", "would drop the message " + id};
+          },
+          [&](const work::Reminder& reminder) -> RowSummaries {
+            return {"would deliver the reminder " + named(reminder.name) + " now",
+                    "would cancel the reminder " + named(reminder.name)};
+          },
+          [&](const work::Activity& activity) -> RowSummaries {
+            const std::string what = "the activity " + named(activity.name);
+            return {"would continue " + what + " now, unless it runs or waits for a slot",
+                    "would drop " + what + ", and the grain would get no outcome"};
+          },
+          [&](const work::Expiry&) -> RowSummaries {
+            return {"would erase the state of " + grain + ", whose time to live has ended"};
+          },
+          [&](const work::Position&) -> RowSummaries {
+            return {"would let the projection " + grain + " continue from its position now"};
+          }},
+      storage::decode_work(name));
 }
 
 HandlerResult list_stored_messages(const Request& request, const StateStore& store) {
@@ -377,12 +432,15 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
 // Returns the message if the operator may retry it.
 OrProblem<storage::MessageRow> find_retriable(const StateStore& store, const std::string& id,
                                               bool is_forced) {
-  const auto message = MessageId::parse(id);
-  if (!message) return problem(no_message(id));
-  auto found = storage::find_message(*store.database, message->actor, message->number);
-  if (!found) return read_problem(found.error());
-  if (!*found) return problem(no_message(id));
-  storage::MessageRow& row = **found;
+  auto found = find_waiting(store, id);
+  if (!found) return found;
+  storage::MessageRow& row = *found;
+  // A load erases the state if this row is due. One that has failed was due before.
+  if (storage::is_row_of<storage::work::Expiry>(row.message.reminder) && row.message.attempts == 0)
+    return problem(
+        Problem::wrong_state,
+        id + " is the end of a time to live, and a retry would erase the state of " + row.id,
+        "to delete the state now, use goaktctl state delete " + hint_word("grain", row.id));
   // Only a sender that has limited the attempts gets DeliveryFailed.
   const auto body = storage::decode_message_body(row.message.body);
   if (row.is_dead_letter && body && body->max_attempts > 0 && !is_forced)
@@ -411,15 +469,17 @@ Prepared retry_stored_message(const Request& request, const StateStore& store) {
     wake_durable(store.node.system(), listed.id);
     return no_content();
   };
-  return PlannedChange{"state.retry", id, "would deliver the message " + id + " now", run};
+  return PlannedChange{"state.retry", id, row_summaries(row->id, row->message.reminder, id).retry,
+                       run};
 }
 
 Prepared drop_stored_message(const Request& request, const StateStore& store) {
   const std::string id(request.param("id"));
-  const auto message = MessageId::parse(id);
-  if (!message) return problem(no_message(id));
-  return plan_removal(store, storage::drop_message(message->actor, message->number), no_message(id),
-                      {"state.drop", id, "would drop the message " + id, {}});
+  const auto row = find_waiting(store, id);
+  if (!row) return problem(row.error());
+  return plan_removal(
+      store, storage::drop_message(row->id, row->message.number), no_message(id),
+      {"state.drop", id, row_summaries(row->id, row->message.reminder, id).removal, {}});
 }
 
 Prepared cancel_stored_reminder(const Request& request, const StateStore& store) {
@@ -429,7 +489,7 @@ Prepared cancel_stored_reminder(const Request& request, const StateStore& store)
   return plan_removal(
       store, storage::cancel_reminder(id, name),
       ProblemDetails(Problem::not_found, "there is no " + what).with_hint("goaktctl reminder list"),
-      {"reminder.cancel", id, "would cancel the " + what, {}});
+      {"reminder.cancel", id, row_summaries(id, name).removal, {}});
 }
 
 }  // namespace
