@@ -42,6 +42,14 @@ tl::unexpected<Error> invalid_field(std::string_view kind, std::string_view fiel
   return invalid_cron(std::string("invalid ").append(kind).append(" field ").append(field));
 }
 
+// `what` is the text of GoAkt, which does not name the cause.
+tl::unexpected<Error> backward_range(std::string_view what, std::string_view range) {
+  return unexpected(invalid_cron(what).value().with_hint(
+      "the range " + std::string(range) +
+      " ends before it begins, and ranges do not wrap around; write it as a list, such as "
+      "22-23,0-2 for hours or SAT,SUN,MON for weekdays"));
+}
+
 bool is_wildcard(std::string_view field) {
   return field == "*" || field == "?";
 }
@@ -110,7 +118,7 @@ struct Field {
     GOAKT_TRY(const int from, value(ends[0]));
     GOAKT_TRY(const int to, value(ends[1]));
     if (!contains(from) || !contains(to)) return invalid_field("range", text);
-    if (to < from) return invalid_cron("fill range values");
+    if (to < from) return backward_range("fill range values", text);
     return every(from, to, 1);
   }
 
@@ -130,7 +138,7 @@ struct Field {
     const auto step = number(parts[1]);
     if (!step || !contains(from) || !contains(to) || *step < 1 || *step > upper)
       return invalid_field("step", text);
-    if (to < from) return invalid_cron("fill step values");
+    if (to < from) return backward_range("fill step values", parts[0]);
     return every(from, to, *step);
   }
 
