@@ -74,12 +74,40 @@ def test_a_schedule_uses_utc_whatever_the_time_zone_of_the_node(folder, topology
         schedule = json.loads(node.ctl("schedule", "create", "sum", "--cron", "0 30 9 * * ?", "--int", "1", "-o", "json", *flags))
         return schedule["zone"], schedule["next"][11:13]
 
-    tokyo = {"TZ": "JST-9"}
+    tokyo = {"TZ": "Asia/Tokyo"}
     with (Node(folder, "--demo.kinds=true", environment=tokyo) if topology == "standalone"
           else Cluster(folder, 1, "--demo.kinds=true").start(0, environment=tokyo)) as node:
         create_actor(node.ready(), {"name": "sum", "kind": "demo.counter"})
         assert hour_of_next_run() == ("utc", "09")
-        assert hour_of_next_run("--zone", "local") == ("local", "00")
+        assert hour_of_next_run("--zone", "local") == ("local" if topology == "standalone" else "Asia/Tokyo", "00")
+
+
+def test_the_local_zone_of_a_stored_schedule_is_that_of_the_node_that_stores_it(folder):
+    def create(node, name, **expected):
+        return node.ctl("schedule", "create", "sum", "--cron", "0 30 9 1 1 ? 2100", "--zone", "local", "--int", "1", "--ref", name, **expected)
+
+    def apply(node, **expected):
+        rule = {"target": "sum", "cron": "0 30 9 1 1 ? 2100", "zone": "local", "type": "google.protobuf.Int64Value"}
+        return node.ctl("placement", "apply", "-f", "-", stdin=json.dumps({"schedules": {"applied": rule}}), **expected)
+
+    def first_runs(node):
+        return {one["ref"]: (one["zone"], one["next"][:13]) for one in request(node, "GET", "/v1/schedules")[1]["items"]}
+
+    (folder / "localtime").symlink_to("/usr/share/zoneinfo/America/New_York")
+    zones = ["Asia/Tokyo", f":{folder}/localtime", "CET-1CEST"]
+    cluster = Cluster(folder, len(zones), "--demo.kinds=true")
+    with contextlib.ExitStack() as stack:
+        nodes = [stack.enter_context(cluster.start(number, environment={"TZ": zone})) for number, zone in enumerate(zones)]
+        tokyo, new_york, nameless = (node.ready() for node in nodes)
+        cluster.settled()
+        create_actor(tokyo, {"name": "sum", "kind": "demo.counter"})
+        apply(new_york)
+        create(tokyo, "created")
+        for node in nodes:
+            becomes(lambda node=node: first_runs(node),
+                    {"applied": ("America/New_York", "2100-01-01T14"), "created": ("Asia/Tokyo", "2100-01-01T00")})
+        assert "such as Europe/Berlin" in create(nameless, "refused", code=2)
+        assert "has no name" in apply(nameless, code=2)
 
 
 def test_five_fields_of_cron_are_stored_as_six(folder):
@@ -96,3 +124,5 @@ def test_five_fields_of_cron_are_stored_as_six(folder):
         node.ctl("ask", "durable.counter/a", "--type", "durable.Remind", "--json", '{"name": "weekly", "cron": "0 8 * * 1"}')
         assert "0 0 8 * * MON UTC" in node.ctl("reminder", "list", "-o", "json")
         assert "match either field" in node.ctl("schedule", "create", "sum", "--cron", "0 9 1 * 1", "--int", "1", code=2)
+        for backward in ("0 3 * * 6-1", "0 0 6-1/2 * * *"):
+            assert "the range 6-1 ends before it begins" in node.ctl("schedule", "create", "sum", "--cron", backward, "--int", "1", code=2)

@@ -14,7 +14,10 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
+#include <filesystem>
 #include <memory>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -34,6 +37,21 @@ bool is_one_time(const cluster::ScheduleRule& rule) {
 // It can fail on one member alone, whose time zone database is older than that of the others.
 Result<Zone> zone_of_rule(const cluster::ScheduleRule& rule) {
   return rule.zone.empty() ? Zone::utc : Zone::named(rule.zone);
+}
+
+// Reads TZ and /etc/localtime as the C library does. The result need not be the name of a zone.
+std::string name_of_local_zone() {
+  const char* const variable = std::getenv("TZ");
+  std::string name = variable != nullptr ? variable : "/etc/localtime";
+  if (name.starts_with(':')) name.erase(0, 1);
+  if (name.starts_with('/')) {
+    std::error_code error;
+    const std::string file = std::filesystem::canonical(name, error).string();
+    constexpr std::string_view kDirectory = "/zoneinfo/";
+    const auto found = file.rfind(kDirectory);
+    name = found == file.npos ? file : file.substr(found + kDirectory.size());
+  }
+  return name.empty() || name == "Etc/UTC" ? "UTC" : name;
 }
 
 // A rule may have been written by hand, and the sum of two of its times must not overflow.
@@ -92,6 +110,22 @@ std::optional<WallTime> next_run(const cluster::ScheduleRule& rule, WallTime mom
   if (!next) return std::nullopt;
   // An expression can name years that WallTime cannot represent.
   return std::min(*next, std::chrono::floor<std::chrono::seconds>(WallTime::max()));
+}
+
+Result<Zone> zone_to_store(Zone zone) {
+  if (zone != Zone::local) return zone;
+  const Result<Zone> named = Zone::named(name_of_local_zone());
+  // The name is wrong in a container that has the host's /etc/localtime mounted over its own link.
+  const auto now = std::chrono::floor<std::chrono::seconds>(SystemClock::instance().wall());
+  const auto agrees_at = [&](std::chrono::sys_seconds moment) {
+    return named->offset_at(moment) == zone.offset_at(moment);
+  };
+  if (named && *named != zone && agrees_at(now) && agrees_at(now + std::chrono::days(182)))
+    return *named;
+  return unexpected(
+      Error(ErrorCode::invalid_argument, "the local time zone of this node has no name")
+          .with_hint("a stored schedule must mean the same on every member, so use utc or a name "
+                     "such as Europe/Berlin"));
 }
 
 void StoredSchedules::wake() {

@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/strand.h"
 #include "goakt/base/export.h"
+#include "goakt/base/formats/zone.h"
 #include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/node/operations/dependencies.h"
 
@@ -16,6 +17,11 @@ namespace goakt::operations {
 // one-time schedule stays due until it has been sent, so its time may be earlier.
 GOAKT_INTERNAL_API std::optional<WallTime> next_run(const cluster::ScheduleRule& rule,
                                                     WallTime moment);
+
+// Returns the zone to store in a rule, which must mean the same on every member. So Zone::local
+// becomes the named zone of this node, and any other stays. Error: invalid_argument, if the zone of
+// this node has no name.
+GOAKT_INTERNAL_API Result<Zone> zone_to_store(Zone zone);
 
 // Sends the messages of the schedules in the placement rules (docs/design/056-stored-schedules.md).
 //

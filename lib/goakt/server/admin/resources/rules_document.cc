@@ -179,7 +179,12 @@ class RulesReader {
     if (const auto meta = fields.text_map("meta")) schedule.meta = {meta->begin(), meta->end()};
     finish(at, fields);
     const auto old = context_.current.schedules.find(reference);
-    if (old != context_.current.schedules.end() && old->second == schedule) return;
+    const auto is_unchanged = [&] {
+      return old != context_.current.schedules.end() && old->second == schedule;
+    };
+    // Release 3.0 stores "local" itself, and an unchanged document must change nothing.
+    if (!is_unchanged()) name_local_zone(at + "/zone", schedule);
+    if (is_unchanged()) return;
     if (CronExpression::parse(schedule.cron) && !operations::next_run(schedule, context_.now))
       refuse(at + "/cron", "matches no date in the future");
     if (const auto message = Message::parse(schedule.type, bytes.value_or("")); !message)
@@ -191,6 +196,14 @@ class RulesReader {
                                   "the message type \"" + schedule.type + "\" is unknown"));
     if (const auto grain = GrainId::from_text(read_target(at + "/target", schedule.target)))
       check(at + "/target", cluster::check_policy(grain->kind(), {}, context_.hosts));
+  }
+
+  void name_local_zone(const std::string& at, ScheduleRule& schedule) {
+    if (schedule.cron.empty() || schedule.zone != Zone::local.name()) return;
+    if (const auto zone = operations::zone_to_store(Zone::local))
+      schedule.zone = zone->name();
+    else
+      refuse(at, "is invalid: " + zone.error().message() + "; " + zone.error().hint());
   }
 
   static void read_times(server::Fields& fields, ScheduleRule& schedule) {

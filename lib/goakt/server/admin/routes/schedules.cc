@@ -243,6 +243,11 @@ Prepared add(const Request& request, const operations::LocalNode& node,
                      ? lasting_address(*found->handle(), target, node)
                      : *found;
   const bool is_stored = may_store && node.registry() != nullptr && to.handle() == nullptr;
+  if (cron && is_stored) {
+    const auto stored = operations::zone_to_store(*options.zone);
+    if (!stored) return problem(stored.error());
+    options.zone = *stored;
+  }
   if (cron) {
     const auto parsed = CronExpression::parse(*cron);
     if (!parsed) return problem(parsed.error());
@@ -254,9 +259,10 @@ Prepared add(const Request& request, const operations::LocalNode& node,
   if (options.reference && find_known_schedule(*options.reference, request, node))
     return problem(Problem::already_exists, "the schedule " + *options.reference + " exists");
   const auto sent = std::make_shared<Message>(*std::move(message));
-  const std::string when = in      ? "once in " + std::to_string(*in) + " ms"
-                           : every ? "every " + std::to_string(*every) + " ms"
-                                   : "at " + *cron + (zone ? " in " + *zone : "");
+  const std::string when =
+      in      ? "once in " + std::to_string(*in) + " ms"
+      : every ? "every " + std::to_string(*every) + " ms"
+              : "at " + *cron + (zone ? " in " + std::string(options.zone->name()) : "");
   return PlannedChange{
       "schedule.add", options.reference.value_or(""),
       "would send a " + std::string(sent->type_name()) + " to " + target + " " + when,
