@@ -715,7 +715,7 @@ components:
         pins: {type: object, description: "nodes by the name of an actor, or by grain/KIND/NAME", additionalProperties: {type: string}}
         weights: {type: object, description: by node, additionalProperties: {type: integer, minimum: 0, maximum: 1000}}
         cordons: {type: object, description: by node, additionalProperties: {type: object, properties: {reason: {type: string}, by: {type: string}}}}
-        schedules: {type: object, description: by reference, additionalProperties: {type: object, required: [target, type], properties: {target: {type: string}, at: {type: string, format: date-time}, everyMs: {type: integer, minimum: 1}, cron: {type: string, description: "five fields as in Unix (1 is Monday), which are stored and returned as six; or six or seven that begin with the second (1 is Sunday)"}, zone: {type: string, description: "the time zone of the cron expression: utc, local, or an IANA name such as Europe/Berlin; the default is utc"}, paused: {type: boolean}, type: {type: string}, raw: {type: string, description: the message in base64}, meta: {type: object, additionalProperties: {type: string}}}}}
+        schedules: {type: object, description: by reference, additionalProperties: {type: object, required: [target, type], properties: {target: {type: string}, at: {type: string, format: date-time}, everyMs: {type: integer, minimum: 1}, cron: {type: string, description: "five fields as in Unix (1 is Monday), which are stored and returned as six; or six or seven that begin with the second (1 is Sunday)"}, zone: {type: string, description: "the time zone of the cron expression: utc, local, or an IANA name such as Europe/Berlin; the default is utc; a stored schedule gets the name of the node's zone instead of local"}, paused: {type: boolean}, type: {type: string}, raw: {type: string, description: the message in base64}, meta: {type: object, additionalProperties: {type: string}}}}}
     AppliedRules: {type: object, required: [revision, rules], properties: {revision: {type: integer}, rules: {type: array, items: {type: object, properties: {rule: {type: string}, before: {type: string}, after: {type: string}}}}}}
     PlacementList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Placement"}}}}
     PlacementVerdict:
@@ -1205,7 +1205,7 @@ components:
         stored: {type: boolean, description: "false keeps the schedule out of the placement rules, so that it ends with this node, like one of application code"}
         everyMs: {type: integer, minimum: 1}
         cron: {type: string, description: "five fields as in Unix (1 is Monday), which are stored and returned as six; or six or seven that begin with the second (1 is Sunday)"}
-        zone: {type: string, description: "the time zone of the cron expression: utc, local, or an IANA name such as Europe/Berlin; the default is utc"}
+        zone: {type: string, description: "the time zone of the cron expression: utc, local, or an IANA name such as Europe/Berlin; the default is utc; a stored schedule gets the name of the node's zone instead of local"}
         type: {type: string}
         message: {}
         raw: {type: string}
