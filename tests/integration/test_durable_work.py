@@ -64,3 +64,41 @@ def test_the_status_and_the_list_of_reminders_tell_the_types_apart(folder, store
         status = json.loads(node.ctl("state", "status", "-o", "json"))
         assert [status.get(name) for name in ("messages", "reminders", "activities", "expiries")] == [0, 1, 3, 2]
         assert [row["reminder"] for row in rows(node, "reminder", "list")[0]] == [".expiry", "r", ".expiry"]
+
+
+def ids_by_name(node):
+    return {row["reminder"]: row["id"] for row in rows(node, "state", "messages")[0]}
+
+
+def test_no_command_for_messages_changes_the_expiry_of_a_state(folder, store):
+    grain = "durable.counter/a"
+    with node_with(folder, store, (grain, ".expiry", 1)) as node:
+        before = rows(node, "reminder", "list")[0]
+        expiry = before[0]["id"]
+        for words, code in ((["state", "retry", expiry], 4), (["state", "retry", expiry, "--force"], 4),
+                            (["state", "drop", expiry, "-y"], 2), (["reminder", "cancel", grain, ".expiry", "-y"], 2)):
+            for flags in [], ["--dry-run"]:
+                assert f"goaktctl state delete {grain}" in node.ctl(*words, *flags, code=code)
+        assert rows(node, "reminder", "list")[0] == before
+
+
+def test_a_dry_run_says_what_happens_to_each_type_of_row(folder, store):
+    grain = "durable.counter/a"
+    with node_with(folder, store, (grain, "r", 1), (grain, "activity:pay", 1), ("former/main", ".position", 1)) as node:
+        ids = ids_by_name(node)
+        for name, retry in ("r", 'deliver the reminder "r"'), ("activity:pay", "unless it runs"), (".position", "continue from its position"):
+            assert retry in node.ctl("state", "retry", ids[name], "--dry-run")
+        for name, removal in ("r", 'cancel the reminder "r"'), ("activity:pay", "would get no outcome"):
+            assert removal in node.ctl("state", "drop", ids[name], "--dry-run")
+            assert removal in node.ctl("reminder", "cancel", grain, name, "--dry-run")
+        assert "projection reset" in node.ctl("state", "drop", ids[".position"], "-y", code=2)
+        assert "projection reset" in node.ctl("reminder", "cancel", "former/main", ".position", "-y", code=2)
+        assert ids_by_name(node) == ids
+
+
+def test_the_error_for_an_outdated_id_says_how_to_reach_the_row(folder, store):
+    grain = "durable.counter/a"
+    with node_with(folder, store) as node:
+        for words in ["retry"], ["drop", "-y"]:
+            error = node.ctl("state", *words, f"{grain}/7", code=3)
+            assert "has a new id" in error and f"goaktctl state messages {grain}" in error

@@ -74,6 +74,17 @@ def test_sqlite_finds_failed_messages_and_activities_among_reminders_in_one_requ
             assert store.pages(query) == [receivers], query
 
 
+@pytest.mark.parametrize("engine", ["sqlite", pytest.param("postgres", marks=pytest.mark.slow)])
+def test_a_small_page_skips_as_many_rows_as_a_large_one(folder, engine):
+    with started(folder, engine) as store:
+        store.add(300, "activity:a", attempts=1, dead=True)
+        store.add(3, "r", attempts=1, dead=True)
+        store.add(1, "r", attempts=1, dead=True, suffix="z")
+        store.sql(f"UPDATE messages SET id = '{KIND}/z' WHERE id LIKE '%z'")
+        for query in "reminders=true", "reminders=true&failed=true", "reminders=true&dead=true":
+            assert store.pages(f"{query}&limit=2") == [["100000", "100001"], ["100002", "z"], []], query
+
+
 @pytest.mark.parametrize("count", [pytest.param(25_000, marks=pytest.mark.slow), pytest.param(300_000, marks=pytest.mark.long)])
 def test_postgresql_reads_no_reminders_to_find_failed_messages(folder, count):
     def cost_of(query):
