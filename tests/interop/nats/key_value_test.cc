@@ -23,6 +23,11 @@ namespace {
 class Store {
  public:
   Store() : server("jetstream { store_dir: \"" + (folder.path() / "data").string() + "\" }\n") {
+    connect();
+  }
+
+  void connect() {
+    bucket.reset();
     REQUIRE(eventually([this] {
       auto connected = Client::connect({.servers = {server.url()}, .server_timeout = 10s});
       if (connected) client = std::move(*connected);
@@ -91,33 +96,34 @@ TEST_CASE("an entry is only written if it has the expected revision") {
   CHECK(must(bucket.put_if("a", "3", 0)));
 }
 
-TEST_CASE("a watch reports what exists and all changes, also after a restart of the server") {
+TEST_CASE("a watch reports what exists and all changes, and a new one continues after a restart") {
   Store store;
-  Bucket& bucket = *store.bucket;
-  const auto first = must(bucket.put("a", "1"));
-  Watch watch = must(bucket.watch());
-  CHECK(must(watch.next(kTimeout)) == Change{Change::Kind::put, {"a", "1", first}});
-  CHECK(must(watch.next(kTimeout)).kind == Change::Kind::caught_up);
-  const auto second = must(bucket.put("a", "2"));
-  CHECK(must(watch.next(kTimeout)) == Change{Change::Kind::put, {"a", "2", second}});
+  const auto first = must(store.bucket->put("a", "1"));
+  std::optional<Watch> watch = must(store.bucket->watch());
+  CHECK(must(watch->next(kTimeout)) == Change{Change::Kind::put, {"a", "1", first}});
+  CHECK(must(watch->next(kTimeout)).kind == Change::Kind::caught_up);
+  const auto second = must(store.bucket->put("a", "2"));
+  CHECK(must(watch->next(kTimeout)) == Change{Change::Kind::put, {"a", "2", second}});
 
   store.server.kill();
   store.server.start();
+  REQUIRE(eventually([&] { return store.client->is_closed(); }));
+  CHECK_FALSE(store.bucket->put("a", "lost"));
+  CHECK_FALSE(watch->next(kTimeout));
+
+  watch.reset();
+  store.connect();
   std::uint64_t third = 0;
   CHECK(eventually([&] {
-    const auto written = bucket.put("a", "3");
+    const auto written = store.bucket->put("a", "3");
     if (written) third = *written;
     return written.has_value();
   }));
-  const auto reports = [&](const Change& expected) {
-    return eventually([&] {
-      const auto change = watch.next(kTimeout);
-      return change && *change == expected;
-    });
-  };
-  CHECK(reports({Change::Kind::put, {"a", "3", third}}));
-  CHECK(bucket.remove("a"));
-  CHECK(reports({Change::Kind::removed, {"a", "", third + 1}}));
+  watch = must(store.bucket->watch());
+  CHECK(must(watch->next(kTimeout)) == Change{Change::Kind::put, {"a", "3", third}});
+  CHECK(must(watch->next(kTimeout)).kind == Change::Kind::caught_up);
+  CHECK(store.bucket->remove("a"));
+  CHECK(must(watch->next(kTimeout)) == Change{Change::Kind::removed, {"a", "", third + 1}});
 }
 
 TEST_CASE("watches can end while changes arrive") {

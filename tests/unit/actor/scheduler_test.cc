@@ -113,7 +113,7 @@ TEST_CASE("a cron expression fires at its times, of the wall clock") {
   CHECK(f.after(9900ms) == "");
   CHECK(f.after(100ms) == "a");
   CHECK(f.after(60s) == "a a");
-  CHECK(f.system->schedule_cron(f.sink, Tick{"b"}, "* * * * *").error().message() ==
+  CHECK(f.system->schedule_cron(f.sink, Tick{"b"}, "* * * *").error().message() ==
         "parse cron expression: invalid expression length");
   CHECK(f.system->schedule_cron(f.sink, Tick{"b"}, "0 0 0 1 1 * 2001", {.zone = Zone::utc})
             .error()
