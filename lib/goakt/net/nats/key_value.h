@@ -66,8 +66,8 @@ struct Change {
   bool operator==(const Change&) const = default;
 };
 
-// Reports all entries of a bucket, and then all changes in order. Continues after a lost
-// connection, and begins anew if the server that sends the changes is lost.
+// Reports all entries of a bucket, and then all changes in order. Ends with the connection of its
+// client, and begins anew if another server that sends the changes is lost.
 class Watch {
  public:
   struct Impl;
@@ -78,7 +78,7 @@ class Watch {
   ~Watch();
 
   // Blocks until there is a change. Errors: those of Client, request_canceled.
-  // After an error the watch can continue.
+  // After a timeout the watch can continue.
   [[nodiscard]] Result<Change> next(Duration timeout);
   // Ends next(), now and later. Thread-safe.
   void cancel();
