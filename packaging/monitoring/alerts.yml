@@ -1,4 +1,4 @@
-# Alert rules for goaktd; see docs/operations/monitoring.md.
+# Alert rules for goaktd; see docs/reference/operations/monitoring.md.
 #
 # The rules assume one job for each cluster, whose name begins with "goakt", and a scrape interval of at most 30 seconds.
 # critical: the cluster cannot do its work, or has lost redundancy. warning: the cause needs attention soon.
@@ -13,7 +13,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.job }} is down, or cannot be scraped."
           description: Read the error of the target in Prometheus, and the log of the node.
-          runbook_url: docs/operations/troubleshooting.md#a-node-is-down
+          runbook_url: docs/reference/operations/troubleshooting.md#a-node-is-down
 
       - alert: GoaktNoTargets
         expr: absent(up{job=~"goakt.*"})
@@ -22,7 +22,7 @@ groups:
         annotations:
           summary: "Prometheus has no target in a job whose name begins with goakt."
           description: All nodes are gone, or the job has another name.
-          runbook_url: docs/operations/troubleshooting.md#a-node-is-down
+          runbook_url: docs/reference/operations/troubleshooting.md#a-node-is-down
 
       - alert: GoaktNodeRestarting
         expr: resets(goakt_uptime_seconds[30m]) >= 3
@@ -30,7 +30,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has restarted {{ $value }} times in 30 minutes."
           description: Look for crash reports in its log.
-          runbook_url: docs/operations/troubleshooting.md#a-node-keeps-restarting
+          runbook_url: docs/reference/operations/troubleshooting.md#a-node-keeps-restarting
 
       - alert: GoaktFileDescriptorsLow
         expr: process_open_fds{job=~"goakt.*"} / process_max_fds > 0.8
@@ -39,7 +39,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
           description: At the limit, it can neither accept nor open connections.
-          runbook_url: docs/operations/troubleshooting.md#file-descriptors-run-out
+          runbook_url: docs/reference/operations/troubleshooting.md#file-descriptors-run-out
 
       - alert: GoaktCertificateExpiring
         expr: goakt_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -48,7 +48,7 @@ groups:
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 14 days, or has expired."
           description: Renew it, and reload the node.
-          runbook_url: docs/operations/troubleshooting.md#certificate
+          runbook_url: docs/reference/operations/troubleshooting.md#certificate
 
       - alert: GoaktLogLinesLost
         expr: sum by (job, instance, log) (increase(goakt_log_lines_lost_total[10m])) > 0
@@ -56,7 +56,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} loses lines of its log ({{ $labels.log }})."
           description: Its disk is full or slow, or the log level is too verbose.
-          runbook_url: docs/operations/troubleshooting.md#log-lines-or-spans-are-lost
+          runbook_url: docs/reference/operations/troubleshooting.md#log-lines-or-spans-are-lost
 
       - alert: GoaktSpansDropped
         expr: rate(goakt_spans_total{result="dropped"}[5m]) > 0
@@ -65,7 +65,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} drops {{ $value | humanize }} spans per second."
           description: The collector is unreachable, or rejects them.
-          runbook_url: docs/operations/troubleshooting.md#log-lines-or-spans-are-lost
+          runbook_url: docs/reference/operations/troubleshooting.md#log-lines-or-spans-are-lost
 
       - alert: GoaktLimitReached
         expr: sum by (job, instance, limit) (rate(goakt_limit_reached_total{effect="refused"}[2m])) > 0
@@ -74,7 +74,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps refusing work at the limit {{ $labels.limit }}."
           description: docs/reference/limits.md says which queue or table is full, and what is refused.
-          runbook_url: docs/operations/troubleshooting.md#limit
+          runbook_url: docs/reference/operations/troubleshooting.md#limit
 
   # One alert for each kind of finding that nodes check periodically. It has the severity of the finding. Where a finding
   # has a metric of its own, the rule uses it, because nodes without a cluster export no goakt_findings.
@@ -87,7 +87,7 @@ groups:
         annotations:
           summary: "Members of {{ $labels.job }} have conflicting settings, so actors can run twice."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#settings
+          runbook_url: docs/reference/operations/troubleshooting.md#settings
 
       - alert: GoaktQuorumLost
         expr: count by (job) (goakt_findings{check="quorum"} > 0)
@@ -96,7 +96,7 @@ groups:
         annotations:
           summary: "Members of {{ $labels.job }} have no quorum."
           description: They spawn and relocate no actors. Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#quorum
+          runbook_url: docs/reference/operations/troubleshooting.md#quorum
 
       - alert: GoaktQuorumAtRisk
         expr: count by (job) (goakt_findings{check="redundancy"} > 0)
@@ -105,7 +105,7 @@ groups:
         annotations:
           summary: "The next failure of a member stops {{ $labels.job }}."
           description: The quorum needs all members that are present. Start another member.
-          runbook_url: docs/operations/troubleshooting.md#redundancy
+          runbook_url: docs/reference/operations/troubleshooting.md#redundancy
 
       - alert: GoaktNoLeader
         expr: count by (job) (goakt_findings{check="leader"} > 0)
@@ -114,7 +114,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no leader."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#leader
+          runbook_url: docs/reference/operations/troubleshooting.md#leader
 
       - alert: GoaktMemberFailed
         expr: count by (job) (goakt_findings{check="failed"} > 0)
@@ -123,7 +123,7 @@ groups:
         annotations:
           summary: "A member of {{ $labels.job }} has failed, and has not been replaced."
           description: Run goaktctl cluster check. Start the node again, replace it, or run goaktctl node forget.
-          runbook_url: docs/operations/troubleshooting.md#failed
+          runbook_url: docs/reference/operations/troubleshooting.md#failed
 
       - alert: GoaktMemberUnresponsive
         expr: count by (job) (goakt_findings{check="responds"} > 0)
@@ -132,7 +132,7 @@ groups:
         annotations:
           summary: "A member of {{ $labels.job }} does not respond."
           description: Run goaktctl members.
-          runbook_url: docs/operations/troubleshooting.md#responds
+          runbook_url: docs/reference/operations/troubleshooting.md#responds
 
       - alert: GoaktPortUnreachable
         expr: count by (job) (goakt_findings{check="port"} > 0)
@@ -141,7 +141,7 @@ groups:
         annotations:
           summary: "Members of {{ $labels.job }} cannot reach a port of another member."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#port
+          runbook_url: docs/reference/operations/troubleshooting.md#port
 
       - alert: GoaktSplitBrain
         expr: goakt_split_brain == 1 or goakt_split_brain_unreachable > 0
@@ -150,7 +150,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is cut off from other members of {{ $labels.job }}."
           description: Run goaktctl cluster check on each side.
-          runbook_url: docs/operations/troubleshooting.md#split-brain
+          runbook_url: docs/reference/operations/troubleshooting.md#split-brain
 
       - alert: GoaktRegistryFailing
         expr: count by (job) (goakt_findings{check="store"} > 0)
@@ -159,7 +159,7 @@ groups:
         annotations:
           summary: "The actor registry of {{ $labels.job }} fails."
           description: Spawns and relocations may fail. Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#store
+          runbook_url: docs/reference/operations/troubleshooting.md#store
 
       - alert: GoaktActorsPaused
         expr: goakt_actors_paused == 1
@@ -168,7 +168,7 @@ groups:
         annotations:
           summary: "The actors of {{ $labels.instance }} handle no messages."
           description: The node cannot reach the registry, or is on the losing side of a split. Run goaktctl health against it.
-          runbook_url: docs/operations/troubleshooting.md#paused
+          runbook_url: docs/reference/operations/troubleshooting.md#paused
 
       - alert: GoaktDatabaseDown
         expr: goakt_state_up == 0
@@ -177,7 +177,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use the database of durable grains."
           description: Restore the database. Restarting nodes does not help, and discards queued messages.
-          runbook_url: docs/operations/troubleshooting.md#state-store
+          runbook_url: docs/reference/operations/troubleshooting.md#state-store
 
       - alert: GoaktStoreLeaseMissing
         expr: max by (job, instance) (goakt_findings{check="store-lease"}) > 0
@@ -186,7 +186,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} runs no durable grains, because it does not hold the lease of its store."
           description: Run goaktctl cluster status on that node.
-          runbook_url: docs/operations/troubleshooting.md#store-lease
+          runbook_url: docs/reference/operations/troubleshooting.md#store-lease
 
       - alert: GoaktStoreUnserved
         expr: count by (job) (goakt_findings{check="store-unserved"} > 0)
@@ -195,7 +195,7 @@ groups:
         annotations:
           summary: "The standby {{ $labels.job }} finds no datacenter that serves its store."
           description: Run goaktctl dc list, and goaktctl cluster check --dc all.
-          runbook_url: docs/operations/troubleshooting.md#store-unserved
+          runbook_url: docs/reference/operations/troubleshooting.md#store-unserved
 
       - alert: GoaktStoreSuperseded
         expr: count by (job) (goakt_findings{check="store-superseded"} > 0)
@@ -204,7 +204,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} uses a former primary of PostgreSQL."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#store-superseded
+          runbook_url: docs/reference/operations/troubleshooting.md#store-superseded
 
       - alert: GoaktStoreContender
         expr: count by (job) (goakt_findings{check="store-contender"} > 0)
@@ -213,7 +213,7 @@ groups:
         annotations:
           summary: "A node waits for the store of {{ $labels.job }}, but has not joined that cluster."
           description: Run goaktctl cluster check, which names the node.
-          runbook_url: docs/operations/troubleshooting.md#store-contender
+          runbook_url: docs/reference/operations/troubleshooting.md#store-contender
 
       - alert: GoaktDatabaseBlocksRequests
         expr: goakt_state_blocked_requests > 0
@@ -222,7 +222,7 @@ groups:
         annotations:
           summary: "The database blocks {{ $value }} requests of durable grains on {{ $labels.instance }}."
           description: Their asks fail. goaktctl cluster check names an actor and the error.
-          runbook_url: docs/operations/troubleshooting.md#state-blocked
+          runbook_url: docs/reference/operations/troubleshooting.md#state-blocked
 
       - alert: GoaktDatabasePollFails
         expr: goakt_state_poll_up == 0
@@ -231,7 +231,7 @@ groups:
         annotations:
           summary: "Background requests of {{ $labels.instance }} to its database fail."
           description: Reminders and the feed may stall. The log of the node has the error.
-          runbook_url: docs/operations/troubleshooting.md#state-poll
+          runbook_url: docs/reference/operations/troubleshooting.md#state-poll
 
       - alert: GoaktDataLoss
         expr: max by (job) (goakt_state_lost_actors) > 0
@@ -239,7 +239,7 @@ groups:
         annotations:
           summary: "The database of {{ $labels.job }} has lost committed changes of at least {{ $value }} actors."
           description: Repair their states, then run goaktctl state acknowledge-loss.
-          runbook_url: docs/operations/troubleshooting.md#data-loss
+          runbook_url: docs/reference/operations/troubleshooting.md#data-loss
 
       - alert: GoaktStateUnreadable
         expr: count by (job) (goakt_findings{check="state-unreadable"} > 0)
@@ -248,7 +248,7 @@ groups:
         annotations:
           summary: "No member of {{ $labels.job }} can read the state of some grains."
           description: Run goaktctl cluster check for a grain and its stored type.
-          runbook_url: docs/operations/troubleshooting.md#state-unreadable
+          runbook_url: docs/reference/operations/troubleshooting.md#state-unreadable
 
       - alert: GoaktActivitiesFailing
         expr: count by (job) (goakt_findings{check="activities-failing"} > 0)
@@ -257,7 +257,7 @@ groups:
         annotations:
           summary: "All attempts of an activity of {{ $labels.job }} fail."
           description: Run goaktctl cluster check for its kind and its last error.
-          runbook_url: docs/operations/troubleshooting.md#activities-failing
+          runbook_url: docs/reference/operations/troubleshooting.md#activities-failing
 
       - alert: GoaktFlowFailed
         expr: count by (job) (goakt_findings{check="flow-failed"} > 0)
@@ -266,7 +266,7 @@ groups:
         annotations:
           summary: "A flow of reliable delivery in {{ $labels.job }} has failed."
           description: Run goaktctl cluster check for its endpoint and the reason.
-          runbook_url: docs/operations/troubleshooting.md#flow-failed
+          runbook_url: docs/reference/operations/troubleshooting.md#flow-failed
 
       - alert: GoaktFlowWaiting
         expr: count by (job) (goakt_findings{check="flow-waiting"} > 0)
@@ -275,7 +275,7 @@ groups:
         annotations:
           summary: "An endpoint of reliable delivery in {{ $labels.job }} makes no progress."
           description: Run goaktctl cluster check to see what it waits for.
-          runbook_url: docs/operations/troubleshooting.md#flow-waiting
+          runbook_url: docs/reference/operations/troubleshooting.md#flow-waiting
 
       - alert: GoaktApplicationNotReady
         expr: goakt_findings{check="application"} > 0
@@ -284,7 +284,7 @@ groups:
         annotations:
           summary: "A readiness check of the application fails on {{ $labels.instance }}."
           description: Run goaktctl health against that node.
-          runbook_url: docs/operations/troubleshooting.md#application
+          runbook_url: docs/reference/operations/troubleshooting.md#application
 
       - alert: GoaktTokenKeysStale
         expr: goakt_api_jwks_failing > 0 or goakt_admin_jwks_failing > 0
@@ -293,7 +293,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot fetch the keys for the tokens of end users or operators."
           description: Known keys stay valid. Check the server at api.jwt.jwks or admin.jwt.jwks; the node's log has the error.
-          runbook_url: docs/operations/troubleshooting.md#jwks
+          runbook_url: docs/reference/operations/troubleshooting.md#jwks
 
       - alert: GoaktWorkersStalled
         expr: goakt_dispatcher_stalled_workers == goakt_dispatcher_workers
@@ -302,7 +302,7 @@ groups:
         annotations:
           summary: "All workers of {{ $labels.instance }} are stalled, so it runs no actors."
           description: Run goaktctl cluster check for the handlers, or read the log of that node.
-          runbook_url: docs/operations/troubleshooting.md#stalled
+          runbook_url: docs/reference/operations/troubleshooting.md#stalled
 
       - alert: GoaktHandlerSlow
         expr: goakt_slow_handlers > 0
@@ -311,7 +311,7 @@ groups:
         annotations:
           summary: "Handlers on {{ $labels.instance }} run or wait very long."
           description: Run goaktctl cluster check for the actors, or read the log of that node.
-          runbook_url: docs/operations/troubleshooting.md#slow-handler
+          runbook_url: docs/reference/operations/troubleshooting.md#slow-handler
 
       - alert: GoaktPoolSaturated
         expr: goakt_pool_saturated == 1
@@ -320,7 +320,7 @@ groups:
         annotations:
           summary: "All threads of the pool {{ $labels.pool }} of {{ $labels.instance }} are busy."
           description: Its tasks wait. Look for blocking calls without a timeout.
-          runbook_url: docs/operations/troubleshooting.md#pool
+          runbook_url: docs/reference/operations/troubleshooting.md#pool
 
       - alert: GoaktMemoryExhausted
         expr: goakt_memory_exhausted == 1
@@ -329,7 +329,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no memory for further grains."
           description: Give it more memory, or add nodes.
-          runbook_url: docs/operations/troubleshooting.md#memory
+          runbook_url: docs/reference/operations/troubleshooting.md#memory
 
       - alert: GoaktDurableMessagesFailed
         expr: max by (job) (goakt_state_messages_failed) > 0
@@ -338,7 +338,7 @@ groups:
         annotations:
           summary: "{{ $value }} durable messages or reminders of {{ $labels.job }} have failed."
           description: Run goaktctl state messages --failed.
-          runbook_url: docs/operations/troubleshooting.md#messages-failed
+          runbook_url: docs/reference/operations/troubleshooting.md#messages-failed
 
       - alert: GoaktKindMissing
         expr: max by (job) (goakt_state_missing_kinds) > 0
@@ -347,7 +347,7 @@ groups:
         annotations:
           summary: "Durable messages of {{ $labels.job }} wait for a kind that no member has."
           description: Run goaktctl cluster check, which names the kind.
-          runbook_url: docs/operations/troubleshooting.md#kind-missing
+          runbook_url: docs/reference/operations/troubleshooting.md#kind-missing
 
       - alert: GoaktDurableMessagesDead
         expr: max by (job) (goakt_state_messages_dead) > 0
@@ -356,7 +356,7 @@ groups:
         annotations:
           summary: "{{ $value }} durable messages or reminders of {{ $labels.job }} wait for an operator."
           description: Run goaktctl state messages --dead.
-          runbook_url: docs/operations/troubleshooting.md#messages-dead
+          runbook_url: docs/reference/operations/troubleshooting.md#messages-dead
 
       - alert: GoaktBackfillStuck
         expr: count by (job) (goakt_findings{check="index-incomplete"} > 0)
@@ -365,7 +365,7 @@ groups:
         annotations:
           summary: "The backfill of an index of {{ $labels.job }} cannot end, so queries fail."
           description: Run goaktctl cluster check, which names the kind and the reason.
-          runbook_url: docs/operations/troubleshooting.md#index-incomplete
+          runbook_url: docs/reference/operations/troubleshooting.md#index-incomplete
 
       - alert: GoaktIndexIncomplete
         expr: min by (job, kind) (goakt_index_complete) == 0
@@ -374,7 +374,7 @@ groups:
         annotations:
           summary: "An index of {{ $labels.kind }} in {{ $labels.job }} has been incomplete for 30 minutes."
           description: Run goaktctl op list --type index.backfill, and finish any update that is in progress.
-          runbook_url: docs/operations/troubleshooting.md#index-incomplete
+          runbook_url: docs/reference/operations/troubleshooting.md#index-incomplete
 
       - alert: GoaktProjectionStopped
         expr: max by (job) (goakt_projections_stopped) > 0
@@ -383,7 +383,7 @@ groups:
         annotations:
           summary: "{{ $value }} projections of {{ $labels.job }} have stopped."
           description: Run goaktctl projection list.
-          runbook_url: docs/operations/troubleshooting.md#projection-stopped
+          runbook_url: docs/reference/operations/troubleshooting.md#projection-stopped
 
       - alert: GoaktRetentionBlocked
         expr: max by (job) (goakt_projections_blocking_retention) > 0
@@ -392,7 +392,7 @@ groups:
         annotations:
           summary: "{{ $value }} projections of {{ $labels.job }} keep old events from being removed."
           description: Run goaktctl projection list.
-          runbook_url: docs/operations/troubleshooting.md#retention-blocked
+          runbook_url: docs/reference/operations/troubleshooting.md#retention-blocked
 
       - alert: GoaktOldSnapshot
         expr: max by (job) (goakt_state_old_snapshot) > 0
@@ -401,7 +401,7 @@ groups:
         annotations:
           summary: An old snapshot keeps the database of {{ $labels.job }} from removing dead rows.
           description: Run goaktctl cluster check, which names its holder.
-          runbook_url: docs/operations/troubleshooting.md#old-snapshot
+          runbook_url: docs/reference/operations/troubleshooting.md#old-snapshot
 
       - alert: GoaktWraparoundNear
         expr: max by (job) (goakt_state_transaction_id_age) >= 1.5e9
@@ -410,7 +410,7 @@ groups:
         annotations:
           summary: The database server of {{ $labels.job }} will refuse all writes unless it is vacuumed.
           description: Run goaktctl cluster check, which names the database.
-          runbook_url: docs/operations/troubleshooting.md#wraparound
+          runbook_url: docs/reference/operations/troubleshooting.md#wraparound
 
       - alert: GoaktDatabaseWarns
         expr: max by (job) (goakt_state_database_warning) > 0
@@ -419,7 +419,7 @@ groups:
         annotations:
           summary: The database of {{ $labels.job }} keeps sending warnings, or denies a statistic.
           description: Run goaktctl cluster check, which quotes the server.
-          runbook_url: docs/operations/troubleshooting.md#database-warning
+          runbook_url: docs/reference/operations/troubleshooting.md#database-warning
 
       - alert: GoaktDurableMessagesDelayed
         expr: max by (job) (goakt_state_message_delay_seconds) > 60
@@ -428,7 +428,7 @@ groups:
         annotations:
           summary: "A durable message or reminder of {{ $labels.job }} has been due for {{ $value | humanizeDuration }}."
           description: Run goaktctl state messages.
-          runbook_url: docs/operations/troubleshooting.md#messages-delayed
+          runbook_url: docs/reference/operations/troubleshooting.md#messages-delayed
 
       - alert: GoaktAllMembersCordoned
         expr: count by (job) (goakt_findings{check="cordoned"} > 0)
@@ -437,7 +437,7 @@ groups:
         annotations:
           summary: "All members of {{ $labels.job }} are cordoned or drained."
           description: No actor can be placed or relocated. Uncordon a member, or add a node.
-          runbook_url: docs/operations/troubleshooting.md#cordoned
+          runbook_url: docs/reference/operations/troubleshooting.md#cordoned
 
       - alert: GoaktReplicationFailing
         expr: count by (job) (goakt_findings{check="replication"} > 0)
@@ -446,7 +446,7 @@ groups:
         annotations:
           summary: "Replicated data of {{ $labels.job }} does not converge, or is not saved."
           description: Run goaktctl cluster check for the member and the cause.
-          runbook_url: docs/operations/troubleshooting.md#replication
+          runbook_url: docs/reference/operations/troubleshooting.md#replication
 
       - alert: GoaktNodeSaturated
         expr: goakt_findings{check="saturated"} > 0
@@ -455,7 +455,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is saturated, and its work cannot move to the members that have room."
           description: Run goaktctl cluster check for the grain or the reason. docs/guides/busy-node.md has the cure for each.
-          runbook_url: docs/operations/troubleshooting.md#saturated
+          runbook_url: docs/reference/operations/troubleshooting.md#saturated
 
       - alert: GoaktActorCongested
         expr: count by (job) (goakt_findings{check="congested"} > 0)
@@ -464,7 +464,7 @@ groups:
         annotations:
           summary: "Tells between nodes of {{ $labels.job }} wait for a full mailbox."
           description: Run goaktctl cluster check for the actor. Speed it up, or limit the rate of its senders.
-          runbook_url: docs/operations/troubleshooting.md#congested
+          runbook_url: docs/reference/operations/troubleshooting.md#congested
 
       - alert: GoaktPlacementRulesUnsaved
         expr: count by (job) (goakt_findings{check="rules-unsaved"} > 0)
@@ -473,7 +473,7 @@ groups:
         annotations:
           summary: "The placement rules of {{ $labels.job }} may not survive a restart of all nodes."
           description: Run goaktctl cluster check for the reason, and make the database or data.dir writable.
-          runbook_url: docs/operations/troubleshooting.md#rules-unsaved
+          runbook_url: docs/reference/operations/troubleshooting.md#rules-unsaved
 
       - alert: GoaktPlacementRuleConflict
         expr: count by (job) (goakt_findings{check="rule-conflict"} > 0)
@@ -482,7 +482,7 @@ groups:
         annotations:
           summary: "A merge has discarded a placement rule of {{ $labels.job }}."
           description: Run goaktctl cluster check for both versions, and set the rule again.
-          runbook_url: docs/operations/troubleshooting.md#rule-conflict
+          runbook_url: docs/reference/operations/troubleshooting.md#rule-conflict
 
       - alert: GoaktActorsMisplaced
         expr: count by (job) (goakt_findings{check="misplaced"} > 0)
@@ -491,7 +491,7 @@ groups:
         annotations:
           summary: "Actors or grains of {{ $labels.job }} run against a placement rule."
           description: Restore the preferred node or change the rule, then run goaktctl placement rebalance.
-          runbook_url: docs/operations/troubleshooting.md#misplaced
+          runbook_url: docs/reference/operations/troubleshooting.md#misplaced
 
       - alert: GoaktActorsWaiting
         expr: count by (job) (goakt_findings{check="waiting"} > 0)
@@ -500,7 +500,7 @@ groups:
         annotations:
           summary: "Actors of {{ $labels.job }} have no node."
           description: Run goaktctl cluster check for their names and the reasons.
-          runbook_url: docs/operations/troubleshooting.md#waiting
+          runbook_url: docs/reference/operations/troubleshooting.md#waiting
 
       - alert: GoaktPartitionsLost
         expr: count by (job) (goakt_findings{check="partitions"} > 0)
@@ -508,7 +508,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has lost partitions of its registry, and possibly actors."
           description: Spawn the missing actors again. This alert ends after ten minutes, even if they are still missing.
-          runbook_url: docs/operations/troubleshooting.md#partitions
+          runbook_url: docs/reference/operations/troubleshooting.md#partitions
 
       - alert: GoaktSingletonSuspended
         expr: count by (job) (goakt_findings{check="singleton"} > 0)
@@ -517,7 +517,7 @@ groups:
         annotations:
           summary: "A singleton of {{ $labels.job }} is suspended."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#singleton
+          runbook_url: docs/reference/operations/troubleshooting.md#singleton
 
       - alert: GoaktQuarantine
         expr: count by (job) (goakt_findings{check="quarantine"} > 0)
@@ -526,7 +526,7 @@ groups:
         annotations:
           summary: "An actor or a type of message of {{ $labels.job }} does not run, because it has crashed processes."
           description: Run goaktctl quarantine list.
-          runbook_url: docs/operations/troubleshooting.md#quarantine
+          runbook_url: docs/reference/operations/troubleshooting.md#quarantine
 
       - alert: GoaktNodeNameShared
         expr: count by (job) (goakt_findings{check="node-name"} > 0)
@@ -535,7 +535,7 @@ groups:
         annotations:
           summary: "Several members of {{ $labels.job }} have the same name."
           description: Run goaktctl cluster check, and give each node its own node.name.
-          runbook_url: docs/operations/troubleshooting.md#node-name
+          runbook_url: docs/reference/operations/troubleshooting.md#node-name
 
       - alert: GoaktZoneMissing
         expr: count by (job) (goakt_findings{check="zone-missing"} > 0)
@@ -544,7 +544,7 @@ groups:
         annotations:
           summary: "Only some members of {{ $labels.job }} have a zone."
           description: Run goaktctl cluster check, and set node.zone on the members that it names.
-          runbook_url: docs/operations/troubleshooting.md#zone-missing
+          runbook_url: docs/reference/operations/troubleshooting.md#zone-missing
 
       - alert: GoaktZoneLossNotSurvivable
         expr: count by (job) (goakt_findings{check="zone-loss"} > 0)
@@ -553,7 +553,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} would not survive the loss of one of its zones."
           description: Run goaktctl cluster check, which names the zone and what depends on it.
-          runbook_url: docs/operations/troubleshooting.md#zone-loss
+          runbook_url: docs/reference/operations/troubleshooting.md#zone-loss
 
       - alert: GoaktUnsafeSetting
         expr: count by (job) (goakt_findings{check="security"} > 0)
@@ -562,7 +562,7 @@ groups:
         annotations:
           summary: "Members of {{ $labels.job }} have a rule for roles that never applies, or use an unprotected server."
           description: Run goaktctl cluster check for the setting.
-          runbook_url: docs/operations/troubleshooting.md#security
+          runbook_url: docs/reference/operations/troubleshooting.md#security
 
       - alert: GoaktClockSkew
         expr: count by (job) (goakt_findings{check="clock"} > 0)
@@ -571,7 +571,7 @@ groups:
         annotations:
           summary: "The clocks of members of {{ $labels.job }} differ by more than 2 seconds."
           description: Run goaktctl cluster check for the members, and check NTP on their machines.
-          runbook_url: docs/operations/troubleshooting.md#clock
+          runbook_url: docs/reference/operations/troubleshooting.md#clock
 
       - alert: GoaktDiscoveryFailing
         expr: count by (job) (goakt_findings{check="discovery"} > 0)
@@ -580,7 +580,7 @@ groups:
         annotations:
           summary: "A discovery provider of {{ $labels.job }} fails."
           description: New nodes may not find the cluster. Run goaktctl cluster discovery.
-          runbook_url: docs/operations/troubleshooting.md#discovery
+          runbook_url: docs/reference/operations/troubleshooting.md#discovery
 
       - alert: GoaktDatacenterControlPlaneFailing
         expr: count by (job) (goakt_findings{check="datacenter"} > 0)
@@ -589,7 +589,7 @@ groups:
         annotations:
           summary: "The control plane of {{ $labels.job }} fails, or its records are stale or conflict."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#datacenter
+          runbook_url: docs/reference/operations/troubleshooting.md#datacenter
 
       - alert: GoaktControlPlaneNotReplicated
         expr: count by (job) (goakt_findings{check="control-plane-replicas"} > 0)
@@ -598,7 +598,7 @@ groups:
         annotations:
           summary: "The loss of one NATS server can stop the control plane of {{ $labels.job }}."
           description: Run goaktctl cluster check, and give the bucket three replicas.
-          runbook_url: docs/operations/troubleshooting.md#control-plane-replicas
+          runbook_url: docs/reference/operations/troubleshooting.md#control-plane-replicas
 
       - alert: GoaktDatacenterUnreachable
         expr: count by (job) (goakt_findings{check="datacenter-link"} > 0)
@@ -607,7 +607,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} cannot reach another datacenter."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#datacenter-link
+          runbook_url: docs/reference/operations/troubleshooting.md#datacenter-link
 
       # It does not wait, because the datacenter has been silent for a whole lease already.
       - alert: GoaktDatacenterFailed
@@ -616,7 +616,7 @@ groups:
         annotations:
           summary: "A datacenter has failed, according to {{ $labels.job }}."
           description: Run goaktctl dc list, and goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#datacenter-failed
+          runbook_url: docs/reference/operations/troubleshooting.md#datacenter-failed
 
       - alert: GoaktDatacenterWithoutSuccessor
         expr: count by (job) (goakt_findings{check="datacenter-evacuation"} > 0)
@@ -625,7 +625,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} is evacuated to a datacenter that does not take its work."
           description: Run goaktctl dc list, and goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#datacenter-evacuation
+          runbook_url: docs/reference/operations/troubleshooting.md#datacenter-evacuation
 
   # Conditions that appear only over time, or when nodes are compared.
   - name: goakt-cluster
@@ -637,7 +637,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has {{ $value }} leaders, so its nodes form separate clusters."
           description: Compare goaktctl members on all nodes.
-          runbook_url: docs/operations/troubleshooting.md#members-disagree
+          runbook_url: docs/reference/operations/troubleshooting.md#members-disagree
 
       - alert: GoaktPartitionOwnersDiffer
         expr: min by (job) (goakt_map_epoch) != max by (job) (goakt_map_epoch)
@@ -646,7 +646,7 @@ groups:
         annotations:
           summary: "Members of {{ $labels.job }} disagree about the owners of partitions."
           description: Compare goaktctl members on all nodes.
-          runbook_url: docs/operations/troubleshooting.md#members-disagree
+          runbook_url: docs/reference/operations/troubleshooting.md#members-disagree
 
       - alert: GoaktDuplicateActors
         expr: increase(goakt_duplicates_stopped_total[10m]) > 0
@@ -654,7 +654,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has stopped an actor that also ran on another node."
           description: Run goaktctl events --type actor.duplicate, and check the data that both instances may have written.
-          runbook_url: docs/operations/troubleshooting.md#duplicate
+          runbook_url: docs/reference/operations/troubleshooting.md#duplicate
 
       - alert: GoaktStateConflicts
         expr: sum by (job) (rate(goakt_state_conflicts_total[2m])) > 0
@@ -663,7 +663,7 @@ groups:
         annotations:
           summary: "A durable grain of {{ $labels.job }} keeps running on two nodes."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#duplicate
+          runbook_url: docs/reference/operations/troubleshooting.md#duplicate
 
   # Adjust these thresholds to your application.
   - name: goakt-traffic
@@ -675,7 +675,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has {{ $value | humanize }} dead letters per second."
           description: Run goaktctl deadletter list.
-          runbook_url: docs/operations/troubleshooting.md#messages-become-dead-letters
+          runbook_url: docs/reference/operations/troubleshooting.md#messages-become-dead-letters
 
       - alert: GoaktHandlersFailing
         expr: |-
@@ -686,7 +686,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the handlers of {{ $labels.kind }} in {{ $labels.job }} fail."
           description: The logs of the nodes have the errors.
-          runbook_url: docs/operations/troubleshooting.md#handlers-fail
+          runbook_url: docs/reference/operations/troubleshooting.md#handlers-fail
 
       - alert: GoaktMailboxBacklog
         expr: goakt_mailbox_depth_max > 10000
@@ -695,7 +695,7 @@ groups:
         annotations:
           summary: "A mailbox on {{ $labels.instance }} has {{ $value | humanize }} messages."
           description: Run goaktctl top.
-          runbook_url: docs/operations/troubleshooting.md#a-mailbox-keeps-growing
+          runbook_url: docs/reference/operations/troubleshooting.md#a-mailbox-keeps-growing
 
       - alert: GoaktGrainActivationsFailing
         expr: sum by (job, kind) (rate(goakt_grain_activation_failures_total[2m])) > 0
@@ -704,7 +704,7 @@ groups:
         annotations:
           summary: "Grains of the kind {{ $labels.kind }} in {{ $labels.job }} cannot be activated."
           description: Their callers get the errors.
-          runbook_url: docs/operations/troubleshooting.md#grains-cannot-be-activated
+          runbook_url: docs/reference/operations/troubleshooting.md#grains-cannot-be-activated
 
       - alert: GoaktDatabaseSlow
         expr: histogram_quantile(0.99, sum by (job, le) (rate(goakt_state_request_seconds_bucket[5m]))) > 0.5
@@ -713,7 +713,7 @@ groups:
         annotations:
           summary: "One in 100 requests of {{ $labels.job }} to its database takes more than {{ $value | humanizeDuration }}."
           description: The replies of durable grains wait for these requests.
-          runbook_url: docs/operations/troubleshooting.md#the-database-is-slow
+          runbook_url: docs/reference/operations/troubleshooting.md#the-database-is-slow
 
       - alert: GoaktApiErrors
         expr: |-
@@ -724,7 +724,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the HTTP calls to {{ $labels.job }} are refused or time out."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#http-calls-fail
+          runbook_url: docs/reference/operations/troubleshooting.md#http-calls-fail
 
       - alert: GoaktRemotingFailing
         expr: rate(goakt_remoting_tells_failed_total[2m]) + rate(goakt_remoting_requests_failed_total[2m]) > 0.1
@@ -733,7 +733,7 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} messages per second from {{ $labels.instance }} to other nodes fail."
           description: Run goaktctl cluster check.
-          runbook_url: docs/operations/troubleshooting.md#messages-to-other-nodes-fail
+          runbook_url: docs/reference/operations/troubleshooting.md#messages-to-other-nodes-fail
 
       - alert: GoaktRemotingBacklog
         expr: goakt_remoting_tells_pending > 10000
@@ -742,4 +742,4 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} tells of {{ $labels.instance }} wait for other nodes."
           description: Another node or the network cannot keep up.
-          runbook_url: docs/operations/troubleshooting.md#messages-to-other-nodes-fail
+          runbook_url: docs/reference/operations/troubleshooting.md#messages-to-other-nodes-fail

@@ -1,4 +1,4 @@
-"""Follows docs/operations/datacenter-failover.md in two datacenters under load. The first line of a block says where it runs."""
+"""Follows docs/reference/operations/datacenter-failover.md in two datacenters under load. The first line of a block says where it runs."""
 import os
 import re
 import shlex
@@ -15,7 +15,7 @@ from support.postgres import PASSWORD, USER
 from support.standby import SHORT_RECORDS, World
 from support.waiting import eventually
 
-PAGE = (build.SOURCE / "docs/operations/datacenter-failover.md").read_text(encoding="utf-8")
+PAGE = (build.SOURCE / "docs/reference/operations/datacenter-failover.md").read_text(encoding="utf-8")
 BLOCKS = {section.partition("\n")[0]: re.findall(r"```sh\n(.*?)\n```", section, re.S) for section in PAGE.split("\n## ")[1:]}
 
 

@@ -9,7 +9,7 @@ from support import build
 
 DOCUMENTS = sorted(str(path.relative_to(build.SOURCE)) for pattern in (
     "README.md", "docs/*.md", "docs/actors/*.md", "docs/applications/*.md", "docs/recipes/*.md",
-    "docs/guides/*.md", "docs/kubernetes/*.md", "docs/operations/*.md", "docs/reference/*.md", "docs/releases/migrating-*.md",
+    "docs/guides/*.md", "docs/kubernetes/*.md", "docs/reference/operations/*.md", "docs/reference/*.md", "docs/releases/migrating-*.md",
     "docs/tutorial")
     for path in build.SOURCE.glob(pattern))
 

@@ -14,7 +14,7 @@ from support.node import run_goaktd
 
 # These pages need several machines, and have tests of their own.
 TESTED_ELSEWHERE = "secure-cluster.md", "datacenter-failover.md"
-PAGES = [*sorted(page for page in build.SOURCE.glob("docs/operations/*.md") if page.name not in TESTED_ELSEWHERE),
+PAGES = [*sorted(page for page in build.SOURCE.glob("docs/reference/operations/*.md") if page.name not in TESTED_ELSEWHERE),
          build.SOURCE / "docs/reference/limits.md"]
 PROGRAMS = "goaktctl|goaktd|etcdctl|etcdutl|psql|pg_\\w+|sqlite3|curl|kubectl|helm|systemctl|journalctl|ssh|addr2line|apt|apt-get"
 # Commands that cannot run here, and why.
@@ -98,7 +98,7 @@ def test_the_commands_succeed(folder, start):
 
 
 def test_the_configuration_of_the_checklist_is_valid(folder):
-    (text,) = re.findall(r"```toml\n(.*?)```", (build.SOURCE / "docs/operations/production-checklist.md").read_text(encoding="utf-8"), re.S)
+    (text,) = re.findall(r"```toml\n(.*?)```", (build.SOURCE / "docs/reference/operations/production-checklist.md").read_text(encoding="utf-8"), re.S)
     for command in ("tls init ca", "tls issue node --ca ca --role node"):
         assert run_goaktd(*command.split(), cwd=folder).returncode == 0
     assert run_goaktd(f"--admin.token-file={folder}/tokens", "token", "new", "--role=admin", "--name=ann").returncode == 0

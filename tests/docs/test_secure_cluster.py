@@ -1,4 +1,4 @@
-"""Follows docs/operations/secure-cluster.md on two hosts with PostgreSQL, from a third one."""
+"""Follows docs/reference/operations/secure-cluster.md on two hosts with PostgreSQL, from a third one."""
 import concurrent.futures
 import contextlib
 import json
@@ -17,7 +17,7 @@ from support.node import Node
 from support.postgres import Postgres
 from support.waiting import DEADLINE, eventually
 
-PAGE = (build.SOURCE / "docs/operations/secure-cluster.md").read_text(encoding="utf-8")
+PAGE = (build.SOURCE / "docs/reference/operations/secure-cluster.md").read_text(encoding="utf-8")
 (INIT, ISSUE, START, CONNECT, MEMBERS, START_DEMO, SMOKE_TEST, ERASE, RENEW, CREATE_NEW, TRUST_BOTH, USE_NEW, REMOVE_OLD,
  TIDY) = re.findall(r"```sh\n(.*?)\n```", PAGE.replace("10.0.0.", "10.7.0."), re.S)
 # The folder of each machine is named after its address. The test restarts a node when it finds the file `restart` there.

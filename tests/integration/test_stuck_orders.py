@@ -1,4 +1,4 @@
-"""What an operator finds out about an order that is stuck, as docs/operations/troubleshooting.md tells it."""
+"""What an operator finds out about an order that is stuck, as docs/reference/operations/troubleshooting.md tells it."""
 import contextlib
 import json
 import re

@@ -32,7 +32,7 @@ tests:
             exp_annotations:
               summary: b of goakt is down, or cannot be scraped.
               description: Read the error of the target in Prometheus, and the log of the node.
-              runbook_url: docs/operations/troubleshooting.md#a-node-is-down
+              runbook_url: docs/reference/operations/troubleshooting.md#a-node-is-down
 
   - name: A job with another name is reported
     interval: 1m

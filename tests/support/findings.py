@@ -5,7 +5,7 @@ import pathlib
 from support.admin import get
 from support.waiting import DEADLINE, eventually
 
-TROUBLESHOOTING = pathlib.Path(__file__).parents[2] / "docs/operations/troubleshooting.md"
+TROUBLESHOOTING = pathlib.Path(__file__).parents[2] / "docs/reference/operations/troubleshooting.md"
 
 
 def flattened(top):

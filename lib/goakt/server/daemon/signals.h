@@ -9,9 +9,9 @@
 
 namespace goakt::daemon {
 
-// The signals of the process (docs/operations/running-a-node.md). Create it on the main thread
-// before any other thread exists: it blocks the signals in all threads, and the main thread takes
-// them with wait().
+// The signals of the process (docs/reference/operations/running-a-node.md). Create it on the main
+// thread before any other thread exists: it blocks the signals in all threads, and the main thread
+// takes them with wait().
 //
 // Ignores SIGPIPE. For fatal signals, see crash_handler.h.
 class Signals {

@@ -11,7 +11,7 @@
 
 // Whatever keeps an actor from running or a message from arriving is a finding. A new kind needs a
 // row here, a few lines in one of the files of checks, a section in
-// docs/operations/troubleshooting.md, and an alert rule with the same severity.
+// docs/reference/operations/troubleshooting.md, and an alert rule with the same severity.
 namespace goakt::admin {
 
 enum class Severity : std::uint8_t {
@@ -109,7 +109,7 @@ constexpr std::string_view severity_word(Severity severity) {
     "check data.dir")                                                                              \
   X(congested, "congested", warning, "speed up that actor, or limit the rate of its senders")      \
   X(saturated, "saturated", warning,                                                               \
-    "look up that reason in docs/guides/busy-node.md; goaktctl top --sort work shows the busiest") \
+    "see docs/handbook/5-place.md for that reason; goaktctl top --sort work shows the busiest")    \
   X(limit, "limit", warning, "look up that limit in docs/reference/limits.md")                     \
   X(cordoned, "cordoned", critical, "goaktctl uncordon NODE, or add a node")                       \
   X(rules_unsaved, "rules-unsaved", warning,                                                       \
@@ -126,7 +126,8 @@ constexpr std::string_view severity_word(Severity severity) {
   X(node_name, "node-name", warning, "give each node its own node.name")                           \
   X(zone_missing, "zone-missing", warning, "set node.zone on all members, or on none")             \
   X(zone_loss, "zone-loss", warning,                                                               \
-    "add members in other zones, or remove the named cause; see docs/operations/zones.md")         \
+    "add members in other zones, or remove the named cause; see "                                  \
+    "docs/reference/operations/zones.md")                                                          \
   X(certificate, "certificate", warning,                                                           \
     "renew it, as with goaktd tls issue or goaktd tls init, and reload that node")                 \
   X(security, "security", warning, "correct that setting; goaktd config check explains it")        \

@@ -5,7 +5,8 @@
 #include <string>
 #include <string_view>
 
-// What the routes that are open to viewers leave out for them (docs/operations/security.md).
+// What the routes that are open to viewers leave out for them
+// (docs/reference/operations/security.md).
 namespace goakt::admin {
 
 // Returns true if the role may read the contents of messages, states and replicated data.
