@@ -26,6 +26,7 @@
 #include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
+#include "goakt/node/internal/start_wait.h"
 #include "goakt/node/lease_keeper.h"
 #include "goakt/node/node.h"
 #include "goakt/node/operations/ending_schedules.h"
@@ -51,7 +52,6 @@ constexpr std::chrono::seconds kRemotingCloseTimeout{5};
 // Same as GoAkt's cluster engine.
 constexpr std::chrono::seconds kLeaveTimeout{5};
 constexpr std::chrono::seconds kStartReviewInterval{5};
-constexpr std::chrono::milliseconds kStartCancelDelay{100};
 
 // See crdt::OtherDatacenters. Stale records are better than none, because data merges anywhere.
 std::map<std::string, std::vector<std::string>> other_endpoints(
@@ -167,9 +167,13 @@ Status Node::try_database() const {
   pool.submit([attempt, settings = reloader_.settings(), kinds = kinds_] {
     attempt->finish(try_state_engine(settings, *kinds));
   });
-  while (!attempt->wait_for(kStartCancelDelay))
-    if (options_.is_cancelled && options_.is_cancelled())
-      return fail(ErrorCode::system_shutting_down);
+  GOAKT_CHECK(await_at_start(SystemClock::instance(), options_.log, keep_waiting_, "the database",
+                             [&](std::string& reason) {
+                               reason = "the first attempt to open it has not ended";
+                               return attempt->is_done();
+                             }));
+  // The next stages can be slow without reporting a reason of their own.
+  lifecycle_->awaited.set(std::string());
   pool.finish();
   Status tried = attempt->wait();
   return !tried && tried.error().is(ErrorCode::state_unreadable) ? std::move(tried) : Status();
