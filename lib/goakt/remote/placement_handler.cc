@@ -4,6 +4,7 @@
 #include "goakt/actor/inspection/work.h"
 #include "goakt/actor/message/moving_tree.h"
 #include "goakt/actor/ports/tree_inventory.h"
+#include "goakt/base/problem/text_with_hint.h"
 #include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/remote/wire/losses.h"
 
@@ -138,8 +139,7 @@ MoveActorsResponse write_outcomes(const std::vector<MoveResult>& results) {
     for (const Loss& loss : losses) wire::write_loss(loss, *outcome.add_losses());
     if (status) continue;
     outcome.set_error(std::string(error_name(status.error().code())));
-    const std::string& hint = status.error().hint();
-    outcome.set_message(status.error().message() + (hint.empty() ? "" : "; " + hint));
+    outcome.set_message(text_with_hint(status.error()));
   }
   return response;
 }

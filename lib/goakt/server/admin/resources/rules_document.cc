@@ -7,6 +7,7 @@
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
+#include "goakt/base/problem/text_with_hint.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/placement/io/placed_grain.h"
 #include "goakt/cluster/placement/rule_check.h"
@@ -203,7 +204,7 @@ class RulesReader {
     if (const auto zone = operations::zone_to_store(Zone::local))
       schedule.zone = zone->name();
     else
-      refuse(at, "is invalid: " + zone.error().message() + "; " + zone.error().hint());
+      refuse(at, "is invalid: " + text_with_hint(zone.error()));
   }
 
   static void read_times(server::Fields& fields, ScheduleRule& schedule) {
@@ -224,9 +225,7 @@ class RulesReader {
     } else if (schedule.every_ms != 0) {
       fields.add_error("cron", "and everyMs exclude each other");
     } else if (const auto cron = CronExpression::parse(schedule.cron); !cron) {
-      const std::string& hint = cron.error().hint();
-      fields.add_error("cron",
-                       "is invalid: " + cron.error().message() + (hint.empty() ? "" : "; " + hint));
+      fields.add_error("cron", "is invalid: " + text_with_hint(cron.error()));
     } else {
       schedule.cron = cron->text();
     }

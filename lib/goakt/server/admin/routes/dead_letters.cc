@@ -6,6 +6,7 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/problem/text_with_hint.h"
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
 #include "goakt/node/operations/local_node.h"
@@ -242,10 +243,6 @@ tl::expected<void, ProblemDetails> replay_letter(const DeadLetter& letter,
       (is_keyed ? "; another replay does not apply it twice" : "")));
 }
 
-std::string detail_with_hint(const ProblemDetails& details) {
-  return details.detail() + (details.hint().empty() ? "" : "; " + details.hint());
-}
-
 Status replay_all(const operations::LocalNode& node, const std::vector<std::string>& ids,
                   ReplayKeys& keys, operations::Operation& op) {
   keys.prune();
@@ -261,7 +258,8 @@ Status replay_all(const operations::LocalNode& node, const std::vector<std::stri
         if (sent)
           op.item_done();
         else
-          op.item_failed({id, "deadletter", sent.error().code(), detail_with_hint(sent.error())});
+          op.item_failed({id, "deadletter", sent.error().code(),
+                          text_with_hint(sent.error().detail(), sent.error().hint())});
         return sent.has_value();
       });
   for (const std::string& id : left)
