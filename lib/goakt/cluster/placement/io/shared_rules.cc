@@ -5,6 +5,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/problem/text_with_hint.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/store/store.h"
 
@@ -83,15 +84,15 @@ Status check_rule_budgets(const PlacementRules& before, const PlacementRules& af
   return {};
 }
 
-}  // namespace
-
-std::vector<Error> exceeded_budgets(const PlacementRules& rules) {
-  std::vector<Error> errors;
+std::string exceeded_budgets(const PlacementRules& rules) {
+  std::string text;
   for (const RuleBudget& budget : kRuleBudgets)
     if (const std::size_t used = budget.used_by(rules); used > budget.bytes)
-      errors.push_back(budget.error("have", used));
-  return errors;
+      text += (text.empty() ? "" : "; ") + text_with_hint(budget.error("have", used));
+  return text;
 }
+
+}  // namespace
 
 PlacementRules stored_rules(std::string_view text) {
   if (text.empty()) return {};
@@ -144,7 +145,7 @@ class SharedRules::Cache {
       PlacementRules merged = stored;
       merged.merge(*rules_);
       is_ahead_ = merged != stored;
-      rules_ = std::make_shared<const PlacementRules>(std::move(merged));
+      replace_rules(std::move(merged));
     }
     needs_repair = is_ahead_;
   }
@@ -157,7 +158,7 @@ class SharedRules::Cache {
     merged.merge(backup);
     if (merged == *rules_) return;
     is_ahead_ = true;
-    rules_ = std::make_shared<const PlacementRules>(std::move(merged));
+    replace_rules(std::move(merged));
   }
 
   void set_backup_error(const Error& error) {
@@ -175,11 +176,21 @@ class SharedRules::Cache {
     return backup_revision_.value_or(0) == rules_->revision ? "" : backup_error_;
   }
 
+  std::string budget_problem() const {
+    MutexLock lock(mutex_);
+    return budget_problem_;
+  }
+
   std::atomic<bool> is_refreshing{false};
   // Only a response of the store sets it, so that no repair is tried during an outage.
   std::atomic<bool> needs_repair{false};
 
  private:
+  void replace_rules(PlacementRules rules) GOAKT_REQUIRES(mutex_) {
+    budget_problem_ = exceeded_budgets(rules);
+    rules_ = std::make_shared<const PlacementRules>(std::move(rules));
+  }
+
   mutable Mutex mutex_;
   std::shared_ptr<const StoreEntry> entry_ GOAKT_GUARDED_BY(mutex_) =
       std::make_shared<const StoreEntry>();
@@ -191,6 +202,9 @@ class SharedRules::Cache {
   bool is_ahead_ GOAKT_GUARDED_BY(mutex_) = false;
   std::shared_ptr<const PlacementRules> rules_ GOAKT_GUARDED_BY(mutex_) =
       std::make_shared<const PlacementRules>();
+  // It is kept, because measuring `rules_` encodes them, and they are inspected more often than
+  // they change.
+  std::string budget_problem_ GOAKT_GUARDED_BY(mutex_);
 };
 
 SharedRules::SharedRules(std::shared_ptr<Store> store, OwnRules own, RulesBackup backup,
@@ -204,6 +218,10 @@ SharedRules::SharedRules(std::shared_ptr<Store> store, OwnRules own, RulesBackup
 
 std::shared_ptr<const PlacementRules> SharedRules::cached() const {
   return cache_->get();
+}
+
+std::string SharedRules::budget_problem() const {
+  return cache_->budget_problem();
 }
 
 coro::Task<Result<std::shared_ptr<const StoreEntry>>> SharedRules::load() {

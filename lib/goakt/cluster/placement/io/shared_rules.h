@@ -11,7 +11,6 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace goakt::cluster {
 
@@ -21,11 +20,6 @@ struct StoreEntry;
 // Decodes rules that were stored. An invalid text counts as empty, so that the next change repairs
 // it.
 PlacementRules stored_rules(std::string_view text);
-
-// Each part of the rules has a budget of bytes, so that it cannot take the room of another part.
-// A change cannot exceed one, but a merge or a member of release 3.0 can. Returns an error with a
-// hint for each part that is too large.
-GOAKT_INTERNAL_API std::vector<Error> exceeded_budgets(const PlacementRules& rules);
 
 // Merges rules into a copy that survives a restart of the whole cluster, and returns that copy. The
 // callback runs on any thread.
@@ -49,6 +43,10 @@ class GOAKT_INTERNAL_API SharedRules {
 
   // Returns the rules that were last read or written. Never null.
   std::shared_ptr<const PlacementRules> cached() const;
+  // Each part of the rules has a budget of bytes, so that it cannot take the room of another part.
+  // A change cannot exceed one, but a merge or a member of release 3.0 can. Returns which parts of
+  // cached() are too large, with the remedies, or an empty text.
+  std::string budget_problem() const;
   // Brings cached() up to date, unless an earlier call is still doing so.
   coro::Task<> refresh();
   // Writes the rules if the last read has found that the store lacks changes.

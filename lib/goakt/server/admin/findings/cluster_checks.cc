@@ -312,12 +312,9 @@ void inspect_placement_rules(MemberInspection& in, const operations::Registry& r
                " cannot save the placement rules, so a restart of all nodes may lose their latest "
                "changes: " +
                why);
-  const auto rules = registry.maintenance.rules().cached();
-  std::string excess;
-  for (const Error& error : cluster::exceeded_budgets(*rules))
-    excess += (excess.empty() ? "" : "; ") + std::string(error.message()) + "; " + error.hint();
-  if (!excess.empty()) in.add(FindingKind::limit, "placement_rules", excess);
-  auto conflicts = rules->conflicts();
+  if (const std::string excess = registry.maintenance.rules().budget_problem(); !excess.empty())
+    in.add(FindingKind::limit, "placement_rules", excess);
+  auto conflicts = registry.maintenance.rules().cached()->conflicts();
   conflicts.resize(std::min(conflicts.size(), kNamedActors));
   for (const auto& conflict : conflicts) {
     const std::string rule = cluster::PlacementRules::shown_key(conflict.rule);
