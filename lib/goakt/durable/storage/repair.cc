@@ -2,6 +2,7 @@
 
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/durable/storage/durable_work.h"
+#include "goakt/durable/storage/message_body.h"
 
 #include <algorithm>
 #include <string_view>
@@ -24,33 +25,83 @@ Result<bool> has_reminder(Connection& database, const std::string& id, const std
   return !rows.empty();
 }
 
-// Returns an error for the types of rows that belong to a state.
-Status check_removable(const std::string& id, std::string_view name) {
-  const auto refuse = [](std::string message, std::string hint) -> Status {
-    return unexpected(
-        Error(ErrorCode::invalid_argument, std::move(message)).with_hint(std::move(hint)));
-  };
+Result<std::string> refuse_repair(std::string message, std::string hint) {
+  return unexpected(
+      Error(ErrorCode::invalid_argument, std::move(message)).with_hint(std::move(hint)));
+}
+
+std::string quoted_work(std::string_view name, const std::string& id) {
+  return '"' + std::string(name) + "\" of " + id;
+}
+
+}  // namespace
+
+Result<std::string> check_retry(const MessageRow& row, const std::string& message_id,
+                                bool is_forced) {
+  using Summary = Result<std::string>;
+  // Only a sender that has limited the attempts gets DeliveryFailed.
+  const auto body = decode_message_body(row.message.body);
+  if (row.is_dead_letter && body && body->max_attempts > 0 && !is_forced)
+    return refuse_repair("the sender of " + message_id +
+                             " was told of its failure, and may have undone or repeated it",
+                         "drop the message; if the sender has done neither, add --force");
   return std::visit(
-      Overloaded{[](const work::Message&) -> Status { return {}; },
-                 [](const work::Reminder&) -> Status { return {}; },
-                 [](const work::Activity&) -> Status { return {}; },
-                 // The next load would begin the time to live again.
-                 [&](const work::Expiry&) -> Status {
-                   return refuse("the expiry of " + id +
+      Overloaded{
+          [&](const work::Message&) -> Summary {
+            return "would deliver the message " + message_id + " now";
+          },
+          [&](const work::Reminder& reminder) -> Summary {
+            return "would deliver the reminder " + quoted_work(reminder.name, row.id) + " now";
+          },
+          [&](const work::Activity& activity) -> Summary {
+            return "would continue the activity " + quoted_work(activity.name, row.id) +
+                   " now, unless it runs or waits for a slot";
+          },
+          // A load erases the state if this row is due. One that has failed was due before.
+          [&](const work::Expiry&) -> Summary {
+            if (row.message.attempts == 0)
+              return refuse_repair(
+                  message_id +
+                      " is the end of a time to live, and a retry would erase the state of " +
+                      row.id,
+                  "to delete the state now, use goaktctl state delete " +
+                      hint_word("grain", row.id));
+            return "would erase the state of " + row.id + ", whose time to live has ended";
+          },
+          [&](const work::Position&) -> Summary {
+            return "would let the projection " + row.id + " continue from its position now";
+          }},
+      work_of(row.message));
+}
+
+Result<std::string> check_removal(const std::string& id, std::string_view name,
+                                  const std::string& message_id) {
+  using Summary = Result<std::string>;
+  return std::visit(
+      Overloaded{
+          [&](const work::Message&) -> Summary { return "would drop the message " + message_id; },
+          [&](const work::Reminder& reminder) -> Summary {
+            return "would cancel the reminder " + quoted_work(reminder.name, id);
+          },
+          [&](const work::Activity& activity) -> Summary {
+            return "would drop the activity " + quoted_work(activity.name, id) +
+                   ", and the grain would get no outcome";
+          },
+          // The next load would begin the time to live again.
+          [&](const work::Expiry&) -> Summary {
+            return refuse_repair("the expiry of " + id +
                                      " cannot be removed, because its kind sets the time to live",
                                  "each change of the state restarts that time; to delete the "
                                  "state now, use goaktctl state delete " +
                                      hint_word("grain", id));
-                 },
-                 // A projection that kept its state would count each event again.
-                 [&](const work::Position&) -> Status {
-                   return refuse("the position of a projection cannot be removed alone",
+          },
+          // A projection that kept its state would count each event again.
+          [&](const work::Position&) -> Summary {
+            return refuse_repair("the position of a projection cannot be removed alone",
                                  "use goaktctl projection skip, or goaktctl projection reset");
-                 }},
+          }},
       decode_work(name));
 }
-
-}  // namespace
 
 Result<std::optional<MessageRow>> find_message(Connection& database, const std::string& id,
                                                std::int64_t number) {
@@ -81,7 +132,7 @@ Repair drop_message(const std::string& id, std::int64_t number) {
   const auto is_waiting = [id, number](Connection& database) -> Result<bool> {
     GOAKT_TRY(const auto row, find_message(database, id, number));
     if (!row) return false;
-    GOAKT_CHECK(check_removable(id, row->message.reminder));
+    GOAKT_CHECK(check_removal(id, row->message.reminder));
     return true;
   };
   return {id, is_waiting, {}, {{Effect::Op::done, {}, number}}};
@@ -89,7 +140,7 @@ Repair drop_message(const std::string& id, std::int64_t number) {
 
 Repair cancel_reminder(const std::string& id, const std::string& name) {
   const auto is_waiting = [id, name](Connection& database) -> Result<bool> {
-    GOAKT_CHECK(check_removable(id, name));
+    GOAKT_CHECK(check_removal(id, name));
     return name.empty() ? false : has_reminder(database, id, name);
   };
   return {id, is_waiting, {}, {{Effect::Op::forget, name}}};

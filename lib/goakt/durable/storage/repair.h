@@ -33,12 +33,25 @@ GOAKT_INTERNAL_API Result<std::optional<MessageRow>> find_message(Connection& da
                                                                   const std::string& id,
                                                                   std::int64_t number);
 
+// These two functions decide what an operator may do with each type of row. They return the summary
+// for a dry run, or invalid_argument with a hint if they refuse. `message_id` is only for the
+// texts.
+//
+// A retry is refused if it would erase a state early, and unless it is forced, if the sender has
+// been told of the failure.
+GOAKT_INTERNAL_API Result<std::string> check_retry(const MessageRow& row,
+                                                   const std::string& message_id, bool is_forced);
+// A removal is refused for an expiry and for the position of a projection, which belong to a state.
+// `name` is that of the row.
+GOAKT_INTERNAL_API Result<std::string> check_removal(const std::string& id, std::string_view name,
+                                                     const std::string& message_id = {});
+
 // Replaces the state if it has that version. Version 0 stands for an actor without a state.
 GOAKT_INTERNAL_API Repair put_state(const std::string& id, std::int64_t version, Value state);
 // Removes the state and the reminders, if there are any.
 GOAKT_INTERNAL_API Repair delete_state(const std::string& id);
 // Removes a message or a reminder by its number, if it is waiting. The conditions of this repair
-// and the next fail with invalid_argument for an expiry and for the position of a projection.
+// and the next have the errors of check_removal().
 GOAKT_INTERNAL_API Repair drop_message(const std::string& id, std::int64_t number);
 // Removes a reminder by its name, if it is waiting.
 GOAKT_INTERNAL_API Repair cancel_reminder(const std::string& id, const std::string& name);

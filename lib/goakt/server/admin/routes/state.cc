@@ -1,7 +1,5 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/formats/percent_encoding.h"
-#include "goakt/durable/storage/durable_work.h"
-#include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/repair.h"
 #include "goakt/durable/storage/reserved_rows.h"
 #include "goakt/durable/storage/retention.h"
@@ -33,7 +31,6 @@
 #include <memory>
 #include <optional>
 #include <utility>
-#include <variant>
 
 // The rows of durable actors: their state, and the messages and reminders that wait for them.
 namespace goakt::admin {
@@ -377,42 +374,6 @@ OrProblem<storage::MessageRow> find_waiting(const StateStore& store, const std::
   return std::move(**found);
 }
 
-// What a retry and a removal do to a row, in the words of a dry run.
-struct RowSummaries {
-  std::string retry;
-  std::string removal = {};  // empty if the repair refuses the row
-};
-
-// `id` is that of the message, and `name` that of its row.
-RowSummaries row_summaries(const std::string& grain, std::string_view name,
-                           const std::string& id = {}) {
-  namespace work = storage::work;
-  const auto named = [&](std::string_view own) {
-    return '"' + std::string(own) + "\" of " + grain;
-  };
-  return std::visit(
-      storage::Overloaded{
-          [&](const work::Message&) -> RowSummaries {
-            return {"would deliver the message " + id + " now", "would drop the message " + id};
-          },
-          [&](const work::Reminder& reminder) -> RowSummaries {
-            return {"would deliver the reminder " + named(reminder.name) + " now",
-                    "would cancel the reminder " + named(reminder.name)};
-          },
-          [&](const work::Activity& activity) -> RowSummaries {
-            const std::string what = "the activity " + named(activity.name);
-            return {"would continue " + what + " now, unless it runs or waits for a slot",
-                    "would drop " + what + ", and the grain would get no outcome"};
-          },
-          [&](const work::Expiry&) -> RowSummaries {
-            return {"would erase the state of " + grain + ", whose time to live has ended"};
-          },
-          [&](const work::Position&) -> RowSummaries {
-            return {"would let the projection " + grain + " continue from its position now"};
-          }},
-      storage::decode_work(name));
-}
-
 HandlerResult list_stored_messages(const Request& request, const StateStore& store) {
   const auto page = IdPage::of(request);
   if (!page) return problem(page.error());
@@ -429,34 +390,28 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
                          found->last ? found->last->text() : "");
 }
 
+struct PlannedRetry {
+  storage::MessageRow row;
+  std::string summary;
+};
+
 // Returns the message if the operator may retry it.
-OrProblem<storage::MessageRow> find_retriable(const StateStore& store, const std::string& id,
-                                              bool is_forced) {
-  auto found = find_waiting(store, id);
-  if (!found) return found;
-  storage::MessageRow& row = *found;
-  // A load erases the state if this row is due. One that has failed was due before.
-  if (storage::is_row_of<storage::work::Expiry>(row.message.reminder) && row.message.attempts == 0)
-    return problem(
-        Problem::wrong_state,
-        id + " is the end of a time to live, and a retry would erase the state of " + row.id,
-        "to delete the state now, use goaktctl state delete " + hint_word("grain", row.id));
-  // Only a sender that has limited the attempts gets DeliveryFailed.
-  const auto body = storage::decode_message_body(row.message.body);
-  if (row.is_dead_letter && body && body->max_attempts > 0 && !is_forced)
-    return problem(
-        Problem::wrong_state,
-        "the sender of " + id + " was told of its failure, and may have undone or repeated it",
-        "drop the message; if the sender has done neither, add --force");
-  return std::move(row);
+OrProblem<PlannedRetry> find_retriable(const StateStore& store, const std::string& id,
+                                       bool is_forced) {
+  auto row = find_waiting(store, id);
+  if (!row) return problem(row.error());
+  const auto summary = storage::check_retry(*row, id, is_forced);
+  if (!summary)
+    return problem(Problem::wrong_state, summary.error().message(), summary.error().hint());
+  return PlannedRetry{std::move(*row), *summary};
 }
 
 Prepared retry_stored_message(const Request& request, const StateStore& store) {
   const std::string id(request.param("id"));
   const bool is_forced = query_flag(request, "force");
-  const auto row = find_retriable(store, id, is_forced);
-  if (!row) return problem(row.error());
-  const auto run = [store, id, is_forced, listed = *row]() -> HandlerResult {
+  const auto retry = find_retriable(store, id, is_forced);
+  if (!retry) return problem(retry.error());
+  const auto run = [store, id, is_forced, listed = retry->row]() -> HandlerResult {
     const auto is_due = store.database->retry_message(listed);
     if (!is_due) return problem(is_due.error());
     if (!*is_due) {
@@ -469,27 +424,29 @@ Prepared retry_stored_message(const Request& request, const StateStore& store) {
     wake_durable(store.node.system(), listed.id);
     return no_content();
   };
-  return PlannedChange{"state.retry", id, row_summaries(row->id, row->message.reminder, id).retry,
-                       run};
+  return PlannedChange{"state.retry", id, retry->summary, run};
 }
 
 Prepared drop_stored_message(const Request& request, const StateStore& store) {
   const std::string id(request.param("id"));
   const auto row = find_waiting(store, id);
   if (!row) return problem(row.error());
-  return plan_removal(
-      store, storage::drop_message(row->id, row->message.number), no_message(id),
-      {"state.drop", id, row_summaries(row->id, row->message.reminder, id).removal, {}});
+  const auto summary = storage::check_removal(row->id, row->message.reminder, id);
+  if (!summary) return problem(summary.error());
+  return plan_removal(store, storage::drop_message(row->id, row->message.number), no_message(id),
+                      {"state.drop", id, *summary, {}});
 }
 
 Prepared cancel_stored_reminder(const Request& request, const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
   const std::string name(request.param("reminder"));
   const std::string what = "reminder \"" + name + "\" of " + id;
+  const auto summary = storage::check_removal(id, name);
+  if (!summary) return problem(summary.error());
   return plan_removal(
       store, storage::cancel_reminder(id, name),
       ProblemDetails(Problem::not_found, "there is no " + what).with_hint("goaktctl reminder list"),
-      {"reminder.cancel", id, row_summaries(id, name).removal, {}});
+      {"reminder.cancel", id, *summary, {}});
 }
 
 }  // namespace
