@@ -73,15 +73,15 @@ void DueMessages::record_failed_attempt(const DueSource& source, const Message* 
                  source);
   if (std::ranges::count(settled.effects, storage::Effect::Op::give_up, &storage::Effect::op) != 0)
     failure.kind = Kind::dead_letter;
+  if (failure.kind == Kind::reminder && storage::is_row_of<storage::work::Activity>(failure.name)) {
+    failure.kind = Kind::activity;
+    failure.name = std::string(storage::activity_name(failure.name));
+  }
   ContextRef context;
   if (handled != nullptr) {
     failure.message_type = handled->type_name();
     context = ContextRef::share(handled->get()->context);
   } else if (auto body = storage::decode_message_body(std::get<storage::DueMessage>(source).body)) {
-    if (failure.kind == Kind::reminder && storage::work::Activity::is_unfinished(body->message)) {
-      failure.kind = Kind::activity;
-      failure.name = std::string(storage::activity_name(failure.name));
-    }
     failure.message_type = std::move(body->message.type);
     context = make_context(std::move(body->context), {.http_request_id = body->http_request_id});
   }
