@@ -81,8 +81,10 @@ class Switch(Namespace):
 
 
 class Host(Namespace):
+    NAMESPACES = CLONE_NEWNET
+
     def __init__(self, switch, number, bridge, ipv6=False):
-        super().__init__(lambda: (switch.enter(), call(LIBC.unshare, CLONE_NEWNET)))
+        super().__init__(lambda: (switch.enter(), call(LIBC.unshare, self.NAMESPACES)))
         self.switch, self.bridge, self.address, self.port = switch, bridge, f"fd00:7::{number}" if ipv6 else f"10.7.0.{number}", f"port{number}"
         switch.ip("link", "add", self.port, "type", "veth", "peer", "name", "eth0", "netns", str(self.holder.pid))
         switch.ip("link", "set", self.port, "up")
