@@ -100,8 +100,9 @@ GivenNames given_names(const CLI::App& parsed, const Command& command) {
 
 // Returns the flags that can be the cause of an error about a field of a request.
 GivenNames flags_of_request(const Command& command, const GivenFlags& global) {
-  const std::vector<std::string_view> own = long_names(command.flags);
-  GivenNames names(own.begin(), own.end());
+  GivenNames names;
+  for (const Flag& flag : command.flags)
+    if (!flag.is_hidden() || !flag.texts().empty()) names.insert(long_name(flag.names));
   for (const SettingRow& row : setting_rows())
     if (global.contains(row.key)) names.insert(long_name(row.flags));
   return names;
@@ -282,7 +283,7 @@ class CommandLine {
   std::vector<std::string> known_words(const CLI::App* at) const {
     std::set<std::string> known;
     for (const Command& command : commands_) {
-      if (command.hidden) continue;
+      if (command.is_hidden()) continue;
       if (at == &root_)
         known.emplace(command.noun);
       else if (command.noun == at->get_name() && !command.verb.empty())
@@ -291,11 +292,14 @@ class CommandLine {
     return {known.begin(), known.end()};
   }
 
-  static std::vector<std::string> known_flags(const CLI::App* at) {
+  std::vector<std::string> known_flags(const CLI::App* at) const {
     std::vector<std::string> known;
-    for (; at != nullptr; at = at->get_parent())
-      for (const CLI::Option* option : at->get_options())
+    for (const CLI::App* app = at; app != nullptr; app = app->get_parent())
+      for (const CLI::Option* option : app->get_options())
         for (const std::string& name : option->get_lnames()) known.push_back("--" + name);
+    if (const auto leaf = leaves_.find(at); leaf != leaves_.end())
+      for (const Flag& flag : leaf->second->flags)
+        if (flag.is_hidden()) std::erase(known, long_name(flag.names));
     return known;
   }
 

@@ -35,6 +35,9 @@ struct Flag {
   std::vector<std::string_view> needs = {};
   std::vector<std::string_view> excludes = {};
   bool refuses_zero = false;  // for a number or duration of which 0 stands for an omitted flag
+  std::string_view replaced_by = {};  // as Command::replaced_by
+
+  bool is_hidden() const { return !replaced_by.empty(); }
 
   bool is_argument() const { return !names.starts_with('-'); }
 
@@ -42,6 +45,7 @@ struct Flag {
   Flag needing(std::vector<std::string_view> one_of) const;
   Flag excluding(std::vector<std::string_view> others) const;
   Flag positive() const;
+  Flag formerly_for(std::string_view replacement) const;
 
   // The parsed values of a flag that takes text; none if it was not given.
   std::span<std::string> texts() const;
@@ -66,7 +70,6 @@ struct Command {
   std::function<int(Session&)> run = {};  // returns the exit code
   std::vector<int> exits = {};            // exit codes besides those of every request
   bool takes_node = true;    // false if it applies to the cluster as a whole, and so refuses --node
-  bool hidden = false;       // omitted from help and completion
   bool confirms = false;     // may ask for confirmation, so that --yes applies to it
   bool writes_file = false;  // on this machine, so that --dry-run applies to it
   Prints prints = Prints::table;
@@ -75,6 +78,14 @@ struct Command {
   std::string_view usage_hint = {};  // for a refused flag, instead of the reference to the help
   bool only_observes = false;        // changes no node, although it sends a POST or writes a file
   bool drives_steps = false;         // its change ends with goaktctl, so that --detach cannot apply
+  // It merges the responses of several nodes, although it has no nodes_flag().
+  bool merges_nodes = false;
+  // Makes this a former spelling: it keeps working, but help, completion and hints offer only the
+  // replacement.
+  std::string_view replaced_by = {};
+
+  // Returns true for former spellings, and for the commands that generate files for the build.
+  bool is_hidden() const { return !replaced_by.empty() || noun.starts_with("__"); }
 
   std::string path() const;  // "schedule list"
   // What the command may do, as its other members declare it.

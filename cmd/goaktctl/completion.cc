@@ -5,6 +5,7 @@
 #include "flag_rules.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/grain_id.h"
+#include "node_flag.h"
 #include "output/text.h"
 #include "requests/node_responses.h"
 #include "requests/query.h"
@@ -214,7 +215,7 @@ class Completer {
   Candidates run() {
     parse_words();
     if (!pending_.empty()) {
-      offer(pending_, last_);
+      offer_value(last_);
     } else if (last_.starts_with("-") && !after_dashes_) {
       const auto equals = last_.find('=');
       if (equals != std::string::npos)
@@ -297,8 +298,16 @@ class Completer {
   void offer_value_of(const std::string& name, const std::string& lead, const std::string& begun) {
     take_flag(name);
     if (pending_.empty()) return;
-    offer(pending_, begun);
+    offer_value(begun);
     for (Candidate& each : out_.list) each.value.insert(0, lead);
+  }
+
+  void offer_value(const std::string& begun) {
+    offer(pending_, begun);
+    if (pending_key_ != "node" || !command_ || !takes_several_nodes(*command_)) return;
+    const auto comma = begun.rfind(',');
+    if (comma == std::string::npos) return add("all", "all members of the cluster");
+    for (Candidate& each : out_.list) each.value.insert(0, begun, 0, comma + 1);
   }
 
   void add(std::string_view value, std::string_view description = {}) {
@@ -308,7 +317,7 @@ class Completer {
   void offer_words() {
     std::set<std::string_view> seen;
     for (const Command& command : commands_) {
-      if (command.hidden) continue;
+      if (command.is_hidden()) continue;
       if (!noun_.empty()) {
         if (command.noun == noun_ && !command.verb.empty()) add(command.verb, command.summary);
         continue;
@@ -321,7 +330,7 @@ class Completer {
   void offer_flags() {
     if (command_)
       for (const Flag& flag : command_->flags)
-        if (!flag.is_argument()) add(long_name(flag.names), flag.help);
+        if (!flag.is_argument() && !flag.is_hidden()) add(long_name(flag.names), flag.help);
     for (const SettingRow& row : setting_rows())
       if (!command_ || applies(row, command_->uses())) add(long_name(row.flags), row.help);
     add("--help", "show examples and flags");
@@ -331,7 +340,7 @@ class Completer {
   void offer_argument() {
     std::size_t at = 0;
     for (const Flag& flag : command_->flags) {
-      if (!flag.is_argument()) continue;
+      if (!flag.is_argument() || flag.is_hidden()) continue;
       const bool many = std::holds_alternative<std::vector<std::string>*>(flag.target);
       if (at == arguments_.size() || (many && at < arguments_.size())) {
         if (!flag.completes.empty()) offer(std::string(flag.completes), last_);

@@ -52,8 +52,9 @@ std::optional<int> check_datacenter_flag(const Command& command, const GivenName
   };
   if (std::ranges::count(kCommandsForAll, command.path()) == 0) {
     std::string commands;
-    for (const std::string_view each : kCommandsForAll)
-      commands.append(commands.empty() ? "" : ", ").append(each);
+    for (const Command& each : all_commands())
+      if (!each.is_hidden() && std::ranges::count(kCommandsForAll, each.path()) != 0)
+        commands.append(commands.empty() ? "" : ", ").append(each.path());
     return refuse(command.path() + (command.uses().makes_changes
                                         ? ", which makes changes"
                                         : "; it applies to these commands: " + commands));

@@ -24,7 +24,7 @@ constexpr std::pair<std::string_view, std::string_view> kExclusiveFlags[] = {
     {"--detach", "--wait-timeout"},
     {"--watch", "--require-match"},
     {"--follow", "--require-match"}};
-constexpr std::string_view kCommaSeparatedFlags[] = {"--nodes", "--filter", "--kind", "--type"};
+constexpr std::string_view kCommaSeparatedFlags[] = {"--filter", "--kind", "--type"};
 constexpr std::string_view kTableFlags[] = {"--columns", "--no-headers", "--no-trunc", "--color"};
 constexpr std::string_view kTlsFlags[] = {"--tls", "--cacert",      "--cert",
                                           "--key", "--server-name", "--insecure-skip-verify"};
@@ -56,8 +56,9 @@ Refusal check_value(const Flag& flag) {
   if (flag.refuses_zero && is_zero(flag)) return name + " must be greater than 0";
   for (const std::string& text : flag.texts()) {
     if (lacks_name(flag.completes, text)) return name + " must not be empty after " + text;
-    if (std::ranges::count(kCommaSeparatedFlags, name) != 0 && has_empty_item(text))
-      return name + " has an empty item";
+    const bool is_list =
+        flag.completes == "@node" || std::ranges::count(kCommaSeparatedFlags, name) != 0;
+    if (is_list && has_empty_item(text)) return name + " has an empty item";
   }
   return std::nullopt;
 }

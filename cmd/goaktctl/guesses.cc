@@ -23,8 +23,10 @@ constexpr Guess kGuesses[] = {
     {"list|ps", "|actors", "ls"},
     {"node|nodes|member", "|list|ls|get|show|status|info|describe", "members"},
     {"cluster|list", "nodes|list|ls", "members"},
-    {"status|info|cluster-info", "*", "cluster status"},
-    {"cluster", "info", "cluster status"},
+    {"status|info|cluster-info", "*", "cluster check --summary"},
+    {"cluster", "info", "cluster check --summary"},
+    {"leave", "*", "drain NODE --leave"},
+    {"where", "*", "get"},
     {"cluster", "health", "cluster check"},
     {"undrain", "*", "uncordon"},
     {"doctor", "*", "cluster check"},
@@ -89,7 +91,7 @@ std::string commands_meant_by(std::string_view first, std::string_view second,
   std::string meant;
   int best = 1;
   for (const Command& command : commands) {
-    const int fit = command.hidden ? 0 : fit_of(first, second, command);
+    const int fit = command.is_hidden() ? 0 : fit_of(first, second, command);
     if (fit < best) continue;
     if (fit > best) meant.clear();
     best = fit;

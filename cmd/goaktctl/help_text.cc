@@ -6,6 +6,9 @@
 #include "settings.h"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
+#include <utility>
 
 namespace goaktctl {
 
@@ -18,6 +21,9 @@ constexpr const char* kSynopsis = "[global flags] COMMAND [SUBCOMMAND] [ARGUMENT
 constexpr const char* kGlobalFlagRule =
     "Global flags are accepted at any position of the command line. A command refuses a flag that\n"
     "would have no effect on it, but never an environment variable or a setting of the context.\n";
+
+constexpr const char* kNodeRule =
+    "A NODE is its name, node/NAME, its id, the IP:PORT of its remoting, leader or self.\n";
 
 // A line of the top-level help: related commands. Without them, it is a heading.
 struct TaskLine {
@@ -61,6 +67,7 @@ const char* value_word(const Flag& flag) {
   if (std::holds_alternative<std::int64_t*>(flag.target)) return " N";
   if (std::holds_alternative<std::chrono::milliseconds*>(flag.target)) return " DURATION";
   if (flag.completes == "@file") return " FILE";
+  if (flag.completes == "@node") return " NODE";
   return " TEXT";
 }
 
@@ -74,7 +81,7 @@ const char* value_word(const SettingRow& row) {
     case SettingKind::duration:
       return " DURATION";
     default:
-      return " TEXT";
+      return std::string_view(row.completes) == "@node" ? " NODE" : " TEXT";
   }
 }
 
@@ -120,10 +127,24 @@ std::string argument_word(const Flag& flag) {
   return flag.required ? word : "[" + word + "]";
 }
 
-std::string usage_of(const Command& command) {
+// The flags and arguments to document. The global flag --node takes the place of those that it has
+// replaced, because their help says which nodes the command covers by default.
+std::vector<Flag> listed_flags(const Command& command) {
+  static std::string no_default;
+  std::vector<Flag> listed;
+  std::string_view about_node = command.merges_nodes ? "comma-separated nodes, or all" : "";
+  for (const Flag& flag : command.flags) {
+    if (!flag.is_hidden()) listed.push_back(flag);
+    if (flag.replaced_by == "--node") about_node = flag.help;
+  }
+  if (!about_node.empty()) listed.push_back({"-n,--node", &no_default, about_node, false, "@node"});
+  return listed;
+}
+
+std::string usage_of(const Command& command, const std::vector<Flag>& flags) {
   std::string text = "goaktctl " + command.path();
   bool has_flags = false;
-  for (const Flag& flag : command.flags) {
+  for (const Flag& flag : flags) {
     if (flag.is_argument())
       text += " " + argument_word(flag);
     else
@@ -186,7 +207,7 @@ std::string exit_list(const Command& command) {
 std::vector<std::string> nouns_of(const std::vector<Command>& commands) {
   std::vector<std::string> nouns;
   for (const Command& command : commands)
-    if (!command.hidden && !command.verb.empty() &&
+    if (!command.is_hidden() && !command.verb.empty() &&
         std::find(nouns.begin(), nouns.end(), command.noun) == nouns.end())
       nouns.emplace_back(command.noun);
   return nouns;
@@ -215,9 +236,11 @@ std::string cell(std::string_view text) {
 }
 
 std::string command_roff(const Command& command) {
-  std::string text = ".SS " + roff(usage_of(command)) + "\n" + roff(command.summary) + ".\n";
+  const std::vector<Flag> listed = listed_flags(command);
+  std::string text =
+      ".SS " + roff(usage_of(command, listed)) + "\n" + roff(command.summary) + ".\n";
   if (!command.http.empty()) text += ".br\nAdmin API: " + roff(command.http) + "\n";
-  for (const Flag& flag : command.flags)
+  for (const Flag& flag : listed)
     text += ".TP\n\\fB" + roff(flag_left(flag)) + "\\fR\n" + roff(help_of(flag)) + "\n";
   if (!command.examples.empty()) {
     text += ".PP\n.nf\n";
@@ -242,29 +265,77 @@ std::string exits_roff() {
   return text;
 }
 
+std::string flag_table(const std::vector<Flag>& flags) {
+  if (flags.empty()) return "";
+  std::string text = "\n| flag or argument | description |\n|---|---|\n";
+  for (const Flag& flag : flags)
+    text += "| `" + cell(flag_left(flag)) + "` | " + cell(help_of(flag)) + " |\n";
+  return text;
+}
+
+std::string command_markdown(const Command& command) {
+  const std::vector<Flag> listed = listed_flags(command);
+  std::string text = "\n### " + command.path() + "\n\n" + std::string(command.summary) +
+                     ".\n\n    " + usage_of(command, listed) + "\n\n";
+  if (!command.http.empty()) text += "Admin API: `" + std::string(command.http) + "`. ";
+  text += "Exit codes: " + exit_list(command) + ".\n" + flag_table(listed);
+  if (!command.examples.empty()) text += "\n";
+  for (const std::string_view example : command.examples)
+    text.append("    ").append(example).append("\n");
+  return text;
+}
+
+std::string former_spellings_table(const std::vector<Command>& commands) {
+  // The commands that have it, for each former flag or argument and its replacement.
+  std::map<std::pair<std::string, std::string_view>, std::string> flags;
+  std::string text = "| former spelling | replacement |\n|---|---|\n";
+  const auto add_row = [&](const std::string& former, std::string_view replacement) {
+    text.append("| The ").append(former).append(" | `").append(replacement).append("` |\n");
+  };
+  for (const Command& command : commands) {
+    const std::string path = "`" + command.path() + "`";
+    if (!command.replaced_by.empty()) add_row("command " + path, command.replaced_by);
+    for (const Flag& flag : command.flags) {
+      if (!flag.is_hidden()) continue;
+      const std::string name =
+          (flag.is_argument() ? "argument `" : "flag `") + std::string(flag.names) + "`";
+      std::string& paths = flags[{name, flag.replaced_by}];
+      paths += (paths.empty() ? " of " : ", ") + path;
+    }
+  }
+  for (const auto& [flag, paths] : flags) add_row(flag.first + paths, flag.second);
+  return text;
+}
+
 }  // namespace
 
 std::string command_help(const Command& command) {
   std::string examples, arguments, flags;
   for (const std::string_view example : command.examples)
     examples.append("  ").append(example).append("\n");
-  for (const Flag& flag : command.flags)
+  const std::vector<Flag> listed = listed_flags(command);
+  for (const Flag& flag : listed)
     (flag.is_argument() ? arguments : flags) +=
         "  " + padded(flag_left(flag)) + help_of(flag) + "\n";
   for (const SettingRow& row : setting_rows())
     if (controls(row, command)) flags += global_flag_line(row);
-  std::string text = std::string(command.summary) + "\n\nUsage:\n  " + usage_of(command) + "\n";
+  std::string text = std::string(command.summary) + "\n";
+  if (!command.replaced_by.empty())
+    text.append("\nThis is a former spelling of: ").append(command.replaced_by).append("\n");
+  text += "\nUsage:\n  " + usage_of(command, listed) + "\n";
   if (!examples.empty()) text += "\nExamples:\n" + examples;
   if (!arguments.empty()) text += "\nArguments:\n" + arguments;
   if (!flags.empty()) text += "\nFlags:\n" + flags;
   text += "\n";
+  if (std::ranges::count(listed, std::string_view("@node"), &Flag::completes) != 0)
+    text += kNodeRule;
   if (!command.http.empty()) text += "Admin API: " + std::string(command.http) + "\n";
   return text + "Exit codes: " + exit_list(command) + "; see \"goaktctl help exit-codes\"\n" +
          "Global flags, such as --endpoint and --output: see \"goaktctl help flags\"\n";
 }
 
 std::string global_flags_help() {
-  std::string text = kGlobalFlagRule;
+  std::string text = std::string(kGlobalFlagRule) + kNodeRule;
   for (const std::string_view group : {"Connection", "Output", "Execution"}) {
     text.append("\n").append(group).append(":\n");
     for (const SettingRow& row : setting_rows())
@@ -277,7 +348,7 @@ std::string noun_help(const std::string& noun, const std::vector<Command>& comma
   std::string text = std::string(about_noun(noun)) + "\n\nUsage:\n  goaktctl " + noun +
                      " SUBCOMMAND\n\nSubcommands:\n";
   for (const Command& command : commands) {
-    if (command.noun != noun || command.hidden || command.verb.empty()) continue;
+    if (command.noun != noun || command.is_hidden() || command.verb.empty()) continue;
     text += "  " + padded(std::string(command.verb), 20) + std::string(command.summary) + "\n";
   }
   return text + "\nRun \"goaktctl " + noun +
@@ -302,7 +373,7 @@ std::string reference_markdown(const std::vector<Command>& commands) {
       "Generated by `goaktctl __docs`; a test fails if this page is outdated. For an introduction, "
       "see the\n[guide](operations/goaktctl-guide.md).\n\n"
       "## Global flags\n\n" +
-      std::string(kGlobalFlagRule) +
+      std::string(kGlobalFlagRule) + kNodeRule +
       "\n| flag | environment variable | default | description |\n|---|---|---|---|\n";
   for (const SettingRow& row : setting_rows())
     text += "| `" + cell(std::string(row.flags) + value_word(row)) + "` | " +
@@ -312,22 +383,26 @@ std::string reference_markdown(const std::vector<Command>& commands) {
   for (const ExitRow& row : kExits)
     text += "| " + std::to_string(row.code) + " | " + row.word + " | " + row.when + " |\n";
   text += "\n## Commands\n";
+  for (const Command& command : commands)
+    if (!command.is_hidden()) text += command_markdown(command);
+  return text +
+         "\n## Former spellings\n\nThese spellings keep their own flags, JSON and exit codes in "
+         "all "
+         "releases of 3.x, but help and\ncompletion no longer offer them.\n\n" +
+         former_spellings_table(commands);
+}
+
+std::string former_markdown(const std::vector<Command>& commands) {
+  std::string text =
+      "# Former spellings of goaktctl\n\nGenerated by `goaktctl __docs --former`; a test "
+      "fails if this file is outdated.\n";
   for (const Command& command : commands) {
-    if (command.hidden) continue;
-    text += "\n### " + command.path() + "\n\n" + std::string(command.summary) + ".\n\n    " +
-            usage_of(command) + "\n\n";
-    if (!command.http.empty()) text += "Admin API: `" + std::string(command.http) + "`. ";
-    text += "Exit codes: " + exit_list(command) + ".\n";
-    if (!command.flags.empty()) {
-      text += "\n| flag or argument | description |\n|---|---|\n";
-      for (const Flag& flag : command.flags)
-        text += "| `" + cell(flag_left(flag)) + "` | " + cell(help_of(flag)) + " |\n";
-    }
-    if (!command.examples.empty()) {
-      text += "\n";
-      for (const std::string_view example : command.examples)
-        text.append("    ").append(example).append("\n");
-    }
+    if (!command.replaced_by.empty()) text += command_markdown(command);
+    std::vector<Flag> former;
+    std::ranges::copy_if(command.flags, std::back_inserter(former), &Flag::is_hidden);
+    if (!former.empty())
+      text += "\n### " + command.path() + "\n\n    " + usage_of(command, command.flags) + "\n" +
+              flag_table(former);
   }
   return text;
 }
@@ -335,7 +410,7 @@ std::string reference_markdown(const std::vector<Command>& commands) {
 std::vector<std::string> man_nouns(const std::vector<Command>& commands) {
   std::vector<std::string> nouns = nouns_of(commands);
   for (const Command& command : commands)
-    if (!command.hidden && command.verb.empty()) nouns.emplace_back(command.noun);
+    if (!command.is_hidden() && command.verb.empty()) nouns.emplace_back(command.noun);
   return nouns;
 }
 
@@ -350,7 +425,7 @@ std::string man_page(const std::vector<Command>& commands) {
   for (const std::string& noun : man_nouns(commands))
     text +=
         ".TP\n\\fBgoaktctl\\-" + roff(noun) + "\\fR(1)\n" + roff(summary_of(noun, commands)) + "\n";
-  text += ".SH GLOBAL FLAGS\n";
+  text += ".SH GLOBAL FLAGS\n" + roff(kNodeRule);
   for (const SettingRow& row : setting_rows())
     text += ".TP\n\\fB" + roff(std::string(row.flags) + value_word(row)) + "\\fR\n" +
             roff(row.help + default_note(row)) + "\n";
@@ -363,7 +438,7 @@ std::string man_page(const std::string& word, const std::vector<Command>& comman
                      " 1\n.SH NAME\ngoaktctl\\-" + roff(word) + " \\- " +
                      roff(summary_of(word, commands)) + "\n.SH COMMANDS\n";
   for (const Command& command : commands)
-    if (!command.hidden && command.noun == word) text += command_roff(command);
+    if (!command.is_hidden() && command.noun == word) text += command_roff(command);
   return text + exits_roff() + ".SH SEE ALSO\n\\fBgoaktctl\\fR(1)\n";
 }
 

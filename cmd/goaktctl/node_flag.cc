@@ -20,11 +20,16 @@ bool has_several_nodes(const goakt::admin::Endpoints& endpoints) {
 }
 
 bool names_self(const Flag& flag) {
-  if (flag.completes != "@node") return false;
-  for (const std::string& list : flag.texts())
-    for (const std::string& node : split_commas(list))
-      if (plain_id("node", node) == "self") return true;
-  return false;
+  return flag.completes == "@node" && std::ranges::count(flag.texts(), std::string("self")) != 0;
+}
+
+// Returns the variable of the command's nodes_flag(), or null if it has none.
+std::vector<std::string>* node_list_of(const Command& command) {
+  for (const Flag& flag : command.flags)
+    if (auto* const* list = std::get_if<std::vector<std::string>*>(&flag.target);
+        list && flag.replaced_by == "--node")
+      return *list;
+  return nullptr;
 }
 
 bool is_node_argument(const Flag& flag) {
@@ -41,6 +46,10 @@ bool determines_node(const Flag& flag) {
 
 }  // namespace
 
+bool takes_several_nodes(const Command& command) {
+  return command.merges_nodes || node_list_of(command) != nullptr;
+}
+
 std::optional<int> apply_node_flag(const Command& command, Session& session) {
   const std::string with = "with " + command.path();
   if (command.http.empty()) return session.refuse_node(with + ", which sends no request");
@@ -50,6 +59,13 @@ std::optional<int> apply_node_flag(const Command& command, Session& session) {
                                  ", which determines the node itself");
   if (!command.takes_node)
     return session.refuse_node(with + ", which applies to the whole cluster");
+  if (const std::string node = session.node(); node == "all" || node.find(',') != node.npos) {
+    // Also for a value from the environment: without it, the command would act on another node.
+    if (!takes_several_nodes(command))
+      return session.usage("--node must be a single node " + with + ", not " + in_quotes(node));
+    if (auto* const list = node_list_of(command)) *list = {session.take_node()};
+    return std::nullopt;
+  }
   for (const Flag& flag : command.flags)
     if (is_node_argument(flag) && !flag.excludes_node)
       *std::get<std::string*>(flag.target) = session.take_node();

@@ -49,9 +49,8 @@ std::vector<SettingRow> make_rows() {
        "send the token also to http:// endpoints on other machines (insecure)", "Connection", "",
        true},
       {"-n,--node", "node", "GOAKTCTL_NODE", text, "",
-       "only this node: its name, the IP:PORT of its remoting, leader or self; commands to which "
-       "it "
-       "cannot apply refuse it",
+       "only this node; commands that merge the responses of nodes also take a comma-separated "
+       "list, or all",
        "Connection", "@node", true},
       {"--dc", "dc", "GOAKTCTL_DC", text, "",
        "run the command in this datacenter: its name or id, or all for commands that only read",
@@ -249,7 +248,7 @@ std::optional<std::string> Settings::error() const {
         return source_of(row, setting.origin) + " must not be empty";
       if (is_selector(key) && row.kind != SettingKind::list && value != setting.values.back())
         return source_of(row, setting.origin) + " has several values";
-      if ((key == "endpoints" || key == "columns") && has_empty_item(value))
+      if ((key == "endpoints" || key == "columns" || key == "node") && has_empty_item(value))
         return source_of(row, setting.origin) + " has an empty item";
       if (key == "request-id" &&
           std::ranges::any_of(value, [](char c) { return c < ' ' || c > '~'; }))

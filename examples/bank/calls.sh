@@ -27,7 +27,7 @@ curl=(curl -q --silent --fail --noproxy '*' --oauth2-bearer "$token")
 show goaktctl placement pin bank.account/alice n2
 open_account alice 100
 open_account bob 0
-expect "the node of the account" "$(goaktctl cluster where bank.account/alice --jq '.items[].node')" n2
+expect "the node of the account" "$(goaktctl get bank.account/alice --jq .node)" n2
 
 say "Pay through n2, kill n2, and retry the call at n1 with the same key"
 pay 2 payment-1

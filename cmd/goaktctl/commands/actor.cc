@@ -106,7 +106,22 @@ Command actor_list_command() {
   };
 }
 
-// Gets an actor. If there is none, the error says what the events of the members know of its end.
+// Returns the nodes on which the members find the name, separated by commas. A request for an actor
+// follows only the registry, which a cluster may lack, and which has no short names of children.
+std::string nodes_that_run(Session& session, const std::string& name) {
+  if (!session.node().empty() || is_actor_address(name)) return {};
+  Query lookup("/v1/partitions/lookup");
+  const auto places =
+      Session::parse(session.client().get(lookup.add("actor", plain_name(name)).target()));
+  std::string nodes;
+  if (places)
+    for (const Json& place : places->items("items"))
+      if (place.text("source") == "live") nodes += (nodes.empty() ? "" : ", ") + place.text("node");
+  return nodes;
+}
+
+// Gets an actor. If there is none, the error names the nodes that have an actor of that name, or
+// says what the events of the members know of its end.
 std::optional<Json> fetch_actor(Session& session, const std::string& name, int& exit) {
   auto answer = session.client().get(session.with_node(actor_target(name)));
   if (answer || answer.error().code != "actor-not-found")
@@ -116,7 +131,12 @@ std::optional<Json> fetch_actor(Session& session, const std::string& name, int& 
   const auto histories =
       try_nodes(session, std::move(events), {session.node().empty() ? "all" : session.node()});
   goakt::admin::CallFailure failure = std::move(answer).error();
-  if (const std::string end = histories ? describe_end(histories->documents) : ""; !end.empty()) {
+  if (const std::string nodes = nodes_that_run(session, name); !nodes.empty()) {
+    Json problem = Json::parse(failure.document).value_or(Json::object());
+    problem.set("hint", "an actor of that name runs on " + nodes + "; choose the node with --node");
+    failure = goakt::admin::CallFailure::from_answer(failure.status, problem.dump());
+  } else if (const std::string end = histories ? describe_end(histories->documents) : "";
+             !end.empty()) {
     Json problem = Json::parse(failure.document).value_or(Json::object());
     problem.set("detail", end)
         .set("hint", "see its history with: goaktctl events --actor " +
@@ -166,9 +186,10 @@ Command actor_get_command() {
   auto o = std::make_shared<Options>();
   return {
       .noun = "get",
-      .summary = "Show an actor, or a grain if it is active",
+      .summary = "Show an actor or an active grain, and the node on which it runs",
       .http = "GET /v1/actors/{name}, GET /v1/grains/{kind}/{name}",
       .examples = {"goaktctl get order-7", "goaktctl get order-7 -o json",
+                   "goaktctl get order-7 --jq .node",
                    "goaktctl get orders/order-7 --jq .metrics.mailbox", "goaktctl get order-7 -w",
                    "goaktctl get cart/4711"},
       .flags = {receiver_argument(o->name),

@@ -49,61 +49,6 @@ std::string check_text(const Json& check) {
   return text;
 }
 
-// Prints the result of the checks. The exit code tells whether the cluster is healthy.
-Command cluster_check_command() {
-  struct Options {
-    std::int64_t members = 0;
-    bool no_drains = false;
-    std::chrono::milliseconds settled{0};
-    std::string dead_letters;
-    std::string fail_on = "critical";
-  };
-
-  auto o = std::make_shared<Options>();
-  return {
-      .noun = "cluster",
-      .verb = "check",
-      .summary = "Check the health of the cluster; exits with 11 if a finding is critical",
-      .http = "GET /v1/cluster/check",
-      .examples = {"goaktctl cluster check", "goaktctl cluster check --min-members 3 --settled 10s",
-                   "goaktctl cluster check --fail-on warning"},
-      .flags = {{"--fail-on", &o->fail_on,
-                 "lowest severity that fails the check: critical or warning", false,
-                 "critical|warning"},
-                {"--min-members", &o->members, "minimum number of members"},
-                {"--no-drains", &o->no_drains, "fail if a node is being drained"},
-                {"--settled", &o->settled,
-                 "time for which no member may have joined, left or failed"},
-                {"--max-dead-letters-rate", &o->dead_letters,
-                 "maximum number of dead letters per second"}},
-      .run = [o](Session& session) -> int {
-        if (o->fail_on != "critical" && o->fail_on != "warning")
-          return session.usage("--fail-on must be critical or warning, not " +
-                               printable(o->fail_on));
-        Query query("/v1/cluster/check");
-        if (o->members > 0) query.add("minMembers", o->members);
-        query.add_switch("noDrains", o->no_drains);
-        if (o->settled.count() > 0) query.add("settledMs", o->settled.count());
-        query.add("maxDeadLettersRate", o->dead_letters);
-        // Each member needs up to four seconds to find out which others do not respond.
-        session.client().set_timeout(
-            std::max(session.settings().duration("timeout"), std::chrono::milliseconds(6'000)));
-        int exit = Exit::ok;
-        const auto answer = session.get(query.target(), exit);
-        if (!answer) return exit;
-        if (session.out().is_plain_table())
-          session.out().raw(check_text(*answer));
-        else
-          session.out().document(*answer);
-        const bool passes = o->fail_on == "warning" ? answer->items("findings").empty()
-                                                    : answer->is_true("healthy");
-        return passes ? Exit::ok : Exit::unhealthy;
-      },
-      .exits = {Exit::unhealthy, Exit::unsupported},
-      .prints = Prints::document,
-  };
-}
-
 // Lines for people: "members:  3 active, 1 failed".
 std::string status_text(const Json& cluster) {
   std::string members;
@@ -135,6 +80,73 @@ std::string status_text(const Json& cluster) {
   return text;
 }
 
+// Prints the result of the checks. The exit code tells whether the cluster is healthy.
+Command cluster_check_command() {
+  struct Options {
+    std::int64_t members = 0;
+    bool no_drains = false;
+    bool summary = false;
+    std::chrono::milliseconds settled{0};
+    std::string dead_letters;
+    std::string fail_on = "critical";
+  };
+
+  auto o = std::make_shared<Options>();
+  return {
+      .noun = "cluster",
+      .verb = "check",
+      .summary = "Check the health of the cluster; exits with 11 if a finding is critical",
+      .http = "GET /v1/cluster/check, GET /v1/cluster",
+      .examples = {"goaktctl cluster check", "goaktctl cluster check --min-members 3 --settled 10s",
+                   "goaktctl cluster check --fail-on warning", "goaktctl cluster check --summary"},
+      .flags = {{"--summary", &o->summary,
+                 "also show the readiness, leader, members, quorum and store lease as the node "
+                 "sees them"},
+                {"--fail-on", &o->fail_on,
+                 "lowest severity that fails the check: critical or warning", false,
+                 "critical|warning"},
+                {"--min-members", &o->members, "minimum number of members"},
+                {"--no-drains", &o->no_drains, "fail if a node is being drained"},
+                {"--settled", &o->settled,
+                 "time for which no member may have joined, left or failed"},
+                {"--max-dead-letters-rate", &o->dead_letters,
+                 "maximum number of dead letters per second"}},
+      .run = [o](Session& session) -> int {
+        if (o->fail_on != "critical" && o->fail_on != "warning")
+          return session.usage("--fail-on must be critical or warning, not " +
+                               printable(o->fail_on));
+        Query query("/v1/cluster/check");
+        if (o->members > 0) query.add("minMembers", o->members);
+        query.add_switch("noDrains", o->no_drains);
+        if (o->settled.count() > 0) query.add("settledMs", o->settled.count());
+        query.add("maxDeadLettersRate", o->dead_letters);
+        int exit = Exit::ok;
+        const auto cluster = o->summary ? session.get("/v1/cluster", exit) : std::nullopt;
+        if (o->summary && !cluster) return exit;
+        // The summary comes first, because it is needed most when the check itself times out.
+        if (cluster && session.out().is_plain_table()) {
+          session.out().raw(status_text(*cluster) + "\n");
+          if (!session.out().flush()) return Exit::broken_pipe;
+        }
+        // Each member needs up to four seconds to find out which others do not respond.
+        session.client().set_timeout(
+            std::max(session.settings().duration("timeout"), std::chrono::milliseconds(6'000)));
+        auto answer = session.get(query.target(), exit);
+        if (!answer) return exit;
+        if (cluster) answer->set("cluster", *cluster);
+        if (session.out().is_plain_table())
+          session.out().raw(check_text(*answer));
+        else
+          session.out().document(*answer);
+        const bool passes = o->fail_on == "warning" ? answer->items("findings").empty()
+                                                    : answer->is_true("healthy");
+        return passes ? Exit::ok : Exit::unhealthy;
+      },
+      .exits = {Exit::unhealthy, Exit::unsupported},
+      .prints = Prints::document,
+  };
+}
+
 Command status_command() {
   return {
       .noun = "cluster",
@@ -154,6 +166,7 @@ Command status_command() {
       },
       .exits = {Exit::unsupported},
       .prints = Prints::document,
+      .replaced_by = "goaktctl cluster check --summary",
   };
 }
 
@@ -220,6 +233,7 @@ Command where_command() {
       },
       .exits = {Exit::not_found, Exit::unsupported},
       .takes_node = false,
+      .replaced_by = "goaktctl get NAME",
   };
 }
 
@@ -259,6 +273,7 @@ Command partitions_command() {
         return exit;
       },
       .exits = {Exit::partial, Exit::unsupported},
+      .merges_nodes = true,
   };
 }
 

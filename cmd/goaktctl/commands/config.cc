@@ -29,6 +29,12 @@ struct CheckOptions {
   bool elsewhere = false;
 };
 
+// It also receives the value of --node, if that is a single node.
+Flag former_node_argument(std::string& id) {
+  return Flag{"NODE", &id, "the node (default: the node of the endpoint)", false, "@node"}
+      .formerly_for("--node");
+}
+
 std::string config_target(const std::string& id, std::string_view rest) {
   return item_target("/v1/nodes", id.empty() ? "self" : id, rest);
 }
@@ -166,8 +172,9 @@ std::vector<Command> config_commands() {
           .verb = "show",
           .summary = "Show the effective configuration of a node; secrets are masked",
           .http = "GET /v1/nodes/{node}/config",
-          .examples = {"goaktctl config show --changed", "goaktctl config show --origin -o json"},
-          .flags = {{"NODE", &show->id, "name of the node, or self", false, "@node"},
+          .examples = {"goaktctl config show --changed",
+                       "goaktctl config show --node n2 --origin -o json"},
+          .flags = {former_node_argument(show->id),
                     {"--origin", &show->origin, "show the origin of each value"},
                     {"--changed", &show->changed, "only settings that differ from their defaults"}},
           .run = [show](Session& session) -> int { return print_config(session, *show); },
@@ -178,8 +185,8 @@ std::vector<Command> config_commands() {
           .verb = "reload",
           .summary = "Reload the configuration of a node",
           .http = "POST /v1/nodes/{node}/reload",
-          .examples = {"goaktctl config reload", "goaktctl config reload --nodes all"},
-          .flags = {{"NODE", &reload->id, "name of the node, or self", false, "@node"},
+          .examples = {"goaktctl config reload", "goaktctl config reload --node all"},
+          .flags = {former_node_argument(reload->id),
                     nodes_flag(reload->nodes, DefaultNodes::endpoint)},
           .run = [reload](Session& session) -> int {
             if (reload->nodes.empty()) return reload_config(session, reload->id);

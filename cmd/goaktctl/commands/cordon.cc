@@ -55,7 +55,7 @@ Command with_nodes(Command command, const char* path) {
   };
 
   auto o = std::make_shared<Options>();
-  command.flags = {{"NODE", &o->names, "names of nodes, or self", true, "@node"},
+  command.flags = {{"NODE", &o->names, "the nodes", true, "@node"},
                    {"--reason", &o->reason, "reason, shown to other operators"}};
   command.run = [o, path](Session& session) -> int {
     Json body = Json::object();

@@ -31,7 +31,7 @@ Command data_list_command() {
       .verb = "list",
       .summary = "List the keys of replicated data; copies with the same hash have converged",
       .http = "GET /v1/data",
-      .examples = {"goaktctl data list", "goaktctl data list online --nodes all"},
+      .examples = {"goaktctl data list", "goaktctl data list online --node all"},
       .flags = with_list_flags({{"PREFIX", prefix.get(), "only keys that begin with this text"},
                                 nodes_flag(paging->nodes, DefaultNodes::endpoint)},
                                *paging),

@@ -98,9 +98,7 @@ struct DebugOptions {
 // failed.
 std::optional<std::vector<std::string>> nodes_of(Session& session, const DebugOptions& o,
                                                  int& exit) {
-  std::vector<std::string> wanted;
-  for (const std::string& list : o.nodes)
-    for (const std::string& id : split_commas(list)) wanted.emplace_back(plain_id("node", id));
+  std::vector<std::string> wanted = o.nodes;
   if (wanted.empty()) wanted.emplace_back("self");
   std::vector<std::string> ids;
   for (const std::string& id : wanted) {
@@ -230,7 +228,7 @@ std::vector<Command> debug_commands() {
           .http = "GET of config, tree, top, metrics, events, dead letters, logs, stacks",
           .examples = {"goaktctl debug bundle",
                        "goaktctl debug bundle -f /tmp/node.tar.zst --no-logs",
-                       "goaktctl debug bundle --nodes all --since 1h"},
+                       "goaktctl debug bundle --node all --since 1h"},
           .flags =
               {{"-f,--file", &o->file, "path of the archive (default: goakt-debug-TIME.tar.zst)",
                 false, "@file"},

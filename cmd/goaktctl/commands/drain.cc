@@ -21,16 +21,15 @@ namespace goaktctl {
 
 namespace {
 
-const RequestPart kNodeArgument{"NODE", "node", As::path, "name of the node, or self", "@node"};
+const RequestPart kNodeArgument{"NODE", "node", As::path, "the node to drain", "@node"};
 const RequestPart kReason{"--reason", "reason", As::text, "reason, shown to other operators"};
 const RequestPart kRequireLossless{"--require-lossless", "requireLossless", As::on,
                                    kRequireLosslessHelp};
 
 // A drain is an operation: finds the one that runs for the node and cancels it.
-int cancel_drain(Session& session, const std::string& id) {
+int cancel_drain(Session& session, const std::string& node) {
   int exit = Exit::ok;
   if (!session.get("/v1/cluster", exit)) return exit;  // reports that the node is not clustered
-  const std::string node(plain_id("node", id));
   Query query("/v1/operations?type=node.drain&running=true");
   const auto list = session.get(query.add("node", node).target(), exit);
   if (!list) return exit;
@@ -48,6 +47,38 @@ int cancel_drain(Session& session, const std::string& id) {
   return exit;
 }
 
+template <class Value>
+Value* target_of(const Command& command, std::string_view name) {
+  return std::get<Value*>(std::ranges::find(command.flags, name, &Flag::names)->target);
+}
+
+// Adds --no-move to `drain`. The admin API has a separate route for leaving without a drain.
+void add_no_move_flag(Command& drain) {
+  auto skips_moves = std::make_shared<bool>();
+  drain.flags.push_back(Flag{"--no-move", skips_moves.get(),
+                             "with --leave: leave at once, without moving actors first"}
+                            .needing({"--leave"})
+                            .excluding({"--deadline", "--actor-grace", "--concurrency", "--to",
+                                        "--keep-cordoned", "--force"}));
+  drain.http = "POST /v1/nodes/{node}/drain, POST /v1/nodes/{node}/leave";
+  drain.run = [skips_moves, node = target_of<std::string>(drain, "NODE"),
+               reason = target_of<std::string>(drain, "--reason"),
+               leaves = target_of<bool>(drain, "--leave"),
+               is_lossless = target_of<bool>(drain, "--require-lossless"),
+               start = std::move(drain.run)](Session& session) -> int {
+    if (!*skips_moves) return start(session);
+    if (!*leaves) return session.usage("--no-move requires --leave");
+    Json body = Json::object();
+    if (!reason->empty()) body["reason"] = *reason;
+    body["drain"] = false;
+    if (*is_lossless) body["requireLossless"] = true;
+    const std::string target = item_target("/v1/nodes", *node, "/leave");
+    if (const auto exit = session.confirm_moves("leave " + *node, *node, target, body.dump()))
+      return *exit;
+    return start_operation(session, target, body);
+  };
+}
+
 // Adds --cancel as an alternative to all other flags of `drain`.
 void add_cancel_flag(Command& drain) {
   auto cancels = std::make_shared<bool>();
@@ -59,7 +90,7 @@ void add_cancel_flag(Command& drain) {
        "cancel the drain of the node; actors that have moved stay where they are"});
   drain.adjust = [cancels](Uses& uses) { uses.detaches = !*cancels; };
   drain.examples.emplace_back("goaktctl drain n2 --cancel");
-  drain.run = [cancels, node = std::get<std::string*>(drain.flags.front().target),
+  drain.run = [cancels, node = target_of<std::string>(drain, "NODE"),
                start = std::move(drain.run)](Session& session) -> int {
     return *cancels ? cancel_drain(session, *node) : start(session);
   };
@@ -118,6 +149,7 @@ std::vector<Command> drain_commands() {
           .moves = true,
           .exits = {Exit::not_found, Exit::conflict, Exit::wait_timeout, Exit::impossible,
                     Exit::partial},
+          .replaced_by = "goaktctl drain NODE --leave [--no-move]",
       },
       {
           .noun = "node",
@@ -126,12 +158,14 @@ std::vector<Command> drain_commands() {
           .method = "POST",
           .path = "/v1/nodes/{node}/forget",
           .example = "goaktctl node forget node-c",
-          .parts = {{"NODE", "node", As::path, "name or id of the failed node", "@node"}},
+          .parts = {{"NODE", "node", As::path, "the failed node", "@node"}},
           .prints = "node",
           .exits = {Exit::not_found, Exit::conflict},
       },
   });
-  add_cancel_flag(*std::ranges::find(commands, std::string_view("drain"), &Command::noun));
+  Command& drain = *std::ranges::find(commands, std::string_view("drain"), &Command::noun);
+  add_no_move_flag(drain);
+  add_cancel_flag(drain);
   return commands;
 }
 

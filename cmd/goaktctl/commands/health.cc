@@ -71,7 +71,7 @@ std::vector<Command> health_commands() {
       .noun = "health",
       .summary = "Check the health of a node; exits with 11 if it is unhealthy",
       .http = "GET /readyz",
-      .examples = {"goaktctl health", "goaktctl health --live", "goaktctl health --nodes all"},
+      .examples = {"goaktctl health", "goaktctl health --live", "goaktctl health --node all"},
       .flags = {{"--live", &o->live, "liveness: the process responds"},
                 {"--ready", &o->ready, "readiness: the node accepts work (default)"},
                 {"--startup", &o->startup, "startup: the node has finished starting"},

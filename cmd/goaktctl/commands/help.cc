@@ -120,7 +120,7 @@ int print_help(Session& session, const std::vector<std::string>& words) {
       session.out().raw(command_help(command));
       return Exit::ok;
     }
-    known.emplace_back(command.noun);
+    if (!command.is_hidden()) known.emplace_back(command.noun);
   }
   if (std::find(known.begin(), known.end(), words[0]) != known.end()) {
     session.out().raw(noun_help(words[0], commands));
@@ -160,6 +160,7 @@ int write_man(Session& session, const std::string& folder) {
 std::vector<Command> help_commands() {
   auto words = std::make_shared<std::vector<std::string>>();
   auto folder = std::make_shared<std::string>();
+  auto former = std::make_shared<bool>();
   Command man = {
       .noun = "__man",
       .summary = "Write the man pages",
@@ -170,13 +171,13 @@ std::vector<Command> help_commands() {
   Command docs = {
       .noun = "__docs",
       .summary = "Write docs/reference/goaktctl.md",
-      .run = [](Session& session) -> int {
-        session.out().raw(reference_markdown(all_commands()));
+      .flags = {{"--former", former.get(), "write tests/compatibility/goaktctl-former.md instead"}},
+      .run = [former](Session& session) -> int {
+        session.out().raw((*former ? former_markdown : reference_markdown)(all_commands()));
         return Exit::ok;
       },
       .prints = Prints::text,
   };
-  man.hidden = docs.hidden = true;
   return {
       {
           .noun = "help",

@@ -24,7 +24,7 @@ std::vector<Command> log_commands() {
       .noun = "logs",
       .summary = "Show the most recent log lines of a node; -f follows the log",
       .http = "GET /v1/logs",
-      .examples = {"goaktctl logs", "goaktctl logs -f --level warn", "goaktctl logs --nodes all",
+      .examples = {"goaktctl logs", "goaktctl logs -f --level warn", "goaktctl logs --node all",
                    "goaktctl logs --grep timeout -o ndjson"},
       .flags = {{"--level", &o->level, "minimum level: debug, info, warn, error or fatal", false,
                  "debug|info|warn|error|fatal"},

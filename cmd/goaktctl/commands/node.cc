@@ -62,7 +62,7 @@ Command node_list_command() {
                    "goaktctl members -w", "goaktctl members -o wide", "goaktctl members n2",
                    "goaktctl members self -o yaml"},
       .flags = with_list_flags(
-          {{"NODE", &o->id, "the member to describe, or self", false, "@node", true},
+          {{"NODE", &o->id, "the node to describe", false, "@node", true},
            {"--role", &o->role, "only nodes with this role"},
            {"--state", &o->state,
             "only nodes in this state; nodes that have left are listed only with it", false,
@@ -94,8 +94,7 @@ Command ping_command() {
       .summary = "Measure the round-trip time to a node",
       .http = "POST /v1/nodes/{node}/ping",
       .examples = {"goaktctl node ping self --count 100"},
-      .flags = {{"NODE", &o->id, "name of the node, IP:PORT of its remoting, or self", false,
-                 "@node"},
+      .flags = {{"NODE", &o->id, "the node to ping", false, "@node"},
                 {"--count", &o->count, "number of pings"}},
       .run = [o](Session& session) -> int {
         int exit = Exit::ok;
@@ -138,7 +137,7 @@ Command node_set_command() {
       .http = "PATCH /v1/nodes/{node}",
       .examples = {"goaktctl node set self --log-level debug --duration 10m",
                    "goaktctl node set self --weight 50"},
-      .flags = {{"NODE", &o->id, "name of the node, or self", true, "@node"},
+      .flags = {{"NODE", &o->id, "the node to change", true, "@node"},
                 {"--log-level", &o->level, "new level: debug, info, warn, error or fatal", false,
                  "debug|info|warn|error|fatal"},
                 Flag{"--duration", &o->time, "return to the configured log level after this time"}

@@ -62,10 +62,10 @@ std::vector<Command> version_commands() {
       .noun = "version",
       .summary = "Show the versions of goaktctl and of the node",
       .http = "GET /v1/version",
-      .examples = {"goaktctl version", "goaktctl version --nodes all",
-                   "goaktctl version --client -o json"},
-      .flags = {{"--client", &o->client_only,
-                 "show the version of goaktctl only, as goaktctl --version does", false, "", true},
+      .examples = {"goaktctl version", "goaktctl version --node all", "goaktctl --version"},
+      .flags = {Flag{"--client", &o->client_only, "show the version of goaktctl only", false, "",
+                     true}
+                    .formerly_for("goaktctl --version"),
                 nodes_flag(o->nodes, DefaultNodes::endpoint)},
       .alternatives = {{"--client"}, {"--nodes"}},
       .run = [o](Session& session) -> int {

@@ -51,7 +51,7 @@ struct Target {
 const std::vector<Target>& targets() {
   static const std::vector<Target> all = {
       {"endpoint", "", {"answers", "ready"}, "Index", "ready"},
-      {"node", "/ID", {"exists", "ready", "leader", "drained", "left", "gone"}, "Node"},
+      {"node", "/NODE", {"exists", "ready", "leader", "drained", "left", "gone"}, "Node"},
       {"nodes",
        "",
        {"exists", "ready", "leader", "settled"},
@@ -72,7 +72,7 @@ const Target* find_target(std::string_view text) {
   return found == targets().end() ? nullptr : &*found;
 }
 
-// "actor/NAME: exists, running, ...; node/ID: ..."
+// "actor/NAME: exists, running, ...; node/NODE: ..."
 std::string words_of_targets() {
   std::string all;
   for (const Target& target : targets())
@@ -196,7 +196,7 @@ class WaitLoop {
     path_ = observed_path(o_.target);
     if (path_.empty())
       return session_.usage(in_quotes(o_.target) + " is not an object to wait for",
-                            "use one of actor/NAME, grain/KIND/NAME, node/ID, nodes, op/ID, "
+                            "use one of actor/NAME, grain/KIND/NAME, node/NODE, nodes, op/ID, "
                             "cluster, dc/ID, endpoint");
     if (o_.target.starts_with("node/") || o_.target.starts_with("op/") ||
         is_actor_address(o_.target))
@@ -386,7 +386,7 @@ std::vector<Command> wait_commands() {
                    "goaktctl wait op/op-3f2a-01J9ZK4T7"},
       .flags =
           {{"TARGET", &o->target,
-            "object to observe: actor/NAME, grain/KIND/NAME, node/ID, nodes, op/ID, cluster, "
+            "object to observe: actor/NAME, grain/KIND/NAME, node/NODE, nodes, op/ID, cluster, "
             "dc/ID or endpoint",
             true, "@target"},
            {"--for", &o->wanted, for_help, false,

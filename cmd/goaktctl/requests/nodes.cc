@@ -10,10 +10,11 @@ Flag nodes_flag(std::vector<std::string>& nodes, DefaultNodes otherwise) {
   return {.names = "--nodes",
           .target = &nodes,
           .help = otherwise == DefaultNodes::all
-                      ? "comma-separated node names, or all (default: all members of the cluster)"
-                      : "comma-separated node names, or all (default: the node of the endpoint)",
+                      ? "comma-separated nodes, or all (default: all members of the cluster)"
+                      : "comma-separated nodes, or all (default: the node of the endpoint)",
           .completes = "@node",
-          .excludes_node = true};
+          .excludes_node = true,
+          .replaced_by = "--node"};
 }
 
 std::optional<int> default_to_all_nodes(Session& session, std::vector<std::string>& nodes,
@@ -32,9 +33,7 @@ std::optional<int> default_to_all_nodes(Session& session, std::vector<std::strin
 tl::expected<NodeResponses, goakt::admin::CallFailure> try_nodes(
     Session& session, Query query, const std::vector<std::string>& nodes, About about) {
   std::string ids;
-  for (const std::string& list : nodes)
-    for (const std::string& id : split_commas(list))
-      ids.append(ids.empty() ? "" : ",").append(plain_id("node", id));
+  for (const std::string& id : node_names(nodes)) ids.append(ids.empty() ? "" : ",").append(id);
   // Not Session::get, which would add the node of --node.
   auto response = Session::parse(session.client().get(query.add("nodes", ids).target()));
   if (!response) return tl::unexpected(std::move(response).error());

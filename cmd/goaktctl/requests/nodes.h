@@ -12,10 +12,11 @@
 
 namespace goaktctl {
 
-// The nodes that a command covers without --node and --nodes.
+// The nodes that a command covers without --node.
 enum class DefaultNodes : std::uint8_t { all, endpoint };
 
-// The flag --nodes, with which a command covers several nodes. `nodes` is empty without it.
+// Lets a command cover several nodes. `nodes` receives the value of --node if that is a list or
+// "all", or the values of its former spelling --nodes; otherwise it stays empty.
 Flag nodes_flag(std::vector<std::string>& nodes, DefaultNodes otherwise = DefaultNodes::all);
 
 // What a command does if the node of the endpoint cannot reach the members yet.
@@ -27,7 +28,7 @@ enum class IfStarting { fail, ask_it_alone };
 std::optional<int> default_to_all_nodes(Session& session, std::vector<std::string>& nodes,
                                         IfStarting if_starting = IfStarting::fail);
 
-// Sends a GET request to the nodes that the user chose with --nodes. The endpoint forwards it to
+// Sends a GET request to the nodes that the user chose. The endpoint forwards it to
 // all of them at the same time. Returns nothing, and the exit code, if no node has returned a
 // document; errors have been printed then. Otherwise `exit` is that of the responses.
 std::optional<NodeResponses> get_from_nodes(Session& session, Query query,

@@ -2,6 +2,7 @@
 
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/grain_id.h"
+#include "output/text.h"
 
 #include <algorithm>
 
@@ -80,6 +81,14 @@ std::string from_name_word(std::string_view source, std::string word) {
                                         "schedule", "topic",  "type"};
   const std::string_view id = plain_id(noun, word);
   return std::ranges::count(kBare, noun) != 0 && !id.empty() ? std::string(id) : word;
+}
+
+std::vector<std::string> node_names(std::span<const std::string> values) {
+  std::vector<std::string> names;
+  for (const std::string& list : values)
+    for (std::string& word : split_commas(list))
+      names.push_back(from_name_word("@node", std::move(word)));
+  return names;
 }
 
 std::string_view plain_name(std::string_view name) {

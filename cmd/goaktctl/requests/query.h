@@ -1,8 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace goaktctl {
 
@@ -46,6 +48,10 @@ std::string item_target(std::string_view folder, std::string_view id, std::strin
 // "grain%/cart/a%20b" to "grain/cart/a b", and removes a noun that tells the command nothing:
 // "kind/cart" becomes "cart". Any other value is literal.
 std::string from_name_word(std::string_view source, std::string word);
+
+// Returns the nodes in values such as "n1,node/n2", as the admin API takes them. It is the node of
+// the endpoint that finds the member for a name, an id, an address, "leader" or "self".
+std::vector<std::string> node_names(std::span<const std::string> values);
 
 // Remove the prefix that `-o name` prints, so that every command accepts its output:
 // "actor/order-7" becomes "order-7".

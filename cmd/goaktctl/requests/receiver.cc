@@ -112,8 +112,13 @@ Flag receivers_argument(std::vector<std::string>& names) {
 }
 
 void read_name_words(const Command& command) {
-  for (const Flag& flag : command.flags)
-    for (std::string& word : flag.texts()) word = from_name_word(flag.completes, word);
+  for (const Flag& flag : command.flags) {
+    auto* const* list = std::get_if<std::vector<std::string>*>(&flag.target);
+    if (list && flag.completes == "@node")
+      **list = node_names(**list);
+    else
+      for (std::string& word : flag.texts()) word = from_name_word(flag.completes, word);
+  }
 }
 
 std::optional<int> resolve_receivers(const Command& command, Session& session) {

@@ -163,6 +163,7 @@ Command make_command(SimpleCommand simple) {
       .exits = std::move(exits),
       .takes_node = false,
       .confirms = command.confirms,
+      .replaced_by = command.replaced_by,
   };
 }
 

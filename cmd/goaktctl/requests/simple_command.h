@@ -46,7 +46,8 @@ struct SimpleCommand {
   const char* prints = nullptr;
   // If set, the paths of the only columns that a table has without `-o wide`.
   std::vector<std::string_view> columns = {};
-  std::vector<int> exits = {};  // as Command::exits
+  std::vector<int> exits = {};        // as Command::exits
+  std::string_view replaced_by = {};  // as Command::replaced_by
 };
 
 // Adds exit code 13 to each command, because simple commands need features that a node may not

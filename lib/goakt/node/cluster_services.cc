@@ -389,8 +389,9 @@ Status ClusterServices::await_acceptance() {
     if (clock_.now() < deadline ||
         config::topology_of(settings_).arbiter == config::Arbiter::database)
       return false;
-    return unexpected(std::move(accepted).error().with_hint(
-        "check goaktctl cluster status on another member, and cluster.split-brain.quorum"));
+    return unexpected(
+        std::move(accepted).error().with_hint("run goaktctl cluster check --summary on another "
+                                              "member, and check cluster.split-brain.quorum"));
   });
 }
 

@@ -11,7 +11,7 @@ namespace {
 
 Error not_active(const SplitBrainStatus& status, const NameOf& name_of) {
   return Error(ErrorCode::cluster_quorum, status.describe(name_of))
-      .with_hint("goaktctl cluster status");
+      .with_hint("goaktctl cluster check --summary");
 }
 
 std::unique_ptr<Arbitration> choose_arbitration(const ResolverNode& node, coro::Strand& strand,

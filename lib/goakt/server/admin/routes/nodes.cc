@@ -268,7 +268,7 @@ Prepared forget_node(const operations::LocalNode& node, telemetry::EventLog& eve
     return problem(
         ProblemDetails(Problem::wrong_state, member->name + " has not failed: its state is " +
                                                  std::string(member_state(*member, node)))
-            .with_hint("to remove a member that runs: goaktctl node leave"));
+            .with_hint("to remove a member that runs: goaktctl drain NODE --leave"));
   return PlannedChange{
       "node.forget", member->name, "would forget " + member->name,
       [&node, &events, &roster = joined.roster, failed = *member]() -> HandlerResult {
