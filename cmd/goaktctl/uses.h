@@ -15,7 +15,8 @@ enum class Prints : std::uint8_t {
   table,     // also in columns that the user chooses
 };
 
-// What a command does with given arguments. That decides which global flags it accepts.
+// The capabilities that a command uses with given arguments, such as sending requests or asking for
+// confirmation. They determine which global flags the command accepts.
 struct Uses {
   Prints prints = Prints::text;
   bool sends_requests = false;

@@ -18,7 +18,8 @@ struct DnsQuestion {
   bool operator==(const DnsQuestion&) const = default;
 };
 
-// Records of other types than those of DnsType have only a name, a type and a time.
+// A DNS resource record. If its type is not one of DnsType, only the name, the type and the TTL are
+// set.
 struct DnsRecord {
   std::string name;
   DnsType type = DnsType::a;

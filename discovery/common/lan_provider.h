@@ -12,7 +12,8 @@
 
 namespace goakt::discovery {
 
-// What a datagram says.
+// The decoded content of a discovery datagram: an announcement of nodes, their departure, or a
+// query.
 struct LanMessage {
   // The gossip addresses of nodes of this cluster, perhaps that of this node.
   std::vector<std::string> nodes = {};

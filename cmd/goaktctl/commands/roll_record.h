@@ -19,8 +19,8 @@ tl::unexpected<goakt::admin::CallFailure> roll_failure(int exit, std::string_vie
                                                        std::string_view detail,
                                                        std::string_view hint = {});
 
-// How far a roll has come. It restarts the processes from the youngest to the oldest, so those that
-// are older than this one remain.
+// The progress of a rolling restart. A roll restarts the nodes from the youngest process to the
+// oldest, so the processes that are older than the one named here have yet to be restarted.
 struct RollPosition {
   // The only node that the roll may have taken out of service.
   std::string node;

@@ -10,7 +10,7 @@
 
 namespace goaktctl {
 
-// A list of recent things that grows: events or log lines.
+// A request to list or follow events or log lines, with the options for printing them.
 struct Feed {
   const Schema& schema;
   Query query;             // without the parameters limit and after

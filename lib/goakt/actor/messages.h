@@ -80,16 +80,18 @@ struct Ack {};
 
 namespace internal {
 
-// An ask that makes a durable grain fetch its due messages. No handler gets it but that of an
-// Outbox, and it never becomes a dead letter. With the reply Ack, the activation takes over: if it
-// ends before it has handled the messages, it wakes the next one.
+// An ask that makes a durable grain fetch its due messages from the database. It reaches no
+// handler, except in an Outbox, and never becomes a dead letter. By replying with Ack, the
+// activation becomes responsible for those messages: if it ends before it has handled them, it
+// wakes the next activation.
 struct WakeUp {
   static constexpr bool kControl = true;
 
   std::string prefetch = {};  // may spare the fetch; see durable/storage/wake_ups/prefetch.h
 };
 
-// Finds the activation of a grain for a death watch: that is the sender of the reply.
+// An ask that locates the activation of a grain for a death watch. The sender of the reply is the
+// actor to watch.
 struct WatchGrain {
   static constexpr bool kControl = true;
 };

@@ -173,7 +173,8 @@ class Router final : public RouterBase {
 
 namespace internal {
 
-// Otherwise a caller would reach the private handlers of the routees through their router.
+// Applies the `exposes` and `authorize` of the routees to their router. Otherwise a caller could
+// reach the private handlers of the routees through the router.
 template <class Worker>
 struct GuardedAs<Router<Worker>> {
   using Class = Worker;

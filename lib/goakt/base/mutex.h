@@ -139,7 +139,8 @@ class CondVar {
   }
 
  private:
-  // What std::condition_variable needs, made from a lock that stays the caller's.
+  // Presents a held MutexLock as the std::unique_lock that std::condition_variable requires. The
+  // caller keeps the ownership of the lock.
   struct NativeLock {
     explicit NativeLock(MutexLock& held) : lock(held.mutex_.mutex_, std::adopt_lock) {}
 

@@ -15,9 +15,9 @@ class LocalNode;
 
 namespace goakt::node {
 
-// Makes the backfills of a node operations, and lets one member of a cluster run those of a kind:
-// the one with the newest version of the application and, among equals, the latest start. In a
-// rolling update, that is a member with the indexes that all are going to have.
+// Shows the index backfills of a node as operations, and elects the member that runs those of a
+// kind: the one with the newest version of the application and, among equals, the latest start. In
+// a rolling update, that member already has the indexes that all members are going to have.
 class BackfillOperations final : public BackfillHost {
  public:
   // `joins_cluster`: the node is responsible for nothing until it has joined.

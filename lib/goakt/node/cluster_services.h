@@ -72,7 +72,7 @@ GOAKT_INTERNAL_API void report_peers(remote::Client& client, const cluster::Clus
 // stages of the node, which must be stopped before this object is destroyed.
 class GOAKT_INTERNAL_API ClusterServices {
  public:
-  // What a real node and a simulated one provide in different ways.
+  // The dependencies that differ between a real node and a simulated one.
   struct Environment {
     std::shared_ptr<cluster::Authority> authority;  // publishes view()
     std::shared_ptr<remote::Client> client;

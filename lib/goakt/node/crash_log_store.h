@@ -28,13 +28,13 @@ class RpcClient;
 
 namespace goakt::node {
 
-// Records a crash of this process, and makes the crash log outlast every process
-// (docs/design/020-crashing-actors.md). It keeps the log in a file and in the store of names, and
-// sends it to the other members. All that follows changes of the log or the members, so a cluster
-// at rest does nothing. Thread-safe.
+// Records a crash of this process, and keeps the crash log durable
+// (docs/design/020-crashing-actors.md). It stores the log in a file and in the cluster's store, and
+// sends it to the other members. It acts only when the log or the membership changes, so an idle
+// cluster causes no work. Thread-safe.
 class GOAKT_INTERNAL_API CrashLogStore {
  public:
-  // What the log is shared with.
+  // The cluster components through which the crash log is shared.
   struct Cluster {
     std::shared_ptr<cluster::CurrentView> view;
     std::shared_ptr<wire::RpcClient> peers;
@@ -66,7 +66,7 @@ class GOAKT_INTERNAL_API CrashLogStore {
  private:
   using Step = std::function<void()>;
 
-  // Those who wait for the log to be shared. Both functions may be empty.
+  // The callbacks that wait until the crash log has been stored and shared. Both may be empty.
   struct Waiting {
     // Called when the file and the store have the log, or have failed.
     Step on_stored = {};

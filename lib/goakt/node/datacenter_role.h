@@ -41,7 +41,7 @@ namespace goakt::node {
 class KnownStore;
 class LeaseKeeper;
 
-// What a node knows about the part that its datacenter plays.
+// The role of this node's datacenter, as the node currently sees it.
 struct RoleStatus : datacenter::GrainRouting {
   // A member of the owner has recently confirmed that it serves the store.
   bool can_forward = false;
@@ -54,13 +54,13 @@ struct RoleStatus : datacenter::GrainRouting {
   GOAKT_INTERNAL_API std::string why_unserved() const;
 };
 
-// Makes a node play the part of its datacenter: it serves the store, is a standby, or is evacuated
-// (docs/design/064-standby-datacenters.md). It reads the store lease and the control plane, and
-// tells the routing of grains, the poller and the other datacenters what follows from them.
-// Thread-safe, except for start() and stop().
+// Applies the role of a datacenter to this node: the datacenter serves the store, is a standby, or
+// is evacuated (docs/design/064-standby-datacenters.md). It derives the role from the store lease
+// and the control plane, and passes it on to the routing of grains, the poller for due messages and
+// the other datacenters. Thread-safe, except for start() and stop().
 class GOAKT_INTERNAL_API DatacenterRole {
  public:
-  // All of them must exist until stop().
+  // The components and settings that a DatacenterRole uses. The components must exist until stop().
   struct Dependencies {
     ActorSystem& system;
     std::shared_ptr<datacenter::Datacenters> datacenters;

@@ -11,8 +11,9 @@
 
 namespace goakt::node {
 
-// Knows which store has the data of a node, so that a wrong URL or path does not start its grains
-// empty. The setting state.store-id states the id, or else data.dir remembers it. Thread-safe.
+// Remembers the id of the store that holds a node's data, so that a wrong database URL or path is
+// refused instead of starting the grains with empty states. The id comes from the setting
+// state.store-id, or else from a file in data.dir. Thread-safe.
 class KnownStore {
  public:
   // Reads data.dir, but writes nothing.

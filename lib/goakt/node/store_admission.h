@@ -29,8 +29,9 @@ namespace goakt::node {
 
 class KnownStore;
 
-// Lets a node use its store only if it is the one that the node, etcd and the other members know.
-// The store lease cannot ensure that, because each store has a lease of its own.
+// Lets a node use its state database only if the id of the store matches the id that the node, etcd
+// and the other members have recorded. The store lease cannot detect a wrong store, because each
+// store has a lease of its own.
 //
 // A member announces the id in its status before its first request. The store that was announced
 // first wins; after simultaneous announcements, that of the older member. A refusal lasts until the

@@ -16,9 +16,10 @@
 // child by PARENT/NAME; guardians are included. See also wire/member_requests.h.
 namespace goakt::remote {
 
-// Gets the address of the new actor, or that of the actor that is running on that node under the
-// same name. Go nodes have no options of kinds: there, the actor is not passivated unless `options`
-// say so. Errors: type_not_registered, actor_already_exists.
+// A request to spawn an actor on another node. The response is the address of the new actor, or of
+// the actor that already runs there under that name. Go nodes have no default options per kind, so
+// there the actor is not passivated unless `options` say so. Errors: type_not_registered,
+// actor_already_exists.
 struct GOAKT_INTERNAL_API RemoteSpawn {
   using Response = Address;
   std::string name = {};
@@ -69,7 +70,7 @@ struct GOAKT_INTERNAL_API GetKind {
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets "" if the actor has no role.
+// A request for the role of a remote actor. The response is empty if the actor has no role.
 struct GOAKT_INTERNAL_API GetRole {
   using Response = std::string;
   std::string name;
@@ -82,14 +83,15 @@ struct GOAKT_INTERNAL_API GetPassivation {
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-// The protocol has no field for the size of the mailbox.
+// A request for the counters of a remote actor. The response lacks the size of the mailbox, for
+// which the protocol has no field.
 struct GOAKT_INTERNAL_API GetMetric {
   using Response = ActorMetric;
   std::string name;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets the ids of the actor's dependencies.
+// A request for the ids of a remote actor's dependencies.
 struct GOAKT_INTERNAL_API GetDependencies {
   using Response = std::vector<std::string>;
   std::string name;

@@ -33,7 +33,7 @@ namespace goakt::remote {
 
 class Endpoints;
 
-// The defaults are GoAkt's where GoAkt has the option.
+// The options of a Client. Where GoAkt has the same option, the default is that of GoAkt.
 struct ClientOptions {
   std::shared_ptr<const wire::Serializers> serializers = {};  // null: protobuf messages only
   std::uint32_t max_frame_size = wire::kLargestMaxFrameSize;

@@ -39,13 +39,14 @@ struct GOAKT_INTERNAL_API MoveRequest {
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A rebalance spares actors that are younger, or have more waiting messages.
+// The limits that exempt an actor from a rebalance: it stays if it is younger than the minimum age,
+// or has more waiting messages than the maximum.
 struct SpareLimits {
   std::uint32_t min_age_ms = 0;
   std::uint64_t max_mailbox_depth = 0;
 };
 
-// Gets those of the top-level actors of a goaktd that are outside the limits.
+// Asks a goaktd which of the given top-level actors are exempt from a rebalance under `limits`.
 struct GOAKT_INTERNAL_API FindExempt {
   using Response = std::vector<std::string>;
 

@@ -16,7 +16,7 @@
 
 namespace goakt::remote {
 
-// The defaults are GoAkt's where GoAkt has the option.
+// The options of a Server. Where GoAkt has the same option, the default is that of GoAkt.
 struct ServerOptions {
   net::Endpoint endpoint = net::Endpoint::loopback();  // port 0: the kernel chooses
   // Closes connections on which no complete request arrives for this time. Zero: never.

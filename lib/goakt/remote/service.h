@@ -38,7 +38,7 @@ struct ChangeRecord {
   std::string_view caller = {};  // TokenHolder::name, if the request had a known token
 };
 
-// Whom the bearer token of a goakt::Client identifies.
+// The identity and the privilege that the bearer token of a goakt::Client proves.
 struct TokenHolder {
   std::string name = {};  // "token:NAME"; empty if the token is unknown
   bool is_operator = false;

@@ -12,7 +12,7 @@
 
 namespace goakt::remote {
 
-// The defaults are GoAkt's where GoAkt has the option.
+// The options of a SocketDialer. Where GoAkt has the same option, the default is that of GoAkt.
 struct SocketDialerOptions {
   // For name resolution, connecting and the TLS handshake together.
   Duration timeout = std::chrono::seconds(5);

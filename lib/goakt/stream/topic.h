@@ -19,8 +19,8 @@
 
 namespace goakt::internal {
 
-// Owns an actor that subscribes to a topic. The reader cannot, because its mailbox may have to
-// wait.
+// Owns a helper actor that subscribes to a topic on behalf of a stream. The actor that reads the
+// stream cannot subscribe itself, because it may handle no messages while it waits for an element.
 class GOAKT_API TopicSubscriber {
  public:
   using Receive = std::function<void(ReceiveContext&)>;

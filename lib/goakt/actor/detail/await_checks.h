@@ -31,8 +31,9 @@ constexpr void check_await_task() {
                 "co_await expression");
 }
 
-// An optional parameter of a function that is awaited, which accepts only a variable. Unlike a
-// forwarding reference, it also refuses braces.
+// An optional parameter of an awaited function. It accepts only a named variable, because g++ 12
+// destroys a temporary in a co_await expression twice. Unlike a forwarding reference, it also
+// refuses a braced initializer.
 template <class T>
 class Named {
  public:

@@ -83,7 +83,8 @@ class FactoryOf final : public ActorFactory {
   const std::tuple<Kept...> kept_;
 };
 
-// Without arguments, one object serves all actors of the class.
+// The factory of actors that are spawned without constructor arguments. It has no state, so one
+// instance serves all actors of the class.
 template <class A>
 class FactoryOf<A> final : public ActorFactory {
  public:

@@ -78,7 +78,8 @@ Result<std::shared_ptr<Extension>> as_extension(std::shared_ptr<A> made) {
 
 #undef GOAKT_CHECK_HOOK
 
-// Settings have no base class. Beside this one, a member `check` of any form is ambiguous.
+// Detects whether a settings struct declares a member `check`. In a class that derives from both
+// structs, the name is ambiguous if the settings declare it, whatever its signature.
 struct DefaultCheck {
   void check();
 };
@@ -113,7 +114,8 @@ std::vector<const MessageType*> exposed_types(const MessageList<M...>*) {
   return {&message_type<M>()...};
 }
 
-// Compares functions as types, because == on their addresses is not constant under sanitizers.
+// Turns an `authorize` function into a type, so that two functions can be compared at compile time.
+// Comparing their addresses is not a constant expression under sanitizers.
 template <Exposure::Authorize>
 struct AuthorizeTag {};
 

@@ -35,11 +35,12 @@ struct GrainKindMetric {
   std::uint64_t moves_to_newer = 0;
 };
 
-// What the cluster, remoting and the admin API need of the grains of this node. RemoteAccess sends
-// them messages. Thread-safe, and no function blocks.
+// The interface through which the cluster, remoting and the admin API inspect and control the
+// grains of this node. To send them messages, use RemoteAccess. Thread-safe, and no function
+// blocks.
 class GOAKT_INTERNAL_API GrainAccess {
  public:
-  // A page of the actors of grains, as ActorSystem::Page.
+  // One page of a list of active grains. Paging works as for ActorSystem::Page.
   struct Page {
     std::vector<Pid> grains;
     std::uint64_t next = 0;

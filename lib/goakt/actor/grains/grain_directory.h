@@ -13,7 +13,8 @@
 
 namespace goakt {
 
-// Why a grain is to be activated. A node may refuse it for that (grain_admission.h). Plain value.
+// Describes the message that causes the activation of a grain. A node uses it to decide whether it
+// may run the grain (grain_admission.h). Plain value.
 struct ActivationCause {
   // The Message::type_name() of the first message that waits. Empty if that needs no handler.
   std::string message_type = {};
@@ -33,8 +34,8 @@ enum class GrainEnd : std::uint8_t {
   start_failed,
 };
 
-// Knows which node of a cluster has a grain, and chooses one for a grain that is not active.
-// Implemented by cluster/.
+// The interface that locates a grain in the cluster, and chooses a node for a grain that is not
+// active. Implemented by cluster/.
 //
 // No call blocks. Each calls its `done` exactly once, on any thread, possibly before it returns.
 // Thread-safe.

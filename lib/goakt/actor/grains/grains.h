@@ -23,7 +23,7 @@
 
 namespace goakt::internal {
 
-// Brings messages to grains (docs/design/024-grains.md).
+// Routes messages to grains, and activates grains on demand (docs/design/024-grains.md).
 //
 // An active grain is an ordinary actor, and senders deliver to it as to any other. A message for a
 // grain that is not active here waits in a queue of its id until the GrainDirectory has found the

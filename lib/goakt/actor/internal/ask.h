@@ -37,8 +37,8 @@ Result<ReplySlot*> open_blocking_ask(System& system, Envelope& message,
 Error report_ask_timeout(System& system, RefView to, std::string_view type,
                          std::chrono::nanoseconds timeout);
 
-// What an actor waits for while it handles no other messages. Both are null for anything but an
-// ask.
+// The target of an ask that an actor awaits while it handles no other messages, for the detection
+// of deadlocks. Both members are null if the actor waits for something other than an ask.
 struct Awaited {
   const Cell* actor = nullptr;
   // A grain that was not active on this node. It is looked up when a cycle is searched for.

@@ -45,7 +45,8 @@ namespace goakt::internal {
 struct AsyncReceive;
 struct RequestRecord;
 
-// The second half of a restart. pre_start is tried in rounds, each with GoAkt's number of tries.
+// The retry state of pre_start during a restart or an activation. The tries are grouped in rounds,
+// each of which has the same number of tries as in GoAkt.
 struct StartTries {
   unsigned rounds = 1;
   Duration round_delay{};

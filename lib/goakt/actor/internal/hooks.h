@@ -41,7 +41,8 @@ struct GrainKind;
 
 // -- The life of the system
 
-// The part of a feature that exists once for each actor system.
+// Base class of the subsystems that extend the core of an actor system, such as grains, schedules
+// and topics. Each system has one instance of each, and notifies it when it starts and stops.
 class Feature {
  public:
   Feature() = default;
@@ -78,7 +79,8 @@ enum class StopMode : std::uint8_t {
   move,       // as restart, but on another node
 };
 
-// What a feature keeps for one actor, behind a pointer of CellExtension.
+// Base class of the state that a Feature keeps for one actor. The actor's CellExtension points to
+// it, and notifies it when the actor ends.
 class Attachment {
  public:
   virtual ~Attachment() = default;
@@ -87,13 +89,15 @@ class Attachment {
   virtual void on_detach(Cell& cell) = 0;
 };
 
-// What the mailbox contains for a timer of the actor that has fired.
+// The mailbox entry of a timer that has fired. It carries the timer's id, so that the message can
+// be dropped if the timer is cancelled before the actor handles it.
 struct TimerFired {
   std::uint64_t timer;
   Message message;
 };
 
-// The timers that one actor has set for itself: CellExtension::timers.
+// The interface through which the core reaches the timers that one actor has set for itself. It is
+// stored in CellExtension::timers.
 class TimerHooks {
  public:
   virtual ~TimerHooks() = default;
@@ -161,8 +165,8 @@ class GrainHooks : public Feature {
 
 // -- Durable actors: cells with the flag kDurable
 
-// Turns each message of one actor into a transaction: CellExtension::transactions. For the thread
-// that runs the actor's turn.
+// The interface through which the core runs each message of a durable grain as a transaction. It is
+// stored in CellExtension::transactions. Only the thread that runs the actor's turn may use it.
 class Transactions {
  public:
   // An actor takes no messages while it has so many steps unconfirmed, or tells set aside.

@@ -17,7 +17,8 @@
 // grain is, because its lookup may activate the grain.
 namespace goakt::internal {
 
-// The result of an ask. That of a tell with an idempotency key is only stored, not sent.
+// A reply that a handler has produced for an ask. The result of a tell with an idempotency key is a
+// Reply too, but it is only stored and not sent.
 struct Reply {
   std::uint64_t origin;
   Result<Message> result;
@@ -38,8 +39,8 @@ struct Dispatch {
 // Output that is no message, such as the start of a task.
 using Action = std::function<void()>;
 
-// Announces an effect that cannot wait, such as a spawn. The caller of a durable actor can then no
-// longer be told that its message was not applied.
+// Notifies the Gate of a side effect that cannot be held until the commit, such as a spawn. After
+// such an effect, a failure can no longer be reported to the caller as "not applied".
 struct Immediate {
   void operator()() const {}
 };

@@ -11,7 +11,8 @@
 
 namespace goakt {
 
-// Something that has not arrived when an actor has moved to another node. Plain value.
+// State, a child or queued messages that were lost when an actor moved to another node. Plain
+// value.
 struct Loss {
   // The values are part of the protocol.
   enum class Kind : std::uint8_t {

@@ -16,7 +16,7 @@ struct RemoteActor {
   std::shared_ptr<RemoteRoute> route;
 };
 
-// What the cache of names has for a name.
+// The result of a lookup in the cache of actor addresses.
 struct CachedActor {
   // Null if it has nothing.
   std::shared_ptr<const RemoteActor> actor = {};

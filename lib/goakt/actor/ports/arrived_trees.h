@@ -15,9 +15,10 @@
 
 namespace goakt::internal {
 
-// The descendants that have come with top-level actors, and have not started yet. Those that were
-// spawned from outside start as soon as their parent has. The others wait until their parent spawns
-// them. A function that takes a Cell is for the thread that has its turn. Thread-safe.
+// Holds the descendants of top-level actors that have moved to this node, until they are started
+// again. A descendant that was spawned from outside its parent starts as soon as the parent has
+// started. The others wait until their parent spawns them. Thread-safe, but a function that takes a
+// Cell must be called in the turn of that actor.
 class ArrivedTrees {
  public:
   // Beyond this size of all waiting descendants, those of the oldest trees expire early.
@@ -45,7 +46,7 @@ class ArrivedTrees {
   void forget(const Cell& top);
 
  private:
-  // The time from the start of an actor until it stops its children.
+  // Identifies one lifetime of an actor, which lasts from its start until it stops its children.
   struct Life {
     static Life of(Cell& cell);
 

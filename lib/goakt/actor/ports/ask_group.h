@@ -7,9 +7,9 @@
 
 namespace goakt {
 
-// Asks of RemoteAccess::ask that can be ended together. Their timers end with the system, so
-// something else has to end them when it stops. The group keeps no list, so an ask takes no lock
-// for it. It must outlive its asks. Thread-safe.
+// A cancellation flag that a group of asks (RemoteAccess::ask) shares. Their timeouts no longer
+// fire once the system stops, so closing the group makes them fail instead. The group keeps no list
+// of its asks, so joining it takes no lock. It must outlive its asks. Thread-safe.
 class GOAKT_INTERNAL_API AskGroup {
  public:
   explicit AskGroup(ErrorCode why_closed) : why_closed_(why_closed) {}

@@ -50,7 +50,8 @@ inline std::shared_ptr<Departure> take_departure(Cell& cell) {
   return std::static_pointer_cast<Departure>(std::exchange(extension_of(cell).departure, nullptr));
 }
 
-// The actors of a system that move away, and those that have moved.
+// Implements MoveHooks for one actor system. It owns the forwarders of the actors that have moved
+// away, and the trees of the actors that have arrived from other nodes.
 class Moves final : public MoveHooks {
  public:
   explicit Moves(System& system) : forwarders(system), arrived(system, has_trees_) {}
@@ -79,7 +80,8 @@ class Moves final : public MoveHooks {
 // the actor is gone. Polling keeps moves out of the path that every message takes.
 void poll_in_turn(Cell& cell, std::function<bool(Cell&)> step);
 
-// The end of the messages that are in a mailbox at one moment.
+// Marks the current end of a mailbox, in order to tell later whether the messages that were queued
+// at that moment have been handled.
 class MailboxMark {
  public:
   explicit MailboxMark(const Cell& cell)

@@ -18,9 +18,9 @@ namespace goakt {
 
 class RemoteRoute;
 
-// What the nodes of a cluster agree on: who has the name of an actor, and who sends the message of
-// a schedule. Implemented by cluster/. The names of children are local to their parents and are not
-// in it.
+// The interface to the cluster's actor registry. It records which node owns the name of each
+// top-level actor, and which node sends each run of a shared schedule. The names of children are
+// local to their parents and are not registered. Implemented by cluster/.
 //
 // No call blocks. Each calls its `done` exactly once, on any thread, possibly before it returns.
 // Thread-safe.
@@ -100,7 +100,8 @@ class Directory {
     return nullptr;
   }
 
-  // One run of a schedule that several nodes may have.
+  // Identifies one run of a schedule that several nodes may have set, and of which only one may
+  // send the message.
   struct Run {
     std::string reference;  // of the schedule
     std::chrono::sys_seconds time = {};

@@ -55,7 +55,7 @@ class GOAKT_INTERNAL_API HandleTable {
     TimePoint queued;
   };
 
-  // Each has an equal part of the capacity.
+  // An independently locked part of the table. All shards have the same capacity.
   struct alignas(64) Shard {
     Mutex mutex;
     std::unordered_map<std::string, Pid> handles GOAKT_GUARDED_BY(mutex);

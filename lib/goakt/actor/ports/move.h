@@ -34,7 +34,8 @@ inline constexpr Duration kSnapshotLifetime = std::chrono::minutes(5);
 // Creates a child that was spawned from outside, from its kind and its options.
 using MakeChild = std::function<Result<PreparedSpawn>(const Descendant& child)>;
 
-// What an actor brings along from its former node.
+// The data with which an actor starts on its new node after a move: its snapshot, its descendants,
+// and the registry record that it replaces.
 struct Arrival {
   ActorSnapshot snapshot = {};
   // For the Directory: the record that the actor replaces, its store, and its version there.
@@ -57,7 +58,8 @@ struct Arrival {
   std::shared_ptr<std::vector<Loss>> losses = {};
 };
 
-// What begin_move() needs for the descendants of an actor. The functions run in turns of the tree.
+// The callbacks with which begin_move() moves the descendants of an actor. They run in the turns of
+// the actors of that tree.
 struct TreeMove {
   using EncodeOptions = std::function<Result<std::string>(const SpawnOptions&)>;
 

@@ -21,9 +21,9 @@ namespace goakt::internal {
 
 class System;
 
-// The actors of this node that watch actors of other nodes, and those that are watched from other
-// nodes. A node that fails can neither notify the former nor end its watches of the latter.
-// Thread-safe.
+// Tracks the death watches between this node and others, in both directions. A failed node can
+// neither report that its actors have ended nor cancel its own watches, so this class does both on
+// its behalf. Thread-safe.
 class RemoteWatches {
  public:
   // The limit of remote_watchers(), and the part of it that one node can take.

@@ -25,7 +25,7 @@ inline constexpr Duration kHoldOff = std::chrono::minutes(1);
 // No process notes the same resumed work for this long, so other nodes do not wait for older notes.
 inline constexpr Duration kLongestResumption = std::chrono::seconds(20);
 
-// One run of a node.
+// Identifies one process of a node, by its address and its start time.
 struct NodeProcess {
   std::string node;            // its remoting address
   std::int64_t birthdate = 0;  // in nanoseconds since 1970
@@ -33,7 +33,7 @@ struct NodeProcess {
   auto operator<=>(const NodeProcess&) const = default;
 };
 
-// The code that has ended a process.
+// Identifies the actor and the message to which the crash of a process is attributed.
 struct Blame {
   // The top-level actor, or GrainId::text() of the grain, that the code belongs to.
   std::string actor;
@@ -49,7 +49,7 @@ struct Blame {
   bool operator==(const Blame&) const = default;
 };
 
-// A set of actors that takes constant space, because it may contain others by mistake.
+// A Bloom filter of actor names. It takes constant space, and may report false positives.
 struct ActorFilter {
   std::bitset<1'024> bits = {};
 
@@ -65,8 +65,9 @@ struct ActorFilter {
   std::size_t bit_of(std::string_view actor) const { return stable_hash(actor) % bits.size(); }
 };
 
-// What a process has noted about itself. It notes a crash before it dies. It also notes risky work
-// in advance, which it withdraws if it survives, because SIGKILL leaves no time for anything.
+// The entry of one process in the crash log. The process records a crash just before it dies.
+// Because SIGKILL leaves no time for that, it also records risky work in advance, and withdraws
+// that record if it survives.
 struct CrashNote {
   NodeProcess process;
   // Counts its changes, and `time` is that of the last one.
@@ -99,7 +100,8 @@ struct CrashNote {
   bool operator==(const CrashNote&) const = default;
 };
 
-// Something that must not run now.
+// A ban on an actor, a type of message or a single message that is suspected of crashing a process.
+// It lasts for a limited time, or until an operator lifts it.
 struct Verdict {
   enum class Scope : std::uint8_t {
     actor,      // It does not start.

@@ -27,13 +27,15 @@ class GOAKT_INTERNAL_API Quarantine {
  public:
   using Done = std::function<void()>;
 
-  // Work that may end the process without a signal. See the members of CrashNote.
+  // Work that may end the process without a signal that it can handle, and is therefore recorded in
+  // the crash log in advance. The members are those of CrashNote.
   struct Attempt {
     std::optional<Blame> blame = {};
     ActorFilter resumed = {};
   };
 
-  // What stores the log. No function may block.
+  // The callbacks through which the node stores the crash log and shares it. None of them may
+  // block.
   struct StoreHooks {
     std::string here;  // the remoting address of this node
     // Called after each change of the log.

@@ -10,7 +10,7 @@
 
 namespace goakt::internal {
 
-// The keys of the last minutes, to recognise duplicates. Not thread-safe.
+// Remembers keys for a limited time, in order to detect duplicates. Not thread-safe.
 class RecentKeys {
  public:
   // If there are more than `capacity` keys, the oldest ones are forgotten early.

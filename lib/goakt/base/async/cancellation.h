@@ -10,7 +10,7 @@
 // Waits of a strand's coroutines that any thread can end early, through a std::stop_source.
 namespace goakt::coro {
 
-// The result of whatever ends first.
+// The shared state of a call that competes with its cancellation. The first result wins.
 template <class T>
 struct Race : Pending<Result<T>>::State {
   void finish(Result<T> result) {

@@ -8,8 +8,8 @@
 
 namespace goakt {
 
-// Bounds work that is in progress, wherever it waits: each piece holds a share until it has ended.
-// Thread-safe.
+// Limits the total amount of work in progress, whether it is queued or running. Each piece of work
+// holds a share of the quota until it has ended. Thread-safe.
 class Quota {
  public:
   // Its amount returns to the quota when the last copy is destroyed. It may outlive the quota.

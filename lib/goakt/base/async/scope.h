@@ -13,8 +13,9 @@
 
 namespace goakt::coro {
 
-// The result of something that is in progress. `co_await` waits for it. Destroying it does not end
-// what is in progress. Must not outlive the Scope's coroutines, in whose frames it belongs.
+// A future for coroutines: `co_await` waits for the result of an operation in progress. Destroying
+// it does not cancel the operation. Keep it in the frame of a coroutine, because it must not
+// outlive the coroutines of the Scope.
 template <class T>
 class [[nodiscard]] Pending {
  public:

@@ -47,7 +47,8 @@ class SyncCall {
   std::optional<Status> outcome_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// The actors that notify subscribers. Thread-safe.
+// Owns the helper actors that notify subscribers of changes, one for each subscriber and key.
+// Thread-safe.
 class Subscriptions {
  public:
   using Job = goakt::internal::StreamJob;

@@ -36,7 +36,8 @@ namespace internal {
 
 class Replica;
 
-// Tells the sender of a message when that has been destroyed. A copy does not.
+// A member of a message that wakes the sender when the message is destroyed, so that the sender
+// learns that it has been consumed. A copy of a receipt wakes no sender.
 struct Receipt {
   Receipt() = default;
 

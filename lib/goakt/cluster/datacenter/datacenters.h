@@ -38,7 +38,7 @@ struct DatacentersOptions {
 // from its view without blocking. Thread-safe, except for start() and stop().
 class GOAKT_INTERNAL_API Datacenters {
  public:
-  // Called on the thread of the controller, until stop() returns.
+  // The callbacks of this class. They are called on the controller's thread, until stop() returns.
   struct Hooks {
     std::function<Members()> members;
     // A datacenter has appeared, or has another state or other endpoints. The state is "gone" if it

@@ -27,7 +27,8 @@ namespace goakt::datacenter {
 class Datacenters;
 struct Snapshot;
 
-// What decides the datacenter of a grain whose id names none. Datacenters are given by their names.
+// The inputs from which the GrainRouter chooses the datacenter of a grain whose id names none.
+// Datacenters are identified by their names.
 struct GrainRouting {
   cluster::StoreRole role = cluster::StoreRole::none;
   // The id of the PostgreSQL store. It is empty without one, and until a server has responded.

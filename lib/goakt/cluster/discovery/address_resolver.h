@@ -13,9 +13,10 @@
 
 namespace goakt::discovery {
 
-// Turns the addresses that one provider finds into endpoints. Anybody may have invented them, so
-// its threads, its memory and the duration of a call are bounded. Lookups continue between the
-// calls, and a name keeps its previous result until it has a new one. Only cancel() is thread-safe.
+// Resolves the addresses that one discovery provider returns into IP endpoints. The addresses are
+// untrusted input, so the threads, the memory and the duration of a call are bounded. DNS lookups
+// continue in the background between calls, and a name keeps its previous result until it has a new
+// one. Only cancel() is thread-safe.
 class AddressResolver {
  public:
   struct Resolved {

@@ -10,12 +10,12 @@
 
 namespace goakt::discovery {
 
-// Carries the table of nodes from the store lease to the provider "postgres". Each exchange of the
-// lease writes this node's row and reads all others, so the provider makes no request of its own.
-// Thread-safe.
+// Passes the list of nodes from the store lease to the discovery provider "postgres". Each renewal
+// of the lease writes this node's row in the database and reads the rows of all other nodes, so the
+// provider needs no queries of its own. Thread-safe.
 class NodeTable : public std::enable_shared_from_this<NodeTable> {
  public:
-  // The outcome of an exchange.
+  // The addresses that one renewal of the lease has read, or its error.
   struct Reading {
     std::vector<std::string> addresses = {};
     std::string error = {};

@@ -11,7 +11,7 @@
 
 namespace goakt::dmap {
 
-// Who gets the messages that are published on the channels of one member. Not thread-safe.
+// The subscribers of one member's publish/subscribe channels. Not thread-safe.
 class GOAKT_INTERNAL_API Subscriptions {
  public:
   // Gets encoded replies. Its address identifies the subscriber. It must not subscribe or

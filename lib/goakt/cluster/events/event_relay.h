@@ -53,7 +53,8 @@ class GOAKT_INTERNAL_API EventRelay final : public storage::EventWatchers::Relay
   void forget_filter_of(std::string_view node) override;
 
  private:
-  // It exists while it is busy, and until its filter has expired.
+  // The state of the announcements to one member. It is kept while an announcement is in progress,
+  // and until the member's filter has expired.
   struct Receiver {
     bool wants(const std::string& id, TimePoint now) const;
 

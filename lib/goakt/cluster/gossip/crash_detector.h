@@ -17,10 +17,10 @@ namespace goakt::gossip {
 // Declares members dead whose process has ended, without the timeouts of a suspicion. memberlist
 // has no counterpart.
 //
-// A machine refuses connections to a port on which no process listens. It does not if the process
-// is paused, and a lost machine or network refuses nothing. A member that sees this asks others to
-// connect, too, and each one that is refused as well declares the member dead, so two have seen it.
-// If there are no others, one is enough.
+// A host refuses connections to a port on which no process listens, whereas a paused process, a
+// lost host or a lost network causes no refusal. A member whose connection is refused asks other
+// members to connect too. Each one that is also refused declares the member dead, so two members
+// have observed the crash. If there are no other members, one observation is enough.
 class GOAKT_INTERNAL_API CrashDetector {
  public:
   CrashDetector(Context& context, Membership& membership, PacketSender& packets,

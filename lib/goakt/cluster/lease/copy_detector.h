@@ -9,11 +9,12 @@
 
 namespace goakt::cluster {
 
-// Finds out that the database of a standby datacenter is a copy of the store: the owner says
-// that it renews the store lease, but its renewals do not arrive there.
+// Detects that a standby datacenter is connected to a detached copy of the state database. That is
+// the case if the owning datacenter reports that it renews the store lease, but the renewals do not
+// appear in the database that this node reads.
 //
-// A copy remains one when the owner falls silent. So the result stands until the node sees other
-// renewals, which means that it has reached another server. Not thread-safe.
+// Silence from the owner does not disprove that. The result therefore stands until this node sees
+// new renewals, which means that it has reached another server. Not thread-safe.
 class GOAKT_INTERNAL_API CopyDetector {
  public:
   // A member's confirmation may be as old as `max_age`.

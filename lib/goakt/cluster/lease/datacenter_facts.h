@@ -13,8 +13,8 @@ namespace goakt::cluster {
 // another primary therefore never seems to have the later one.
 inline constexpr std::int64_t kPromotionStep = 1'000'000;
 
-// A change of the datacenter to which the store belongs. A node of `from` hands the store over, and
-// one of `to` takes it when the lease has expired. It has no effect unless `from` is the owner.
+// A transfer of the store to another datacenter. A node of `from` hands the store over, or a node
+// of `to` takes it once the lease has expired. It has no effect unless `from` is the current owner.
 struct StoreTransfer {
   std::string from;
   std::string to;
@@ -22,7 +22,7 @@ struct StoreTransfer {
   bool operator==(const StoreTransfer&) const = default;
 };
 
-// That a datacenter serves the store, as it has said in the control plane.
+// A datacenter's announcement in the control plane that it serves the store.
 struct StoreClaim {
   std::string datacenter = {};
   std::int64_t epoch = 0;

@@ -10,12 +10,12 @@
 
 namespace goakt::cluster {
 
-// The datacenters that the store knew when this node started, and that the control plane has not
-// listed since.
+// Tracks the datacenters that were recorded in the store lease when this node started, but have not
+// appeared in the control plane since.
 //
-// A datacenter that returns may find a former primary, and a control plane that has lost the claim
-// of its successor. So before it serves, it gives the others the time to write their records again.
-// Not thread-safe.
+// A datacenter that returns after an outage may find its former primary database, and a control
+// plane that has lost the record of the datacenter that took over. So before it serves the store,
+// it gives the other datacenters time to write their records again. Not thread-safe.
 class GOAKT_INTERNAL_API MissingDatacenters {
  public:
   explicit MissingDatacenters(Duration max_wait) : max_wait_(max_wait) {}

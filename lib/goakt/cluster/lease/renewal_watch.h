@@ -9,9 +9,9 @@
 
 namespace goakt::cluster {
 
-// Measures for how long the processes of the store lease have not renewed although they could have.
-// It counts only time in which this node has seen the database work, and has read their rows. Not
-// thread-safe.
+// Measures for how long each process in the store lease has failed to renew it. Time counts only
+// while this node can reach the database and reads the row of that process, so an outage of the
+// database is not mistaken for the failure of a process. Not thread-safe.
 class RenewalWatch {
  public:
   // Takes the next view. The database has worked for `elapsed` since the previous one.

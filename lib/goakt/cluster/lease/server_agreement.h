@@ -14,11 +14,13 @@
 
 namespace goakt::cluster {
 
-// Lets the members of a cluster commit to one server of PostgreSQL (docs/design/069-one-server.md).
+// Ensures that all members of a cluster write to the same PostgreSQL server
+// (docs/design/069-one-server.md).
 //
-// Another node is known to use this node's server if it reports the same one, or if its row in the
-// table of nodes changes there. If it reports another one, at most one of the two gives way: it
-// refuses its own server, and tries the other hosts of its URL. Not thread-safe.
+// Another node is known to use this node's server if it reports the same server, or if this node
+// sees updates of its row in the table of nodes. If two nodes report different servers, at most one
+// of them gives way: it rejects its current server, and tries the other hosts of its database URL.
+// Not thread-safe.
 class GOAKT_INTERNAL_API ServerAgreement {
  public:
   // Takes the outcome of each exchange of the store lease.
@@ -41,7 +43,7 @@ class GOAKT_INTERNAL_API ServerAgreement {
   Duration silence_of(TimePoint now, ProcessKey process) const;
 
  private:
-  // A running node that this one must not join.
+  // A running node that may use another database server, so that this node must not join it.
   struct Conflict {
     PeerServer peer;
     TimePoint since;

@@ -45,7 +45,8 @@ struct StoreLeaseOptions {
 // change the record. The functions that it was given must not block. Thread-safe.
 class GOAKT_INTERNAL_API StoreLease {
  public:
-  // The members of a cluster without a resolver, which has etcd or the strategy "off".
+  // The members that have a session in the registry. This is for clusters without a split-brain
+  // resolver, which use etcd or the strategy "off".
   struct Sessions {
     // This node has a valid session in the registry.
     bool has_own = false;

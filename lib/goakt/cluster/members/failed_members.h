@@ -19,7 +19,7 @@ namespace goakt::cluster {
 
 struct Member;
 
-// What has become of a process that gossip has lost. Plain value.
+// The state of a member's process that gossip has declared failed. Plain value.
 struct FailureRecord {
   // Within one round, a later state overrides an earlier one. `left` overrides all rounds.
   enum class State : std::uint8_t {
@@ -75,7 +75,7 @@ class GOAKT_INTERNAL_API FailedMembers {
   // The id and the birthdate.
   using Process = std::pair<std::string, std::int64_t>;
 
-  // What the last views have shown of a process.
+  // The state of a process in the most recent cluster views.
   struct Seen {
     Liveness liveness = Liveness::alive;
     // These are from the last one in which it was not suspect: a member that has joined afterwards

@@ -14,7 +14,7 @@ namespace goakt::cluster {
 // Identifies a MemberProcess in heartbeats.
 using ProcessKey = std::uint64_t;
 
-// One run of a member.
+// Identifies one process of a member. A restart changes the birthdate, but not the id.
 struct MemberProcess {
   // When it started, in nanoseconds since 1970.
   std::int64_t birthdate = 0;
@@ -51,7 +51,8 @@ enum class NameUse : std::uint8_t { none, claiming, held };
 // The message that split-brain resolvers exchange, as a request and as its response. It travels as
 // application data of gossip.
 struct Heartbeat {
-  // The names of this process are free. It must stop its actors and continue with a higher term.
+  // Tells a process that it has been fenced: other nodes may take over the names of its actors. It
+  // must stop those actors, and continue with a higher term.
   struct Fence {
     ProcessKey process = 0;
     std::uint64_t term = 0;

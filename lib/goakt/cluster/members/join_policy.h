@@ -74,7 +74,8 @@ class GOAKT_INTERNAL_API JoinPolicy {
 
   using Targets = std::map<std::string, Target>;
 
-  // It counts against kMaxSeedAttempts even if its seed has been removed meanwhile.
+  // An attempt to contact a seed. It counts against kMaxSeedAttempts even if the seed has been
+  // removed meanwhile.
   struct SeedAttempt {
     std::string address;
     TimePoint counts_until;

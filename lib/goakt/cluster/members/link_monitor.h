@@ -57,9 +57,10 @@ struct LinkMonitorOptions {
   ServerCheck* servers = nullptr;
 };
 
-// The distributed map needs links between all members, but gossip and the split-brain resolver
-// tolerate broken ones. This class turns such a partial failure into a complete one, which they
-// handle (docs/design/012-membership.md):
+// Detects broken network links between members, and isolates a node to resolve them. The
+// distributed map needs links between all members, whereas gossip and the split-brain resolver
+// tolerate broken ones. The monitor therefore turns a partial failure into the complete failure of
+// one node, which they can handle (docs/design/012-membership.md):
 //
 // - A node joins another only after both have connected to all ports of each other, and likewise
 //   with the members of that node. The ports of a node behind NAT must also prove to be its own.
@@ -76,7 +77,7 @@ class GOAKT_INTERNAL_API LinkMonitor {
   // Nothing: a node has closed the connection without a response, as those of GoAkt do.
   using Response = std::optional<std::string>;
 
-  // The addresses are those of gossip. The functions must not block.
+  // The network operations of the monitor. Addresses are gossip addresses. No function may block.
   class Transport {
    public:
     virtual ~Transport() = default;
@@ -117,7 +118,7 @@ class GOAKT_INTERNAL_API LinkMonitor {
   void close();
 
  private:
-  // What another node has last said about itself.
+  // The latest report that the monitor has received from another node.
   struct Heard {
     TimePoint at;
     LinkNode node;

@@ -29,7 +29,7 @@ namespace goakt::cluster {
 // Has no threads and timers of its own, and does not block. Thread-safe.
 class GOAKT_INTERNAL_API ActorLocator {
  public:
-  // The nodes that may have an actor. The functions must not block.
+  // Callbacks that list the nodes on which an actor may run. They must not block.
   struct Members {
     // Returns those that are present, including this node and GoAkt (Go) nodes.
     std::function<std::vector<NodeAddress>()> present = [] { return std::vector<NodeAddress>(); };

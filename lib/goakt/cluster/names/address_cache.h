@@ -18,7 +18,8 @@ namespace goakt::cluster {
 // read it. Thread-safe; senders to different names rarely share a lock.
 class GOAKT_INTERNAL_API AddressCache {
  public:
-  // The session of a node. Its entries share this object, so its end needs no pass over the cache.
+  // The session of the node that owns some cached names. All its entries share this object, so they
+  // can be invalidated together without a scan of the cache.
   struct Owner {
     // Until then, its entries are found although they are not confirmed.
     std::atomic<TimePoint> trusted_until{TimePoint::min()};

@@ -175,7 +175,8 @@ class GOAKT_INTERNAL_API Claims {
     RecordChecksums::Share share = {};
   };
 
-  // A name for which the store may have, or still get, a record of this node without an actor.
+  // A name whose registration is in doubt: the store may have, or may still receive, a record that
+  // names this node although no such actor runs here.
   struct InDoubt {
     // The number of reads that have found no such record.
     int reads = 0;

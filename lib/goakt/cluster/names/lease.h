@@ -35,7 +35,8 @@ class Lease {
     Version version = 0;
   };
 
-  // These and the callbacks of the functions are called in order, and must not wait.
+  // The callbacks for changes of the lease. They and the completion callbacks of its functions are
+  // called in order, and must not block.
   struct Events {
     std::function<void(Term)> on_held = {};
     // No other node can have taken over a name before `safe_until`.

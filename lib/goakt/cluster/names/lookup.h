@@ -29,7 +29,7 @@ namespace goakt::cluster {
 // that has departed are not resolved while its session is being ended.
 class GOAKT_INTERNAL_API Lookup {
  public:
-  // See RegistryOptions.
+  // The part of RegistryOptions that concerns lookups. The members are documented there.
   struct Options {
     std::size_t max_lookups;
     bool trusts_gossip;
@@ -74,7 +74,7 @@ class GOAKT_INTERNAL_API Lookup {
     bool is_outdated = false;
   };
 
-  // What a record has said.
+  // The address and the owner of a name as read from its record, and the time of that read.
   struct Found {
     Address address;
     NodeSession owner;

@@ -34,8 +34,9 @@ inline bool needs_successor(OwnerState state) {
   return state == OwnerState::cut_off || state == OwnerState::gone;
 }
 
-// Tells the reconciler when to act on a record for which no caller has asked. That is never before
-// its session has ended. Not thread-safe.
+// Determines the OwnerState of the node that owns a registry record, from the sessions and the
+// current members. Background work uses it to decide when it may act on a record, which is never
+// before the owner's session has ended. Not thread-safe.
 class Owners {
  public:
   // `sessions` must have been read after the records whose owners are judged. `present` has the

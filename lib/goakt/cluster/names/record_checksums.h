@@ -18,7 +18,7 @@ namespace goakt::cluster {
 // Runs inside the strand of the registry.
 class RecordChecksums {
  public:
-  // What one name contributes. A new object contributes nothing.
+  // The contribution of one name to the checksum of its partition. The default contributes nothing.
   struct Share {
     std::uint64_t checksum = 0;
     std::uint32_t partition = 0;

@@ -8,8 +8,8 @@
 
 namespace goakt::cluster {
 
-// The entry of the store that decides which node sends the message of a schedule: the one that
-// creates it. Each run has its own. GoAkt's nodes use the same entries.
+// The entry in the store that elects the sender of one run of a schedule: the node that creates the
+// entry sends the message. Each run has its own entry. GoAkt's nodes use the same entries.
 struct GOAKT_INTERNAL_API RunClaim {
   // `due`: the time of the run. `interval`: until the next one.
   RunClaim(const std::string& reference, std::chrono::sys_seconds due, Duration interval);

@@ -19,8 +19,8 @@ namespace goakt::cluster {
 // respond or has found its record removed (docs/design/040-spreading-grains.md).
 //
 // A node lists the grains that it has given up itself, and the coordinator adds those whose owners
-// are gone. Nothing here has to survive: the record of a grain stays until a claim replaces it, so
-// the coordinator continues if this node ends. Several nodes may list the same grain.
+// are gone. The list need not survive a crash: the record of a grain stays in the registry until a
+// claim replaces it, so the coordinator finds it again. Several nodes may list the same grain.
 //
 // Thread-safe. It has a mutex of its own, because workers must not wait for the relocator's tasks.
 class GOAKT_INTERNAL_API MissingGrains {

@@ -9,8 +9,8 @@
 
 namespace goakt::cluster {
 
-// Finds the weight and the cordon of this node, which the rules may hold under its id or its name.
-// Plain value.
+// Looks up the weight and the cordon of this node in the placement rules, where they may be stored
+// under its id or under its name. Plain value.
 struct OwnRules {
   MemberId id;
   std::string name;  // its node.name; may be empty

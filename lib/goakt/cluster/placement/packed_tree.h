@@ -10,7 +10,8 @@
 
 namespace goakt::cluster {
 
-// What one target gets of a tree, and what is lost if the tree moves there. Plain value.
+// The descendants of an actor as they are sent to one target node, and a list of what would be lost
+// by the move to that node. Plain value.
 struct PackedTree {
   std::vector<Descendant> descendants = {};
   std::vector<Loss> losses = {};

@@ -99,8 +99,8 @@ struct RebalanceOptions {
   bool operator==(const RebalanceOptions&) const = default;
 };
 
-// The rebalance that is running. It excludes a second one, and has what another member needs to
-// continue if its owner fails.
+// The cluster-wide lock of the running rebalance. It prevents a second rebalance, and holds the
+// options with which another member continues if the owner fails.
 struct RebalanceClaim {
   // The member that runs it; empty if none is running.
   MemberId owner = {};
@@ -128,7 +128,7 @@ struct RuleStamp {
   bool operator==(const RuleStamp&) const = default;
 };
 
-// What a copy of the rules knows of one writer.
+// One entry of the version vector of the placement rules: how current this copy is for one writer.
 struct RuleWriter {
   // The copy reflects the changes of the writer up to this time.
   std::uint64_t changed = 0;

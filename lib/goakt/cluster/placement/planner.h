@@ -18,7 +18,8 @@
 
 namespace goakt::cluster {
 
-// The wish that work leaves a member: its actors in the inventory, and some kinds of its grains.
+// A goal for the planner: move work off a member. It covers the member's actors in the Inventory,
+// and its grains of the given kinds.
 struct Vacate {
   MemberId member = {};
   // Set instead of `member`: the actors of all members leave for the datacenter with this name, to
@@ -41,9 +42,9 @@ struct Vacate {
   bool operator==(const Vacate&) const = default;
 };
 
-// The wish that the actors and grains of the inventory obey the rules, and that each kind is spread
-// according to the weights, with the fewest moves. Only active members take part, and nothing moves
-// to an older version unless it is pinned there.
+// A goal for the planner: with the fewest moves, make the actors and grains of the Inventory obey
+// the placement rules, and spread each kind according to the weights of the members. Only active
+// members take part, and nothing moves to an older version unless it is pinned there.
 struct Balance {
   RebalanceOptions options = {};
   // Fewer grains move only if some run against a preference.
@@ -52,8 +53,9 @@ struct Balance {
   bool operator==(const Balance&) const = default;
 };
 
-// The wish that saturated members hand their busiest work to members that have less. It is one
-// round: the figures of the inventory are some seconds old, so its plan is made only once.
+// A goal for the planner: move the busiest work from saturated members to members with less load.
+// The load figures in the Inventory are some seconds old and would not reflect the moves, so this
+// goal is planned only once.
 struct Shed {
   // An operator has asked for it, so spawned actors move too, and these options apply.
   std::optional<RebalanceOptions> options = {};
@@ -63,7 +65,8 @@ struct Shed {
   bool operator==(const Shed&) const = default;
 };
 
-// What a cause, such as a drain, asks for. Actors without a node are started without a wish.
+// The goals that an operation, such as a drain, gives the planner. Actors that have no node are
+// started even without a goal.
 struct Wishes {
   std::optional<Vacate> vacate = {};
   std::optional<Balance> balance = {};
@@ -72,8 +75,9 @@ struct Wishes {
   bool operator==(const Wishes&) const = default;
 };
 
-// What runs where, as far as the wishes concern it. Grains are counted. They are among the actors
-// only if they are pinned, or are sent to named targets.
+// The planner's input: the members, and the actors and grains on them that the goals concern.
+// Grains are only counted, unless they are pinned or are sent to named targets; then they are
+// listed in `actors`.
 struct Inventory {
   // They begin with the oldest, and include the sources.
   std::vector<Host> hosts = {};

@@ -10,8 +10,9 @@
 
 namespace goakt::cluster {
 
-// Counts the actors that this node has placed by load, but that the reported loads may lack. All
-// spawns of a burst get the same reports, and would otherwise choose the same member. Thread-safe.
+// Counts the actors that this node has just placed on each member, and that the members' load
+// reports may not include yet. Without this correction, all spawns of a burst would see the same
+// loads and choose the same member. Thread-safe.
 class RecentStarts {
  public:
   // One spawn, from before it asks for the loads until its actor has started.

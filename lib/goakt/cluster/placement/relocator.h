@@ -40,7 +40,8 @@ struct RelocatorStatus {
   std::string error = {};
 };
 
-// The functions are called by the tasks of the relocator's executor.
+// The dependencies and options of a Relocator. Its functions are called on the relocator's
+// executor.
 struct RelocatorOptions {
   std::function<ClusterView()> view;
   std::function<std::shared_ptr<const PlacementRules>()> rules;
@@ -73,13 +74,14 @@ struct RelocatorOptions {
   std::function<void(std::size_t partitions)> on_partitions_lost = [](std::size_t) {};
 };
 
-// Keeps running what must run: relocatable actors, singletons and eager grains.
+// Restarts relocatable actors, singletons and eager grains on other members when their node has
+// left or failed.
 //
-// It frees the names of nodes that have failed, and starts the actors of nodes that have left or
-// failed on other members, while this node is the coordinator (standby_delay) and the quorum is
-// present. The leader of the cluster can be a GoAkt (Go) node, which then does this for the other
-// nodes of GoAkt; what it has left after a minute is done here. So is what Go nodes omit: to
-// register an actor again whose name a goaktd has taken during a split.
+// It acts while this node is the coordinator (see standby_delay) and the quorum is present, and
+// also frees the names that failed nodes have held. If the leader of the cluster is a GoAkt (Go)
+// node, that node relocates the actors of other Go nodes, and this class takes over what remains
+// after a minute. It also does what Go nodes omit: it registers an actor again whose name a goaktd
+// has taken during a partition.
 //
 // The coordinator may be unable to start an actor without any other member knowing it, because
 // only some of its links work. With etcd, the other members therefore stand by: each looks at the

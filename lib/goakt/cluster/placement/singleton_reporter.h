@@ -14,8 +14,8 @@
 
 namespace goakt::cluster {
 
-// Sends the singletons of this node to each peer that takes notices, until that one has the current
-// report. A cluster at rest sends nothing. Is used inside a strand.
+// Reports the singletons of this node to each peer that supports such reports, and retries until
+// the peer has the current list. An idle cluster sends nothing. Use it inside its strand.
 class SingletonReporter {
  public:
   SingletonReporter(coro::Strand& strand, wire::RpcClient& peers, const KnownSingletons& singletons,

@@ -29,7 +29,8 @@ struct NewActor : PlacedActor {
   int max_retries = 0;
 };
 
-// What one spawn uses. The functions with a callback run outside the strand, and may block.
+// The dependencies of spawn_actor(). The functions that take a callback run outside the strand, and
+// may block.
 struct SpawnEnvironment {
   // Has the round-robin counters. May be null unless the actor is a singleton.
   Store* store;

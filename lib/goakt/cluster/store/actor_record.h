@@ -44,8 +44,8 @@ struct NodeSession {
   bool operator==(const NodeSession&) const = default;
 };
 
-// How an actor has come to its node after the failure of another one
-// (docs/design/020-crashing-actors.md).
+// Records how often in a row an actor has been taken over from a failed node, so that an actor that
+// crashes its nodes can be recognized (docs/design/020-crashing-actors.md).
 struct Takeovers {
   // 0 if it has not. More than 1 if the previous nodes have failed just after taking it over.
   std::uint32_t count = 0;

@@ -45,7 +45,7 @@ namespace internal {
 class ActivityKind;
 class Attempt;
 
-// What an attempt knows of its activity.
+// Identifies one attempt of an activity, and carries its deadline and its message context.
 struct AttemptInfo {
   std::string id;
   std::string name;
@@ -59,7 +59,7 @@ struct AttemptInfo {
 // Ends the wait of that origin, unless it is over. Thread-safe.
 GOAKT_API void finish_call(std::uint64_t origin, Result<Message> result);
 
-// The result that a callback gets.
+// Lets a coroutine handler await an operation that reports its result through a callback.
 template <class T>
 class [[nodiscard]] PendingCall : public PendingReply {
  public:

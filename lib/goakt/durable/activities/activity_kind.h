@@ -21,15 +21,16 @@ namespace goakt::internal {
 
 class System;
 
-// The bulkhead of one kind of activity on one node: its slots, the line of the activities that wait
-// for one, its circuit breaker and its threads. The line is only a shortcut, because the database
-// has all that is in it. Thread-safe. Outlives its slots and tickets.
+// Limits the concurrency of one kind of activity on one node, and isolates it from other kinds. It
+// has the slots for attempts, a queue of the activities that wait for a slot, a circuit breaker and
+// threads. The queue is only an optimization, because every activity in it is also stored in the
+// database. Thread-safe. Outlives its slots and tickets.
 class ActivityKind {
  public:
   // Of the line. Each activity counts with its request and 4 KiB.
   static constexpr std::size_t kMaxWaitingBytes = std::size_t{64} << 20;
 
-  // The right to make one attempt. It returns to the kind when it is destroyed.
+  // The permission to make one attempt. The destructor returns it to the ActivityKind.
   class Slot {
    public:
     Slot(ActivityKind& kind, std::optional<CircuitBreaker::Permit> permit)
@@ -49,7 +50,7 @@ class ActivityKind {
     std::optional<CircuitBreaker::Permit> permit_;
   };
 
-  // A place in the line, which is given up when this is destroyed.
+  // A place in the queue for slots. The destructor gives it up.
   class Ticket {
    public:
     Ticket(ActivityKind& kind, std::uint64_t number, Quota::Share share)
@@ -93,7 +94,7 @@ class ActivityKind {
   ActivityMetric metric() const;
 
  private:
-  // The attempts since the last one to which the service has responded.
+  // The current series of failed attempts, which began after the last response from the service.
   struct Failures {
     TimePoint first;
     TimePoint last = {};

@@ -27,7 +27,8 @@ struct Cell;
 // Returns the message of the row of a new activity, whose id follows from the nonce.
 storage::Value new_activity(std::string_view kind, std::string_view nonce, storage::Value request);
 
-// The outcome of an activity that goes to its handler while the row still shows a running attempt.
+// The outcome of an activity that is passed to its handler without being stored first. Until the
+// handler commits, the database still shows a running attempt.
 struct UnstoredOutcome {
   storage::DueMessage row;  // that it would become, except for the number
 
@@ -58,7 +59,8 @@ struct UnstoredOutcome {
 // For the thread that runs the grain's turn.
 class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
  public:
-  // The transactions of the grain. All functions but is_served() require an activation.
+  // The interface to the transactions of the grain. All functions except is_served() require an
+  // activation.
   class Host {
    public:
     // Returns false if further steps should wait for a commit.
@@ -77,7 +79,7 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
     ~Host() = default;
   };
 
-  // The due messages of the grain. Both functions require an activation.
+  // The interface to the due messages of the grain. Both functions require an activation.
   class Queue {
    public:
     // Returns true if a handler can run now, and no stored message is known to be ahead of it.
@@ -129,7 +131,8 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   using SlotPtr = std::unique_ptr<ActivityKind::Slot>;
   using Outcome = Result<storage::Value>;
 
-  // What another thread has for an entry.
+  // A notification from another thread about one activity: a slot has become free for it, or its
+  // attempt has an outcome.
   struct Update {
     std::string reminder;
     std::uint64_t serial;

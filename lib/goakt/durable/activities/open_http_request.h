@@ -14,8 +14,9 @@ namespace goakt::internal {
 
 class Attempt;
 
-// While it exists, a timeout of the attempt that `handler` runs has the details of this request.
-// `describe` is called on any thread.
+// Marks an HTTP request of an activity as in progress. If the attempt that `handler` runs times out
+// while this object exists, the error includes the details of the request. `describe` is called on
+// any thread.
 class GOAKT_INTERNAL_API OpenHttpRequest {
  public:
   OpenHttpRequest(ReceiveContext& handler, std::function<HttpDetails()> describe);

@@ -32,8 +32,9 @@ struct BreakingChange {
   std::string reason;
 };
 
-// What the applications that have used a store may have written into it. Protobuf's encoding has
-// only numbers, so nothing else can tell that a number has changed its meaning. Value type.
+// Records the protobuf schemas of all data that applications may have written into a store, in
+// order to detect incompatible changes. The stored bytes contain only field numbers, so they cannot
+// show that a number has changed its meaning. Value type.
 struct GOAKT_INTERNAL_API TypeCatalog {
   // Error: state_unreadable. An empty text is an empty catalog.
   static Result<TypeCatalog> parse(std::string_view json);

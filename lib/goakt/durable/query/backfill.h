@@ -74,7 +74,8 @@ class Backfill {
     bool is_abandoned = false;
   };
 
-  // What the checks have seen unchanged since a time, while this node was responsible.
+  // Detects a backfill that makes no progress. It holds the values that successive checks have
+  // found unchanged, and the time since which this node has been responsible and has seen them.
   struct Standstill {
     std::string id;  // of the first stale row
     std::int64_t version;

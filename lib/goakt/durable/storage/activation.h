@@ -29,7 +29,8 @@ struct Transaction {
   std::size_t size() const { return size_of(state, effects); }
 };
 
-// The protocol between one life of a durable actor and its row, without I/O.
+// The state machine through which one activation of a durable grain loads and saves its row. It
+// does no I/O.
 //
 // The actor works in steps: a handler runs until it ends or waits. The output of a step may leave
 // when the step is confirmed, that is, when a request that was sent after it has succeeded. One

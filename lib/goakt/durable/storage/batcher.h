@@ -43,7 +43,7 @@ struct Response {
 // What the database says to one request of a batch that it has executed.
 using Verdict = tl::expected<Response, Refusal>;
 
-// A request from its submission until it has a result.
+// The state of one database request, from its submission until it has a result.
 struct Call {
   // Errors: state_conflict and state_unavailable if the request was not applied and never will be;
   // otherwise state_outcome_unknown.
@@ -73,7 +73,7 @@ struct Call {
 
 using CallPtr = std::shared_ptr<Call>;
 
-// Calls that share a round trip, and a commit. Their ids are distinct and ascending.
+// Calls that share one round trip and one commit. Their actor ids are distinct and ascending.
 struct Batch {
   // Sends the requests, and returns the value for `results`. Blocks.
   Result<std::vector<Verdict>> execute(Connection& connection) const;
@@ -94,7 +94,8 @@ struct Batch {
   TimePoint not_before = TimePoint::min();
 };
 
-// The calls that have failed, and have had no result for the timeout.
+// A summary of the calls that are stuck: they have failed, and have had no result for longer than
+// the timeout.
 struct Blockage {
   std::size_t calls = 0;
   std::string id = {};     // of the oldest one

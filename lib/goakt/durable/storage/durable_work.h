@@ -47,7 +47,8 @@ struct GOAKT_INTERNAL_API Activity {
 struct Expiry {
   static constexpr std::chrono::milliseconds kLongestTimeToLive = std::chrono::years(100);
 
-  // The wait for work that is owed to the state.
+  // Marks the expiry of a state as postponed, because messages, reminders or activities of the
+  // grain are still outstanding; see expiry.h.
   struct Delay {
     WallTime end;    // of the time to live
     WallTime limit;  // of the wait

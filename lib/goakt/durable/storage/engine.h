@@ -47,7 +47,8 @@ struct Value {
   std::string bytes;  // the protobuf encoding
 };
 
-// What a save does besides writing the state.
+// An operation that a save performs in the same transaction as the write of the state, such as
+// sending a durable message or removing a reminder.
 struct Effect {
   // Each operation says which of the other members it uses.
   enum class Op : std::uint8_t {
@@ -101,7 +102,8 @@ inline constexpr std::size_t kMaxLoadedActivities = 10'000;
 // Has room for both, for an expiry, a position and one more row; see rest_of_load().
 inline constexpr std::size_t kMaxLoadedNames = kMaxLoadedReminders + kMaxLoadedActivities + 3;
 
-// A row that has a name, without its message. For its type, see durable_work.h.
+// A named row of an actor's durable work, such as a reminder, without its message. durable_work.h
+// describes the types of such rows.
 struct StoredReminder {
   std::string name;             // Effect::key
   WallTime due{};               // see MessageRow::due
@@ -120,7 +122,8 @@ struct WaitingMessage {
   bool has_failed = false;  // in an earlier attempt
 };
 
-// All that a fetch would return, if that is one small sent message which has not failed.
+// The only due message of an actor, which is returned early to save a separate fetch. It is used
+// only for a small sent message that has not failed.
 struct LoneMessage {
   static constexpr std::size_t kMaxSize = 8 << 10;  // of the body
 
@@ -168,8 +171,9 @@ enum class Refusal : std::uint8_t {
 
 inline constexpr std::size_t kMaxResponseBytes = 8 << 20;
 
-// Writes `version` with its effects, if the row has this token and the version before. If the row
-// has this token and this version, the save is a retry: it succeeds and has no effects.
+// A conditional write of an actor's state and effects. It is applied if the row has this fencing
+// token and the version before `version`. If the row has this token and `version` itself, the save
+// is a retry: it succeeds and changes nothing.
 struct Save {
   std::string id;                    // of the actor
   Uuid token;                        // of its load
@@ -183,8 +187,8 @@ struct Save {
   std::size_t size() const { return size_of(state, effects) + indexed.size(); }
 };
 
-// A fetch that a sender has made for its receiver, behind its own save. It travels with the
-// wake-up.
+// The due message of a receiver, which the sender has read right after its own save. It is sent
+// along with the wake-up, so that the receiver need not fetch it.
 struct Prefetch {
   std::string receiver;  // KIND/NAME
   Uuid token;            // of the receiver's row at that moment; none if it had no row
@@ -197,8 +201,9 @@ using Saved = tl::expected<std::vector<Prefetch>, Refusal>;
 // A fetch ends after the message with which the bodies reach this size.
 inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
 
-// Checks that the row has this token and version, and fetches due messages. They wait in three
-// queues, so that no backlog in one of them delays the others:
+// A read that checks that an activation has not been fenced, meaning that its row still has this
+// token and version, and fetches due messages. These wait in three queues, so that a backlog in one
+// does not delay the others:
 //
 //   1. reminders that have not failed, in the order of their due times;
 //   2. sent messages that have not failed, in the order of their numbers;
@@ -274,7 +279,7 @@ struct Responses {
   std::vector<Found> found = {};
 };
 
-// Takes wake-ups that are due.
+// A request that claims the wake-ups that are due, so that this node activates their actors.
 //
 // The kinds share the limit evenly, and earlier ones get the remainder. Half of a kind's share goes
 // to the actors whose reminders have become due last, so that a backlog does not delay them, and
@@ -294,14 +299,15 @@ struct DueActor {
   std::string prefetch = {};  // encoded; a poll has none
 };
 
-// The messages and reminders that do not get through, and the losses that await an operator.
+// Statistics of the durable messages and reminders that are delayed or failing, and of the losses
+// that an operator has yet to deal with.
 struct Backlog {
   // These bound the cost of reading it. Beyond them, the values can be too low.
   static constexpr std::int64_t kMaxRows = 10'000;   // that are counted
   static constexpr std::int64_t kMaxKinds = 1'000;   // with waiting messages
   static constexpr std::int64_t kMaxActors = 1'000;  // of each kind, whose delay is read
 
-  // A kind with wake-ups that are due, and that no poll has taken.
+  // A kind of grain with due wake-ups that no poll has claimed yet.
   struct Kind {
     std::string first_id;  // of the actor with the oldest one
     Duration delay{};      // how long that has been due
@@ -411,7 +417,7 @@ inline constexpr std::size_t kMaxBatchedEvents = 1'024;
 // The maximum number of events that one call of Connection::delete_events empties.
 inline constexpr std::int64_t kMaxDeletedEvents = 1'000;
 
-// What one moment of the database has for an EventRange.
+// The events of an EventRange, read from one snapshot of the database.
 struct EventRows {
   // The last stored event that is not behind `after`. If there is none, the last expired event.
   EventCursor before = {};

@@ -19,12 +19,13 @@ namespace goakt::storage {
 
 // The time to live of one actor's state, without I/O.
 //
-// It is a work::Expiry that each change of the state sets again, and that no handler gets. Only a
-// load lets a state expire, by the clock of the database; an actor that is running at that time
-// loads its state again. So the result does not depend on whether the actor was active.
+// The expiry is stored like a reminder (work::Expiry) that each change of the state sets again, and
+// that reaches no handler. A state expires only when it is loaded, by the clock of the database; an
+// actor that is running at that time reloads its state. So the result does not depend on whether
+// the actor was active.
 //
-// An expiry is delayed, for kLongestDelay at most, while work is owed to the state: messages and
-// reminders that were due before its end or wait for a retry, and activities.
+// An expiry is postponed, for kLongestDelay at most, while work is outstanding ("owed"):
+// activities, and messages and reminders that were due before the expiry or wait for a retry.
 class Expiry {
  public:
   // It counts from the first load that finds owed work, so an outage before does not use it up. No
@@ -71,7 +72,7 @@ class Expiry {
   // Identifies a reminder by its name, and a sent message by its number.
   using WorkKey = std::pair<std::string, std::int64_t>;
 
-  // An expiry that waits for owed work.
+  // A postponed expiry, and the outstanding work for which it waits.
   struct Delay {
     work::Expiry stored;
     std::set<WorkKey> owed;

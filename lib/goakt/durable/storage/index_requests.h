@@ -52,7 +52,7 @@ class IndexRequests {
     Callback<IndexPage> done;
   };
 
-  // Named queues that take turns.
+  // A set of named queues that are served round robin.
   template <class Item>
   class Turns {
    public:

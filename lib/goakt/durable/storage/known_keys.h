@@ -10,9 +10,9 @@
 
 namespace goakt::storage {
 
-// A set of keys in bounded memory, which takes some others for its own (a Bloom filter). It grows
-// by layers of four bytes for each key, and errs for less than 1% of the others until it has
-// 170,000 keys. Then its last layer fills up, and it errs more and more often.
+// A Bloom filter of idempotency keys, with bounded memory. It grows in layers, at four bytes per
+// key, and has less than 1% false positives up to 170,000 keys. Beyond that, its last layer fills
+// up and the rate of false positives rises.
 class KeyFilter {
  public:
   void add(std::string_view key);

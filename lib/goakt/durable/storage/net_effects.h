@@ -8,7 +8,7 @@
 
 namespace goakt::storage {
 
-// An effect that an engine has to apply.
+// An effect of a save that the engine must apply, after redundant effects have been combined.
 struct NetEffect {
   const Effect* effect;
   // It sets a reminder, and also stands for the `forget` of that name before it. If the stored one

@@ -13,9 +13,9 @@ namespace goakt::storage {
 // Decides whether calls take a free connection, or wait for a batch that is under way and then
 // share the next one. Not thread-safe.
 //
-// A batch that takes little longer than the fastest recent one mostly waits, for the network or for
-// the disk, and others can wait at the same time. If most batches take far longer, their time goes
-// into work or into queues. Further small batches would only add to both.
+// The decision depends on the recent durations of batches. If they are close to the fastest one,
+// batches mostly wait for the network or the disk, and more of them can run in parallel. If most
+// take far longer, the database is busy, and further small batches would only add to its load.
 class Pacing {
  public:
   // No batch holds back calls for longer, so one that is stuck delays only its own.

@@ -17,7 +17,7 @@
 // shown to users goes through the functions below instead of those of the Connection.
 namespace goakt::storage {
 
-// The KIND of such rows.
+// A kind name that is reserved for the node's own records in the table of grain states.
 struct ReservedKind {
   std::string_view name;
   std::string_view purpose;

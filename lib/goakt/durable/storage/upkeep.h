@@ -42,7 +42,7 @@ struct Replica {
   std::optional<Duration> lag = {};  // until it has replayed a commit
 };
 
-// What becomes of the commits of a PostgreSQL primary.
+// The replication status of a PostgreSQL primary: its replicas, and whether commits wait for them.
 struct Replication {
   // The setting synchronous_standby_names. If it is empty, commits wait for no replica.
   std::string synchronous_standbys = {};
@@ -58,7 +58,8 @@ struct TransactionIdAge {
   bool is_near_wraparound() const { return age >= 1'500'000'000; }
 };
 
-// How a store has aged.
+// The health statistics of a store: table sizes, the oldest snapshot, replication, and the age of
+// transaction ids.
 struct Vitals {
   std::vector<TableSize> tables = {};            // in the order of their names
   std::optional<Snapshot> oldest_snapshot = {};  // only of PostgreSQL

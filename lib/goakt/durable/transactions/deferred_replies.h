@@ -17,8 +17,9 @@
 
 namespace goakt::internal {
 
-// A call whose reply a handler has deferred. It has all that is needed to store that reply, so a
-// completion reads nothing from the database. Each retry of the call gives an equal value.
+// A call whose reply a handler has deferred. It contains everything that is needed to store the
+// reply, so completing the call reads nothing from the database. Each retry of the call produces an
+// equal value.
 struct DeferredCall {
   WallTime deadline;     // for the reply, by the database's clock
   std::uint64_t digest;  // of the message; random if the call has no key
@@ -44,7 +45,7 @@ class DeferredReplies {
   // Of one call. The bound of open asks limits the number of calls.
   static constexpr std::size_t kMaxWaiters = 64;
 
-  // What it needs from its grain.
+  // The components and functions of the grain that DeferredReplies uses.
   struct Host {
     Cell& cell;
     IdempotencyKeys& keys;

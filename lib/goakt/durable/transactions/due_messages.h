@@ -20,9 +20,10 @@ namespace goakt::internal {
 // Where a message comes from if not from the mailbox: a fetched row, an activity, or the feed.
 using DueSource = std::variant<storage::DueMessage, UnstoredOutcome, FollowedEvent>;
 
-// Passes the work that is due for one grain to the class of its type, and the result of a handler
-// back to that class (docs/design/073-typed-durable-work.md). The transaction is the host's. For
-// the thread that runs the grain's turn.
+// Dispatches the due work of one grain, such as durable messages, reminders and activities, to the
+// class that implements its type, and passes the handler's result back to that class
+// (docs/design/073-typed-durable-work.md). The Host owns the transaction. Only the thread that runs
+// the grain's turn may use it.
 class DueMessages final : private GrainActivities::Queue {
  public:
   class Host : public GrainActivities::Host {
@@ -34,7 +35,7 @@ class DueMessages final : private GrainActivities::Queue {
     ~Host() = default;
   };
 
-  // All of these outlive this object.
+  // References to the components of the grain. All of them outlive the DueMessages.
   struct Grain {
     Host& host;
     Cell& cell;
@@ -44,8 +45,8 @@ class DueMessages final : private GrainActivities::Queue {
     std::optional<storage::Activation>& activation;
   };
 
-  // Either a message for a handler, which settle() must follow, or the changes of a step without
-  // a handler. These may be empty.
+  // The next piece of due work. It is either a message for a handler, after which settle() must be
+  // called, or changes to commit without a handler, which may be empty.
   struct Next {
     Message message = {};
     std::optional<DueSource> source = {};

@@ -119,7 +119,8 @@ class Durability final : public Transactions, public Gate, private DueMessages::
  private:
   using Write = AcceptedState::Write;
 
-  // What the handler of a durable message derives the ids of its own messages from.
+  // Identifies the durable message that is being handled. The ids of the messages that its handler
+  // sends are derived from it.
   struct Cause {
     std::string id;
     std::map<std::string, int> uses = {};  // of each nonce, because equal sends must differ

@@ -12,7 +12,8 @@
 
 namespace goakt::internal {
 
-// Adds to the time to live what it does to its grain: a restart, and an early deactivation.
+// Applies the time to live of a state to its running grain. It extends storage::Expiry with the
+// restart and the early deactivation of the grain.
 class GrainExpiry : public storage::Expiry {
  public:
   using Expiry::Expiry;

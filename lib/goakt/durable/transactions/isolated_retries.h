@@ -21,9 +21,10 @@ namespace goakt::internal {
 
 class System;
 
-// Wakes the grains whose earlier wake-up has come to nothing, as after the failure of a machine, so
-// that one of them which ends its process without a signal cannot do so on all nodes
-// (docs/design/020-crashing-actors.md). Other wake-ups pass at once.
+// Retries the wake-ups of grains whose earlier wake-up had no result, as after the failure of a
+// machine. Such a grain may have killed its process without a signal, so the retries are isolated
+// to keep it from killing every node in turn (docs/design/020-crashing-actors.md). Other wake-ups
+// are not delayed.
 //
 // It works in attempts, each of which is noted in the crash log before its grains start:
 //

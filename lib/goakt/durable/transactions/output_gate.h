@@ -30,7 +30,7 @@ class OutputGate {
     std::optional<std::string> rejection;
   };
 
-  // An Outgoing or a forwarded message that waits.
+  // An outgoing or forwarded message that is held until the commit.
   struct Parcel {
     Ref to;
     Message message;

@@ -15,8 +15,9 @@
 
 namespace goakt::internal {
 
-// What an activation knows of its reminders: those that it has loaded, with the effects of its
-// steps. Nothing else can add or remove one without fencing it.
+// The in-memory copy of a grain's reminders: those that the activation has loaded, updated by its
+// own transactions. The copy cannot become stale, because any other writer would fence the
+// activation.
 class Reminders {
  public:
   Reminders() = default;

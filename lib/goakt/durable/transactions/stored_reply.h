@@ -14,7 +14,8 @@
 // What a durable actor stores under an idempotency key: a digest of the request, and its result.
 namespace goakt::internal {
 
-// Identifies a request. A stored result belongs to it if it has either number.
+// Two hashes that identify the request under an idempotency key. A stored result belongs to the
+// request if it matches either of them.
 struct RequestDigest {
   std::uint64_t canonical;  // the same for equal messages, on all nodes
   // With the content of each Any as it was sent. Release 2.0 has stored this one.

@@ -20,7 +20,8 @@ void call_in_turn(Cell& grain, TimePoint time, F function) {
   });
 }
 
-// Has at most one such call pending.
+// A timer that calls a function in a turn of its grain, through call_in_turn(). At most one call is
+// pending at a time.
 class TurnTimer {
  public:
   bool is_pending() const { return is_pending_; }

@@ -12,9 +12,9 @@
 
 namespace goakt::internal {
 
-// The wake-ups that one grain has received (docs/design/038-wake-ups.md). Each is acknowledged when
-// its messages are fetched. No poll returns the grain for some time afterwards, so the grain owes
-// these messages until a save has settled them.
+// Tracks the wake-ups that one grain has received (docs/design/038-wake-ups.md). Each is
+// acknowledged when its messages have been fetched. Polls then skip the grain for some time, so the
+// grain is responsible for these messages until a save has recorded their results.
 class WakeUps {
  public:
   // Returns true if the activation has to fetch. There is none during a load.

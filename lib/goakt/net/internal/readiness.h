@@ -40,7 +40,8 @@ class PollableDescriptor {
   std::unique_ptr<Impl> impl_;
 };
 
-// Calls a function on the loop's thread at a point in time. The same thread rules apply.
+// Calls a function on the loop's thread at a point in time. Call on the loop's thread only, except
+// for the constructor.
 class DeadlineTimer {
  public:
   explicit DeadlineTimer(LoopCore& loop);

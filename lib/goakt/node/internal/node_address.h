@@ -8,8 +8,8 @@
 
 namespace goakt::node {
 
-// Where a node listens for other nodes, and where they reach it. The two differ behind NAT. Both
-// ports are 0.
+// The IP address to which a node binds, and the one that it advertises to other nodes. They differ
+// behind NAT. The ports of both endpoints are 0.
 struct OwnAddress {
   net::Endpoint bound;
   net::Endpoint advertised;

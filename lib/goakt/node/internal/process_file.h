@@ -6,9 +6,9 @@
 
 namespace goakt::node {
 
-// Tells a node which process it succeeds, so that a restart need not wait for that one to expire.
-// Each process writes its key to the file and keeps it locked, so whoever gets the lock knows that
-// the writer has ended.
+// A lock file that identifies the previous process of this node, so that a restart need not wait
+// until that process times out. Each process writes its key to the file and keeps the file locked.
+// A process that gets the lock therefore knows that the previous writer has ended.
 class ProcessFile {
  public:
   ProcessFile(const std::filesystem::path& path, cluster::ProcessKey self);

@@ -22,8 +22,8 @@ class MapService;
 
 namespace goakt::node {
 
-// The store that the members of a cluster share, as the topology says, and the authority that goes
-// with it.
+// The store that the members of a cluster share, which is etcd or the distributed map depending on
+// the topology, and the matching cluster::Authority.
 struct SharedStore {
   // Null if the members share none: each has its own names.
   std::shared_ptr<operations::MeteredStore> store = nullptr;

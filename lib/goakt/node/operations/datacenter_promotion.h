@@ -11,7 +11,8 @@ namespace goakt::operations {
 
 class LocalNode;
 
-// What it means to let the datacenter of this node take its store after the loss of the owner.
+// Describes the consequences of promoting this node's datacenter to the owner of the store, after
+// the former owner has been lost.
 struct PromotionPlan {
   // The datacenter that loses the store. It is empty if the store belongs to this one already.
   std::string former_owner = {};

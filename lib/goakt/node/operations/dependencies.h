@@ -33,8 +33,8 @@ namespace goakt::operations {
 
 class Operations;
 
-// What drains and rebalances work with, in goaktd and in a TestCluster. All of it must outlive
-// them.
+// The components that drains and rebalances use, in goaktd and in a TestCluster. They must outlive
+// those operations.
 struct Dependencies {
   ActorSystem& system;
   const Kinds& kinds;

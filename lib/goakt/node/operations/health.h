@@ -22,7 +22,8 @@ namespace goakt::operations {
 
 class LocalNode;
 
-// How far a node has come. Whoever starts and stops the node writes it.
+// The progress of a node's start and stop. The code that starts and stops the node writes it, and
+// health checks read it.
 struct Lifecycle {
   Guarded<std::string> awaited{std::string()};
   // Set when the search for other members begins, which is before the node has a cluster.

@@ -73,8 +73,8 @@ struct Cluster {
   node::DatacenterRole* role = nullptr;      // null unless datacenter.enabled is set
 };
 
-// Who this node is, what it hosts, and how it reaches other nodes. It owns none of that, and
-// everything to which it refers must outlive it. Thread-safe.
+// Gives operations access to this node: its identity, its actor system, and its components for
+// remoting and the cluster. It owns none of them, and they must outlive it. Thread-safe.
 class GOAKT_INTERNAL_API LocalNode {
  public:
   // `client` is null if remoting is disabled.

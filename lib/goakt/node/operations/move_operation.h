@@ -11,7 +11,7 @@
 
 namespace goakt::operations {
 
-// What a drain or an evacuation adds to the end of run_moves().
+// The additional steps with which a drain or an evacuation ends run_moves().
 struct MoveEnding {
   // Returns true if this node, which is the only source, no longer has the actor.
   std::function<bool(const std::string& name)> has_left = {};

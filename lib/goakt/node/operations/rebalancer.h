@@ -21,7 +21,8 @@ namespace goakt::operations {
 // What a rebalance levels: with a cluster::Balance, or with one round of cluster::Shed.
 enum class RebalanceBy : std::uint8_t { count, work };
 
-// The options that a cluster::RebalanceClaim lacks, because a node of release 3.0 would drop them.
+// The options of a rebalance that are not stored in its cluster::RebalanceClaim, because a node of
+// release 3.0 would drop them when it rewrites the claim.
 struct RebalanceMode {
   RebalanceBy measure = RebalanceBy::count;
   bool requires_lossless = false;

@@ -26,8 +26,9 @@ GOAKT_INTERNAL_API Result<Zone> zone_to_store(Zone zone);
 // Sends the messages of the schedules in the placement rules (docs/design/056-stored-schedules.md).
 //
 // A schedule has no owner that could fail. Every member computes the same times from the rule, and
-// the one that wins a run in the registry sends its message. A recurring run is won with a claim,
-// as for the shared schedules of applications, and a one-time run by removing its rule.
+// they compete in the registry for the right to send each run. A recurring run goes to the member
+// that claims it, as with the shared schedules of applications, and a one-time run to the member
+// that removes its rule.
 class GOAKT_INTERNAL_API StoredSchedules {
  public:
   // Both must outlive it.

@@ -23,7 +23,7 @@ struct TransferOptions {
   http::Proxy proxy = {};
 };
 
-// On whose behalf a request is sent.
+// The kind of activity that sends an HTTP request, and the servers that it may call.
 struct Sender {
   std::string kind;  // of the activity
   std::shared_ptr<const internal::Destinations> destinations;

@@ -40,8 +40,8 @@
 // threads that belong to the webhook, for several requests at once.
 namespace goakt {
 
-// The call that a verified request stands for. The grain need not list the message in `exposes`,
-// and its `authorize` is not asked. Move-only.
+// The message that a verified webhook request is turned into, and the grain that receives it. The
+// grain need not list the message in `exposes`, and its `authorize` is not called. Move-only.
 struct WebhookCall {
   // Sends the message to the grain. The idempotency key is usually the provider's id of the event;
   // it must have 1 to 128 printable ASCII characters. Pass std::nullopt if the grain is not

@@ -16,8 +16,8 @@ namespace goakt::duplex {
 // Whether later messages wait for a message that is sent in chunks.
 enum class Order : std::uint8_t { keep, any };
 
-// The messages that wait for credit or for the socket. It cuts large ones into chunks, between
-// which the small ones pass.
+// The outgoing messages that wait for flow-control credit or for the socket. Large messages are
+// split into chunks, so that small ones can be sent in between.
 class GOAKT_INTERNAL_API SendQueue {
  public:
   // The frame of a message: `head` and then `payload`.

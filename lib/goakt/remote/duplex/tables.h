@@ -21,7 +21,8 @@ enum class TableKind : std::uint8_t { address, type };
 // The number of entries in one table. Further texts are sent with each message.
 inline constexpr std::size_t kTableSize = 8192;
 
-// The texts that this side has announced to the peer.
+// Assigns numeric ids to the strings that this side of a connection sends repeatedly, such as
+// addresses and type names. Each string is announced to the peer once, and then sent as its id.
 class GOAKT_INTERNAL_API OutboundTables {
  public:
   // Tables that are not enabled have no entries, for peers that lack them.
@@ -41,7 +42,7 @@ class GOAKT_INTERNAL_API OutboundTables {
   std::array<std::unordered_map<std::string, std::uint64_t, Hash, std::equal_to<>>, 2> ids_;
 };
 
-// The texts that the peer has announced.
+// Maps the numeric ids that the peer has announced back to their strings; see OutboundTables.
 class GOAKT_INTERNAL_API InboundTables {
  public:
   struct Entry {

@@ -15,9 +15,10 @@
 
 namespace goakt::remote {
 
-// Keeps requests behind the earlier tells for the same actor, which take another connection. The
-// tells for a peer are numbered from 1 and finish in that order. One that the peer returns counts
-// as finished, and gets a number in its Backlog. Not thread-safe.
+// Delays a request until the earlier tells for the same actor have finished, because they use
+// different connections and the request could overtake them. The tells for a peer are numbered from
+// 1 and finish in that order. A tell that the peer returns counts as finished, and gets a new
+// number in its Backlog. Not thread-safe.
 class TellOrder {
  public:
   struct Request {

@@ -13,7 +13,8 @@
 
 namespace goakt::remote {
 
-// The tells that one goaktd sends to this node, over one connection after the other.
+// The ordering state of the tells that one goaktd sends to this node. It spans the successive
+// connections of that sender.
 struct TellStream {
   // Held while tells are delivered, because two connections may have different threads.
   Mutex mutex;
@@ -25,13 +26,14 @@ struct TellStream {
   std::map<std::string, std::size_t, std::less<>> returned GOAKT_GUARDED_BY(mutex);
 };
 
-// One connection of a stream.
+// Identifies the TellStream to which a connection belongs, and which of its connections it is.
 struct TellSource {
   std::shared_ptr<TellStream> stream = {};  // null: the connection belongs to none
   std::uint64_t attempt = 0;
 };
 
-// The streams that have connections, which bounds their number. Thread-safe.
+// The table of TellStreams. A stream exists only while it has a connection, which bounds their
+// number. Thread-safe.
 class TellStreams {
  public:
   explicit TellStreams(const RemoteAccess& runtime) : runtime_(runtime) {}

@@ -21,7 +21,8 @@
 
 namespace goakt::reliable {
 
-// Makes a controller look for a peer. A producer gets the registration that it is to verify.
+// A message that makes the controller actor of an endpoint look for its peer. For a producer, it
+// carries the consumer's registration that must be verified.
 struct Search {
   Pid candidate = {};
   std::string nonce = {};
@@ -30,11 +31,13 @@ struct Search {
 // Makes a controller call Endpoint::proceed().
 struct Proceed {};
 
-// What producers and consumers have in common (docs/design/058-reliable-delivery.md).
+// The base class of the producer and consumer endpoints of reliable delivery
+// (docs/design/058-reliable-delivery.md).
 //
-// An endpoint runs a core of reliable/core under its mutex. Two actors use it: that of the
-// application, and a hidden controller, which has the flow's address, timers and watches. So a
-// message passes no queue between them on its way out. Thread-safe.
+// An endpoint runs a state machine of reliable/core under its mutex. Two actors share it: the
+// application's actor, and a hidden controller that owns the flow's address, timers and watches.
+// Because both call it directly, an outgoing message passes through no mailbox between them.
+// Thread-safe.
 class Endpoint : public internal::FlowEndpoint, public std::enable_shared_from_this<Endpoint> {
  public:
   struct Place {

@@ -19,7 +19,7 @@ namespace goakt::reliable {
 // The two ends of a flow, numbered as on the wire.
 enum class Side : std::uint8_t { producer = 1, consumer = 2 };
 
-// What flows need of remoting, which implements it. Thread-safe, and no call blocks.
+// The interface through which reliable flows use remoting. Thread-safe, and no call blocks.
 class Network {
  public:
   virtual ~Network() = default;

@@ -20,17 +20,18 @@ class Client;
 
 namespace goakt::stream_refs {
 
-// One of the two actors that carry a stream: what the Writer and the Reader have in common. Either
-// is the endpoint, which a reference names, and the other subscribes to it.
+// The base class of Writer and Reader, the two actors that carry a stream between nodes. Either of
+// them can be the endpoint that a StreamRef names; the other then subscribes to it.
 //
 //   unconnected --subscription--> open --own last word--> closing --peer's last word--> closed
 //
-// Each end sends one last word: Complete, Cancel or Error. It stops when it also has that of its
-// peer, so no message of a stream becomes a dead letter. GoAkt does not answer a last word, and no
-// phase depends on the peer: each has a timeout.
+// Each end sends one final message, its "last word": Complete, Cancel or Error. It stops when it
+// has also received that of its peer, so no message of a stream becomes a dead letter. GoAkt does
+// not answer a final message, so each phase has a timeout and never depends on the peer.
 class StreamEnd : public Actor {
  public:
-  // Begins run(), in the context of this message, and the subscription.
+  // The first message of a StreamEnd. It starts run(), in the context of this message, and the
+  // subscription.
   struct Start {};
 
   // The node is being drained.

@@ -18,7 +18,7 @@ class MessageLite;
 // The encoding of requests (remote/wire/call.h).
 namespace goakt::wire {
 
-// What is sent, and where the response goes.
+// The protobuf request of a call, its headers, and the object into which the response is parsed.
 struct Messages {
   std::shared_ptr<const google::protobuf::MessageLite> request = {};
   std::shared_ptr<google::protobuf::MessageLite> response = {};
@@ -28,7 +28,8 @@ struct Messages {
   bool follows_tells = false;
 };
 
-// The headers and the functions may refer to the request, which outlives them.
+// An encoded request, with the functions that convert its response to a T. The headers and the
+// functions may refer to the original request, which outlives them.
 template <class T>
 struct Exchange {
   Messages messages = {};

@@ -35,8 +35,8 @@ struct GOAKT_INTERNAL_API FindActor {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets LocalActors::has_actor of the node, on the connection of tells. For GoAkt (Go), an actor
-// that is suspended counts as paused.
+// Asks a node whether it has an actor (LocalActors::has_actor). The request uses the same
+// connection as tells. On a GoAkt (Go) node, a suspended actor counts as paused.
 struct GOAKT_INTERNAL_API HasActor {
   using Response = bool;
   std::string name;
@@ -87,10 +87,10 @@ struct GOAKT_INTERNAL_API GetGrainLoads {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets the same together with the work of the goaktd. Whatever that sends, the figures are those of
-// plausible_work(), the workers are within this limit, the busiest are distinct and in order, and
-// together they occupy no more workers than are utilized. Release 3.0 reports no workers and no
-// work.
+// Asks a goaktd for the loads of its grains, as GetGrainLoads does, and for its WorkReport. The
+// response is sanitized: its figures pass through plausible_work(), it has at most kMaxWorkers
+// workers, and its busiest actors are distinct, sorted, and together occupy no more workers than
+// are utilized. Release 3.0 reports no workers and no work.
 struct GOAKT_INTERNAL_API GetWork {
   static constexpr std::size_t kMaxWorkers = 4'096;
 

@@ -62,7 +62,8 @@ inline void silence_log() {
   google::protobuf::SetLogHandler(nullptr);
 }
 
-// These two give the error collectors their current interface.
+// This class and TextErrorCollector give the error collectors of older protobuf releases the
+// interface of the current ones.
 class DescriptorErrorCollector : public google::protobuf::DescriptorPool::ErrorCollector {
   virtual void RecordError(std::string_view file, std::string_view element,
                            const google::protobuf::Message* descriptor, ErrorLocation location,

@@ -10,7 +10,7 @@ namespace goakt::wire {
 // What a plan must know about a top-level actor and its descendants. Its size does not depend on
 // their number. Plain value.
 struct TreeSummary {
-  // A number of descendants, with the paths of the first.
+  // A count of descendants, with the paths of the first few as examples.
   struct Sample {
     static constexpr std::size_t kMaxPaths = 3;
 

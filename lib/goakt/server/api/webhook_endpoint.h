@@ -20,9 +20,9 @@ class Calls;
 // The path of each webhook begins with this text, which its name follows.
 inline constexpr std::string_view kWebhookPrefix = "/v1/webhooks/";
 
-// Serves one webhook. Anybody can make it run code of the application, so until a request is
-// verified, it uses only threads, places and lines of the log that belong to this webhook. Then it
-// becomes a call like any other. Thread-safe.
+// Serves one webhook. Unauthenticated clients can make it run the application's verification code,
+// so each webhook has its own threads, request quota and log rate limit for unverified requests. A
+// verified request becomes an ordinary call. Thread-safe.
 class WebhookEndpoint {
  public:
   static constexpr std::size_t kThreads = 2;

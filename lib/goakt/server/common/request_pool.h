@@ -22,7 +22,8 @@ class RequestPool {
   // With this many threads, no admitted request waits for another.
   static constexpr std::size_t kMaxRequests = CallerQuota::with_reserve(kCapacity);
 
-  // The permission to submit one task, which keeps `place` until it has the response.
+  // The permission to submit one task to the pool. The task holds the share of the quota in `place`
+  // until it has its response.
   struct Permit {
     BlockingPool* workers;
     Quota::Share place;

@@ -5,8 +5,9 @@
 
 namespace goakt::server {
 
-// What the requests of a route are about, which decides the node that handles them. The query
-// parameters `dc`, `node` and `nodes` choose other nodes for any route.
+// Describes what the requests of a route address, such as an actor or a grain, which determines the
+// node that handles them. For any route, the query parameters `dc`, `node` and `nodes` select other
+// nodes.
 struct Target {
   enum class Kind : std::uint8_t { this_node, node, actor, grain, operation, datacenter };
   enum class Place : std::uint8_t { path, query, body };

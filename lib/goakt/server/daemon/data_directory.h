@@ -12,7 +12,8 @@ namespace goakt::daemon {
 // Error: internal.
 [[nodiscard]] Status prepare_data_directory(const std::string& path);
 
-// Keeps other nodes from using a directory while it exists.
+// Holds an exclusive lock on a directory, so that no other node can use it while this object
+// exists.
 class DirectoryLock {
  public:
   DirectoryLock() = default;  // locks nothing

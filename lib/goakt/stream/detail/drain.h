@@ -15,9 +15,9 @@ class StreamBase;
 
 namespace goakt::internal {
 
-// What feeds a stream from elsewhere, such as the input of a fan-out. A coroutine that takes a
-// shared_ptr to one is not ended by a drain: the drain is passed on, and the coroutine ends when it
-// has yielded the rest.
+// The interface of an object that feeds a stream from elsewhere, such as the input of a fan-out. A
+// drain does not end a coroutine that takes a shared_ptr to a Drainable as a parameter. It calls
+// drain() instead, and the coroutine ends when it has yielded the remaining elements.
 class GOAKT_API Drainable {
  public:
   virtual ~Drainable() = default;
@@ -28,12 +28,12 @@ class GOAKT_API Drainable {
   virtual void on_transfer() {}
 };
 
-// Ends the sources of pipelines, so that the elements on their way still pass. A source is a stream
-// that has no other stream as a parameter. Its reader destroys it in place of the next step, so an
-// element that it has yielded is never lost. Thread-safe.
+// Shuts pipelines down gracefully: it ends their sources, and lets the elements in flight pass. A
+// source is a stream that has no other stream as a parameter. Its reader destroys it instead of
+// asking for the next element, so an element that has been yielded is never lost. Thread-safe.
 //
-// An operator that makes streams while it runs has a Drain for them as a parameter, to which that
-// of its pipeline is passed on.
+// An operator that creates streams while it runs takes a Drain for them as a parameter. The Drain
+// of its own pipeline is forwarded to that one.
 class GOAKT_API Drain final : public Drainable, public std::enable_shared_from_this<Drain> {
  public:
   // The finite sources of an operator's inner streams, such as ranges and groups, hold elements

@@ -37,7 +37,8 @@ inline Result<std::size_t> breadth_for(const StreamBase& input, std::optional<st
                                                " groups of group_by at once; omit the breadth");
 }
 
-// The element stays for as long as its stream, which may refer to it.
+// An inner stream of flat_map, with the element from which it was made. The element lives as long
+// as the stream, which may refer to it.
 template <class T, class U>
 struct InnerStream {
   explicit InnerStream(T&& from) : element(std::move(from)) {}

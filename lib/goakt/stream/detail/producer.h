@@ -47,8 +47,8 @@ struct Outlet final : Drainable {
   const std::shared_ptr<Drain> input_drain;  // null if a drain ends only this output
 };
 
-// Runs a job from the first demand for an output until the last output has gone. The outputs own it
-// together, and may be in different actors.
+// Runs the job that feeds the outputs of an operator, from the first demand on any output until the
+// last output is destroyed. The outputs share its ownership, and may be read by different actors.
 class GOAKT_API Producer {
  public:
   // The job will run in the handler that calls start() first.

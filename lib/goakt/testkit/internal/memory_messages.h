@@ -50,7 +50,7 @@ class MemoryMessages {
   // See Verify.
   enum class Queue : std::uint8_t { reminders, sent, retries, dead_letters };
 
-  // The place of a message.
+  // The sort key of a stored message: its actor, its queue, its due time and its number.
   struct Place {
     std::string id;
     Queue queue;

@@ -7,8 +7,10 @@
 
 namespace goakt::internal {
 
-// Prepares a thread to run I/O jobs as an idle worker does: outside any actor's turn and gate, and
-// without a lane, whose messages those of the job's next turn could overtake.
+// Resets the thread-local state while a thread runs I/O jobs, so that they run as on an idle
+// worker: outside any actor's turn and output Gate. The jobs also bypass the thread's
+// SubmissionLane, because a job may continue on another thread and overtake the messages that are
+// still in the lane.
 class JobScope {
  public:
   JobScope() {
@@ -25,8 +27,9 @@ class JobScope {
   const ThreadState outer_ = this_thread;
 };
 
-// Lets a thread send its own requests to the cluster's store (see SendingScope). No worker pool
-// serves the loop of the map, so nothing else would give its turn a JobScope.
+// A SendingScope for requests to the cluster's store, which lets the calling thread send them
+// itself. It runs the event loop of the distributed map inside a JobScope. A worker pool would
+// normally provide that scope, but none serves this loop.
 class StoreSendingScope {
  public:
   StoreSendingScope() : sending_(std::in_place) {}

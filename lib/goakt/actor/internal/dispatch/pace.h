@@ -7,8 +7,9 @@
 
 namespace goakt::internal {
 
-// Predicts from the recent past of a worker whether its next work will come soon. Only costs depend
-// on that, never whether work is done. Not thread-safe.
+// Predicts from the recent activity of a worker whether its next work will arrive soon, and thus
+// whether it should spin before it sleeps. A wrong prediction costs CPU time or latency, but never
+// leaves work undone. Not thread-safe.
 class Pace {
  public:
   // The load is light if the worker goes to sleep less often than this, on average.

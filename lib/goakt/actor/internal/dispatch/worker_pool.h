@@ -247,7 +247,7 @@ class WorkerPool final : private polling::Scheduler {
   // drain, or work that nobody has claimed.
   enum class Pending : std::uint8_t { nothing, claimed, unclaimed };
 
-  // At most one member is set.
+  // The next work of a worker: an actor, an I/O job, or nothing. At most one member is set.
   struct Work {
     Cell* actor = nullptr;
     polling::Job* job = nullptr;

@@ -140,7 +140,7 @@ class Replicator {
     std::uint64_t answered = 0;
   };
 
-  // What is done for a key when its pause ends.
+  // The pending work for one key, which is done when the pause between its transmissions ends.
   struct Work {
     bool must_publish = false;
     // The Go nodes from which to read the whole value.
@@ -167,7 +167,8 @@ class Replicator {
     std::string peer;
   };
 
-  // Another datacenter. The changes that it lacks are the keys with a revision above `confirmed`.
+  // The state of replication to another datacenter. That datacenter still lacks the keys with a
+  // revision above `confirmed`.
   struct Link {
     std::vector<std::string> replicators;
     // These select the replicator for the next batch and the next digest.

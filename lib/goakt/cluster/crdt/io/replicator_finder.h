@@ -10,9 +10,10 @@
 
 namespace goakt::crdt::internal {
 
-// Knows the replicators of the nodes that do not announce theirs: members that run GoAkt (Go), and
-// the nodes of other datacenters. It has them asked for their system actors, because GoAkt logs an
-// error for each lookup or message that finds no actor. Not thread-safe.
+// Discovers the replicator actors of nodes that do not announce them: members that run GoAkt (Go),
+// and the nodes of other datacenters. Such a node is asked for the list of its system actors,
+// because GoAkt logs an error for each lookup or message that finds no actor. The caller sends the
+// requests. Not thread-safe.
 class ReplicatorFinder {
  public:
   struct Node {

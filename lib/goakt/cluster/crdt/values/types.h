@@ -85,7 +85,7 @@ class GOAKT_API AnyType {
   Writer own_;
 };
 
-// The base of the type `Self`.
+// The common base of the replicated data types. `Self` is the derived class.
 template <class Self, Type type>
 class Typed : public AnyType {
  public:

@@ -29,7 +29,8 @@ struct Event {
   Record record = {};       // the record that has changed
 };
 
-// Says that the records are on too few of the control plane's servers to survive the loss of one.
+// A warning that the records are replicated to too few of the control plane's servers to survive
+// the loss of one.
 struct MissingReplicas {
   std::string subject;  // what the servers keep the records in, such as the name of a bucket
   std::string detail;   // a sentence for operators

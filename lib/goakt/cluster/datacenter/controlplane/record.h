@@ -39,7 +39,7 @@ inline constexpr std::string_view kFailedLabelPrefix = "goaktd.failed.";
 // record can cause.
 inline constexpr std::size_t kMaxUsedEndpoints = 32;
 
-// An operator's wish that a datacenter gets no new actors.
+// An operator's request that no new actors be placed in a datacenter.
 struct Drain {
   std::string reason = {};
   // The name of the datacenter to which this one is evacuated, or an empty text.

@@ -16,7 +16,7 @@
 
 namespace goakt::datacenter {
 
-// The defaults are GoAkt's.
+// The options of the Controller. The defaults are those of GoAkt.
 struct ControllerOptions {
   controlplane::Datacenter self;
   Duration heartbeat = std::chrono::seconds(10);

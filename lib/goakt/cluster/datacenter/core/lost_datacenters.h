@@ -12,14 +12,15 @@
 
 namespace goakt::datacenter {
 
-// Remembers the other datacenters whose records have ended without an orderly stop. The control
-// plane keeps nothing beyond a lease, so the leaders publish this memory as labels of their own
-// records, from which a node learns of the losses before its start. Not thread-safe.
+// Remembers the other datacenters that have failed, meaning that their records have expired without
+// an orderly stop. The control plane forgets a record when its lease expires. Therefore each leader
+// publishes this list in the labels of its own record, where nodes that start later can read it.
+// Not thread-safe.
 //
-// A datacenter has failed if its record is missing a whole lease after its last write, and the
-// control plane has worked for a whole lease. It would otherwise have written the record again. The
-// failure ends with any new record of that id, so an operator forgets it by writing an inactive
-// one.
+// A datacenter counts as failed if its record is still missing a whole lease period after its last
+// write, and the control plane has been available for a whole period: a live datacenter would have
+// written the record again by then. Any new record with that id clears the failure, so an operator
+// dismisses it by writing an inactive record.
 class LostDatacenters {
  public:
   // These limit the size of the labels. The oldest losses are dropped first.

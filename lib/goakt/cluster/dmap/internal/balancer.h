@@ -13,8 +13,8 @@
 
 namespace goakt::dmap::internal {
 
-// Moves entries to the members that should have them, again and again until all are in their
-// places, and then reports that to the coordinator.
+// Moves the entries of the distributed map to the members to which the routing table assigns them.
+// It repeats that until no entry is misplaced, and then reports completion to the coordinator.
 //
 // Between members written in C++, an entry travels once to each member that lacks it: the owner
 // collects a partition and passes it on to its backups, and each step compares the copies first.

@@ -32,8 +32,9 @@ enum class Purpose : std::uint8_t {
   give_away,
 };
 
-// Gets the entries that other members have of partitions that this member owns. After a change of
-// the routing table, the owner may have none or old versions, until it has collected all.
+// Fetches the entries of this member's partitions from the other members that still hold them.
+// After a change of the routing table, a new owner may lack entries or have outdated versions until
+// it has collected them all.
 class Collector {
  public:
   explicit Collector(Core& core) : core_(core) {}

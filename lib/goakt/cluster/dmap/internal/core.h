@@ -59,7 +59,8 @@ enum class Writer : std::uint8_t { client, member };
 // Limits the timeout of a request whose late reply would do harm.
 inline constexpr Duration kPromptTimeout = std::chrono::seconds(3);
 
-// What the components of a Member share: who is alive, who has which partition, and the entries.
+// The state that the components of a Member share: the live members, the routing table and the
+// stored entries.
 class Core {
  public:
   Core(const Config& map_config, MemberRecord record, Peers& connections, Clock& time);

@@ -26,7 +26,7 @@ struct Expiry {
 // reject it with the error NOTOWNER instead of passing it on.
 inline constexpr std::string_view kOwnerPrefix = "goaktd.owner.";
 
-// A command with checked arguments. Refers to them.
+// A parsed and validated command for one key. It holds views into the arguments of the request.
 struct KeyCommand {
   enum class Kind : std::uint8_t {
     get,

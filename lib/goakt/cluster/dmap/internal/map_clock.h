@@ -11,10 +11,10 @@
 
 namespace goakt::dmap::internal {
 
-// The time of day for the expiries and timestamps of entries. Both are absolute, so an entry would
-// expire when it moves to a member whose clock is ahead. Therefore members whose clocks differ use
-// the time of the one that has run longest. Birthdates cannot tell which that is, because they are
-// read from those clocks.
+// The wall clock for the expiry times and timestamps of entries. Both are absolute, so an entry
+// would expire early if it moved to a member whose clock is ahead. Therefore members whose clocks
+// differ adopt the time of the member with the longest uptime. Start times cannot identify that
+// member, because they come from the same skewed clocks.
 class MapClock {
  public:
   explicit MapClock(const Clock& clock) : clock_(clock), start_(clock.now()) {}

@@ -18,7 +18,8 @@ namespace goakt::dmap::internal {
 // `other_size` entries.
 std::string bucket_checksums(const Fragment& fragment, std::size_t other_size);
 
-// Some of the buckets of a fragment. Plain value.
+// A subset of the hash buckets of a fragment, such as those in which two copies differ. Plain
+// value.
 class Selection {
  public:
   static Selection all() { return Selection("1"); }

@@ -49,7 +49,7 @@ class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<Memb
       remote::Client& client, const std::function<void()>& done = [] {});
 
  private:
-  // The exchange with one process.
+  // The progress of the exchange of statuses with one process of another member.
   struct Exchange {
     std::int64_t birthdate = 0;
     // The sequence numbers of its status that this node has, and of this node's that it has.

@@ -7,9 +7,9 @@
 
 namespace goakt::cluster {
 
-// The rules of the SplitBrainResolver that depend on what decides a split. This class has those of
-// the strategies that only count members, such as "keep-majority". Its two subclasses let a lease
-// decide, whose holder is the arbiter. All of them run in the resolver's strand.
+// The strategy-specific rules of the SplitBrainResolver. This base class implements the strategies
+// that only count members, such as "keep-majority". Its two subclasses let a lease decide a split,
+// and call the holder of that lease the arbiter. All of them run in the resolver's strand.
 class GOAKT_INTERNAL_API Arbitration {
  public:
   explicit Arbitration(const ResolverNode& node) : node_(node) {}

@@ -12,7 +12,7 @@ namespace goakt::cluster {
 // of the SplitBrainResolver.
 class FailureDetector {
  public:
-  // The addresses are those of gossip.
+  // The network operations of the failure detector. Addresses are gossip addresses.
   struct Transport {
     std::function<void(const std::string& address, std::string bytes)> send_packet;
     // Uses a connection. Calls `on_refused` if the member's machine says that its process has

@@ -19,9 +19,10 @@
 
 namespace goakt::cluster {
 
-// Holds back the claims of names while the distributed map cannot be trusted, until all members
-// have confirmed that they do not use them. It belongs to a SplitBrainResolver, in whose strand it
-// runs and whose heartbeats carry its questions.
+// Delays the registration of actor names while the distributed map may be incomplete, as after a
+// partition. A registration proceeds when all members have confirmed that they do not use the name.
+// The SplitBrainResolver owns this object, runs it in its strand, and carries its queries in its
+// heartbeats.
 class NameAdmissions {
  public:
   // The arguments of SplitBrainResolver::admit().

@@ -11,8 +11,9 @@ inline bool has_actors(ResolverState state) {
   return state == ResolverState::active || state == ResolverState::paused;
 }
 
-// The state of this node, and what it knows about the others at the time of the current input of
-// the SplitBrainResolver. Only the atomic fields may be read outside of the resolver's strand.
+// The state that the components of the SplitBrainResolver share: that of this node, and its
+// knowledge of the other members as of the input being processed. Only the atomic fields may be
+// read outside the resolver's strand.
 struct ResolverNode {
   // The distributed map has merged after this multiple of the timeout.
   static constexpr int kMergeTimeouts = 2;

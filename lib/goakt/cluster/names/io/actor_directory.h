@@ -100,8 +100,8 @@ class GOAKT_INTERNAL_API ActorDirectory final : public Directory {
  private:
   class Names;
 
-  // All shards have the same pointer, so that senders to different names share neither a mutex nor
-  // a reference count.
+  // One copy of the pointer to the names. Each shard has its own, so that senders to different
+  // names contend neither for a mutex nor for a reference count.
   struct alignas(64) Shard {
     mutable Mutex mutex;
     std::shared_ptr<Names> names GOAKT_GUARDED_BY(mutex);

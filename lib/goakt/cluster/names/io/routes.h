@@ -29,7 +29,8 @@ class Routes : public std::enable_shared_from_this<Routes> {
   bool is_in_use(const std::string& name);
 
  private:
-  // Senders to different names rarely share a lock. A sweep is scheduled while a shard has routes.
+  // An independently locked part of the routes, so that senders to different names rarely contend.
+  // While a shard has routes, a sweep for idle ones is scheduled.
   struct alignas(64) Shard {
     Mutex mutex;
     std::unordered_map<std::string, std::shared_ptr<NamedRoute>> routes GOAKT_GUARDED_BY(mutex);

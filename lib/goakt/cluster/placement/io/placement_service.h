@@ -44,7 +44,7 @@ class Store;
 // strand.
 class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandler {
  public:
-  // All of these must exist until close().
+  // The cluster components that the service uses. All of them must exist until close().
   struct Cluster {
     const CurrentView& view;
     remote::Client& client;

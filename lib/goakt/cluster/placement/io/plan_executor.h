@@ -35,7 +35,8 @@ struct MoveLimits {
   bool requires_lossless = false;
 };
 
-// All that distinguishes one cause of moves from another.
+// The parameters of one execution of moves. They contain everything in which a drain, a rebalance
+// and a manual move differ.
 struct MoveJob {
   Wishes wishes;
   // For a Vacate, it lists only the MoveProgress::remaining() actors. After an error, it is called
@@ -53,7 +54,8 @@ struct MoveJob {
   std::shared_ptr<const PlacementRules> proposed_rules = {};
 };
 
-// Follows an execution, which waits for its coroutines.
+// Receives the progress of a plan that is being executed. The execution waits for the callbacks
+// that are coroutines.
 class PlanObserver {
  public:
   virtual ~PlanObserver() = default;
@@ -75,8 +77,8 @@ class PlanObserver {
   virtual void on_offered(const GrainTransfer&, const std::optional<MemberId>& /*arrival*/) {}
 };
 
-// What has become of a transfer. If grains have stayed, its reason says why. If a named grain has
-// arrived on another member than planned, that member is its target.
+// The result of a GrainTransfer. If some grains have not moved, the transfer's reason says why. If
+// a named grain has arrived on another member than planned, the transfer's target is that member.
 struct TransferOutcome {
   GrainTransfer transfer;
   std::uint64_t moved = 0;

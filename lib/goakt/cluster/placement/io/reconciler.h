@@ -22,8 +22,8 @@ class ActorSystem;
 
 namespace goakt::cluster {
 
-// States the wishes that no operator states, and has them executed
-// (docs/design/011-one-planner.md):
+// The control loop for automatic placement. It derives goals (Wishes) from the state of the
+// cluster, without an operator, and has them planned and executed (docs/design/011-one-planner.md):
 //
 //   - Grains that belong to another datacenter leave this node.
 //   - Durable grains and outboxes leave it if it has lost the database and another member has not.
@@ -55,7 +55,8 @@ class Reconciler {
   void close() { strand_->close(); }
 
  private:
-  // The execution for one cause. Each cause has its own, so that none waits for another.
+  // The execution in progress for one of the goals. Each goal has its own, so that none waits for
+  // another.
   struct Run {
     std::optional<Wishes> wishes;  // set while it is running
     std::stop_source stop;

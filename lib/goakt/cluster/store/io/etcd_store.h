@@ -51,7 +51,8 @@ class GOAKT_INTERNAL_API EtcdStore : public Store {
  private:
   class Watch;
 
-  // The state of a counter that this node has seen last, and the calls for the next request.
+  // The last known value of a counter in etcd, and the increments that wait to share the next
+  // request.
   struct Counter {
     std::uint64_t value = 0;
     etcd::Revision revision = 0;

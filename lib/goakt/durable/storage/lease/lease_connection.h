@@ -18,7 +18,7 @@ inline constexpr auto kLeaseRowRetention = std::chrono::seconds(60);
 
 // A compare-and-set of the record. It is applied only if all its conditions hold.
 struct LeaseChange {
-  // The counter of a process, which is 0 if the process has no row.
+  // The number of renewals that a process is expected to have. It is 0 if the process has no row.
   struct Counter {
     std::uint64_t process = 0;
     std::int64_t renewals = 0;
@@ -31,8 +31,8 @@ struct LeaseChange {
   std::vector<Counter> unrenewed = {};
 };
 
-// Lets an exchange read only some rows of the table of nodes, and remove none. Unless the store is
-// still as described here, the sample is ignored.
+// Restricts a lease request to reading some rows of the table of nodes and removing none. The
+// restriction is ignored unless the store is still as described here.
 struct LeaseSample {
   Epoch epoch = {};
   std::uint64_t server = 0;                   // see LeaseView
@@ -40,7 +40,8 @@ struct LeaseSample {
   std::vector<std::uint64_t> processes = {};  // whose rows are read; others than the sender
 };
 
-// What a process sends once a second.
+// The request that each process sends to the store lease once a second. It writes the row of the
+// process, and can renew the lease or change its record.
 struct LeaseRequest {
   LeaseNode node = {};  // is inserted or replaced
   bool renews = false;  // increments the counter of the row

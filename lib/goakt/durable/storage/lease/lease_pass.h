@@ -9,8 +9,9 @@
 
 namespace goakt::storage {
 
-// What a member of a cluster presents with each request. The store refuses a ticket that its record
-// does not list, and an epoch above its own, which shows that it has been rewound.
+// The fencing credentials that a member of a cluster presents with each database request. The store
+// refuses a ticket that its lease record does not list. It also refuses an epoch above its own,
+// which shows that the database has been rewound.
 struct LeasePass {
   Ticket ticket = 0;
   std::int64_t epoch = 0;  // the highest number that the node has seen

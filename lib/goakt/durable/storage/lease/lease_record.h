@@ -15,7 +15,7 @@ namespace goakt::storage {
 // A random number that admits the requests of a process for as long as the record lists it.
 using Ticket = std::uint64_t;
 
-// A version of the record. A new store has the default value.
+// The version of the lease record. A new store has the default value.
 struct Epoch {
   std::int64_t number = 0;  // increases with each change
   std::uint64_t token = 0;  // random, because a restore can make a number occur again
@@ -37,7 +37,8 @@ constexpr std::uint64_t successor_of(std::uint64_t cluster, std::uint64_t random
   return cluster << 32 | (random & 0xffff'ffff);
 }
 
-// The cluster that serves a store.
+// The record of the store lease. It names the datacenter, the cluster and the processes that may
+// use the store.
 struct LeaseRecord {
   std::string datacenter = {};
   std::uint64_t cluster = 0;  // see successor_of()

@@ -14,7 +14,7 @@
 // tell their servers apart; see docs/design/069-one-server.md.
 namespace goakt::storage {
 
-// PostgreSQL begins a new timeline with each promotion.
+// Identifies a timeline of PostgreSQL, which begins a new one with each promotion of a standby.
 struct Timeline {
   std::uint64_t system = 0;  // the system identifier, or 0 if the node may not read it
   std::uint32_t number = 0;
@@ -27,7 +27,7 @@ struct Timeline {
   }
 };
 
-// What a session finds when it is opened.
+// Identifies a PostgreSQL server and the state of its store. It is read when a session is opened.
 struct ServerIdentity {
   std::uint64_t store = 0;  // a hash of the store's id
   // Is the same for all clients of a running server, and changes with a restart or a restore.
@@ -38,7 +38,7 @@ struct ServerIdentity {
   bool is_served = false;      // A cluster renews the store lease there, by the server's clock.
 };
 
-// The servers that a member of a cluster may use. The default value accepts all.
+// Restricts the PostgreSQL servers that a member of a cluster may use. The default accepts all.
 struct ServerRule {
   // The node does not go back before either of these.
   Timeline earliest_timeline = {};

@@ -31,10 +31,11 @@ struct PollerMetrics {
   std::set<std::string> missing_kinds;  // Messages wait for them, and no member can run them.
 };
 
-// Wakes the receivers of due messages, as fast as they can be activated and no faster
-// (docs/design/038-wake-ups.md).
+// Polls the database for due messages and wakes their receivers, at the rate at which the node can
+// activate them (docs/design/038-wake-ups.md).
 //
-// Wake-ups have two sources, each with a window of its own, so that neither starves the other:
+// Wake-ups have two sources. Each has its own limit on wake-ups in flight (WakeWindow), so that
+// neither starves the other:
 //
 //   polled   They are taken from the database when their window has room. All others stay
 //            there, for this node or another one.

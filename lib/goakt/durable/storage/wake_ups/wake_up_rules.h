@@ -18,7 +18,8 @@ namespace goakt::storage {
 // Returns the kind under which the wake-up of an actor is stored. It is in lower case.
 GOAKT_INTERNAL_API std::string wake_up_kind(std::string_view id);
 
-// The wake-up of an actor that has waiting messages.
+// The row that schedules the wake-up of an actor with waiting messages. A poll returns the actor
+// once that time has come.
 struct StoredWakeUp {
   WallTime at{};             // from when a poll returns the actor
   bool is_reminder = false;  // A reminder becomes due at that time.
@@ -34,7 +35,8 @@ GOAKT_INTERNAL_API StoredWakeUp wake_up_of_send(const Effect& effect, WallTime n
 GOAKT_INTERNAL_API StoredWakeUp merge(const std::optional<StoredWakeUp>& stored,
                                       StoredWakeUp added);
 
-// What the queues of an actor hold at some time.
+// A summary of an actor's stored messages at one time: whether any is due, and when the next
+// reminder and the next retry will be.
 struct Outlook {
   bool has_due = false;
   std::optional<WallTime> next_reminder = {};  // the first that is not due yet
@@ -45,7 +47,8 @@ struct Outlook {
 GOAKT_INTERNAL_API std::optional<StoredWakeUp> next_wake_up(const Outlook& outlook,
                                                             const StoredWakeUp& for_due);
 
-// The wake-ups of an engine that are due, during one transaction.
+// Selects the actors that a poll wakes, within one transaction. An engine derives from it to
+// provide access to its table of wake-ups.
 class GOAKT_INTERNAL_API DueWakeUps {
  public:
   enum class Order : std::uint8_t { newest_reminders, oldest };

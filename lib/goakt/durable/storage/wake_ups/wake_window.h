@@ -10,12 +10,12 @@
 
 namespace goakt::storage {
 
-// An adaptive limit on open wake-ups: as many may be open as have succeeded within the last
-// `horizon`, and a few more. Not thread-safe.
+// An adaptive limit on the wake-ups in flight: the number that have succeeded within the last
+// `horizon`, plus a few. Not thread-safe.
 //
-// By Little's law, a wake-up then takes about that time, however fast the node is. The activation
-// for a caller passes the same queues, those of the workers, the store of names and the database,
-// and so finds no more background work than that in front of it.
+// By Little's law, a wake-up then takes about one horizon, however fast the node is. An activation
+// for a caller passes through the same queues (the workers, the registry and the database), so
+// background work delays it by no more than that.
 class WakeWindow {
  public:
   // The share of background work that no load takes away.

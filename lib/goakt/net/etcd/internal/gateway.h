@@ -16,9 +16,9 @@
 
 namespace goakt::etcd {
 
-// What the connections of a client share: the latest token, because each check of a password costs
-// etcd about 100 ms of CPU time, and the endpoint, so that only one waits for a silent endpoint.
-// Thread-safe.
+// The state that the connections of one client share. They share the latest token because each
+// check of a password costs etcd about 100 ms of CPU time. They share the current endpoint so that
+// only one of them has to wait for an unresponsive server. Thread-safe.
 class SharedState {
  public:
   // Returns an empty string if there is none.

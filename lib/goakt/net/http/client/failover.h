@@ -10,8 +10,9 @@ namespace goakt::http {
 // which drops packets hardly delays the others. If none does, each gets the full timeout.
 inline constexpr std::chrono::milliseconds kBriefConnect{300};
 
-// The attempts of one request, which goes to the next server after each failure: a round with
-// kBriefConnect, and a second one with the full timeout if the first has cut an attempt short.
+// Tracks the attempts of one request, which goes to the next server after each failure. The first
+// round over the servers uses the short connect timeout kBriefConnect. If that has cut an attempt
+// short, a second round uses the full timeout.
 class Failover {
  public:
   Failover(std::size_t servers, std::chrono::milliseconds connect_timeout)

@@ -24,7 +24,8 @@ struct Header {
 // Receives a chunk of a response body. Returns false to end the request.
 using Receiver = std::function<bool(std::string_view)>;
 
-// For a request whose response is a stream only if it has a certain media type.
+// Tells the client to stream the body of a response to a callback if the response has a given media
+// type.
 struct PossibleStream {
   std::string media_type;
   // It gets the body in place of Response::body. Once the stream has begun, the request succeeds,

@@ -40,8 +40,8 @@ struct InvalidRequest {
   std::size_t max_body = 0;  // the limit that applied to its body
 };
 
-// The server adds the headers Date, Connection, and Content-Length or Transfer-Encoding, and omits
-// the body if the method is HEAD.
+// An HTTP response. The server adds the headers Date, Connection, and Content-Length or
+// Transfer-Encoding, and omits the body if the method is HEAD.
 struct GOAKT_INTERNAL_API Response {
   // The size in bytes that no head exceeds. A proxy has a small buffer for the head, and takes a
   // server that overflows it out of service for all clients.

@@ -8,8 +8,8 @@
 
 namespace goakt::remote {
 
-// The handles to which the entries in a connection's table of addresses have led. The size of that
-// table bounds it. Entry 0 stands for an address outside the table. Not thread-safe.
+// Caches the actor handle for each entry of a connection's table of addresses, so the cache is no
+// larger than that table. Entry 0 stands for an address outside the table. Not thread-safe.
 class HandlesByEntry {
  public:
   // Returns an empty handle unless the address still leads to the one that was kept.
@@ -28,7 +28,8 @@ class HandlesByEntry {
   std::vector<Pid> handles_;
 };
 
-// They are apart, because the handle of a remote sender must not become a receiver.
+// The cached handles of one connection. Receivers and senders have separate caches, because the
+// handle of a remote sender must not be used as a receiver.
 struct ConnectionHandles {
   HandlesByEntry receivers;
   HandlesByEntry senders;

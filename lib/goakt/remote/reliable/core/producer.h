@@ -99,13 +99,13 @@ class Producer {
   Statistics statistics() const;
 
  private:
-  // What has one number: a message, or a chunk of it.
+  // The unit that gets one sequence number: a whole message, or a chunk of one.
   struct Part {
     std::shared_ptr<const Item> item;
     std::size_t offset;
   };
 
-  // confirmed <= sent <= min(last(), up_to)
+  // The producer's state for one consumer. Invariant: confirmed <= sent <= min(last(), up_to).
   struct Worker {
     Address address;
     std::string name;

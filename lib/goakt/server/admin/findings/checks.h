@@ -16,8 +16,9 @@ class Remoting;
 
 namespace goakt::admin {
 
-// A periodic check probes a few members in turn, and the ports that the last check or the link
-// monitor has found closed. While the link monitor probes, it opens no connection to other ports.
+// The state that one periodic health check passes to the next. Each check probes a few members in
+// rotation, and the ports that the previous check or the link monitor has found closed. While the
+// link monitor is probing, the check opens no connection to other ports.
 struct PeriodicCheck {
   std::size_t round = 0;
   Findings previous;

@@ -181,7 +181,7 @@ inline constexpr auto kPeriodicKinds = static_cast<std::size_t>(FindingKind::dup
 // A finding about many actors names at most so many of them.
 inline constexpr std::size_t kNamedActors = 10;
 
-// Plain value.
+// A problem that a health check has found in the cluster. Plain value.
 struct Finding {
   // Matches the findings of a kind that have this subject, or all of them if it is empty.
   struct Cause {

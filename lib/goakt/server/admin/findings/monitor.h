@@ -50,7 +50,7 @@ class FindingMonitor {
   void add_metrics(metrics::Exposition& out) const;
 
  private:
-  // The counter of a limit, and when a check has last seen it rise.
+  // The number of requests that a limit has refused, and when a check has last seen it rise.
   struct Refusals {
     std::uint64_t count = 0;
     TimePoint noticed_at{};

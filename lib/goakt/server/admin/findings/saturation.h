@@ -8,8 +8,8 @@
 
 namespace goakt::admin {
 
-// Tells a lasting saturation from a burst, by the figures that successive checks see. Not
-// thread-safe.
+// Distinguishes lasting saturation of a node's workers from a short burst, by comparing the load in
+// successive checks. Not thread-safe.
 class Saturation {
  public:
   // Balancing divides work within this time if it can.

@@ -29,7 +29,7 @@ namespace goakt::admin {
 // and metrics. Thread-safe.
 class RequestPipeline {
  public:
-  // All of these must outlive the pipeline.
+  // The components that the pipeline uses. All of them must outlive it.
   struct Dependencies {
     const operations::LocalNode& node;
     const operations::Health& health;

@@ -14,7 +14,7 @@
 // The list of the durable messages, reminders and activities that wait in the database.
 namespace goakt::admin {
 
-// The id of a message is ACTOR/NUMBER, and ACTOR is KIND/NAME.
+// The id of a durable message, written as ACTOR/NUMBER, where ACTOR is KIND/NAME.
 struct MessageId {
   std::string actor;
   std::int64_t number = 0;

@@ -37,7 +37,7 @@ template <class T>
 StreamPump::Source ring_source(FollowedRing<T> ring) {
   constexpr std::size_t kPageSize = 1'024;
 
-  // A page with large elements takes several turns.
+  // How much of the current page has been sent. A page with large elements takes several turns.
   struct Progress {
     RingPage<T> page;
     std::size_t printed = 0;

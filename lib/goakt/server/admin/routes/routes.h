@@ -48,7 +48,7 @@ class AdminMetrics;
 class FindingMonitor;
 class StreamPump;
 
-// What the document of this node is made of.
+// The components from which the admin API builds its description of this node.
 struct OwnNode {
   const operations::LocalNode& node;
   const operations::Health& health;

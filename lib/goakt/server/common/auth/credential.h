@@ -14,9 +14,9 @@ namespace goakt::server {
 // The token, rule or key for which a caller was admitted. It expires when that is removed.
 using RevocationToken = std::weak_ptr<const void>;
 
-// The revocation tokens of one configuration or key set. They last as long as this object, unless
-// its successor takes them over. A revocation therefore needs no list of the requests that it
-// concerns.
+// The revocation tokens of one configuration or key set. A request holds such a token, and its
+// credential counts as revoked once the token has expired. Tokens expire with this object, unless
+// its successor takes them over, so a revocation needs no list of the affected requests.
 class RevocationTokens {
  public:
   // Returns the revocation token that `text` describes, which is the one of `previous` if that has

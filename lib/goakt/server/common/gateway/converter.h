@@ -27,13 +27,14 @@ struct AdminResponse;
 
 namespace goakt::server {
 
-// How a message is printed. Both ports print the fields that have their default values.
+// Options for printing a message as JSON. Both HTTP ports always print the fields that have their
+// default values.
 struct JsonStyle {
   // If no member knows all its fields, the result is {"@type", "@raw"} instead of the known ones.
   bool is_lossless = false;
 };
 
-// Who wants to send a message to whom through the API for applications.
+// The caller and the receiver of a message that arrives through the API for applications.
 struct Applicant {
   Caller caller;
   std::string receiver;  // the name of the grain or actor

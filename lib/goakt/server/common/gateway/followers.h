@@ -58,7 +58,7 @@ class Followers {
     EventFilter filter;
   };
 
-  // It has at least one follower.
+  // The followers that have reached the same event, and share their reads. A group is never empty.
   struct Group {
     enum class State : std::uint8_t {
       current,  // Its last read has found no further events.

@@ -20,7 +20,7 @@ class LocalNode;
 // What the routes under /v1/state share.
 namespace goakt::server {
 
-// The store of durable actors as one request uses it.
+// The access of one HTTP request to the database of durable grains, with a connection of its own.
 struct StateStore {
   const operations::LocalNode& node;
   const schema::CurrentTypes& types;

@@ -16,7 +16,7 @@
 // bound, and returns true if that differs from the object.
 namespace goakt::crdt::internal {
 
-// A number for each writer that only grows. Zeros are left out.
+// Maps each writer to a number that only increases, as in a version vector. Zeros are not stored.
 class Tally {
  public:
   using Slots = std::map<std::string, std::uint64_t, std::less<>>;
@@ -34,7 +34,7 @@ class Tally {
   std::size_t slot_bytes_ = 0;
 };
 
-// Both counters.
+// The state of both counter types: the increments and the decrements of each writer.
 struct Counts {
   Tally up;
   Tally down;
@@ -44,7 +44,7 @@ struct Counts {
   bool operator==(const Counts&) const = default;
 };
 
-// A flag.
+// The state of a Flag, which stays on once it has been enabled.
 struct Switch {
   bool is_on = false;
 
@@ -53,7 +53,8 @@ struct Switch {
   bool operator==(const Switch&) const = default;
 };
 
-// A register. The greatest write wins; the content decides only if a writer reuses a time.
+// The state of a last-writer-wins register. The write with the greatest time and writer wins; the
+// content breaks the tie only if a writer has used the same time twice.
 struct LastWrite {
   struct Write {
     std::int64_t nanos = 0;
@@ -70,7 +71,7 @@ struct LastWrite {
   bool operator==(const LastWrite&) const = default;
 };
 
-// A set, a map or a multi-value register.
+// The state of a set, a map or a multi-value register, with observed-remove semantics.
 //
 // Each write has a dot: its writer and a number that the writer uses once. An entry holds the dots
 // of the writes that nothing has replaced or removed. The clock covers all dots that this copy has

@@ -11,8 +11,8 @@
 
 namespace goakt::gossip {
 
-// Keeps an idle connection to each of some members, and reports when one ends or cannot be opened.
-// Then it tries again, less and less often. Call on the loop's thread only.
+// Keeps an idle TCP connection to each of the given members, and reports when one ends or cannot be
+// opened. It then reconnects with increasing delays. Call on the loop's thread only.
 class ConnectionWatch {
  public:
   using OnLost = std::function<void(const std::string& member)>;

@@ -11,9 +11,9 @@
 
 namespace goakt::gossip {
 
-// Sends the packets for each of some members over one connection, which the first packet opens and
-// the next one replaces if it has ended. As with UDP, lost packets are not reported. Call on the
-// loop's thread only.
+// Sends gossip packets over one persistent connection per member. The connection is opened by the
+// first packet, and reopened by the next packet after it has ended. As with UDP, lost packets are
+// not reported. Call on the loop's thread only.
 class PacketLinks {
  public:
   PacketLinks(const net::Loop& loop, net::ConnectOptions options);

@@ -19,7 +19,7 @@ namespace goakt::cluster {
 // may call it with its own lock held.
 class SeedSearch {
  public:
-  // What the membership knows at the moment.
+  // The current state of the membership, as far as it concerns the search for seeds.
   struct View {
     std::size_t present = 0;  // including this node
     // Another member has ended its own first search.

@@ -17,10 +17,11 @@ namespace goakt::storage::postgres {
 
 // Limits the sessions that a group of connections occupies in the server. Thread-safe.
 //
-// The server does not notice that a client has left while it works or waits, so an overdue session
-// keeps its place. It loses it when its response arrives, or when an inspection shows that the
-// current primary does not run its statement. The latter covers lost connections and failovers. If
-// no session is free for the inspection, one more is opened for that moment.
+// PostgreSQL does not notice that a client has left while it runs a statement, so a session whose
+// statement has timed out still counts against the limit. It stops counting when its response
+// arrives, or when an inspection shows that the current primary is not running the statement, as
+// after a lost connection or a failover. If no session is free for the inspection, an additional
+// one is opened for it.
 class SessionPool {
  public:
   SessionPool(std::shared_ptr<Store> store, std::size_t capacity)

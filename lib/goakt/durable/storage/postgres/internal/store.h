@@ -23,7 +23,7 @@
 
 namespace goakt::storage::postgres {
 
-// On whose behalf a request is made.
+// Identifies the actor system that makes a request, and its credentials for the store lease.
 struct Caller {
   std::string system;  // see Engine::connect
   bool is_subject_to_lease = false;

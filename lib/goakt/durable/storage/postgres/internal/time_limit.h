@@ -8,8 +8,9 @@
 
 namespace goakt::storage::postgres {
 
-// Limits work that takes several round trips, such as a login, either as a whole or step by step.
-// Both give up a silent server equally soon, but only the latter lets a slow one finish.
+// A timeout for work that takes several round trips, such as a login. It applies either to the
+// whole work or to each step. Both forms detect an unresponsive server equally soon, but only a
+// timeout per step lets a slow server finish.
 class TimeLimit {
  public:
   static TimeLimit until(TimePoint end) { return {end, Duration::zero()}; }

@@ -10,8 +10,8 @@
 
 namespace goakt::storage::sqlite {
 
-// Serves the functions of Connection that have these names, within the caller's transaction. None
-// of them reads a whole table.
+// Implements the functions of Connection that inspect and clean up a store, within the caller's
+// transaction. None of them reads a whole table.
 class Maintenance {
  public:
   explicit Maintenance(Database& db) : db_(db) {}
