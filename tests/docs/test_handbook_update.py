@@ -1,7 +1,7 @@
-from support.handbook import Chapter
 import pytest
+from support.handbook import Chapter
 @pytest.mark.long
 def test_x(site):
-    site.run("""goaktctl ask bank.office/main bank.Open '{"accounts": 100, "balance": 1000}' || for i in $(seq 30); do goaktctl ask bank.account/a$i bank.Credit '{"amount": 5}'; done""")
+    site.run("""goaktctl ask bank.office/main --type bank.Open --json '{"accounts": 300, "balance": 1000}' --ask-timeout 1m""")
     with Chapter(site, "4-drain-and-update"):
         pass
