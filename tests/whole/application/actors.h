@@ -38,6 +38,18 @@ inline goakt::crdt::Replicated<goakt::crdt::Counter> replica_of(goakt::ActorSyst
   return {system, "probes"};
 }
 
+// Replies with the number that it gets, and rejects 0.
+class Mirror final : public goakt::Actor {
+  goakt::Result<Number> reflect(const Number& m) {
+    if (m.value() == 0) return goakt::fail("whole.Zero", "0 is rejected");
+    return m;
+  }
+
+ public:
+  static constexpr std::string_view kind = "whole.mirror";
+  static constexpr auto handles = goakt::handlers(&Mirror::reflect);
+};
+
 // Counts its steps, and takes the count along when it moves.
 class Counter : public goakt::Actor {
  public:

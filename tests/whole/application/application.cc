@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace whole {
 
@@ -105,6 +106,26 @@ Outcome probe_replicas(const Probe& probe, ReceiveContext& ctx, goakt::Ref peer)
   GOAKT_CO_TRY(const Number there, co_await (fetch<Number, GetReplica>(ctx, peer)));
   Reading reading = reading_of(there.value(), here);
   require(reading, there.value() <= probe.round(), "an update was counted twice");
+  co_return reading;
+}
+
+// The first ask fails, and there are more asks than may be open at a time.
+Outcome probe_concurrent_asks(const Probe& probe, ReceiveContext& ctx) {
+  constexpr std::size_t kAsks = 5, kOpenAsks = 3;
+  const auto sent_to = [&](std::size_t i) { return probe.round() * static_cast<std::int64_t>(i); };
+  std::vector<std::pair<GrainOf<Mirror>, Number>> asks;
+  for (std::size_t i = 0; i < kAsks; ++i)
+    asks.emplace_back(GrainOf<Mirror>(std::to_string(i)), number(sent_to(i)));
+  auto asking = goakt::when_all<Number>(ctx, std::move(asks), kCallTimeout, kOpenAsks);
+  auto replies = co_await std::move(asking);
+  Reading reading = reading_of(probe.round(), probe.round());
+  require(reading, replies.size() == kAsks, "the number of results is not that of the asks");
+  for (std::size_t i = 0; i < replies.size(); ++i)
+    require(reading, !replies[i] || (i != 0 && replies[i]->value() == sent_to(i)),
+            "a reply is in the place of another");
+  for (std::size_t i = 1; i < replies.size(); ++i)
+    if (!replies[i] && reading.violation().empty())
+      co_return goakt::unexpected(std::move(replies[i]).error());
   co_return reading;
 }
 
@@ -214,6 +235,8 @@ Outcome run_probe(const Probe& probe, ReceiveContext& ctx) {
       return probe_stream(probe, ctx, "peer");
     case REPLICATED_DATA:
       return probe_replicas(probe, ctx, "peer");
+    case CONCURRENT_ASKS:
+      return probe_concurrent_asks(probe, ctx);
     case IDEMPOTENCY_KEY:
       return probe_keys(probe, ctx, source_of(IDEMPOTENCY_KEY));
     case DEFERRED_REPLY:
@@ -281,6 +304,7 @@ void register_application(goakt::Plugin& plugin) {
 
   plugin.grain<Counter>("whole.counter", {.placement = kAnywhere});
   plugin.grain<Counter>(kPlacedKind, {.deactivate_after = kPeriod});
+  plugin.grain<Mirror>({.placement = kAnywhere});
   plugin.grain<Witness>({.placement = kAnywhere});
   plugin.grain<Eager>({.deactivate_after = 0s, .placement = kAnywhere, .eager = true});
 
