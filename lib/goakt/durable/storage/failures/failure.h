@@ -27,9 +27,9 @@ struct GOAKT_INTERNAL_API Failure {
   // What has failed. The numbers are stored.
   enum class Kind : std::uint8_t {
     handler = 0,      // a handler of an ask or a tell, or the start of the grain
-    activity = 1,     // an attempt of an activity
+    activity = 1,     // an attempt of an activity, or to handle its outcome
     message = 2,      // an attempt to handle a durable message, which will be retried
-    reminder = 3,     // likewise for a reminder, or the outcome of an activity
+    reminder = 3,     // likewise for a reminder
     dead_letter = 4,  // the last attempt to handle one of those
   };
 
