@@ -24,6 +24,7 @@ from support.waiting import DEADLINE, eventually
 MAX_LOOKUPS_OF_PROVIDER = 64
 MAX_SEED_ATTEMPTS = 128
 MAX_ENDPOINTS = 32
+MAX_NODE_LOOKUPS = 128
 
 
 def dns_name(name):
@@ -232,27 +233,45 @@ def test_a_node_stops_during_the_lookup_of_the_collector_of_traces(lan):
     node.stop()
 
 
+def register_datacenter(etcd, name, endpoints):
+    """Writes the DataCenterRecord of an active cluster of goaktd, whose lease ends in the year 2242."""
+    def field(number, data):
+        return bytes([number << 3 | 2, len(data)]) + data
+    place = field(1, name.encode()) + field(4, field(1, b"goaktd.impl") + field(2, b"cpp"))
+    record = (field(2, place) + b"".join(field(3, endpoint.encode()) for endpoint in endpoints) + b"\x20\x02"
+              + field(5, b"\x08\x80\x80\x80\x80\x20"))
+    assert etcd.ctl("put", f"/goakt/datacenters/{name}/datacenterrecord", stdin=record, text=False).returncode == 0
+
+
+def call_datacenter(node, name):
+    node.try_ctl("--dc", name, "ls", "--retries", "0", "--timeout", "2s")
+
+
 @pytest.mark.slow
 def test_silent_names_of_a_datacenter_delay_neither_another_nor_the_shutdown(lan, folder):
-    def register(name, endpoints):
-        """Writes the DataCenterRecord of an active cluster of goaktd, whose lease ends in the year 2242."""
-        def field(number, data):
-            return bytes([number << 3 | 2, len(data)]) + data
-        place = field(1, name.encode()) + field(4, field(1, b"goaktd.impl") + field(2, b"cpp"))
-        record = (field(2, place) + b"".join(field(3, endpoint.encode()) for endpoint in endpoints) + b"\x20\x02"
-                  + field(5, b"\x08\x80\x80\x80\x80\x20"))
-        assert etcd.ctl("put", f"/goakt/datacenters/{name}/datacenterrecord", stdin=record, text=False).returncode == 0
-
-    def call(name):
-        node.try_ctl("--dc", name, "ls", "--retries", "0", "--timeout", "2s")
-
     with Etcd(folder, host=lan.hosts[1]) as etcd, lan.hosts[1].socket() as member:
         member.bind((lan.hosts[1].address, 50052))
         member.listen()
-        register("far", [f"silent{number}.example:50052" for number in range(MAX_ENDPOINTS + 1)])
-        register("near", ["known.example:50052"])
+        register_datacenter(etcd, "far", [f"silent{number}.example:50052" for number in range(MAX_ENDPOINTS + 1)])
+        register_datacenter(etcd, "near", ["known.example:50052"])
         node = lan.start(0, *DATACENTER, "--datacenter.control-plane=etcd", f"--etcd.endpoints={etcd.endpoint}").ready()
-        eventually("the lookups have begun", lambda: call("far") or len(lan.names_asked()) == MAX_ENDPOINTS)
-        eventually("the other datacenter is dialled", lambda: call("near") or select.select([member], [], [], 0)[0])
+        eventually("the lookups have begun", lambda: call_datacenter(node, "far") or len(lan.names_asked()) == MAX_ENDPOINTS)
+        eventually("the other datacenter is dialled", lambda: call_datacenter(node, "near") or select.select([member], [], [], 0)[0])
         reaches(node, "datacenter_endpoints", "evicted")
         node.stop()
+
+
+@pytest.mark.slow
+def test_the_lookups_for_other_nodes_have_a_limit(lan, folder):
+    datacenters = [f"far{number}" for number in range(MAX_NODE_LOOKUPS // MAX_ENDPOINTS + 1)]
+    with Etcd(folder, host=lan.hosts[1]) as etcd:
+        for name in datacenters:
+            register_datacenter(etcd, name, [f"{name}-{number}.example:50052" for number in range(MAX_ENDPOINTS)])
+        node = lan.start(0, *DATACENTER, "--datacenter.control-plane=etcd", f"--etcd.endpoints={etcd.endpoint}").ready()
+        for called, name in enumerate(datacenters[:-1], 1):
+            eventually("the lookups have begun", lambda: call_datacenter(node, name) or len(lan.names_asked()) == called * MAX_ENDPOINTS)
+        counter = 'goakt_limit_reached_total{limit="node_lookups",effect="delayed"}'
+        assert metric(node, counter) == 0
+        eventually("further lookups wait", lambda: call_datacenter(node, datacenters[-1]) or metric(node, counter) >= MAX_ENDPOINTS)
+        node.stop()
+    assert len(lan.names_asked()) == MAX_NODE_LOOKUPS

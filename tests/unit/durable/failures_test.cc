@@ -1,10 +1,14 @@
 #include "clerk.h"
 #include "goakt/base/limits.h"
+#include "goakt/base/logging/stack_frame.h"
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/activities/error_marks.h"
 #include "goakt/durable/storage/failures/failure_recorder.h"
 #include "goakt/durable/storage/storage_client.h"
 
+#include <cstddef>
+#include <dlfcn.h>
+#include <link.h>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -45,7 +49,7 @@ class Payer : public Durable<StringValue> {
     return {};
   }
 
-  void failed(const ActivityFailed&) {}
+  Status failed(const ActivityFailed&) { return fail("test.Refused", "not this outcome"); }
 
   void accepted(const ActivityAccepted&) {}
 
@@ -196,6 +200,44 @@ TEST_CASE_FIXTURE(Failing, "the attempts of an activity are one failure") {
   CHECK(failure.http_status == 503);
   CHECK(failure.http_body == "closed?");
   check_ids(failure);
+}
+
+TEST_CASE_FIXTURE(Failing, "an outcome that the grain refuses is a failure of its activity") {
+  start<Payer>();
+  REQUIRE(kit.system().register_activity<Pay>({.attempts = 1}));
+  kit.ask<Ack>(GrainOf<Payer>("a"), StringValue());
+  kit.advance(10s);
+  const auto rows = failures("payer/a");
+  REQUIRE(rows.size() == 2);
+  const Failure& failure = rows[1].failure;
+  CHECK(failure.error_type == "test.Refused");
+  CHECK(failure.kind == Failure::Kind::activity);
+  CHECK(failure.name == "card");
+  CHECK(failure.message_type == "goakt.ActivityFailed");
+}
+
+// Once a library is unloaded, only the cache can still give its name to an address in it.
+TEST_CASE("the texts of the last 4,096 frames are kept, and no more") {
+  constexpr std::size_t kKept = 4'096;
+  void* const library = ::dlopen("libBrokenLocale.so.1", RTLD_NOW);  // Nothing else uses it.
+  REQUIRE(library != nullptr);
+  link_map* loaded = nullptr;
+  REQUIRE(::dlinfo(library, RTLD_DI_LINKMAP, &loaded) == 0);
+  void* const frame[] = {loaded->l_ld};
+  const auto is_named = [&] { return frame_texts(frame).front().starts_with("libBrokenLocale"); };
+  REQUIRE(is_named());
+  REQUIRE(::dlclose(library) == 0);
+
+  std::vector<char> heap(2 * kKept);
+  const auto name_others = [&](std::size_t first, std::size_t count) {
+    std::vector<void*> others;
+    for (std::size_t i = 0; i < count; ++i) others.push_back(&heap.at(first + i));
+    frame_texts(others);
+  };
+  name_others(0, kKept - 1);
+  CHECK(is_named());
+  name_others(kKept, kKept);
+  CHECK(!is_named());
 }
 
 TEST_CASE_FIXTURE(Failing, "a grain that fails 1,000 times a second causes five requests") {

@@ -1,5 +1,6 @@
 // Batches with several types of requests, and the statements that a session prepares for them.
 
+#include "goakt/durable/storage/durable_work.h"
 #include "tests/unit/durable/contract.h"
 
 #include <doctest/doctest.h>
@@ -81,6 +82,26 @@ TEST_CASE("PostgreSQL: a load that waits for an insert does not fail the saves o
   const Responses responses = batch.serve(0);
   store.sql("ROLLBACK");
   CHECK(responses.saved.at(0).has_value());
+  CHECK(responses.loaded.at(1).is_deferred);
+}
+
+TEST_CASE(
+    "PostgreSQL: a load that needs a second read is deferred if its batch fails before that") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  MixedBatch batch(*db);
+  std::vector<Effect> activities;
+  for (std::size_t i = 0; i < kMaxLoadedNames; ++i)
+    activities.push_back(add_row(work::Activity{std::to_string(i)}, 1h));
+  Writer(*db, "a/4").commit(std::move(activities));
+
+  // The lookup follows the first read of the loads.
+  store.sql("DROP FUNCTION goakt.look_up");
+  const Responses responses = batch.serve(0);
+  CHECK(responses.saved.at(0).has_value());
+  CHECK(!responses.loaded.at(0).is_deferred);
+  CHECK(responses.loaded.at(1).reminders.size() == kMaxLoadedNames);
   CHECK(responses.loaded.at(1).is_deferred);
 }
 
