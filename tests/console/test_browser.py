@@ -5,7 +5,7 @@ from urllib.parse import quote
 from support import build
 from support.admin import create_actor, get, post
 from support.cluster import CRASH_DETECTION, Cluster, three_nodes
-from support.console import DIALOG, NAVIGATION, TOKEN, change, confirm, enter_token, row_of, sign_in
+from support.console import DIALOG, NAVIGATION, TOKEN, change, confirm, enter_token, navigate, row_of, sign_in
 from support.node import Node
 from support.waiting import eventually
 
@@ -40,7 +40,7 @@ def replay_a_dead_letter(page, node):
 
     change(node, "/v1/actors", {"name": "pinger", "kind": "demo.pinger", "ifAbsent": True})
     change(node, "/v1/actors/pinger/messages", {"type": "google.protobuf.Duration", "message": "-1s"})
-    page.click("Dead letters", NAVIGATION)
+    navigate(page, "Events", "Dead letters")
     page.click("Replay", "//tr[contains(., 'google.protobuf.Duration')]")
     confirm(page, "Replay", "succeeded")
     eventually("the pinger refuses the message again", lambda: dead_letters() >= 2)
@@ -72,9 +72,9 @@ def test_an_operator_works_with_a_cluster(folder, page, port, flags):
         drain_while_another_node_is_killed(page, cluster.id(1), third)
 
         page.shows("failed", row_of(cluster.id(2)), CRASH_DETECTION)
-        page.click("Operations", NAVIGATION)
+        navigate(page, "Members", "Operations")
         page.shows("token:ada", row_of("node.drain"))
-        page.click("Partitions", NAVIGATION)
+        navigate(page, "Members", "Partitions")
         page.shows(cluster.id(0), "//table")
 
 
@@ -90,8 +90,8 @@ def test_a_viewer_reads_all_views_and_names_are_not_markup(folder, page, port, f
         node.ctl("schedule", "create", "root", "--in", "24h", "--int", "1", "--ref", "tomorrow")
         page.driver.get(f"http://127.0.0.1:{port}/ui/")
         page.shows("No member reports a finding")
-        visit(("Members", "leader"), ("Schedules", "tomorrow"), ("Operations", "No operations"),
-              ("Dead letters", "No dead letters"), ("Actors", "demo.tree"))
+        visit(("Members", "leader"), ("Operations", "No operations"), ("Events", "actor.started"), ("Dead letters", "No dead letters"),
+              ("Actors", "demo.tree"), ("Schedules", "tomorrow"), ("Actors", "demo.tree"))
         deposit(node, MARKUP)
         visit(("Tree", "1 grain"), ("Active grains", MARKUP), ("Top", MARKUP), (f"bank.account/{MARKUP}", "requires the role operator"))
         page.shows(f"goaktctl get 'bank.account/{MARKUP}'")

@@ -4,7 +4,7 @@ import pytest
 from support import build, projections
 from support.admin import create_actor, request
 from support.cluster import CRASH_DETECTION, Cluster
-from support.console import ADMIN_TOKEN, DIALOG, NAVIGATION, change, confirm, row_of, sign_in
+from support.console import ADMIN_TOKEN, DIALOG, NAVIGATION, change, confirm, navigate, row_of, sign_in
 from support.node import Node
 from support.waiting import eventually
 
@@ -49,7 +49,7 @@ def lists(page, names):
 
 
 def open_tab(page, title):
-    page.click("Durable state", NAVIGATION)
+    navigate(page, "Data", "Durable state")
     page.click(title, TABS)
 
 
@@ -79,7 +79,7 @@ def query_trips(page, node):
     for name, customer in (("a", "ann"), ("b", "bob"), ("c", "ann")):
         ask(node, f"trip/{name}", "trip.Book", customer=customer)
     open_tab(page, "Database")
-    page.click("trip", card("Durable kinds"))
+    page.click("Stored grains", card("Durable kinds") + "//tr[td[1] = 'trip']")
     lists(page, ["trip/a", "trip/b", "trip/c"])
     page.shows("bob", row_of("trip/b"))
     page.choose("customer")

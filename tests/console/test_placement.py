@@ -5,7 +5,7 @@ import re
 from support import build
 from support.admin import create_actor, request
 from support.cluster import CRASH_DETECTION, Cluster, three_nodes
-from support.console import DIALOG, NAVIGATION, change, confirm, row_of, sign_in
+from support.console import DIALOG, NAVIGATION, change, confirm, navigate, row_of, sign_in
 from support.node import Node
 from support.waiting import eventually
 
@@ -192,7 +192,7 @@ def test_a_viewer_finds_the_actor_that_keeps_another_member_busy(folder, page, p
         page.click("birch", row)
         page.shows("ping.stuck", card("Busiest actors and grains") + row_of("stuck"))
 
-        page.click("Top", NAVIGATION)
+        navigate(page, "Actors", "Top")
         page.choose("By work")
         page.shows("goaktctl top --sort work")
         page.shows("stuck", "//tbody/tr[1]")

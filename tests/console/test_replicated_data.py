@@ -1,7 +1,7 @@
 """Replicated data in the web console, in Chromium: scripts/test console. The screenshots are in BUILD/screenshots."""
 from support import build
 from support.cluster import Cluster
-from support.console import ADMIN_TOKEN, DIALOG, NAVIGATION, confirm, row_of, sign_in
+from support.console import ADMIN_TOKEN, DIALOG, confirm, navigate, row_of, sign_in
 from support.copies import converge, plugin_flag
 from support.replicas import Replica
 
@@ -26,7 +26,7 @@ def test_a_viewer_compares_the_copies_of_a_key_and_an_admin_reads_and_deletes_it
         converge([first, second], {"counter-visits": 1200})
 
         page.driver.get(f"http://127.0.0.1:{port}/ui/")
-        page.click("Replicated data", NAVIGATION)
+        navigate(page, "Data", "Replicated data")
         page.shows("set", row_of("lobby"))
         page.shows("counter-visits")
         photograph(page, "keys")
@@ -38,7 +38,7 @@ def test_a_viewer_compares_the_copies_of_a_key_and_an_admin_reads_and_deletes_it
         page.shows("requires the role operator", VALUE)
 
         sign_in(page, port, ADMIN_TOKEN)
-        page.click("Replicated data", NAVIGATION)
+        navigate(page, "Data", "Replicated data")
         page.click("set-online", "//main")
         page.shows('"<b>grace</b>"', VALUE)
         page.shows("The copies are equal", COPIES)

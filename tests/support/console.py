@@ -23,6 +23,12 @@ def sign_in(page, port, token=TOKEN):
     page.shows("Sign out", NAVIGATION)
 
 
+def navigate(page, *titles):
+    """Follows entries of the navigation, from the top level down."""
+    for title in titles:
+        page.click(title, NAVIGATION)
+
+
 def confirm(page, verb, outcome):
     """Confirms the open dialog until it shows the pattern `outcome`, closes it, and returns the match.
 

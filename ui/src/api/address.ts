@@ -32,3 +32,6 @@ export function splitGrainId(id: string): [kind: string, name: string] {
   const [kind = "", ...name] = id.split("/");
   return [kind, name.join("/")];
 }
+
+/** Nodes ignore the case of a kind's name. */
+export const kindKey = (kind: string) => kind.toLowerCase();

@@ -1,3 +1,4 @@
+import { kindKey } from "./address";
 import type { Get } from "./client";
 import { gatherFrom, type Gathered } from "./gather";
 
@@ -7,28 +8,38 @@ import { gatherFrom, type Gathered } from "./gather";
  */
 export type Values = Map<string, number>;
 
-function parse(text: string): Values {
-  const values: Values = new Map();
-  const add = (key: string, value: number) => values.set(key, (values.get(key) ?? 0) + value);
+/** The metrics of one member. `kinds` has the series with the label `kind` again, by `kindKey`. */
+export interface Reading {
+  node: string;
+  values: Values;
+  kinds: Map<string, Values>;
+}
+
+function parse(node: string, text: string): Reading {
+  const reading: Reading = { node, values: new Map(), kinds: new Map() };
   for (const [, name = "", labels = "", value] of text.matchAll(/^(\w+)(?:\{(.*)\})? (\S+)$/gm)) {
-    const label = (key: string) => new RegExp(`(?:^|,)${key}="([^"]*)"`).exec(labels)?.[1];
+    const pairs = [...labels.matchAll(/(\w+)="((?:[^"\\]|\\.)*)"/g)];
+    const label = (key: string) => pairs.find((pair) => pair[1] === key)?.[2]?.replace(/\\(["\\])/g, "$1");
     // Health checks are not calls.
     if (/^\/\w+z$/.test(label("route") ?? "")) continue;
-    const [bound, code] = [label("le"), label("code")];
-    add(bound ? `${name} ${bound}` : name, Number(value));
-    if (code && !bound) add(`${name} ${code[0]}xx`, Number(value));
+    const [bound, code, kind] = [label("le"), label("code"), label("kind")];
+    const sums = [reading.values];
+    if (kind !== undefined) {
+      const ofKind = reading.kinds.get(kindKey(kind)) ?? new Map();
+      reading.kinds.set(kindKey(kind), ofKind);
+      sums.push(ofKind);
+    }
+    const add = (key: string) => sums.forEach((sum) => sum.set(key, (sum.get(key) ?? 0) + Number(value)));
+    add(bound ? `${name} ${bound}` : name);
+    if (code && !bound) add(`${name} ${code[0]}xx`);
   }
-  return values;
+  return reading;
 }
 
 /** Reads some families of metrics from one member, or from "all". */
-export async function readMetrics(
-  get: Get,
-  nodes: string,
-  names: string[],
-): Promise<Gathered<{ node: string; values: Values }>> {
+export async function readMetrics(get: Get, nodes: string, names: string[]): Promise<Gathered<Reading>> {
   const { items, silent } = await gatherFrom<string>(get, nodes, "/metrics", { names: names.join() });
-  return { items: items.map(({ node, document }) => ({ node, values: parse(document) })), silent };
+  return { items: items.map(({ node, document }) => parse(node, document)), silent };
 }
 
 /** Estimates a quantile of a histogram as Prometheus does. Returns nothing if the histogram is empty. */

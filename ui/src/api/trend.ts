@@ -1,23 +1,27 @@
 import type { Get } from "./client";
-import type { Silence } from "./gather";
-import { readMetrics, type Values } from "./metrics";
+import type { Gathered, Silence } from "./gather";
+import { readMetrics, type Reading, type Values } from "./metrics";
 
 const MAX_POINTS = 600;
 // An action or a change of the members causes an extra poll. A rate over so short a time would be noise.
 const MIN_INTERVAL_MS = 1_000;
+// A node that takes longer to respond has been unreachable in the meantime.
+const MAX_RESPONSE_MS = 10_000;
 const STARTED = "process_start_time_seconds";
 const UPTIME = "goakt_uptime_seconds";
 
 export interface Point {
   time: number;
-  /** The sums over the members. */
+  /** The sums over the members. They are empty in a gap. */
   values: Values;
-  /** The sums of their increases per second. Missing if no member has two readings. */
+  /** The sums of their increases per second. Missing unless every member has two consecutive readings. */
   rates?: Values;
 }
 
 export interface Trend {
   points: Point[];
+  /** The readings of the last point. */
+  latest: Reading[];
   silent: Silence[];
 }
 
@@ -28,31 +32,68 @@ function sum(all: Values[]): Values {
 }
 
 /** Uses the member's own clock. The readings of different processes cannot be compared, because counters begin at zero. */
-function ratesOf(now: Values, before?: Values): Values | undefined {
-  if (!before || before.get(STARTED) !== now.get(STARTED)) return undefined;
-  const increase = (key: string) => Math.max((now.get(key) ?? 0) - (before.get(key) ?? 0), 0);
-  const seconds = increase(UPTIME);
-  return seconds > 0 ? new Map([...now.keys()].map((key) => [key, increase(key) / seconds])) : undefined;
+function ratesOf(now: Reading, before: Reading | undefined, select: Selector): Values | undefined {
+  if (!before || before.values.get(STARTED) !== now.values.get(STARTED)) return undefined;
+  const seconds = (now.values.get(UPTIME) ?? 0) - (before.values.get(UPTIME) ?? 0);
+  const [counters, earlier] = [select(now), select(before)];
+  if (seconds <= 0 || !counters || !earlier) return undefined;
+  return new Map(
+    [...counters].map(([key, value]) => [key, Math.max(value - (earlier.get(key) ?? 0), 0) / seconds]),
+  );
 }
 
-/** Returns a function that adds a point to those of its earlier calls. `nodes` is a member or "all". */
-export function recordTrend(nodes: string, names: string[]): (get: Get) => Promise<Trend> {
-  let previous = new Map<string, Values>();
-  let previousAt = -Infinity;
-  let trend: Trend = { points: [], silent: [] };
+/** Returns the series of a member that belong in a trend, or nothing if they are unknown. */
+export type Selector = (reading: Reading) => Values | undefined;
 
-  return async (get) => {
+/** Adds a point to those of its earlier calls. */
+export type Recorder = (get: Get, followsGap: boolean) => Promise<Trend>;
+
+const gapAt = (time: number): Point => ({ time, values: new Map() });
+
+/** `nodes` is a member or "all". */
+export function recordTrend(
+  nodes: string,
+  names: string[],
+  select: Selector = ({ values }) => values,
+): Recorder {
+  // A member that has never responded, such as one of GoAkt (Go), must not make the whole chart a gap.
+  const contributors = new Set<string>();
+  let previousAt = -Infinity;
+  let trend: Trend = { points: [], latest: [], silent: [] };
+
+  function pointOf(time: number, { items, silent }: Gathered<Reading>, before: Reading[]): Point {
+    const values = items.flatMap((reading) => select(reading) ?? []);
+    // A sum that lacks a member would look like a drop in traffic.
+    const lacksMember = values.length < items.length || silent.some(({ node }) => contributors.has(node));
+    if (lacksMember || items.length === 0) return gapAt(time);
+    const rates = items.flatMap(
+      (now) =>
+        ratesOf(
+          now,
+          before.find(({ node }) => node === now.node),
+          select,
+        ) ?? [],
+    );
+    return { time, values: sum(values), rates: rates.length === items.length ? sum(rates) : undefined };
+  }
+
+  return async (get, followsGap) => {
     if (performance.now() - previousAt < MIN_INTERVAL_MS) return trend;
-    const { items, silent } = await readMetrics(get, nodes, [...names, STARTED, UPTIME]);
-    const rates = items.flatMap(({ node, values }) => ratesOf(values, previous.get(node)) ?? []);
-    const point = {
-      time: Date.now(),
-      values: sum(items.map(({ values }) => values)),
-      rates: rates.length > 0 ? sum(rates) : undefined,
-    };
-    previous = new Map(items.map(({ node, values }) => [node, values]));
+    const start = Date.now();
+    const readings = await readMetrics(get, nodes, [...names, STARTED, UPTIME]);
+    const time = Date.now();
+    const last = trend.points.at(-1);
+    const added =
+      last && (followsGap || time - start > MAX_RESPONSE_MS)
+        ? [gapAt((last.time + time) / 2), pointOf(time, readings, [])]
+        : [pointOf(time, readings, trend.latest)];
+    for (const { node } of readings.items) contributors.add(node);
     previousAt = performance.now();
-    trend = { points: [...trend.points, point].slice(-MAX_POINTS), silent };
+    trend = {
+      points: [...trend.points, ...added].slice(-MAX_POINTS),
+      latest: readings.items,
+      silent: readings.silent,
+    };
     return trend;
   };
 }

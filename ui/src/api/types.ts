@@ -59,6 +59,8 @@ export interface Member {
   ready?: boolean;
   problem?: string;
   version?: string;
+  /** The setting cluster.app-version. */
+  appVersion?: string;
   uptimeSeconds?: number;
   actors?: number;
   grains?: number;

@@ -9,12 +9,12 @@ import { useStore } from "../state/store";
 import { Banners } from "./Banners";
 import { ErrorBoundary } from "./ErrorBoundary";
 import { Sidebar } from "./Sidebar";
-import { sectionOf } from "./views";
+import { entryOf } from "./views";
 
 function CurrentView({ route: { view, parameters } }: { route: Route }) {
-  const View = sectionOf(view)?.views[view];
+  const View = entryOf(view)?.views[view];
   const lacksSubject =
-    (["actor", "member", "log", "configuration"].includes(view) && !parameters.name) ||
+    (["actor", "kind", "member", "log", "configuration"].includes(view) && !parameters.name) ||
     (view === "grain" && !parameters.id);
   if (!View || lacksSubject) return <Notice tone="info" title="There is no such view." />;
   // The parameters come from the address, so they must not become props with a meaning, such as `ref`.

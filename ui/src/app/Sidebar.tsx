@@ -1,12 +1,11 @@
 import type { Index, Version } from "../api/types";
 import { dialog } from "../components/Dialog";
-import { Icon } from "../components/Icon";
 import { usePoll } from "../state/poll";
 import { href } from "../state/route";
 import { session } from "../state/session";
+import { Navigation } from "./Navigation";
 import { SearchBox } from "./SearchBox";
 import { isFromProvider, SignInDialog } from "./SignIn";
-import { sectionOf, SECTIONS } from "./views";
 
 export function Sidebar({
   caller,
@@ -24,17 +23,7 @@ export function Sidebar({
         <img src="/ui/icon.svg" alt="" /> goakt <small>{node?.system}</small>
       </a>
       <SearchBox />
-      <nav aria-label="Views">
-        {SECTIONS.map((section) => (
-          <a
-            key={section.title}
-            href={href(Object.keys(section.views)[0] ?? "")}
-            aria-current={section === sectionOf(view) ? "page" : undefined}
-          >
-            <Icon name={section.icon} /> {section.title}
-          </a>
-        ))}
-      </nav>
+      <Navigation view={view} />
       <div class="connection">
         <span class={isConnected ? "status live" : "status"}>{isConnected ? "Live" : "Disconnected"}</span>
         <small>{node && `${node.node} · ${node.version}`}</small>

@@ -13,6 +13,8 @@ import { Activities, Messages } from "../views/durable/Messages";
 import { Projections } from "../views/durable/Projections";
 import { StoredGrains } from "../views/durable/StoredGrains";
 import { Events } from "../views/Events";
+import { Kinds } from "../views/kinds/Kinds";
+import { KindView } from "../views/kinds/KindView";
 import { Members } from "../views/members/Members";
 import { MemberConfiguration, MemberLog, MemberStatus } from "../views/members/MemberPage";
 import { Operations } from "../views/Operations";
@@ -25,10 +27,15 @@ import { Search } from "../views/Search";
 import { Top } from "../views/Top";
 
 /** An entry of the navigation, with its views by the names of their routes. It links to the first. */
-interface Section {
+export interface Entry {
   title: string;
-  icon: IconName;
   views: Record<string, (parameters: Parameters) => ComponentChildren>;
+}
+
+/** An entry of the top level. The entries `below` it are shown while one of its or their views is open. */
+interface Section extends Entry {
+  icon: IconName;
+  below?: Entry[];
 }
 
 export const SECTIONS: Section[] = [
@@ -37,7 +44,12 @@ export const SECTIONS: Section[] = [
     title: "Members",
     icon: "members",
     views: { members: Members, member: MemberStatus, log: MemberLog, configuration: MemberConfiguration },
+    below: [
+      { title: "Operations", views: { operations: Operations } },
+      { title: "Partitions", views: { partitions: Partitions } },
+    ],
   },
+  { title: "Kinds", icon: "kinds", views: { kinds: Kinds, kind: KindView } },
   {
     title: "Actors",
     icon: "actors",
@@ -50,26 +62,39 @@ export const SECTIONS: Section[] = [
       grain: GrainView,
       search: Search,
     },
+    below: [
+      { title: "Top", views: { top: Top } },
+      { title: "Schedules", views: { schedules: Schedules } },
+    ],
+  },
+  { title: "Placement", icon: "placement", views: { placement: Placement } },
+  {
+    title: "Data",
+    icon: "data",
+    views: {},
+    below: [
+      {
+        title: "Durable state",
+        views: {
+          database: Database,
+          stored: StoredGrains,
+          messages: Messages,
+          activities: Activities,
+          projections: Projections,
+        },
+      },
+      { title: "Replicated data", views: { data: ReplicatedData, key: ReplicatedValue } },
+    ],
   },
   {
-    title: "Durable state",
-    icon: "durable",
-    views: {
-      database: Database,
-      stored: StoredGrains,
-      messages: Messages,
-      activities: Activities,
-      projections: Projections,
-    },
+    title: "Events",
+    icon: "events",
+    views: { events: Events },
+    below: [{ title: "Dead letters", views: { "dead-letters": DeadLetters } }],
   },
-  { title: "Replicated data", icon: "data", views: { data: ReplicatedData, key: ReplicatedValue } },
-  { title: "Top", icon: "top", views: { top: Top } },
-  { title: "Placement", icon: "placement", views: { placement: Placement } },
-  { title: "Partitions", icon: "partitions", views: { partitions: Partitions } },
-  { title: "Events", icon: "events", views: { events: Events } },
-  { title: "Dead letters", icon: "letters", views: { "dead-letters": DeadLetters } },
-  { title: "Schedules", icon: "schedules", views: { schedules: Schedules } },
-  { title: "Operations", icon: "operations", views: { operations: Operations } },
 ];
 
-export const sectionOf = (view: string) => SECTIONS.find(({ views }) => Object.hasOwn(views, view));
+export const entriesOf = (section: Section): Entry[] => [section, ...(section.below ?? [])];
+
+export const entryOf = (view: string) =>
+  SECTIONS.flatMap(entriesOf).find(({ views }) => Object.hasOwn(views, view));

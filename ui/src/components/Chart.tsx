@@ -2,6 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Point } from "../api/trend";
 import { clock, UNKNOWN } from "../text/format";
+import { shapesOf } from "./shapes";
 
 const WIDTH = 300;
 const HEIGHT = 50;
@@ -34,27 +35,19 @@ export function Chart({ title, points: all, format, lines, note, isBad }: Props)
   const x = (time: number) => (end > begin ? (WIDTH * (time - begin)) / (end - begin) : WIDTH);
   const y = (value: number) => HEIGHT * (1 - value / (top || 1));
 
-  /** Each run of values is a part of the line, and a single value is a dot. */
-  function shapes(values: (number | undefined)[]) {
-    let [line, area] = ["", ""];
-    points.forEach(({ time }, i) => {
-      const value = values[i];
-      if (value === undefined) return;
-      const at = `${x(time)},${y(value)}`;
-      const [isFirst, isLast] = [values[i - 1] === undefined, values[i + 1] === undefined];
-      line += isFirst ? `M${at}h0` : `L${at}`;
-      area += `${isFirst ? `M${x(time)},${HEIGHT}` : ""}L${at}${isLast ? `V${HEIGHT}Z` : ""}`;
-    });
-    return { line, area };
-  }
-
   const distance = (point: Point) => Math.abs(x(point.time) - (pointedAt ?? WIDTH));
   const shown = points.toSorted((a, b) => distance(a) - distance(b))[0];
   const figure = ({ value }: Line) => {
     const number = shown && value(shown);
     return number === undefined ? UNKNOWN : format(number);
   };
-  const [main, second] = series.map(shapes);
+  const [main, second] = series.map((values) =>
+    shapesOf(
+      points.map(({ time }) => x(time)),
+      values,
+      y,
+    ),
+  );
   const isPointed = shown && pointedAt !== undefined;
 
   return (

@@ -1,7 +1,7 @@
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Get } from "../api/client";
-import type { Trend } from "../api/trend";
+import type { Recorder } from "../api/trend";
 import type { List, Member, Role } from "../api/types";
 import { byText } from "../text/order";
 import { setActorsOfLargestMember } from "./pace";
@@ -12,7 +12,7 @@ export interface Cluster {
   role: Role;
   members: Polled<Member[]>;
   /** Of the charts. They end with the caller's session. */
-  recorders: Map<string, (get: Get) => Promise<Trend>>;
+  recorders: Map<string, Recorder>;
 }
 
 export const ClusterContext = createContext<Cluster>({ role: "none", members: {}, recorders: new Map() });

@@ -11,6 +11,8 @@ export interface Polled<T> {
   problem?: Problem;
   /** The time of the result, if the next one will take longer than usual because it is expensive. */
   slowSince?: number;
+  /** Results are missing before this one: it is the first, or polling has failed or was suspended. */
+  followsGap?: boolean;
 }
 
 export interface PollOptions {
@@ -40,7 +42,7 @@ export function useRefreshOnChange(value?: string): void {
 
 /** Calls `load` repeatedly while the tab is visible, never twice at a time. Starts afresh if `inputs` change. */
 export function usePoll<T>(
-  load: (get: Get) => Promise<T>,
+  load: (get: Get, followsGap: boolean) => Promise<T>,
   inputs: unknown[],
   options: PollOptions = {},
 ): Polled<T> {
@@ -55,16 +57,18 @@ export function usePoll<T>(
     const controller = new AbortController();
     let timer: number;
 
-    async function poll() {
+    async function poll(followsGap: boolean) {
       const refreshesBefore = refreshes;
       const start = performance.now();
-      const result: Polled<T> = await load(reader(controller.signal)).then(
-        (data) => ({ data }),
+      const result: Polled<T> = await load(reader(controller.signal), followsGap).then(
+        (data) => ({ data, followsGap }),
         (error) => ({ data: latest.result.data, problem: Problem.from(error) }),
       );
       if (controller.signal.aborted) return;
 
       const end = performance.now();
+      // Unlike performance.now(), this clock also advances while the computer sleeps.
+      const endedAt = Date.now();
       const pauseMs = () =>
         Math.max(
           intervalMs,
@@ -78,11 +82,12 @@ export function usePoll<T>(
         const isDue = refreshes !== refreshesBefore || performance.now() - end >= pauseMs();
         if (!isDue || document.hidden || isPaused.current) return;
         clearInterval(timer);
-        void poll();
+        const hasMissedPoll = Date.now() - endedAt > pauseMs() + intervalMs;
+        void poll(hasMissedPoll || result.problem !== undefined);
       }, TICK_MS);
     }
 
-    void poll();
+    void poll(true);
     return () => {
       controller.abort();
       clearInterval(timer);

@@ -2,12 +2,13 @@ import type { ComponentChildren } from "preact";
 import { ActionButton } from "../actions/ActionButton";
 import { Confirm } from "../actions/Confirm";
 import { PinDialog } from "../actions/PinDialog";
-import { removePolicy, unpin } from "../actions/placement";
+import { ALL_KINDS, removePolicy, unpin } from "../actions/placement";
 import { PolicyDialog } from "../actions/PolicyDialog";
 import { RebalanceDialog } from "../actions/RebalanceDialog";
 import { WeightDialog } from "../actions/WeightDialog";
 import type { List, Member, PlacementRule } from "../api/types";
 import { Card } from "../components/Card";
+import { KindLink } from "../components/KindLink";
 import { Loaded } from "../components/Loaded";
 import { MemberLink } from "../components/MemberLink";
 import { Page } from "../components/Page";
@@ -21,7 +22,7 @@ import { nodeZoneColumns, WORK_COLUMNS } from "./members/Work";
 const ROWS = 200;
 const BUSIEST_OF_EACH = 3;
 
-const nameOf = ({ scope }: PlacementRule) => scope.replace(/^(actor|schedule)\//, "");
+export const nameOf = ({ scope }: PlacementRule) => scope.replace(/^(actor|schedule)\//, "");
 
 const subject = (title: string): Column<PlacementRule> => ({
   title,
@@ -56,48 +57,58 @@ interface Group {
   action?: (rules: PlacementRule[]) => ComponentChildren;
 }
 
+export const POLICIES: Group = {
+  title: "Policies",
+  has: ({ version }) => version !== undefined,
+  columns: [
+    {
+      title: "Kind",
+      kind: "prose",
+      cell: ({ scope }) => (
+        <span class="name">{scope === ALL_KINDS ? scope : <KindLink name={scope} />}</span>
+      ),
+    },
+    { title: "Strategy", cell: ({ strategy }) => strategy },
+    { title: "Role", cell: ({ role }) => role ?? "any" },
+    { title: "Excludes", kind: "prose", cell: ({ exclude }) => exclude?.join(", ") },
+    { title: "Node zones", kind: "prose", cell: nodeZones },
+    buttons((rule) => (
+      <>
+        <ActionButton label="Change" opens={<PolicyDialog policies={[rule]} scope={rule.scope} />} />
+        <ActionButton
+          label="Remove"
+          opens={
+            <Confirm verb="Remove" subject={`the policy ${rule.scope}`} change={removePolicy(rule.scope)} />
+          }
+        />
+      </>
+    )),
+  ],
+  action: (rules) => <ActionButton label="Add a policy" opens={<PolicyDialog policies={rules} />} />,
+};
+
+export const PINS: Group = {
+  title: "Pins",
+  has: ({ strategy }) => strategy === "pin",
+  columns: [
+    subject("Actor or grain"),
+    MEMBER,
+    buttons((rule) => (
+      <>
+        <ActionButton label="Change" opens={<PinDialog name={nameOf(rule)} node={rule.node} />} />
+        <ActionButton
+          label="Unpin"
+          opens={<Confirm verb="Unpin" subject={nameOf(rule)} change={unpin(nameOf(rule))} />}
+        />
+      </>
+    )),
+  ],
+  action: () => <ActionButton label="Add a pin" opens={<PinDialog />} />,
+};
+
 const GROUPS: Group[] = [
-  {
-    title: "Policies",
-    has: ({ version }) => version !== undefined,
-    columns: [
-      subject("Kind"),
-      { title: "Strategy", cell: ({ strategy }) => strategy },
-      { title: "Role", cell: ({ role }) => role ?? "any" },
-      { title: "Excludes", kind: "prose", cell: ({ exclude }) => exclude?.join(", ") },
-      { title: "Node zones", kind: "prose", cell: nodeZones },
-      buttons((rule) => (
-        <>
-          <ActionButton label="Change" opens={<PolicyDialog policies={[rule]} scope={rule.scope} />} />
-          <ActionButton
-            label="Remove"
-            opens={
-              <Confirm verb="Remove" subject={`the policy ${rule.scope}`} change={removePolicy(rule.scope)} />
-            }
-          />
-        </>
-      )),
-    ],
-    action: (rules) => <ActionButton label="Add a policy" opens={<PolicyDialog policies={rules} />} />,
-  },
-  {
-    title: "Pins",
-    has: ({ strategy }) => strategy === "pin",
-    columns: [
-      subject("Actor or grain"),
-      MEMBER,
-      buttons((rule) => (
-        <>
-          <ActionButton label="Change" opens={<PinDialog name={nameOf(rule)} node={rule.node} />} />
-          <ActionButton
-            label="Unpin"
-            opens={<Confirm verb="Unpin" subject={nameOf(rule)} change={unpin(nameOf(rule))} />}
-          />
-        </>
-      )),
-    ],
-    action: () => <ActionButton label="Add a pin" opens={<PinDialog />} />,
-  },
+  POLICIES,
+  PINS,
   {
     title: "Weights and cordons",
     has: ({ strategy }) => strategy === "weight" || strategy === "cordon",
@@ -110,7 +121,7 @@ const GROUPS: Group[] = [
   },
 ];
 
-function Rules({ columns, rules }: { columns: Column<PlacementRule>[]; rules: PlacementRule[] }) {
+export function Rules({ columns, rules }: { columns: Column<PlacementRule>[]; rules: PlacementRule[] }) {
   return (
     <>
       <Table rows={rules.slice(0, ROWS)} rowKey={({ scope }) => scope} columns={columns} empty="None." />

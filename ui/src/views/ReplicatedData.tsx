@@ -149,7 +149,7 @@ export function ReplicatedValue({ id = "" }: Parameters) {
       summary="A key of replicated data."
       actions={<ActionButton label="Delete" role="admin" opens={confirm} />}
     >
-      <Card title="Copies" command={["data", "list", id, "--nodes", "all"]}>
+      <Card title="Copies" command={["data", "list", id, "--node", "all"]}>
         <Copies id={id} />
       </Card>
       <Card title="Value" command={["data", "get", id]}>

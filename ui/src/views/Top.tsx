@@ -35,7 +35,7 @@ export function Top(parameters: Parameters) {
     [by],
     { isScan: true },
   );
-  const history = useHistory(top.data?.items, (row) => row.address, value);
+  const history = useHistory(top.data?.items, top.followsGap, (row) => row.address, value);
   const columns: Column<TopRow>[] = [
     { title: "Name", kind: "prose", cell: (row) => <AddressLink address={row.address} /> },
     { title: "Member", cell: (row) => <MemberLink name={row.node} /> },

@@ -5,17 +5,19 @@ import { Stat } from "../../components/Stat";
 import { useHistory } from "../../state/history";
 import { count, plural } from "../../text/format";
 
-export function Activity({ metrics }: { metrics: Metrics }) {
+export function Activity({ metrics, followsGap }: { metrics: Metrics; followsGap?: boolean }) {
   const rows = useMemo(() => [metrics], [metrics]);
   const rates = useHistory(
     rows,
+    followsGap,
     () => "rate",
-    (row) => row.ratePerSecond ?? 0,
+    (row) => row.ratePerSecond,
   );
   const depths = useHistory(
     rows,
+    followsGap,
     () => "mailbox",
-    (row) => row.mailbox ?? 0,
+    (row) => row.mailbox,
   );
   return (
     <dl class="stats">

@@ -7,6 +7,7 @@ import { path } from "../../api/url";
 import { Badge } from "../../components/Badge";
 import { Card } from "../../components/Card";
 import { Facts } from "../../components/Facts";
+import { KindLink } from "../../components/KindLink";
 import { Loaded } from "../../components/Loaded";
 import { MemberLink } from "../../components/MemberLink";
 import { Page } from "../../components/Page";
@@ -26,7 +27,7 @@ function ActorFacts({ actor, name }: { actor: Actor; name: string }) {
             <Badge text={actor.state} /> {actor.stateReason}
           </span>
         ),
-        Kind: actor.actorKind,
+        Kind: actor.actorKind && <KindLink name={actor.actorKind} />,
         Member: actor.node && <MemberLink name={actor.node} />,
         Uptime: duration(uptimeSeconds),
         Parent: actor.parent,
@@ -56,7 +57,9 @@ export function ActorView({ name = "", node }: Parameters) {
   );
   return (
     <Page title={name} summary="Actor" actions={actions}>
-      {actor && !polled.problem && <Activity key={name} metrics={actor.metrics} />}
+      {actor && !polled.problem && (
+        <Activity key={name} metrics={actor.metrics} followsGap={polled.followsGap} />
+      )}
       <Card title="Details" command={["get", name, ...flag("node", node)]}>
         <Loaded from={polled}>{(actor) => <ActorFacts actor={actor} name={name} />}</Loaded>
       </Card>

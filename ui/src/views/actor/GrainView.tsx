@@ -8,6 +8,7 @@ import { path } from "../../api/url";
 import { Badge } from "../../components/Badge";
 import { Card } from "../../components/Card";
 import { Facts } from "../../components/Facts";
+import { KindLink } from "../../components/KindLink";
 import { Loaded } from "../../components/Loaded";
 import { MemberLink } from "../../components/MemberLink";
 import { Page } from "../../components/Page";
@@ -28,7 +29,7 @@ function GrainFacts({ grain, kind }: { grain: Grain; kind: string }) {
             <Badge text={grain.state} /> {grain.state === "inactive" && "Its next message activates it."}
           </span>
         ),
-        Kind: kind,
+        Kind: <KindLink name={kind} />,
         Member: grain.node && <MemberLink name={grain.node} />,
         "Active for": grain.metrics && duration(grain.metrics.uptimeSeconds),
         "Idle timeout": grain.deactivateAfterMs && duration(grain.deactivateAfterMs / 1000),
@@ -57,7 +58,7 @@ export function GrainView({ id = "" }: Parameters) {
   );
   return (
     <Page title={id} summary="Grain" actions={actions}>
-      {metrics && !polled.problem && <Activity key={id} metrics={metrics} />}
+      {metrics && !polled.problem && <Activity key={id} metrics={metrics} followsGap={polled.followsGap} />}
       <div class="columns">
         <Card title="Details" command={["get", id]}>
           <Loaded from={polled}>{(grain) => <GrainFacts grain={grain} kind={kind} />}</Loaded>

@@ -3,6 +3,7 @@ import type { Actor } from "../../api/types";
 import { Badge } from "../../components/Badge";
 import { Card } from "../../components/Card";
 import { ChoiceFilter, TextFilter } from "../../components/Filters";
+import { KindLink } from "../../components/KindLink";
 import { Loaded } from "../../components/Loaded";
 import { MemberLink } from "../../components/MemberLink";
 import { Pager } from "../../components/Pager";
@@ -20,7 +21,7 @@ const STATES = ["running", "paused", "suspended", "stopping"];
 
 const COLUMNS: Column<Actor>[] = [
   { title: "Name", kind: "prose", cell: (actor) => <AddressLink address={actor.address} /> },
-  { title: "Kind", cell: (actor) => actor.actorKind },
+  { title: "Kind", cell: (actor) => <KindLink name={actor.actorKind} /> },
   { title: "State", cell: (actor) => <Badge text={actor.state} /> },
   { title: "Member", cell: (actor) => <MemberLink name={actor.node} /> },
   { title: "Mailbox", kind: "number", cell: (actor) => count(actor.metrics.mailbox) },

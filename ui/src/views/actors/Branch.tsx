@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import type { Target } from "../../api/address";
 import type { TreeNode } from "../../api/types";
 import { Badge } from "../../components/Badge";
+import { KindLink } from "../../components/KindLink";
 import { TargetLink } from "../../components/TargetLink";
 import { href } from "../../state/route";
 import { count, plural } from "../../text/format";
@@ -53,7 +54,11 @@ function ActorBranch({ actor, node, target }: { actor: TreeNode; node: string; t
   const label = (
     <>
       <TargetLink target={target} text={actor.name} />
-      <span class="muted">{actor.kind}</span>
+      {!target.grain && (
+        <span class="kind">
+          <KindLink name={actor.kind} />
+        </span>
+      )}
       {actor.state && actor.state !== "running" && <Badge text={actor.state} />}
       <small>
         {count(actor.mailbox)} waiting · {count(actor.processed)} processed
@@ -82,7 +87,9 @@ function GrainsBranch({ grains, node }: { grains: TreeNode; node: string }) {
   const kind = grains.name.slice(GRAINS.length);
   const label = (
     <>
-      <span class="name">{kind}</span>
+      <span class="name">
+        <KindLink name={kind} />
+      </span>
       <span class="muted">{plural(grains.childCount ?? 0, "grain")}</span>
     </>
   );

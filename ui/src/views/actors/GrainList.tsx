@@ -1,7 +1,9 @@
+import { splitGrainId } from "../../api/address";
 import type { Grain } from "../../api/types";
 import { Badge } from "../../components/Badge";
 import { Card } from "../../components/Card";
 import { ChoiceFilter, TextFilter } from "../../components/Filters";
+import { KindLink } from "../../components/KindLink";
 import { Loaded } from "../../components/Loaded";
 import { MemberLink } from "../../components/MemberLink";
 import { Pager } from "../../components/Pager";
@@ -17,6 +19,7 @@ import { ActorsPage, MemberFilter } from "./ActorsPage";
 
 const COLUMNS: Column<Grain>[] = [
   { title: "Grain", kind: "prose", cell: (grain) => <TargetLink target={{ grain: grain.id }} /> },
+  { title: "Kind", cell: (grain) => <KindLink name={splitGrainId(grain.id)[0]} /> },
   { title: "State", cell: (grain) => <Badge text={grain.state} /> },
   { title: "Member", cell: (grain) => <MemberLink name={grain.node} /> },
   { title: "Mailbox", kind: "number", cell: (grain) => count(grain.metrics?.mailbox) },

@@ -3,15 +3,16 @@ import { release } from "../../actions/change";
 import { Confirm } from "../../actions/Confirm";
 import type { List, QuarantinedActor } from "../../api/types";
 import { Card } from "../../components/Card";
+import { KindLink } from "../../components/KindLink";
 import { Loaded } from "../../components/Loaded";
 import { Table, type Column } from "../../components/Table";
 import { Time } from "../../components/Time";
 import { usePoll } from "../../state/poll";
 import { ActorsPage } from "./ActorsPage";
 
-const COLUMNS: Column<QuarantinedActor>[] = [
+export const QUARANTINE_COLUMNS: Column<QuarantinedActor>[] = [
   { title: "Name", kind: "prose", cell: (actor) => <span class="name">{actor.name}</span> },
-  { title: "Kind", cell: (actor) => actor.actorKind },
+  { title: "Kind", cell: (actor) => <KindLink name={actor.actorKind} /> },
   { title: "Last crash", cell: (actor) => <Time at={actor.crashedAt} /> },
   { title: "On", cell: (actor) => actor.crashedOn },
   { title: "Cause", kind: "prose", cell: (actor) => actor.cause },
@@ -40,7 +41,7 @@ export function Quarantine() {
             <Table
               rows={items}
               rowKey={(actor) => actor.name}
-              columns={COLUMNS}
+              columns={QUARANTINE_COLUMNS}
               empty="No actor is in quarantine. An actor is quarantined after it has crashed two processes."
             />
           )}

@@ -2,6 +2,7 @@ import type { StateStore } from "../../api/durable";
 import type { Kind } from "../../api/types";
 import { Card } from "../../components/Card";
 import { Facts } from "../../components/Facts";
+import { KindLink } from "../../components/KindLink";
 import { Loaded } from "../../components/Loaded";
 import { Notice } from "../../components/Notice";
 import { Stat } from "../../components/Stat";
@@ -13,20 +14,14 @@ import { count, duration, plural, UNKNOWN } from "../../text/format";
 import { DurablePage, Stored } from "./DurablePage";
 
 const KIND_COLUMNS: Column<Kind>[] = [
-  {
-    title: "Kind",
-    cell: ({ name }) => (
-      <a class="name" href={href("stored", { kind: name })}>
-        {name}
-      </a>
-    ),
-  },
+  { title: "Kind", cell: ({ name }) => <KindLink name={name} /> },
   { title: "State", kind: "prose", cell: ({ durable }) => <code>{durable?.stateType}</code> },
   {
     title: "Indexes",
     kind: "prose",
     cell: ({ durable }) => durable?.indexes.map(({ field }) => field).join(", ") || UNKNOWN,
   },
+  { title: "Grains", cell: ({ name }) => <a href={href("stored", { kind: name })}>Stored grains</a> },
 ];
 
 function Totals({ store }: { store: StateStore }) {

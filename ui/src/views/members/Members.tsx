@@ -6,6 +6,7 @@ import { Page } from "../../components/Page";
 import { Table, type Column } from "../../components/Table";
 import { hasFailed, useCluster } from "../../state/cluster";
 import { count, duration, UNKNOWN } from "../../text/format";
+import { appVersionColumns, MixedAppVersions } from "./AppVersions";
 import { Datacenters } from "./Datacenters";
 import { MemberActions } from "./MemberActions";
 import { failure, MemberState } from "./MemberState";
@@ -34,7 +35,8 @@ const columns = (members: Member[]): Column<Member>[] => [
   { title: "Actors", kind: "number", cell: (member) => count(member.actors) },
   { title: "Grains", kind: "number", cell: (member) => count(member.grains) },
   ...WORK_COLUMNS,
-  { title: "Version", cell: (member) => member.version ?? UNKNOWN },
+  ...appVersionColumns(members),
+  { title: "goaktd", cell: (member) => member.version ?? UNKNOWN },
   { title: "Uptime", cell: (member) => duration(member.uptimeSeconds) },
   {
     title: "Actions",
@@ -44,10 +46,12 @@ const columns = (members: Member[]): Column<Member>[] => [
 ];
 
 export function Members() {
+  const { members } = useCluster();
   return (
     <Page title="Members" summary="A cordoned member gets no new actors. A drain also moves its actors away.">
+      <MixedAppVersions members={members.data} />
       <Card title="Members" command={["members", "-o", "wide"]}>
-        <Loaded from={useCluster().members}>
+        <Loaded from={members}>
           {(members) => (
             <Table
               rows={members}

@@ -1,6 +1,7 @@
 import type { Member, Work } from "../../api/types";
 import { Badge } from "../../components/Badge";
 import { Card } from "../../components/Card";
+import { KindLink } from "../../components/KindLink";
 import { Table, type Column } from "../../components/Table";
 import { NameLink } from "../../components/TargetLink";
 import { brief, plural, UNKNOWN } from "../../text/format";
@@ -40,7 +41,7 @@ export function Busiest({ member: { name, work } }: { member: Member }) {
         empty="No actor or grain keeps a worker busy."
         columns={[
           { title: "Name", kind: "prose", cell: ({ name }) => <NameLink name={name} /> },
-          { title: "Kind", cell: ({ kind }) => kind },
+          { title: "Kind", cell: ({ kind }) => <KindLink name={kind} /> },
           { title: "Workers", kind: "number", cell: ({ workers }) => brief(workers) },
         ]}
       />

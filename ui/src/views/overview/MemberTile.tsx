@@ -21,7 +21,13 @@ function Figures({ member }: { member: Member }) {
       {member.work && <Utilization label={`Load ${brief(member.work.load)} · Busy`} work={member.work} />}
       <small>
         {member.problem ??
-          (member.version && `Version ${member.version}, up ${duration(member.uptimeSeconds)}`)}
+          [
+            member.appVersion && `App ${member.appVersion}`,
+            member.version && `goaktd ${member.version}`,
+            member.uptimeSeconds !== undefined && `up ${duration(member.uptimeSeconds)}`,
+          ]
+            .filter(Boolean)
+            .join(" · ")}
       </small>
     </>
   );

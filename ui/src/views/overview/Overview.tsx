@@ -7,6 +7,7 @@ import { Stat } from "../../components/Stat";
 import { isUnreachable, useCluster } from "../../state/cluster";
 import { usePoll } from "../../state/poll";
 import { count } from "../../text/format";
+import { AppVersionStat, MixedAppVersions } from "../members/AppVersions";
 import { Calls } from "../traffic/Calls";
 import { Messages } from "../traffic/Messages";
 import { Findings } from "./Findings";
@@ -27,6 +28,7 @@ function Totals({ members }: { members?: Member[] }) {
       <Stat title="Members" value={count(reachable?.length)}>
         reachable, of {count(members?.length)}
       </Stat>
+      <AppVersionStat members={members} />
       <Stat title="Actors" value={sum(members, (member) => member.actors)}>
         without system actors
       </Stat>
@@ -48,6 +50,7 @@ export function Overview() {
   return (
     <Page title="Overview" summary="The health of the cluster, and what runs on it.">
       <Totals members={members.data} />
+      <MixedAppVersions members={members.data} />
       <Findings />
       <Card title="Members" command={["members"]}>
         <Loaded from={members}>
