@@ -1,0 +1,99 @@
+#!/usr/bin/env bash
+# Deploys a version to a running cluster: restarts one node after the other, applies the placement
+# rules, and checks the result. This is the script to point at staging or production.
+#
+# usage: deploy.sh [--dry-run] VERSION RULES COMMAND
+#
+#   VERSION    the cluster.app-version that all nodes must report afterwards
+#   RULES      the file with the placement rules
+#   COMMAND    installs that version on the node {node} or {host}, and restarts it
+#   --dry-run  prints what would be done, and changes nothing
+#
+# GOAKTCTL_ENDPOINTS and GOAKTCTL_TLS, or GOAKTCTL_CONTEXT, select the cluster. The role operator is
+# sufficient. MEMBERS is the number of nodes that the cluster must have (default: 3).
+#
+# The exit code is that of the goaktctl command that has failed. After a failure, the same
+# arguments continue the unfinished roll.
+set -euo pipefail
+
+is_dry_run=false
+if [[ ${1:-} == --dry-run ]]; then
+  is_dry_run=true
+  shift
+fi
+if (($# != 3)); then
+  echo "usage: deploy.sh [--dry-run] VERSION RULES COMMAND" >&2
+  exit 2
+fi
+# Otherwise, goaktctl would use the current context, whichever cluster that is.
+if [[ -z ${GOAKTCTL_ENDPOINTS:-}${GOAKTCTL_CONTEXT:-} ]]; then
+  echo "deploy.sh: no cluster is selected; set GOAKTCTL_ENDPOINTS or GOAKTCTL_CONTEXT" >&2
+  exit 2
+fi
+readonly version=$1 rules=$2 command=$3 members=${MEMBERS:-3}
+
+step() {
+  current_step=$1
+  echo "== $1"
+}
+
+# Bash delays a trap until the foreground command has ended, but it interrupts `wait` at once.
+interruptible() {
+  "$@" &
+  wait $!
+}
+
+finish() {
+  local code=$? job
+  set +e
+  for job in $(jobs -pr); do kill "$job"; done
+  wait
+  if ((code != 0)); then
+    echo "deploy.sh: the step \"$current_step\" has failed with exit code $code"
+    # A failed check has printed its findings, and after a signal there are only a few seconds left.
+    if ((code != 11 && code < 128)); then
+      goaktctl members
+      goaktctl cluster check --min-members "$members"
+    fi
+  fi >&2
+  exit "$code"
+}
+
+step "Compare the rules"
+trap finish EXIT
+trap 'exit 129' HUP
+trap 'exit 130' INT
+trap 'exit 143' TERM
+# This finds a malformed file before any node is restarted. --force accepts the kinds that only the
+# new version has.
+goaktctl placement apply -f "$rules" --dry-run --force
+
+if $is_dry_run; then
+  step "Plan the roll"
+  goaktctl cluster roll --exec "$command" --dry-run
+  exit 0
+fi
+
+step "Roll out $version"
+interruptible goaktctl cluster roll --exec "$command" --members "$members" --yes
+
+step "Apply the rules"
+# The file replaces all rules, but a deployment must not undo the cordon of an operator.
+cordons=$(goaktctl placement apply -f "$rules" --dry-run \
+  --jq '.detail.rules[] | select(.rule | startswith("cordon")) | select((.after // "") == "") | .rule')
+if [[ -n $cordons ]]; then
+  echo "deploy.sh: $rules would remove ${cordons//$'\n'/, }; uncordon the node, or add its cordon to the file" >&2
+  exit 4
+fi
+goaktctl placement apply -f "$rules" --yes
+
+step "Check the cluster"
+interruptible goaktctl wait cluster --for settled --wait-timeout 2m --quiet
+goaktctl members --columns node,state,app
+# A roll proves that each node has restarted, but not that COMMAND has installed anything.
+versions=$(goaktctl members --jq '.items[].appVersion' | sort -u)
+if [[ $versions != "$version" ]]; then
+  echo "deploy.sh: the nodes run ${versions//$'\n'/ and }, but all should run $version" >&2
+  exit 11
+fi
+goaktctl cluster check --min-members "$members" --no-drains
