@@ -185,7 +185,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} runs no durable grains, because it does not hold the lease of its store."
-          description: Run goaktctl cluster status on that node.
+          description: Run goaktctl cluster check --summary on that node.
           runbook_url: docs/reference/operations/troubleshooting.md#store-lease
 
       - alert: GoaktStoreUnserved

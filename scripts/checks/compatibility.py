@@ -128,8 +128,9 @@ def problems(header):
 
 
 def goaktctl(page, schemas):
-    """Takes the generated reference, and the source that says which members of the JSON output each table shows."""
-    top, *commands = re.split(r"^###+ ", page, flags=re.M)
+    """Takes the generated reference with the former spellings, and the source that says which members of the JSON output each table shows."""
+    # The placeholder NODE stands for any text, as far as the parser is concerned.
+    top, *commands = re.split(r"^###+ ", re.sub(r"^(\| `-[^`]* )NODE", r"\1TEXT", page, flags=re.M), flags=re.M)
     for first, *others in rows(top):
         if first.isdigit():
             yield f"exit code {first}: {others[0]}"
@@ -177,7 +178,8 @@ def surfaces():
         "application-api": application_api(read(api + "openapi.cc") + read(api + "query_operation.cc"),
                                            read("docs/applications/http-api.md")),
         "problems": problems(read(FOLDER + "base/problem/problem.h")),
-        "goaktctl": goaktctl(read("docs/reference/goaktctl.md"), read("cmd/goaktctl/output/schemas.cc")),
+        "goaktctl": goaktctl(read("docs/reference/goaktctl.md") + read(f"{RECORDS}/goaktctl-former.md"),
+                             read("cmd/goaktctl/output/schemas.cc")),
         "settings": settings(read("docs/reference/configuration.md")),
         "store": [re.search(r"kOldestSchemaVersion = \d+", read(storage + "migration/sql_schema.h"))[0],
                   *store("sqlite", read(storage + "sqlite/sql/schema.sql")),

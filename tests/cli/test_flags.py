@@ -19,7 +19,7 @@ from support.shell import Shell
 from support.waiting import DEADLINE
 
 TREE = Tree(build.goaktctl())
-VALUES = {"TEXT": "7", "N": "7", "DURATION": "7ms", "FILE": "goaktd.toml"}
+VALUES = {"TEXT": "7", "NODE": "7", "N": "7", "DURATION": "7ms", "FILE": "goaktd.toml"}
 MALFORMED = {"N": ["-1", "0x10", "1.5", "nan", "9" * 20], "DURATION": ["-1s", "5x", "nan", "9" * 20], "": ["maybe", "-1"]}
 # Other tests show the effects of the remaining global flags. Here, each must be refused together with the one that stands for it.
 GLOBAL_FLAGS = {
@@ -164,7 +164,8 @@ def test_each_empty_or_malformed_value_is_refused(folder, server, path):
 
 
 @pytest.mark.parametrize("line", [
-    "ls actor/", "ls --node node/", "ls --dc dc/", "move a --to node/", "ls --nodes a,", "ls --filter kind=a,", "ls --node a --node b",
+    "ls actor/", "ls --node node/", "ls --dc dc/", "move a --to node/", "ls --nodes a,", "ls --node a,", "drain a --to b,", "get a --node a,b", "stop a --node all",
+    "ls --node all --nodes a", "drain a --no-move", "drain a --leave --no-move --to b", "ls --filter kind=a,", "ls --node a --node b",
     "ls --context prod --context test", "stop a --dry-run --no-dry-run", "stop [a,b]", "stop a ++", "stop a --timeout 0",
     "send a --int 1 --count 0", "node set a --log-level debug --duration 0.1ms", "spawn a --kind b --passivate-after 0",
     "ask a --int 1 --meta k=1 --meta k=2", "debug bundle --since x", "ls --request-id 'a\nb'", "context set timeout=1s", "context rename prod -"])
@@ -175,7 +176,8 @@ def test_an_ambiguous_value_is_refused(folder, server, line):
 
 @pytest.mark.parametrize("line", [
     "drain self", "drain a --to self", "node leave node/self", "node set self --weight 1", "move --from self", "placement pin a self",
-    "spawn a --kind b --node self", "config reload --nodes a,self", "api POST /v1/nodes/self/leave", "api POST /v1/actors?node=self",
+    "spawn a --kind b --node self", "config reload --nodes a,self", "config reload --node a,node/self",
+    "drain self --leave --no-move", "api POST /v1/nodes/self/leave", "api POST /v1/actors?node=self",
     "config reload", "state backup /a", "cluster down-unreachable"])
 def test_a_change_does_not_apply_to_whichever_node_responds(folder, server, line):
     local = f"http://127.0.0.1:{server.server_port}"
@@ -225,7 +227,7 @@ def test_goaktd_refuses_what_a_command_would_ignore(folder, line):
 
 @pytest.mark.parametrize("guess, command", {
     "node drain n2": "drain", "node drain --help": "drain", "help nodes": "members", "grain list": "ls --grains",
-    "grains": "ls --grains", "status": "cluster status", "node list": "members", "cluster members": "members", "actor list": "ls",
+    "grains": "ls --grains", "status": "cluster check --summary", "leave n2": "drain NODE --leave", "node list": "members", "cluster members": "members", "actor list": "ls",
     "actor spawn a --kind b": "spawn", "kill a": "stop", "tell a": "send", "describe a": "get", "topics": "topic list",
     "list schedules": "schedule list", "context delete a": "context remove", "rebalance": "placement rebalance",
     "-o json datacenter drain a": "dc drain"}.items())

@@ -1,13 +1,20 @@
-"""Checks that the commands and flags exist that hints, the console, the packages, the examples and the documents mention."""
+"""Checks that the commands and flags exist that hints, the console, the packages, the examples and the documents mention.
+
+None of them may use a former spelling.
+"""
+import functools
 import re
-import subprocess
 
 from support import build
+from support.cli_help import Tree
 
+TREE = Tree(build.goaktctl())
 SOURCES = ("lib/**/*.h", "lib/**/*.cc", "cmd/**/*.h", "cmd/**/*.cc", "ui/src/**/*.ts*", "packaging/**/*", "examples/**/*.sh",
-           "examples/**/*.md", "starter/**/*.md", "docs/**/*.md", "docs/openapi.yaml", "README.md")
+           "examples/**/*.md", "starter/**/*.md", "starter/**/*.sh", "scripts/*", "docs/**/*.md", "docs/openapi.yaml", "README.md")
 # They describe other releases, or are generated.
 OTHERS = ("docs/releases/migrating-", "docs/reference/goaktctl.md")
+# They may use former spellings: the notes of earlier releases, and the definitions of these spellings.
+WITH_FORMER = ("docs/releases/", "cmd/goaktctl/commands/cluster.cc", "cmd/goaktctl/commands/drain.cc")
 # Words that follow the name of the program in sentences, and in lists of programs.
 PROSE = {"and", "cannot", "exits", "if", "itself", "libgoakt", "only", "processes", "reference", "uses"}
 MENTION = re.compile(r"""(?<![\w.-])goaktctl ([a-z][a-z-]*)(?: ([a-z][a-z-]*))?(.*?)(?=$|[`"';|&),]|\. | #|goaktctl )""")
@@ -15,14 +22,29 @@ MENTION = re.compile(r"""(?<![\w.-])goaktctl ([a-z][a-z-]*)(?: ([a-z][a-z-]*))?(
 
 def documented_flags():
     """Returns the long flags of each command, including the global ones."""
-    text = subprocess.run([build.goaktctl(), "__docs"], check=True, capture_output=True, text=True).stdout
-    head, *sections = text.split("\n### ")
-
-    def flags(section):
-        names = re.findall(r"^\| `(?:-\w, ?)?--([a-z-]+)", section, re.MULTILINE)
+    def flags(command):
+        names = [flag.removeprefix("--") for flag in (*TREE.flags, *command.flags)]
         return {"help", *names, *(f"no-{name}" for name in names)}
 
-    return {section.split("\n")[0]: flags(head) | flags(section) for section in sections}
+    return {path: flags(command) for path, command in TREE.commands.items()}
+
+
+@functools.cache
+def former_spelling():
+    """Returns a pattern for the former spellings. A page may omit the name of the program where the spelling begins a span of code."""
+    patterns = []
+    for path, command in TREE.commands.items():
+        patterns += [rf"{path}(?![\w-])"] * command.is_former
+        patterns += [rf"{path}(?: [^`|;&]*)? {name}(?![\w-])" if name.startswith("-") else rf"{path} (?:[A-Z]+|n\d|self|leader|node/\w+)\b"
+                     for name in command.former]
+    flags = {name for command in TREE.commands.values() for name in command.former if name.startswith("-")}
+    return re.compile(rf"(?:goaktctl (?:-\S+ (?:\S+ )?)*|`)(?:{'|'.join(patterns)})|`(?:{'|'.join(flags)})[ =`]")
+
+
+@functools.cache
+def source_lines():
+    files = sorted({file for pattern in SOURCES for file in build.SOURCE.glob(pattern) if file.is_file()})
+    return {str(file.relative_to(build.SOURCE)): file.read_text(encoding="utf-8", errors="replace").splitlines() for file in files}
 
 
 def mistakes(line, commands):
@@ -43,18 +65,35 @@ def test_mistakes_are_found():
 
 def test_every_mentioned_command_exists():
     commands, found = documented_flags(), []
-    for file in sorted({file for pattern in SOURCES for file in build.SOURCE.glob(pattern) if file.is_file()}):
-        name = str(file.relative_to(build.SOURCE))
-        if name.startswith(OTHERS):
+    for name, lines in source_lines().items():
+        if name.startswith((*OTHERS, "scripts/")):  # Scripts use the name of the program in many other ways.
             continue
-        for number, line in enumerate(file.read_text(encoding="utf-8", errors="replace").splitlines(), 1):
+        for number, line in enumerate(lines, 1):
             if "goaktctl " not in line:
                 continue
             # Only what a document or a comment marks as code is a command.
-            is_text = not line.startswith(("    ", "$ ")) if file.suffix == ".md" else line.lstrip().startswith(("//", "#", "*", "/*"))
+            is_text = not line.startswith(("    ", "$ ")) if name.endswith(".md") else line.lstrip().startswith(("//", "#", "*", "/*"))
             for code in re.findall(r"`([^`]*)`", line) if is_text else [line]:
                 found += [f"{name}:{number}: {mistake}" for mistake in mistakes(code, commands)]
     assert not found, "\n".join(found)
+
+
+def test_former_spellings_are_found():
+    former = ["goaktctl node leave n2", "see `cluster status`.", "goaktctl --dc nyc cluster where a", "goaktctl logs -f --nodes all",
+              "with `--nodes`", "goaktctl config show n2", "goaktctl version --client"]
+    current = ["a node leaves", "goaktctl logs --node all", "goaktctl config show --node n2", "`config show` prints", "goaktctl --version"]
+    assert list(filter(former_spelling().search, former + current)) == former
+
+
+def test_no_page_or_hint_uses_a_former_spelling():
+    found = [f"{name}:{number}: {match[0]}" for name, lines in source_lines().items() if not name.startswith((*OTHERS, *WITH_FORMER))
+             for number, line in enumerate(lines, 1) if ("goaktctl " in line or "`" in line) and (match := former_spelling().search(line))]
+    assert not found, "\n".join(found)
+
+
+def test_the_reference_has_former_spellings_only_in_their_table():
+    commands, table = "\n".join(source_lines()["docs/reference/goaktctl.md"]).split("\n## Former spellings\n")
+    assert not former_spelling().search(commands) and former_spelling().search(table)
 
 
 def test_the_release_notes_abbreviate_only_commands_that_exist():

@@ -4,7 +4,9 @@ import socket
 
 import pytest
 
+from support import build
 from support.admin import get, request
+from support.cli_help import Tree
 from support.cluster import Cluster, events, members, rows, three_nodes, wait_for_members
 from support.findings import check_says
 from support.network import CLONE_NEWUTS, Network
@@ -13,6 +15,33 @@ from support.processes import LIBC, call
 from support.waiting import becomes, eventually
 
 NAMES = ["n1", "n2", "n3"]
+TREE = Tree(build.goaktctl())
+# For each argument and flag that names a node, a command in which it does. The actor sum runs on n2.
+LINES_WITH_NODE = {
+    ("members", "NODE"): "{} --columns NODE",
+    ("node ping", "NODE"): "{} --count 1 --jq .node",
+    ("node set", "NODE"): "{} --weight 50 --dry-run",
+    ("node forget", "NODE"): "{} --dry-run",
+    ("node leave", "NODE"): "{} --dry-run",
+    ("cordon", "NODE"): "{} n3 --dry-run",
+    ("uncordon", "NODE"): "{} --dry-run",
+    ("drain", "NODE"): "{} --leave --no-move --dry-run",
+    ("drain", "--to"): "n3 --to {},n1 --dry-run",
+    ("move", "--from"): "--from {} --to n3 --dry-run",
+    ("move", "--to"): "other --to {} --dry-run",
+    ("placement set", "--exclude"): "--exclude {},n3 --dry-run",
+    ("placement pin", "NODE"): "sum {} --dry-run",
+    ("config show", "NODE"): "{} --changed",
+    ("config show", "--node"): "--node {} --changed",
+    ("config reload", "NODE"): "{} --dry-run",
+    ("wait", "TARGET"): "node/{} --for exists --quiet --jq .name",
+}
+# The commands that merge the responses of several nodes, and the flags that make their output the same in each run.
+MERGING = {
+    "ls": "--columns NAME,NODE", "tree": "--jq [..|.node?|strings]|unique", "top": "--once --interval 100ms --jq [.items[].node]|unique",
+    "events": "--jq [.items[].node]|unique", "logs": "--limit 10000 --jq [.items[].node]|unique", "health": "", "version": "",
+    "data list": "", "schedule list": "", "deadletter list": "", "deadletter stats": "--jq .nodes", "topic list": "", "op list": "",
+    "config reload": "", "debug bundle": "--no-logs -f bundle.tar.zst --dry-run", "cluster partitions": "--jq [.items[].owner]|unique"}
 
 
 def check_shown(cluster, first):
@@ -21,7 +50,7 @@ def check_shown(cluster, first):
     assert {line["node"]: line["id"] for line in first.said("member joined", 2)} == {"n2": cluster.id(1), "n3": cluster.id(2)}
     assert request(first, "GET", "/v1/cluster")[1]["leader"] == "n1"
     assert f'node="n1",id="{cluster.id(0)}"' in get(first, "/metrics?names=goakt_node_info")[1]
-    for words in (["members"], ["ls"], ["top"], ["cluster", "status"], ["cluster", "partitions"],
+    for words in (["members"], ["ls"], ["top"], ["cluster", "status"], ["cluster", "check", "--summary"], ["cluster", "partitions"],
                   ["cluster", "upgrade-order"], ["health", "--nodes", "all"], ["events", "--type", "node.joined"],
                   ["drain", "n2", "--dry-run"], ["move", "sum", "--to", "n3", "--dry-run"], ["stop", "sum", "--dry-run"]):
         text = first.ctl(*words)
@@ -88,6 +117,64 @@ def test_members_are_shown_and_found_by_their_names(folder):
         check_shared_name(cluster, first)
         second.stop()
         eventually("the event of the leave", lambda: "n2" in events(first, "node.left"))
+
+
+def test_the_tables_have_all_commands_that_take_a_node():
+    places = {(path, name) for path, command in TREE.commands.items()
+              for name, value in (*command.flags.items(), *zip(command.arguments, command.arguments)) if value == "NODE"}
+    assert places | {("wait", "TARGET")} == {*LINES_WITH_NODE, *((path, flag) for path in MERGING for flag in flags_for_nodes(path))}
+
+
+def flags_for_nodes(path):
+    return [flag for flag in ("--node", "--nodes") if flag in TREE.commands[path].flags]
+
+
+@pytest.mark.slow
+def test_all_commands_accept_the_same_forms_of_a_node_and_show_its_name(folder):
+    cluster = Cluster(folder, 3, "--remoting.trust-loopback=true", "--admin.rate=0")
+    with three_nodes(cluster, *([f"--node.name={name}"] for name in NAMES)) as (first, _, _):
+        first.ctl("spawn", "sum", "--kind", "demo.counter", "--node", "n2")
+        first.ctl("spawn", "other", "--kind", "demo.counter", "--node", "n3")
+        forms = ["node/n2", cluster.id(1), f"127.0.0.1:{cluster.remoting[1]}"]
+
+        def result(line):
+            done = first.try_ctl(*line.split())
+            return done.returncode, done.stdout, done.stderr
+
+        for (path, _), line in LINES_WITH_NODE.items():
+            expected = result(f"{path} {line}".format("n2"))
+            assert expected[0] == (4 if path == "node forget" else 0), (path, expected)  # Only a failed node can be forgotten.
+            assert result(f"{path} {line}".format("n9") + " --wait-timeout 100ms" * (path == "wait"))[0] != expected[0], path
+            for form in forms:
+                assert result(f"{path} {line}".format(form)) == expected, (path, form)
+
+        for path, flags in MERGING.items():
+            expected = result(f"{path} {flags} --node n2,n3")
+            assert expected[0] == 0, (path, expected)
+            assert result(f"{path} {flags} --node n2,n9")[0] == 3, path
+            for flag in flags_for_nodes(path):
+                for form in forms:
+                    assert result(f"{path} {flags} {flag} {form},node/n3") == expected, (path, flag, form)
+        assert first.ctl("health", "--node", "all") == "n1: ok\nn2: ok\nn3: ok\n"
+
+
+@pytest.mark.slow
+def test_the_replacements_do_the_jobs_of_the_former_spellings(folder):
+    cluster = Cluster(folder, 3, "--remoting.trust-loopback=true")
+    with three_nodes(cluster, *([f"--node.name={name}"] for name in NAMES)) as (first, _, _):
+        first.ctl("spawn", "sum", "--kind", "demo.counter", "--node", "n2")
+        first.ctl("spawn", "part", "--kind", "demo.counter", "--parent", "sum")
+        assert first.ctl("get", "sum", "--jq", ".node") == first.ctl("cluster", "where", "sum", "--jq", ".items[].node") == "n2\n"
+        assert "an actor of that name runs on n2" in first.ctl("get", "part", code=3)
+
+        assert first.ctl("cluster", "check", "--summary").startswith(first.ctl("cluster", "status") + "\nhealthy")
+        assert first.ctl("cluster", "check", "--summary", "--min-members", "4", "--jq", ".cluster.leader", code=11).strip() == "n1"
+
+        plan = ["--dry-run", "-o", "json"]
+        assert first.ctl("drain", "n2", "--leave", "--no-move", *plan) == first.ctl("node", "leave", "n2", "--no-drain", *plan)
+        assert first.ctl("drain", "n2", "--leave", "--no-move", *plan) != first.ctl("drain", "n2", "--leave", *plan)
+        first.ctl("drain", "n2", "--leave", "--no-move", "--detach", "-y")
+        wait_for_members(first, [cluster.id(0), cluster.id(2)])
 
 
 @pytest.mark.privileged

@@ -1,4 +1,4 @@
-"""Parses the output of `goaktctl __docs`, and finds the commands that a shell line runs."""
+"""Parses the output of `goaktctl __docs` with the former spellings, and finds the commands that a shell line runs."""
 
 import re
 import shlex
@@ -13,6 +13,8 @@ class Command:
         self.examples = []
         self.flags = {}     # {"--limit": "N", "--all": ""}
         self.arguments = []  # ["NAME", "NODE"]
+        self.is_former = False
+        self.former = set()  # those of its flags and arguments that are former spellings
 
     @property
     def example(self):
@@ -21,9 +23,18 @@ class Command:
 
 class Tree:
     def __init__(self, goaktctl):
-        text = subprocess.run([goaktctl, "__docs"], check=True, capture_output=True, text=True).stdout
-        self.commands, self.flags_with_values = {}, set()
-        self.flags, command = {}, None
+        self.commands, self.flags, self.flags_with_values = {}, {}, set()
+        reference, former = (subprocess.run([goaktctl, "__docs", *flags], check=True, capture_output=True, text=True).stdout
+                             for flags in ([], ["--former"]))
+        self.parse(reference)
+        listed = {path: {*command.flags, *command.arguments} for path, command in self.commands.items()}
+        self.parse(former)
+        for path, command in self.commands.items():
+            command.is_former = path not in listed
+            command.former = set() if command.is_former else {*command.flags, *command.arguments} - listed[path]
+
+    def parse(self, text):
+        command = None
         for line in text.splitlines():
             if found := re.match(r"\| `(?:-\w, ?)?(-[\w-]+) ?(\w*)", line):
                 (command or self).flags[found[1]] = found[2]
@@ -31,7 +42,7 @@ class Tree:
                 command.arguments.append(found[1])
             if line.startswith("### "):
                 command = self.commands.setdefault(line[4:], Command(line[4:]))
-            elif command is None and (found := re.match(r"\| `(-[^ `]*) (TEXT|DURATION|N)`", line)):
+            elif command is None and (found := re.match(r"\| `(-[^ `]*) (TEXT|NODE|DURATION|N)`", line)):
                 self.flags_with_values.update(found[1].split(","))
             elif command and line.startswith("    ") and "goaktctl " in line:
                 if not line.startswith(f"    goaktctl {command.path} [") and "[flags]" not in line:
