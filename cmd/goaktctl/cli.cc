@@ -344,7 +344,7 @@ int run_command_line(int argc, char** argv) {
   // The words to complete are incomplete, so CLI11 must not validate them.
   if (argc > 1 && std::string_view(argv[1]) == "__complete")
     return complete({argv + 2, argv + argc});
-  // Without a command, --version is short for `version --client`.
+  // The command `version` implements --version, with its hidden flag --client.
   char noun[] = "version";
   char flag[] = "--client";
   std::vector<char*> words(argv, argv + argc);
