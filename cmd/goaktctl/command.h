@@ -15,9 +15,9 @@ namespace goaktctl {
 
 class Session;
 
-// A flag or an argument of a command. Names that start with "-" are flags ("-o,--output"); others
-// are arguments, in the order in which they are listed. A bool is a switch and also gets a --no-
-// form.
+// Describes a flag or a positional argument of a command. Names that start with "-" are flags
+// ("-o,--output"). Other names are positional arguments, in the order in which they are listed. A
+// flag of type bool takes no value, and also gets a negated form with the prefix --no-.
 struct Flag {
   using Target = std::variant<bool*, std::string*, std::int64_t*, std::chrono::milliseconds*,
                               std::vector<std::string>*>;
@@ -56,8 +56,9 @@ std::string_view long_name(std::string_view names);
 // Returns the long names of the flags, for Command::alternatives.
 std::vector<std::string_view> long_names(const std::vector<Flag>& flags);
 
-// A command as data. Parsing, help, man pages, the reference and completion are derived from it.
-// Its texts are string literals, or are owned by what `run` has captured.
+// The declaration of a goaktctl command. The parser, the help, the man pages, the reference and
+// shell completion are all generated from it. Its string views must refer to literals, or to
+// strings that the function `run` has captured.
 struct Command {
   std::string_view noun = {};     // "schedule"
   std::string_view verb = {};     // "list"; empty for commands of one word ("ls")

@@ -8,7 +8,8 @@
 
 namespace goaktctl {
 
-// A named set of settings. The keys are listed by context_keys().
+// A named set of connection settings, like a context of kubectl. context_keys() lists the valid
+// keys.
 struct Context {
   std::string name;
   std::map<std::string, std::vector<std::string>> values;

@@ -16,10 +16,11 @@
 
 namespace goaktctl {
 
-// What a command needs while it runs: the settings, the client and the output. Not thread-safe.
+// The environment of a running goaktctl command: its settings, the client of the admin API, and its
+// output. Not thread-safe.
 //
-// Functions that can end the command return std::optional<int>: an exit code if it must end,
-// nothing if it continues. Errors have been printed by then.
+// Functions that can end the command return std::optional<int>. It holds the exit code if the
+// command must end, and is empty otherwise. These functions print their errors themselves.
 class Session {
  public:
   explicit Session(GivenFlags given) : given_(std::move(given)) {}

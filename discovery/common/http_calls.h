@@ -13,11 +13,11 @@
 
 namespace goakt::discovery {
 
-// Sends requests to an HTTP server, each over a connection of its own, so that files of
-// certificates are read again for each. One request at a time.
+// An HTTP client for a discovery service with several equivalent servers. It sends one request at a
+// time. Each request uses a new connection, so that renewed certificate files take effect at once.
 //
-// After a failure, later requests go to the next server. The request itself is repeated there only
-// if it could not be sent (http::Failover).
+// After a server has failed, later requests go to the next one. The failed request is retried on
+// the next server only if it could not be sent at all; see http::Failover.
 class HttpCalls {
  public:
   // `servers` must not be empty.

@@ -25,7 +25,8 @@ struct LanMessage {
   bool operator==(const LanMessage&) const = default;
 };
 
-// The datagrams by which the nodes of a local network find each other. Thread-safe.
+// The interface of a discovery protocol for local networks. It encodes and decodes the datagrams
+// with which nodes announce themselves. Thread-safe.
 class LanProtocol {
  public:
   struct Timing {

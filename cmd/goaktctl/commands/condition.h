@@ -12,9 +12,9 @@ namespace goaktctl {
 
 using goakt::Json;
 
-// A condition of `wait`. It is a word ("running", "gone"), a comparison of a member of the
-// observed object ("metrics.mailbox>=10", "state!=suspended", "name~^a"), or the path of a member
-// that must exist.
+// A condition for which `goaktctl wait` waits. It is either a keyword ("running", "gone"), a
+// comparison of a field of the observed JSON object ("metrics.mailbox>=10", "state!=suspended",
+// "name~^a"), or the path of a field that must exist.
 class Condition {
  public:
   // Returns nothing and an error if the text is not a condition. `words` are those that make sense

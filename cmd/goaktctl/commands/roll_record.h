@@ -19,8 +19,9 @@ tl::unexpected<goakt::admin::CallFailure> roll_failure(int exit, std::string_vie
                                                        std::string_view detail,
                                                        std::string_view hint = {});
 
-// The progress of a rolling restart. A roll restarts the nodes from the youngest process to the
-// oldest, so the processes that are older than the one named here have yet to be restarted.
+// The progress of a rolling restart, which is given by the node that is being restarted. Nodes are
+// restarted from the youngest process to the oldest, so all processes that are older than this
+// node's have yet to be restarted.
 struct RollPosition {
   // The only node that the roll may have taken out of service.
   std::string node;
@@ -38,10 +39,12 @@ struct RollPosition {
   bool operator==(const RollPosition&) const = default;
 };
 
-// The position of the cluster's unfinished roll, which only a compare-and-set changes.
+// Loads and stores the RollPosition of an unfinished rolling restart in the cluster. Every change
+// is a compare-and-set, so two runs of goaktctl cannot both advance it.
 //
-// It is stored in the placement rules, as the cordon of a name that no node can have. Nodes of
-// release 3.0 keep such a cordon, but would refuse a new section of the rules.
+// The position is stored in the placement rules, encoded as the cordon of a node with an impossible
+// name. This keeps it compatible with nodes of release 3.0, which preserve such a cordon but would
+// refuse a new section in the rules.
 class RollRecord {
  public:
   explicit RollRecord(Session& session) : session_(session) {}

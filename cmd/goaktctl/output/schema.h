@@ -47,7 +47,8 @@ struct Field {
   bool appears_when_set = false;
 };
 
-// A type of object of the admin API. Tables, `-o name` and completion use this one description.
+// Describes one type of JSON object of the admin API: its columns and its identifying field.
+// Tables, the output format `-o name` and shell completion all use this description.
 struct Schema {
   std::string kind;  // the member "kind" of its JSON: "Actor"
   std::string noun;  // what `-o name` prints before the slash: "actor"

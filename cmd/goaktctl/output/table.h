@@ -15,9 +15,9 @@ struct Column {
   bool state = false;  // words such as "running" and "failed", which may be colored
 };
 
-// Text in aligned columns. If a width is given, long texts are cut in the middle, so that one long
-// name does not hide the other columns. Columns that still do not fit are dropped by weight; the
-// first one, which holds the name, is always kept.
+// Formats text in aligned columns. To fit a given width, it first shortens long cells in the
+// middle, so that one long name does not hide the other columns. If the table is still too wide, it
+// drops the columns with the lowest weight. The first column, which holds the name, is always kept.
 class Table {
  public:
   explicit Table(std::vector<Column> columns) : columns_(std::move(columns)) {}

@@ -12,8 +12,8 @@ namespace goaktctl {
 
 using goakt::Json;
 
-// Follows the events or log lines of several nodes by repeated requests: remembers the last event
-// of each.
+// Remembers the last event or log line that has been received from each node, so that goaktctl can
+// follow several nodes by polling them.
 class EventCursors {
  public:
   // `time` is the member of an event that has its time. `node` is the member that is set to the id

@@ -17,8 +17,8 @@ using goakt::Json;
 // log.
 enum class About : std::uint8_t { actors, nodes };
 
-// The responses of several nodes to the same GET request: the document that the admin API returns
-// for the query parameter `nodes`.
+// The responses of several nodes to the same GET request. The admin API returns them in one
+// document if the request has the query parameter `nodes`.
 struct NodeResponses {
   struct Missing {
     std::string node;

@@ -11,7 +11,7 @@
 
 namespace goakt::discovery {
 
-// The datagrams of a node that publishes itself by multicast DNS.
+// The LanProtocol in which a node announces itself by multicast DNS.
 class MdnsService final : public LanProtocol {
  public:
   MdnsService(const Self& self, MdnsOptions options);

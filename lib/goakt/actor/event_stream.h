@@ -66,7 +66,8 @@ struct ActorSuspended {
   std::string reason;      // The text of the failure.
 };
 
-// A message that could not be delivered or had no handler. All subscribers share the message.
+// A message that could not be delivered, or for which its receiver had no handler. All subscribers
+// to this event share one copy of the message.
 struct DeadLetter {
   std::string sender;                      // The address of the actor that sent the message.
   std::string receiver;                    // The address that the message was sent to.
@@ -107,8 +108,8 @@ struct NodeLeft {
   std::string name = {};  // The member's node.name, or else its id.
 };
 
-// A node has not responded for too long and is not a member any more: it has crashed, or the
-// network is interrupted. GoAkt publishes NodeLeft in this case, too.
+// A node has not responded for too long, and is no longer a member. Either it has crashed, or the
+// network is interrupted. GoAkt (Go) has no such event, and publishes NodeLeft instead.
 struct NodeFailed {
   std::string address;    // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;     // The system's wall clock at the event.
@@ -212,7 +213,8 @@ struct SubscribeOptions {
   std::function<void(const Event&)> callback = {};
 };
 
-// The queue of one subscriber. If it is full, the oldest event is dropped and counted. Thread-safe.
+// The queue of events for one subscriber of an EventStream. If it is full, the oldest event is
+// dropped and counted. Thread-safe.
 class GOAKT_API Subscriber : public std::enable_shared_from_this<Subscriber> {
  public:
   // Creates a queue that no stream fills yet. Programs call ActorSystem::subscribe instead.
@@ -255,8 +257,8 @@ class GOAKT_API Subscriber : public std::enable_shared_from_this<Subscriber> {
   bool calling_ GOAKT_GUARDED_BY(mutex_) = false;  // call_back() is running or about to run
 };
 
-// Distributes events to subscribers. Publishing never blocks; without subscribers it costs one
-// load. Thread-safe.
+// Distributes the events of an actor system to subscribers. Publishing never blocks, and without
+// subscribers it costs only one atomic load. Thread-safe.
 class GOAKT_API EventStream {
  public:
   // Runs a function on another thread, later.

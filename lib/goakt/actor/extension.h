@@ -9,9 +9,9 @@
 
 namespace goakt {
 
-// A service that all actors of a system share, such as a pool of database connections. It is added
-// with Plugin::extension or SystemOptions::extensions, and found by its class or id through every
-// context. Must be thread-safe.
+// The base class of a service that all actors of a system share, such as a pool of database
+// connections. Register it with Plugin::extension or SystemOptions::extensions. Actors then look it
+// up through their context, by its class or its id. It must be thread-safe.
 class GOAKT_API Extension {
  public:
   Extension() = default;
@@ -25,8 +25,9 @@ class GOAKT_API Extension {
   virtual std::string id() const;
 };
 
-// An object that an actor gets with its spawn. When the actor is spawned on another node or moves
-// there, the dependency is sent along: as bytes, with the name of its type.
+// The base class of an object that is passed to an actor when it is spawned. If the actor is
+// spawned on another node or moves there, the dependency is serialized and sent along, together
+// with the name of its type.
 class GOAKT_API Dependency {
  public:
   Dependency() = default;

@@ -75,7 +75,8 @@ struct IsResult<tl::expected<T, Error>> : std::true_type {
   using Value = T;
 };
 
-// Removes Result and Task: Result<R>, Task<R> and Task<Result<R>> become R; Status becomes void.
+// A type trait that gives the reply type of a handler from its return type. Result<R>, Task<R> and
+// Task<Result<R>> become R, and Status becomes void.
 template <class R>
 struct ReplyOf {
   using type = R;
@@ -105,7 +106,8 @@ inline constexpr bool kIsDeferredReply = false;
 template <class T>
 inline constexpr bool kIsDeferredReply<Deferred<T>> = true;
 
-// True for a streamed reply. `Value` is then the type of its elements.
+// A type trait that is true if a handler replies with a stream. `Value` is then the type of the
+// stream's elements, and otherwise R.
 template <class R>
 struct ReplyContent : std::false_type {
   using Value = R;
@@ -193,8 +195,9 @@ void call_handler(A& actor, F function, ReceiveContext& ctx, const void* value) 
 
 }  // namespace internal
 
-// The behaviour of an actor: a table from message types to handlers. There is one per handler list
-// and process. Actors without a list share one that calls receive().
+// The behaviour of an actor: a table that maps message types to handlers. All actors with the same
+// list of handlers share one table. Actors that have no such list share a table that passes every
+// message to receive().
 struct Behaviour {
   // Calls one function of `list` with the message `value`, and sends its result as the reply.
   using Handler = void (*)(Actor&, ReceiveContext&, const void* value, const void* list);
@@ -220,7 +223,7 @@ struct Behaviour {
   }
 };
 
-// The result of handlers(...).
+// The list of an actor's message handlers, as goakt::handlers() returns it.
 template <class... F>
 struct HandlerList {
   // The pointers to member functions, in the order of the list.
@@ -358,7 +361,8 @@ const Behaviour& behaviour_of() {
     return receive_behaviour();
 }
 
-// The reply type of M according to A's list; void if A does not list M.
+// A type trait that gives the reply type with which the actor class A handles the message type M.
+// It is void if A has no handler for M.
 template <class A, class M, class List = std::remove_cvref_t<decltype(A::handles)>>
 struct ListedReply {
   template <std::size_t... I>
@@ -384,8 +388,8 @@ struct ListedReply {
   using type = typename Pick<position, listed>::type;
 };
 
-// The type of the message that an argument of tell() stands for: a value, a fill function or a
-// Message.
+// A type trait that gives the message type for an argument of tell(). The argument can be the
+// message itself, a function that fills in a message, or a type-erased Message.
 template <class M, bool kFill = FillFunction<std::remove_cvref_t<M>>>
 struct SentMessage {
   using type = std::remove_cvref_t<M>;
@@ -418,7 +422,8 @@ constexpr void check_listed() {
   static_assert(takes<A, M>(), "this actor does not list that message in its `handles`");
 }
 
-// The type of A's reply to M; Message if A's list declares none.
+// A type trait that gives the result type of an ask of the actor class A with the message type M.
+// It is Message if A's handlers declare no reply for M.
 template <class A, class M, bool kListed = HasHandles<A>>
 struct TypedReplyOf {
   using Listed = typename ListedReply<A, typename SentMessage<M>::type>::type;

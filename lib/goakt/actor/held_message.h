@@ -11,10 +11,10 @@ namespace goakt {
 
 class ReceiveContext;
 
-// A message that outlives its handler, so that an ask can be answered later, from any thread. Use
-// it in handlers that return void; coroutine handlers keep their message anyway. If it is destroyed
-// without a reply, the ask fails with `no_reply`. A durable grain cannot hold a message: the
-// constructor throws an Error.
+// Keeps a message beyond the end of its handler, so that an ask can be answered later, from any
+// thread. It is meant for handlers that return void; a coroutine handler keeps its message anyway.
+// If this object is destroyed without a reply, the ask fails with `no_reply`. In a durable grain,
+// the constructor throws an Error.
 class GOAKT_API HeldMessage {
  public:
   // Takes the message out of the context. The handler must use neither of the two afterwards.

@@ -22,8 +22,8 @@ struct PoisonPill {
   static constexpr bool kControl = true;  // Overtakes user messages.
 };
 
-// Notifies an actor that a watched actor or one of its children has stopped. It is not sent for
-// children that stop because their parent does.
+// Notifies an actor that an actor that it watches, or one of its own children, has stopped. It is
+// not sent for children that stop because their parent does.
 struct Terminated {
   static constexpr bool kControl = true;  // Overtakes user messages.
   // The address that the actor had, as in Pid::path().
@@ -57,14 +57,16 @@ struct ResumePassivation {
   static constexpr bool kControl = true;  // Overtakes user messages.
 };
 
-// Tells a producer with DeliveryOptions::confirmations which messages consumers have confirmed.
+// Tells a producer in reliable delivery which of its messages the consumers have confirmed. It is
+// sent only if DeliveryOptions::confirmations is set.
 struct Confirmed {
   static constexpr bool kControl = true;  // Overtakes user messages.
   std::vector<std::string> ids;           // as passed to ReceiveContext::produce
 };
 
-// A reliable flow has failed, because its other end has broken the protocol. Restarting the
-// endpoint repairs it. The endpoint gets this message once, and it is also an Event.
+// Reports that a flow of reliable delivery has failed, because its other end has violated the
+// protocol. The producer or consumer receives this message once, and it is also published as an
+// Event. Restarting that actor repairs the flow.
 struct FlowFailed {
   static constexpr bool kControl = true;  // Overtakes user messages.
   std::string actor_path;                 // The endpoint's address, as in Pid::path().
@@ -72,7 +74,7 @@ struct FlowFailed {
   std::string reason;                     // The text of the error.
 };
 
-// Takes the place of the message in dead letters that have none.
+// The placeholder in a DeadLetter whose message has not been kept.
 struct NoMessage {};
 
 // The reply of a handler that returns a successful Status.
@@ -80,18 +82,20 @@ struct Ack {};
 
 namespace internal {
 
-// An ask that makes a durable grain fetch its due messages from the database. It reaches no
-// handler, except in an Outbox, and never becomes a dead letter. By replying with Ack, the
-// activation becomes responsible for those messages: if it ends before it has handled them, it
-// wakes the next activation.
+// An internal ask that makes a durable grain fetch its due messages and reminders from the
+// database. The runtime handles it, so the application's handlers do not see it, and it never
+// becomes a dead letter. Only the built-in actor goakt::Outbox handles it itself.
+//
+// The reply Ack promises that the grain will handle those messages. If the grain is deactivated
+// before it has done so, it arranges another WakeUp for its next activation.
 struct WakeUp {
   static constexpr bool kControl = true;
 
   std::string prefetch = {};  // may spare the fetch; see durable/storage/wake_ups/prefetch.h
 };
 
-// An ask that locates the activation of a grain for a death watch. The sender of the reply is the
-// actor to watch.
+// An internal ask that locates the activation of a grain, in order to begin a death watch. The
+// watcher then watches the sender of the reply.
 struct WatchGrain {
   static constexpr bool kControl = true;
 };

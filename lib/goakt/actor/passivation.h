@@ -12,7 +12,8 @@
 
 namespace goakt {
 
-// When an actor is stopped to free its memory (GoAkt's passivation strategies).
+// The strategy that decides when an actor is stopped to free its memory (GoAkt's passivation
+// strategies).
 class GOAKT_API Passivation {
  public:
   // The strategies, named after the functions that create them.
@@ -61,8 +62,9 @@ enum class EvictionPolicy : std::uint8_t {
   mru = 2,  // those idle for the shortest time, then those with the most messages
 };
 
-// Limits the number of actors of a system (GoAkt's eviction strategy). Applied every
-// SystemOptions::eviction_interval, also to long-lived actors.
+// Limits the number of actors of a system by stopping some of them (GoAkt's eviction strategy). The
+// limit is checked every SystemOptions::eviction_interval. Even actors that are marked as
+// long-lived can be evicted.
 class GOAKT_API EvictionStrategy {
  public:
   // If there are more than `limit` actors, `percentage` of all actors are stopped, but at least

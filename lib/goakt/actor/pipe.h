@@ -21,7 +21,7 @@ class ActorSystem;
 class CircuitBreaker;  // goakt/base/circuit_breaker.h
 class ReceiveContext;
 
-// Limits of a piped task.
+// The limits of a background task whose result is piped to an actor as a message.
 struct PipeOptions {
   // No limit if zero or negative. The task itself is not interrupted.
   Timespan timeout{};

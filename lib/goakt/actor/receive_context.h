@@ -39,7 +39,8 @@ class Pacer;
 struct AsyncReceive;
 struct ReceiveAccess;
 
-// A reply that a coroutine can await. Must not be moved after co_await.
+// The base class of the results that a coroutine handler can await, such as the reply to an ask. It
+// must not be moved once co_await has begun.
 class GOAKT_API PendingReply {
  public:
   PendingReply(ReceiveContext& ctx, RefView to, Envelope* message,
@@ -92,7 +93,7 @@ class GOAKT_API PendingSleep : public PendingReply {
   Status await_resume();
 };
 
-// The result of a task that runs on a thread that may block.
+// An awaitable for the result of a task that has been offloaded to a thread that may block.
 template <class R>
 class [[nodiscard]] PendingOffload : public PendingReply {
  public:
@@ -105,7 +106,8 @@ class [[nodiscard]] PendingOffload : public PendingReply {
   Result<R> await_resume() { return reply_as<R>(take()); }
 };
 
-// The result of a query. `kind` must outlive it.
+// An awaitable for a page of results of a query. The string `kind` that is passed to the
+// constructor must outlive it.
 class GOAKT_API PendingPage : public PendingReply {
  public:
   PendingPage(ReceiveContext& ctx, std::string_view kind, const Query& query);
@@ -131,7 +133,7 @@ class [[nodiscard]] PendingPageOf : public PendingPage {
   Result<Page<S>> await_resume() { return page_as<S>(take_page()); }
 };
 
-// The number of grains that match a query.
+// An awaitable for the number of grains that match a query.
 class GOAKT_API PendingCount : public PendingReply {
  public:
   PendingCount(ReceiveContext& ctx, std::string_view kind, const Query& query);
@@ -167,8 +169,8 @@ using OffloadedReply = typename OffloadedReplyOf<R>::type;
 // A receiver `to` is a Pid, a name, a GrainId or a Ref. With a typed address such as GrainOf, a
 // message that the receiver does not handle is a compile-time error.
 //
-// A message that cannot be delivered becomes a dead letter, and never fails its sender. Other
-// methods that return void report errors through err(), which fails the actor.
+// Sending never fails the sender: a message that cannot be delivered becomes a dead letter. If any
+// other method that returns void has an error, the actor fails, as if the handler had called err().
 //
 // The context is valid until the handler returns or, for a coroutine, ends. Not thread-safe: do not
 // pass it to another thread or to an offloaded function.

@@ -82,7 +82,8 @@ class RequestCallback {
   alignas(std::max_align_t) std::byte storage_[48];
 };
 
-// Derives R and the presence of a context from the signature of a callback.
+// A type trait for the callback of a request. From the callback's signature, it derives the type of
+// the reply, and whether the callback also takes a context.
 template <class F>
 struct CallbackReply : CallbackReply<decltype(&F::operator())> {};
 
@@ -100,10 +101,11 @@ struct CallbackReply<V (C::*)(R, Rest...)> {
 
 }  // namespace internal
 
-// A pending request of ReceiveContext::request. Its reply arrives in a later turn of the same
-// actor, which may handle other messages meanwhile. Copies refer to the same request. Converts to
-// false if the request could not be sent; ctx.err() has the error. Use it in the actor's own turns
-// only, except for cancel(), which is thread-safe.
+// A handle to an ask that an actor has made with ReceiveContext::request. The reply is delivered to
+// the same actor later, and the actor may handle other messages meanwhile. Copies refer to the same
+// request. The handle converts to false if the request could not be sent, and ctx.err() then
+// returns the error. Use it only in the actor's own handlers, except for cancel(), which is
+// thread-safe.
 class GOAKT_API RequestCall {
  public:
   RequestCall() = default;

@@ -14,12 +14,13 @@ namespace internal {
 struct Admission;
 }
 
-// Lets a sender wait in line for a place in a full mailbox with Overflow::block. This header is not
-// installed.
+// A sender's position in the queue for a full mailbox whose policy is Overflow::block. This header
+// is not installed.
 //
 // The sender passes its reservation to each attempt to deliver a message, and calls request() if
-// the mailbox was full. The receiver gives each place that it frees to the oldest request, where it
-// is kept for the next attempt. One place thus wakes one sender, and no sender starves.
+// the mailbox was full. Whenever the receiver frees a place in its mailbox, it reserves that place
+// for the sender that has waited longest, whose next attempt then succeeds. One free place thus
+// wakes only one sender, and no sender starves.
 //
 // Use a reservation on one thread at a time.
 class GOAKT_INTERNAL_API Reservation {

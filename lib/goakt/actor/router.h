@@ -66,7 +66,7 @@ using Strategy =
 
 }  // namespace routing
 
-// The first argument of a Router.
+// The options of a Router, which are the first argument of its constructor.
 struct RouterOptions {
   // The number of routees after each start of the router. Must be positive.
   int size = 0;
@@ -78,7 +78,7 @@ struct RouterOptions {
   SpawnOptions routee = {};
 };
 
-// Asks a router for its pool. The reply is Routees.
+// Asks a router for the list of its routees. The reply is Routees.
 struct GetRoutees {};
 
 // Resizes the pool of a router. The reply is Routees, or the error of a routee that cannot start.
@@ -94,7 +94,8 @@ struct Routees {
   std::vector<Pid> pids;
 };
 
-// Notifies the sender of a tell that ScatterGather or TailChopping received no successful reply.
+// A message that a router with the strategy ScatterGather or TailChopping sends to the sender of a
+// tell, if no routee has replied successfully.
 struct StatusFailure {
   Error error;      // of the last ask that ended: request_timeout, or the error of a routee
   Message message;  // what the sender has told the router
@@ -150,14 +151,15 @@ class GOAKT_API RouterBase : public Actor {
   std::uint64_t next_race_id_ = 0;
 };
 
-// An actor that distributes its messages over children of class Worker. Spawn it like any other:
+// An actor that distributes its messages over children of class Worker, called routees. Spawn it
+// like any other actor:
 //
 //   system.spawn<goakt::Router<Worker>>("pool", {}, goakt::RouterOptions{.size = 4}, args...);
 //
-// It routes every message except GetRoutees, AdjustRouterPoolSize and those of the runtime. A
+// It routes every message except GetRoutees, AdjustRouterPoolSize and the runtime's own messages. A
 // routee that stops leaves the pool, and the router stops after its last routee. The router fails
-// if a routee escalates a failure, or if one of its initial routees cannot start. It has the
-// `exposes`, `authorize` and `is_public` of Worker.
+// if a routee escalates a failure, or if one of its initial routees cannot start. For HTTP callers,
+// the router has the access rules of Worker (`exposes`, `authorize` and `is_public`).
 template <class Worker>
 class Router final : public RouterBase {
  public:

@@ -26,8 +26,9 @@ enum class ReentrancyMode : std::uint8_t {
   stash_non_reentrant = 2,  // user messages wait and keep their order
 };
 
-// Applies to ctx.request. Coroutine handlers behave as with stash_non_reentrant unless the mode is
-// allow_all.
+// Determines whether an actor handles other messages while it waits for the reply to a
+// ReceiveContext::request. It also applies while a coroutine handler waits, but there the mode
+// `off` has the same effect as `stash_non_reentrant`.
 struct Reentrancy {
   ReentrancyMode mode = ReentrancyMode::off;  // the default for the actor's requests
   int max_in_flight = 0;                      // no limit if zero or negative
@@ -90,8 +91,8 @@ struct Delivery {
   DeliveryOptions options = {};  // of this end
 };
 
-// The options of an actor: its supervisor, mailbox, passivation and more. Kinds, SpawnOnOptions and
-// GrainOptions contain them too.
+// The options of an actor, such as its supervisor, its mailbox and its passivation. Registered
+// kinds, SpawnOnOptions and GrainOptions also contain this struct.
 //
 //   auto pid = system.spawn<Greeter>("greeter", {.mailbox = goakt::Mailbox::bounded(1'024)});
 //

@@ -51,9 +51,10 @@ struct ShutdownRecovery {
   Timespan retry_interval = std::chrono::seconds(1);
 };
 
-// User code that runs when an actor system stops, one hook at a time, each on its own thread.
-// Before the phase after_actors_stop the actors are still running. A hook cannot prevent the stop;
-// its error is reported by ActorSystem::stop.
+// User code that runs when an actor system stops. The hooks run one at a time, each on its own
+// thread. Each hook belongs to a ShutdownPhase, and in the phases before after_actors_stop the
+// actors are still running. A hook cannot prevent the stop, and ActorSystem::stop reports its
+// error.
 //
 // The hooks that run before the actors stop may use 80% of the shutdown timeout. Those that run
 // afterwards get the remaining time, but at least 10%. After an exception or when the time is up,

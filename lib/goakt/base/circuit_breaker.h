@@ -67,8 +67,9 @@ class GOAKT_API CircuitBreaker {
     std::optional<WallTime> last_success;  // empty if there has been none
   };
 
-  // Limits of one caller. A call that fails after its caller has cancelled it is not counted. A
-  // call that fails because its deadline has passed is.
+  // The cancellation and the deadline of one call through the breaker. A call that fails after its
+  // caller has cancelled it does not count as a failure of the service. A call that fails because
+  // its deadline has passed does count.
   struct Caller {
     // If a stop has been requested, execute() fails with circuit_timeout and makes no call.
     std::stop_token canceled;

@@ -28,9 +28,9 @@ concept MultipleOf = std::convertible_to<std::chrono::duration<std::int64_t, Per
 
 }  // namespace internal
 
-// A duration in the unit `Unit`, to which coarser ones convert without overflow: any value beyond
-// kLongestTimespan counts as that. With the conversions of std::chrono, 400 years or hours::max()
-// would become a negative number of nanoseconds.
+// A duration in the unit `Unit`, with saturating conversions from coarser units: any value beyond
+// kLongestTimespan becomes kLongestTimespan. With the conversions of std::chrono, 400 years or
+// hours::max() would overflow into a negative number of nanoseconds.
 template <class Unit>
 class TimespanIn : public Unit {
  public:

@@ -53,7 +53,7 @@ GOAKT_INTERNAL_API void add(Status& all, Status one);
 
 namespace goakt {
 
-// What is known of an exception of an application.
+// The description of an exception that application code has thrown.
 struct Thrown {
   // Describes the exception that is being handled. Call it within a catch block only.
   GOAKT_INTERNAL_API static Thrown current();

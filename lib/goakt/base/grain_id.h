@@ -20,16 +20,16 @@ struct GrainIdParts;
 //
 // The kind consists of letters, digits, '.', '-' and '_', and is case-insensitive. The name is any
 // UTF-8 text without control characters, such as "user@example.com". The constructors accept any
-// string; a message to an invalid id fails with the error of validate().
+// string, but a message to an invalid id fails with the error that validate() returns.
 //
-// KIND/NAME has at most kMaxSize bytes after the name is escaped for GoAkt. A name that is valid in
-// GoAkt stays as it is. In any other name, each byte except letters, digits, '.' and '-' takes
-// three bytes ("_HH"), and the prefix "x--" is added.
+// GoAkt (Go) allows fewer characters in names, so other names are escaped: they get the prefix
+// "x--", and each byte except letters, digits, '.' and '-' becomes three bytes ("_HH"). After that,
+// KIND/NAME may have at most kMaxSize bytes.
 //
-// KIND@DATACENTER/NAME, such as `cart@nyc/4711`, is the address of the grain KIND/NAME of that
-// datacenter, for asks and tells. The datacenter follows the kind because a name may contain '@'.
-// It consists of letters, digits, '-' and '_', is case-sensitive, and does not count towards
-// kMaxSize. The grain itself knows only KIND/NAME, which is also all that is sent or stored.
+// To send a message to a grain of another datacenter, write KIND@DATACENTER/NAME, such as
+// `cart@nyc/4711`. The datacenter follows the kind because a name may contain '@'. It consists of
+// letters, digits, '-' and '_', is case-sensitive, and does not count towards kMaxSize. It serves
+// only for routing: the grain itself, the wire and the database see only KIND/NAME.
 class GOAKT_API GrainId {
  public:
   // The path of each grain in the tree of actors begins with this text, which the kind follows.
@@ -110,7 +110,7 @@ class GOAKT_API GrainId {
 
 namespace internal {
 
-// Refers to the parts of an id, so that routing a message copies neither.
+// Views of the kind and the name in a GrainId, so that routing a message copies neither.
 struct GrainIdParts {
   explicit GrainIdParts(const GrainId& id)
       : kind(id.escaped_.data(), id.kind_size_),

@@ -42,7 +42,8 @@ constexpr int weight(LogLevel level) noexcept {
 template <class T>
 concept LogInteger = std::integral<T> && !std::same_as<T, bool>;
 
-// The value of a field. Does not copy text, which must exist until the log call returns.
+// The value of a field in a log entry. It does not copy a text, so the text must exist until the
+// log call returns.
 class LogValue {
  public:
   // The type of the value. Each enumerator has an accessor of the same name.

@@ -18,11 +18,11 @@ namespace goakt {
 [[nodiscard]] GOAKT_INTERNAL_API Status replace_file(const std::string& path,
                                                      std::string_view content, mode_t most = 0640);
 
-// Locks a file against other programs that change it. Hold it from reading the old content until
-// the new one has been written, so that concurrent changes are all kept.
+// Locks a file against other programs that change it. Hold the lock from reading the old content
+// until the new content has been written, so that no concurrent change is lost.
 //
-// Locks the directory, because the file itself is replaced. Has no effect if the directory does not
-// exist or its file system has no locks.
+// The lock is taken on the file's directory, because the file itself is replaced by a rename. It
+// has no effect if the directory does not exist, or if its file system has no locks.
 class GOAKT_INTERNAL_API FileLock {
  public:
   // Blocks until no other program holds the lock. Follows symbolic links.

@@ -35,8 +35,8 @@ GOAKT_INTERNAL_API int stack_signal();
 // Returns true if name_thread() has given the role `control` to the calling thread.
 bool is_control_thread();
 
-// Restricts what the calling thread may wait for: while the scope exists, the thread has at least
-// the given role.
+// A guard that restricts what the calling thread may block on. While it exists, the thread has the
+// given ThreadRole, or its previous role if that is stricter.
 class RoleScope {
  public:
   explicit RoleScope(ThreadRole role)

@@ -9,9 +9,9 @@
 
 namespace goakt::net {
 
-// A BlockingPool that leaves its running tasks behind when it is destroyed, so a task must own all
-// that it uses. It is for calls that cannot be interrupted, such as any that looks up a host name,
-// which takes minutes if the name servers are silent. Thread-safe.
+// A thread pool whose destructor does not wait for running tasks. It is for calls that cannot be
+// interrupted, such as the lookup of a host name, which takes minutes if the name servers are
+// silent. A task can outlive the pool, so it must own everything that it uses. Thread-safe.
 class GOAKT_INTERNAL_API AbandonablePool {
  public:
   explicit AbandonablePool(std::size_t max_threads);

@@ -4,10 +4,12 @@
 
 namespace goakt::net {
 
-// Lets many deadlines share one timer, so that a request costs a comparison instead of the start
-// and the cancellation of a timer. The owner starts a timer if set() returns true, and ignores one
-// for which ring() returns false. After a ring, it sets the alarm again for the deadlines that
-// remain. Not thread-safe.
+// Tracks the earliest of many deadlines, so that they can share one timer. Adding a deadline then
+// usually costs a comparison, instead of starting and cancelling a timer.
+//
+// The owner calls set() for each deadline, and starts a timer if that returns true. When a timer
+// expires, the owner calls ring(), which returns false if that timer is outdated. Otherwise the
+// owner handles the expired deadlines, and calls set() for the remaining ones. Not thread-safe.
 class Alarm {
  public:
   // Returns false if the alarm rings no later than that anyway.

@@ -24,8 +24,8 @@ struct ConnectOptions {
   ConnectionOptions connection = {};
 };
 
-// A connect() in progress. Destroying it cancels the attempt; the callback is not called then,
-// unless it is running on the loop's thread already. Thread-safe.
+// A handle to a call of connect() that is in progress. Destroying the handle cancels the attempt,
+// and the callback of connect() is then not called, unless it is already running. Thread-safe.
 class GOAKT_INTERNAL_API Connecting {
  public:
   Connecting() = default;

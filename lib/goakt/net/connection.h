@@ -82,15 +82,17 @@ struct ConnectionOptions {
   int receive_buffer = 0;                          // SO_RCVBUF
 };
 
-// A byte stream to a peer over TCP or a unix socket, with optional TLS and compression, created by
-// connect() or a Listener. A move-only handle.
+// A byte stream to a peer over TCP or a unix socket, with optional TLS and compression. connect()
+// and Listener create connections. This class is a move-only handle.
 //
-// Call all methods on the loop's thread, except for post() and the destructor, which are
-// thread-safe. Destroying the handle closes the connection at once, without calling on_close; if
-// that happens on another thread, a running callback may still finish. A started connection shares
-// its handler, which usually owns the Connection; both are destroyed after on_close.
+// Call all methods on the thread of the connection's event loop, except for post() and the
+// destructor, which are thread-safe. Destroying the handle closes the connection at once, without
+// calling ConnectionHandler::on_close. If another thread destroys it, a callback that is already
+// running may still finish.
 //
-// Errors of the connection are reported once, by on_close. An idle connection has no buffers.
+// A started connection keeps its handler alive, and the handler usually owns the Connection. Both
+// are destroyed after on_close, which reports the error of a connection exactly once. An idle
+// connection has no buffers.
 class GOAKT_INTERNAL_API Connection {
  public:
   Connection();

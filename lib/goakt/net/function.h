@@ -17,12 +17,12 @@ template <class Callable, class Self, class Return, class... Arguments>
 concept TargetOf = !std::same_as<std::remove_cvref_t<Callable>, Self> &&
                    std::is_invocable_r_v<Return, std::decay_t<Callable>&, Arguments...>;
 
-// A move-only std::function, whose callable may own a connection or a promise. Corresponds to
-// std::move_only_function of C++23. Calling an empty function is undefined; one that has been moved
-// from is empty.
+// A move-only std::function, like std::move_only_function of C++23, so its callable may own a
+// connection or a promise. Calling an empty Function is undefined, and a Function is empty after it
+// has been moved from.
 //
-// A callable of up to kInlineSize bytes needs no allocation. It moves with the function, which must
-// therefore not be moved while it runs.
+// A callable of up to kInlineSize bytes is stored inside the Function, without an allocation.
+// Moving the Function then moves the callable, so do not move a Function while it is running.
 template <class Return, class... Arguments>
 class Function<Return(Arguments...)> {
  public:

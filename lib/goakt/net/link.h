@@ -44,11 +44,12 @@ struct LinkOptions {
 // The threads that use a link. With `one`, its connections and timers run on that thread, too.
 enum class Threads : std::uint8_t { one, any };
 
-// The connections to one peer for one kind of work. The link dials when it has work, dials less
-// often while that fails, lets the work wait meanwhile, and closes connections that are idle.
+// The base class of a connection pool for one peer and one kind of work, such as requests. A link
+// connects when work is submitted, and queues the work until a connection is ready. It backs off
+// while connecting fails, and closes idle connections.
 //
-// `Connection` is a LinkConnection. `Work` has a `deadline`, and a size() in bytes. A subclass
-// connects the link to its protocol, and is owned by a std::shared_ptr.
+// `Connection` must be a LinkConnection. `Work` must have a `deadline`, and a size() in bytes. A
+// subclass implements the protocol, and must be owned by a std::shared_ptr.
 template <class Connection, class Work, Threads kThreads>
 class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads>> {
  public:
@@ -194,7 +195,8 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
   using SlotPtr = std::shared_ptr<Slot>;
   using Slots = std::list<SlotPtr>;
 
-  // The place of one connection, with the work that waits for it. Guarded by the link's mutex.
+  // One entry of the pool: a connection, which may not be open yet, and the work that waits for it.
+  // The link's mutex guards it.
   struct Slot {
     std::size_t calls() const { return queue.size() + in_flight; }
 

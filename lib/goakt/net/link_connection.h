@@ -7,8 +7,9 @@
 
 namespace goakt::net {
 
-// The client side of one connection, as a Link sees it. A protocol adds how requests are sent and
-// responses are matched. Call all methods except post() on the connection's thread.
+// The interface that a Link needs from a client connection. Each protocol implements it, and adds
+// methods that send requests and match the responses. Call all methods except post() on the
+// connection's thread.
 class LinkConnection : public ConnectionHandler {
  public:
   // Runs the task on the connection's thread. Returns false if that thread has ended.

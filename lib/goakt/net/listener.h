@@ -37,14 +37,14 @@ struct ListenOptions {
 // files. All listeners together have 75 %, so that outbound connections and files have the rest.
 GOAKT_INTERNAL_API std::size_t connection_limit(std::size_t wanted);
 
-// Accepts connections. If the process has no descriptors or memory
-// left, it retries after increasing delays of 5 ms to 1 s. Only close() and the end of the loop
-// stop it.
+// Accepts connections on a socket. If the process has no descriptors or memory left, it retries
+// after increasing delays of 5 ms to 1 s. Only close() and the end of its event loop stop it.
 //
-// At a limit of connections, a new one displaces the oldest that has not finished its TLS handshake
-// or, without TLS, has sent nothing. If there are only a few of those, clients wait in the backlog.
+// When a limit of connections is reached, a new connection displaces the oldest silent one, which
+// is one that has not finished its TLS handshake or, without TLS, has sent nothing. If only a few
+// connections are silent, new clients wait in the kernel's backlog instead.
 //
-// A move-only handle. Thread-safe.
+// This class is a move-only handle. Thread-safe.
 class GOAKT_INTERNAL_API Listener {
  public:
   // Gets each connection, ready for Connection::start(), on the thread of its loop. Several loops

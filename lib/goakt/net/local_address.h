@@ -11,7 +11,8 @@
 
 namespace goakt::net {
 
-// A server to which this machine connects, so that its route shows which network is in use.
+// A server that this node is configured to connect to. On a machine with several addresses, the
+// route to such a server shows which address the node should advertise.
 struct RouteTarget {
   // The route to another member says more than that to a server, which may be on another network.
   enum class Role : std::uint8_t { seed, database, service };

@@ -15,14 +15,15 @@ class LoopCore;
 class LoopTable;
 }  // namespace internal
 
-// A queue of callbacks, which the threads that serve its reactor run in turns. The resources of a
-// loop (listeners, connections, timers) call back on it.
+// An event loop: a queue of callbacks. Listeners, connections and timers each belong to one loop,
+// and their callbacks run on it.
 //
-// Callbacks run one at a time and in order, but not always on the same thread, and must not block.
-// "On the loop's thread" means in such a callback, where is_current() returns true.
+// The callbacks of a loop run one at a time and in order, and must not block. A loop has no thread
+// of its own, so successive callbacks may run on different threads. "On the loop's thread" means
+// within such a callback, where is_current() returns true.
 //
-// A handle that is cheap to copy. The loop exists for as long as a handle, a resource or a task
-// refers to it. Thread-safe; the other classes of this folder document their own rules.
+// A Loop object is a handle that is cheap to copy. The loop exists for as long as a handle, a
+// listener, a connection, a timer or a task refers to it. Thread-safe.
 class GOAKT_INTERNAL_API Loop {
  public:
   using Task = Function<void()>;
@@ -43,7 +44,7 @@ class GOAKT_INTERNAL_API Loop {
   std::shared_ptr<internal::LoopCore> core_;
 };
 
-// Loops of one reactor that stop together. Thread-safe.
+// Creates event loops that share one Reactor, and stops all of them together. Thread-safe.
 class GOAKT_INTERNAL_API LoopGroup {
  public:
   explicit LoopGroup(std::shared_ptr<Reactor> reactor);
@@ -66,7 +67,8 @@ class GOAKT_INTERNAL_API LoopGroup {
   const std::shared_ptr<internal::LoopTable> table_;
 };
 
-// A single loop with a reactor, and thus a thread, of its own. The destructor stops it.
+// An event loop that runs on a thread of its own, because it has a Reactor to itself. The
+// destructor stops the loop.
 class GOAKT_INTERNAL_API LoopThread : public Loop {
  public:
   explicit LoopThread(const ReactorOptions& options = {})

@@ -23,9 +23,10 @@ struct ReactorOptions {
   bool lends_turns = false;
 };
 
-// Waits for the sockets and timers of any number of loops. While an actor system that has its
-// poller is running, the workers of that system do so, and run the loops. Before and afterwards,
-// a thread of the reactor does, on which all signals are blocked. Thread-safe.
+// Waits for the sockets and timers of any number of event loops, and runs the loops that are ready.
+// An actor system can be given the reactor's poller(). While that system is running, its worker
+// threads do this work. At other times the reactor uses a thread of its own, on which all signals
+// are blocked. Thread-safe.
 class GOAKT_INTERNAL_API Reactor {
  public:
   explicit Reactor(const ReactorOptions& options = {});

@@ -17,7 +17,8 @@ namespace internal {
 struct TlsState;
 }
 
-// Certificates and keys are given as paths of PEM files, or as PEM text ("-----BEGIN ...").
+// The options of a TlsContext. Certificates and keys are given as paths of PEM files, or as PEM
+// text ("-----BEGIN ...").
 struct TlsOptions {
   std::string certificate = {};  // with its chain; optional for a client
   std::string key = {};
@@ -47,15 +48,16 @@ struct TlsProblem {
   std::string reason;
 };
 
-// The certificates and settings of TLS connections of a server or client. TLS 1.2 is the minimum
-// version. Supports session resumption; a client keeps the latest sessions of 1,024 peers.
+// The certificates and settings for the TLS connections of a server or a client. TLS 1.2 is the
+// minimum version. Sessions can be resumed, and a client keeps the latest sessions of 1,024 peers.
 //
-// A peer's certificate is checked after every handshake, including a resumed one, and again before
-// the first read or write after a reload. The connection of a guest also ends when its certificate
-// expires. Others outlast the expiry: a node may have renewed its certificate long before, and
-// would lose the messages in flight. See Connection::peer_expiry.
+// A peer's certificate is checked after every handshake, including a resumed one, and again after
+// the certificates have been reloaded. A guest, which is a client with a certificate from
+// TlsOptions::guest_authorities, is also disconnected when its certificate expires. Other nodes
+// stay connected, because they have probably renewed their certificates since the handshake, and
+// closing the connection would lose messages in flight. See Connection::peer_expiry.
 //
-// Shared by listeners and connections. Thread-safe.
+// Listeners and connections share a context. Thread-safe.
 class GOAKT_INTERNAL_API TlsContext : public std::enable_shared_from_this<TlsContext> {
  public:
   // Error: invalid_tls_configuration, with the first problem.

@@ -15,9 +15,11 @@ class LocalNode;
 
 namespace goakt::node {
 
-// Shows the index backfills of a node as operations, and elects the member that runs those of a
-// kind: the one with the newest version of the application and, among equals, the latest start. In
-// a rolling update, that member already has the indexes that all members are going to have.
+// Connects the backfill of indexes, which indexes existing states, to the cluster. It shows each
+// backfill to operators as an operation, and elects the member that runs the backfills of a kind.
+// That is the member with the newest version of the application and, among equals, the latest
+// start. During a rolling update, that member already has the indexes that all members are going to
+// have.
 class BackfillOperations final : public BackfillHost {
  public:
   // `joins_cluster`: the node is responsible for nothing until it has joined.

@@ -63,13 +63,14 @@ GOAKT_INTERNAL_API void report_membership(ActorSystem& system,
 GOAKT_INTERNAL_API void report_peers(remote::Client& client, const cluster::ClusterView& view,
                                      const Logger& log);
 
-// Creates, connects and stops the components that give the actors of a node their names and places
-// in the cluster: registry, directory, placers, mover, relocator and the balancer of grains.
+// Creates, connects and stops the components that register and place the actors of a node in the
+// cluster: the registry, the directory, the placers, the mover, the relocator and the balancer of
+// grains.
 //
 // It has no threads or sockets, and waits only on the clock of the actor system, so goaktd and the
-// nodes of a TestCluster run it alike. One thread calls open(), start_placement() and
-// start_moves(), in this order; afterwards, the class is thread-safe. These functions add to the
-// stages of the node, which must be stopped before this object is destroyed.
+// nodes of a TestCluster can both run it. One thread must call open(), start_placement() and
+// start_moves(), in this order; afterwards, the class is thread-safe. These functions add their
+// shutdown steps to the node's Stages, which must be stopped before this object is destroyed.
 class GOAKT_INTERNAL_API ClusterServices {
  public:
   // The dependencies that differ between a real node and a simulated one.

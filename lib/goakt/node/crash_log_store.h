@@ -28,10 +28,11 @@ class RpcClient;
 
 namespace goakt::node {
 
-// Records a crash of this process, and keeps the crash log durable
-// (docs/design/020-crashing-actors.md). It stores the log in a file and in the cluster's store, and
-// sends it to the other members. It acts only when the log or the membership changes, so an idle
-// cluster causes no work. Thread-safe.
+// Persists and replicates the crash log, which lists the actors that have crashed a process and is
+// the basis of quarantine (docs/design/020-crashing-actors.md). This class adds a crash of the
+// current process to the log, writes the log to a file and to the cluster's store, and sends it to
+// the other members. It acts only when the log or the membership changes, so an idle cluster causes
+// no work. Thread-safe.
 class GOAKT_INTERNAL_API CrashLogStore {
  public:
   // The cluster components through which the crash log is shared.

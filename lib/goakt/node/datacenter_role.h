@@ -54,10 +54,11 @@ struct RoleStatus : datacenter::GrainRouting {
   GOAKT_INTERNAL_API std::string why_unserved() const;
 };
 
-// Applies the role of a datacenter to this node: the datacenter serves the store, is a standby, or
-// is evacuated (docs/design/064-standby-datacenters.md). It derives the role from the store lease
-// and the control plane, and passes it on to the routing of grains, the poller for due messages and
-// the other datacenters. Thread-safe, except for start() and stop().
+// Determines whether this node's datacenter is the active one, a standby, or evacuated
+// (docs/design/064-standby-datacenters.md). It derives this role from the store lease and the
+// control plane. When the role changes, it adjusts where calls to grains are routed and whether the
+// node polls for due messages, and it publishes the role to the other datacenters. Thread-safe,
+// except for start() and stop().
 class GOAKT_INTERNAL_API DatacenterRole {
  public:
   // The components and settings that a DatacenterRole uses. The components must exist until stop().

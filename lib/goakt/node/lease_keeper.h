@@ -33,9 +33,10 @@ namespace goakt::node {
 
 class ProcessFile;
 
-// Runs the store lease of a cluster member: it gives cluster::StoreLease a connection and a thread,
-// and passes the results on to the node's requests, its discovery and its operators. The const
-// functions are thread-safe; the others belong to the thread that starts or stops the node.
+// Keeps a cluster member's store lease renewed. The protocol is in cluster::StoreLease; this class
+// provides its database connection and its thread. It also makes the state of the lease available
+// to the node's database requests, to discovery and to the admin API. The const functions are
+// thread-safe. Call the others only on the thread that starts or stops the node.
 class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
  public:
   // Requires config::Topology::has_store_lease. Does not connect yet.

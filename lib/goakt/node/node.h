@@ -88,9 +88,9 @@ struct NodeOptions {
   std::shared_ptr<const schema::MessageTypes> types = {};
 };
 
-// Creates the components of a node, connects them, and starts and stops them in order. It does
-// nothing else: whoever needs a component is given that one. The accessors are thread-safe, and
-// what they return exists from create() on.
+// A running goaktd node. This class only creates the node's components, connects them, and starts
+// and stops them in order. Code that needs a component is given that component, not the Node. The
+// accessors are thread-safe, and the components that they return exist from create() on.
 class GOAKT_INTERNAL_API Node {
  public:
   // Binds the remoting port but does not listen yet. Errors: invalid_argument for a system name,

@@ -14,7 +14,8 @@
 
 namespace goakt::node {
 
-// A step of a node's start, and the step of its stop that belongs to it. Either may be missing.
+// A step of a node's startup, together with the step of its shutdown that undoes it. Either may be
+// missing.
 struct Stage {
   // A function that returns a Status, or nothing if it cannot fail.
   class Action {
@@ -45,9 +46,9 @@ inline Stage only_if(bool is_needed, Stage stage) {
   return is_needed ? std::move(stage) : Stage();
 }
 
-// The stages that a node has started. It stops them in the reverse order, so the list that starts a
-// node also determines its stop, and the cleanup after a start that has failed at any point. Not
-// thread-safe.
+// The startup stages that a node has run. It stops them in the reverse order. One list of stages
+// thus defines the startup, the shutdown, and the cleanup after a startup that has failed at any
+// point. Not thread-safe.
 class GOAKT_INTERNAL_API Stages {
  public:
   explicit Stages(Logger log) : log_(std::move(log)) {}

@@ -29,13 +29,15 @@ namespace goakt::node {
 
 class KnownStore;
 
-// Lets a node use its state database only if the id of the store matches the id that the node, etcd
-// and the other members have recorded. The store lease cannot detect a wrong store, because each
-// store has a lease of its own.
+// Keeps a node from using the wrong database. Each database has a store id, and this class admits
+// it only if that id matches the one that the node itself, etcd and the other members have
+// recorded. The store lease cannot detect a wrong database, because each database has a lease of
+// its own.
 //
-// A member announces the id in its status before its first request. The store that was announced
-// first wins; after simultaneous announcements, that of the older member. A refusal lasts until the
-// node restarts, and the node remembers the store that has won. Thread-safe.
+// A member announces its store id to the others before it first uses the database. If members
+// announce different ids, the first announcement wins, or that of the older member if they were
+// simultaneous. A node that has lost refuses its database until it restarts, and remembers the
+// winning id. Thread-safe.
 class StoreAdmission {
  public:
   // Where a member learns the id of its cluster's store.

@@ -12,9 +12,9 @@
 
 namespace goakt::node {
 
-// Keeps a node from using a store whose data its application would misread, or whose waiting
-// messages it would never handle (docs/guides/changing-a-schema.md). Thread-safe; its functions
-// block.
+// Checks that the application's message types are compatible with the data in the database
+// (docs/guides/changing-a-schema.md). A node must not use a database whose states it would misread,
+// or whose pending messages it has no handler for. Thread-safe; its functions block.
 class TypeCheck {
  public:
   // `kinds` must outlive it. `version` is that of the application, and may be empty.

@@ -24,8 +24,9 @@ using Factory =
     std::function<Result<std::unique_ptr<Provider>>(const Self&, const config::Settings&)>;
 }  // namespace discovery
 
-// The factories from which the settings of a node choose by name. The library has none of its own:
-// run_node() supplies them, and plugins can add discovery providers.
+// The factories of discovery providers and control planes, by the names that the settings use for
+// them. The library itself contains none: run_node() supplies the built-in ones, and plugins can
+// add discovery providers.
 struct Adapters {
   // It must not connect yet.
   using ControlPlaneFactory = std::function<std::unique_ptr<controlplane::ControlPlane>(

@@ -26,9 +26,9 @@ GOAKT_INTERNAL_API std::vector<config::Diagnostic> check_application_settings(
 // the node, so the process must end without destroying it.
 GOAKT_INTERNAL_API bool has_abandoned_calls();
 
-// The part of a node that its plugins have contributed besides actors: settings, extensions, hooks
-// and readiness checks. Their code may throw or hang, which is an error that names the plugin.
-// Thread-safe.
+// Manages what plugins contribute to a node besides actors: settings, extensions, lifecycle hooks
+// and readiness checks. If the code of a plugin throws or hangs, this class reports an error that
+// names the plugin. Thread-safe.
 class GOAKT_INTERNAL_API Application {
  public:
   struct Options {

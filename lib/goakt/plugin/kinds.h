@@ -53,8 +53,9 @@ inline const internal::Exposure* exposure_of(const Kind* kind) {
   return kind != nullptr ? kind->exposure : nullptr;
 }
 
-// A class of dependencies that can be created from its marshalled form, for spawn requests of
-// operators and other nodes.
+// A registered type of dependency, which is an object that an actor is given when it is spawned.
+// The node uses it to deserialize the dependencies in spawn requests from operators and other
+// nodes.
 struct DependencyType {
   std::string name;                                   // Dependency::type_name()
   std::string from;                                   // as in Kind
@@ -83,7 +84,8 @@ struct ExtensionFactory {
   std::function<Result<std::shared_ptr<Extension>>()> make;  // may block and throw
 };
 
-// The settings of a plugin, without the type of their struct; see Plugin::settings.
+// The section of the configuration that belongs to one plugin. It is the type-erased form of what
+// Plugin::settings registers.
 struct SettingsSection {
   std::string name;                   // of the table in configuration files
   std::vector<std::string> required;  // the keys that must not be empty

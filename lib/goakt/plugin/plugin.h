@@ -268,9 +268,9 @@ class GOAKT_API Plugin {
   Status status_;
 };
 
-// Identifies a plugin and its build, as plain data in its file. goaktd finds it by the marker
-// before it loads the file, because loading would already run constructors of an incompatible
-// build.
+// The name and the build of a plugin, stored as plain data in the plugin's shared library. goaktd
+// searches the file for this struct before it loads the library, because loading an incompatible
+// build would already run its static constructors.
 struct PluginInfo {
   // The version of this layout and of the plugin's entry point.
   static constexpr std::uint32_t kApi = 2;

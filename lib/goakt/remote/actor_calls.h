@@ -83,8 +83,8 @@ struct GOAKT_INTERNAL_API GetPassivation {
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request for the counters of a remote actor. The response lacks the size of the mailbox, for
-// which the protocol has no field.
+// A request for the counters of a remote actor. The response does not include the size of the
+// mailbox, because the protocol has no field for it.
 struct GOAKT_INTERNAL_API GetMetric {
   using Response = ActorMetric;
   std::string name;

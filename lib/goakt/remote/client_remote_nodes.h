@@ -11,7 +11,8 @@ namespace goakt::remote {
 
 class Client;
 
-// The extension RemoteNodes of a node, which also gives streams the node's client. Thread-safe.
+// The implementation of the extension RemoteNodes, on top of the node's remote::Client. Streams
+// between nodes also obtain the client from it. Thread-safe.
 class GOAKT_INTERNAL_API ClientRemoteNodes final : public RemoteNodes {
  public:
   // Returns null while the system has no remoting.

@@ -51,7 +51,7 @@ struct ClientOptions {
   ProtocolOptions protocols = {};
 };
 
-// What a Client has sent since its creation.
+// Counters of the messages and requests that a Client has sent since its creation.
 struct ClientStats {
   std::uint64_t tells = 0;
   std::uint64_t failed_tells = 0;      // not acknowledged, and therefore dead letters

@@ -22,8 +22,8 @@
 
 namespace goakt::remote {
 
-// Calls PlacementHandler::move_away of another goaktd. After an error of the call, it is unknown
-// whether the actors have moved.
+// A request that makes another goaktd move some of its actors to a target member; see
+// PlacementHandler::move_away. If the request fails, it is unknown whether the actors have moved.
 struct GOAKT_INTERNAL_API MoveRequest {
   using Response = std::vector<MoveResult>;
 
@@ -58,7 +58,8 @@ struct GOAKT_INTERNAL_API FindExempt {
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets summarize_tree() for each of these top-level actors of a goaktd with Abilities::moves_trees.
+// A request for a TreeSummary of each of the named top-level actors. Only a goaktd that has
+// Abilities::moves_trees supports it.
 struct GOAKT_INTERNAL_API DescribeTrees {
   using Response = std::vector<wire::TreeSummary>;
 
@@ -82,14 +83,14 @@ struct RedirectedActor {
   bool needs_go = false;  // because of its options
 };
 
-// A member that runs an actor instead of this node.
+// The member that runs a RedirectedActor in place of this node.
 struct Substitute {
   HostPort remoting;
   bool is_goaktd = true;
 };
 
-// The decisions that Service needs from a member of a cluster. Implemented by cluster/.
-// Thread-safe.
+// The interface through which remote::Service asks the cluster layer to decide about requests that
+// start or move actors. The folder cluster/ implements it. Thread-safe.
 class PlacementHandler {
  public:
   PlacementHandler() = default;

@@ -11,7 +11,7 @@ enum class Protocol : std::uint8_t {
   duplex,
 };
 
-// Which protocol is used with which peer.
+// The options that choose between the duplex and the legacy protocol for each peer.
 struct ProtocolOptions {
   Protocol protocol = Protocol::automatic;
   // Otherwise, only peers that identify themselves as goaktd count as speaking duplex.

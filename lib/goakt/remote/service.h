@@ -27,8 +27,9 @@ namespace goakt::remote {
 class HandlerContext;
 class PlacementHandler;
 
-// A handled request of a peer to spawn, stop, restart or reinstate an actor, or to start those of a
-// node that has left, also if it failed. The views are valid during the call.
+// An audit record of a peer's request to spawn, stop, restart, reinstate, move or relocate actors.
+// Failed requests are recorded too. The string views are valid only during the callback that gets
+// the record.
 struct ChangeRecord {
   net::Endpoint peer;
   std::string_view action;  // "spawn", "stop", "restart", "reinstate", "relocate" or "move"
@@ -101,9 +102,9 @@ struct ServiceOptions {
   std::size_t max_pool_bytes = Quota::kRequestBytes;
 };
 
-// Handles the requests of other nodes about the actors of a system. Requests must name the system's
-// host and port. The system must outlive the service and its sessions. Thread-safe, except for
-// handlers().
+// Handles the requests of other nodes that concern the actors of one system, such as tells, asks
+// and spawns. It accepts only requests that are addressed to the system's host and port. The system
+// must outlive the service and its connections. Thread-safe, except for handlers().
 class GOAKT_INTERNAL_API Service {
  public:
   Service(ActorSystem& system, ServiceOptions options = {});

@@ -23,7 +23,8 @@ struct SocketDialerOptions {
   std::shared_ptr<net::TlsContext> tls = nullptr;  // null: no encryption
 };
 
-// Connects by TCP. Each connection gets a new loop of the group, which must outlive the dialer.
+// A Dialer that connects by TCP. Each connection gets a new event loop from the given LoopGroup,
+// which must outlive the dialer.
 class GOAKT_INTERNAL_API SocketDialer final : public Dialer {
  public:
   SocketDialer(const net::LoopGroup& loops, SocketDialerOptions options);

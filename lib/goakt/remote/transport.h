@@ -14,10 +14,11 @@
 
 namespace goakt::remote {
 
-// A byte stream to a peer, as remoting uses it: a socket in a node, a queue of bytes in tests.
+// The interface of a byte stream to a peer, as remoting uses it. A node implements it with a
+// socket, and tests with a queue of bytes.
 //
-// Call all methods except post() on the transport's thread. That of a socket is the thread that is
-// running its loop, which may be another one in each turn.
+// Call all methods except post() on the transport's thread. For a socket, that means within a
+// callback of its event loop.
 class Transport {
  public:
   Transport() = default;

@@ -21,7 +21,8 @@ namespace goakt {
 
 namespace internal {
 
-// The weight of an element in a batch that is limited by their number.
+// The weight function for batches that are limited by their number of elements: every element
+// weighs 1.
 struct WeighsOne {
   std::size_t operator()(const auto&) const { return 1; }
 };

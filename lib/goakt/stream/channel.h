@@ -24,7 +24,7 @@ namespace goakt {
 
 namespace internal {
 
-// What the handles of a channel share, without the elements.
+// The state that all handles of a Channel share. A subclass for the element type adds the elements.
 struct GOAKT_API ChannelState {
   enum class Admission : std::uint8_t { append, drop_new, drop_old, wait };
 
@@ -222,8 +222,8 @@ class Channel : public ChannelBase {
 
 namespace internal {
 
-// The channels of one writer. Destroying this closes them with request_canceled, so that the
-// readers of a writer that is cancelled, or has never started, do not wait for ever.
+// The channels into which one coroutine writes. The destructor closes them with request_canceled,
+// so that their readers do not wait for ever if the coroutine is cancelled or never starts.
 struct GOAKT_API Inlets {
   Inlets() = default;
   Inlets(const Inlets&) = delete;

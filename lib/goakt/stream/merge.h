@@ -23,7 +23,7 @@ Selector selector_of(Stream<T>&... inputs) {
   return selector;
 }
 
-// Collects one element of each input, until they make a tuple.
+// Collects one element from each input of a zip, until the tuple is complete.
 template <class... T>
 class PartialTuple {
  public:

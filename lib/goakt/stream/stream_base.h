@@ -43,7 +43,8 @@ class Selector;
 struct GOAKT_API StreamFrame : PooledFrame {
   enum class State : std::uint8_t { idle, running, yielded, ended };
 
-  // Suspends the coroutine, and continues whatever has waited for it.
+  // The awaiter of `co_yield`. It suspends the stream's coroutine, and resumes the reader if that
+  // is waiting.
   struct HandOver {
     StreamFrame* frame;
 

@@ -12,8 +12,9 @@
 
 namespace goakt::storage {
 
-// The store lease as PostgreSQL keeps it, for the memory engine and for simulations. A copy serves
-// as a backup or as a standby that lags. Each `now` is the server's time. Not thread-safe.
+// An in-memory fake of the store lease that PostgreSQL keeps, for tests and simulations. A
+// simulation copies this object to model a backup or a lagging replica of the database. Each
+// parameter `now` is the time of the database server. Not thread-safe.
 class MemoryLease {
  public:
   // See LeaseConnection::exchange.

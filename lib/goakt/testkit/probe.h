@@ -64,8 +64,8 @@ class Received {
   HeldMessage held_;
 };
 
-// A value that a message should equal. Values convert to it: expect_in_any_order({Ping{1},
-// Pong{}}).
+// An expected message in an assertion of a TestProbe. Any message value converts to it implicitly,
+// as in expect_in_any_order({Ping{1}, Pong{}}).
 class ExpectedMessage {
  public:
   // Keeps the value. M needs an operator==, unless it is a protobuf message.

@@ -25,7 +25,7 @@ namespace internal {
 class DurableActor;
 struct FollowedType;
 
-// What the runtime knows about a durable class.
+// What the runtime must know about a class of durable grains, in type-erased form.
 struct DurableKind {
   std::string_view name;
   Reads reads;

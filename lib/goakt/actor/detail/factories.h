@@ -116,7 +116,8 @@ ActorFactoryPtr make_factory(const Args&... args) {
   }
 }
 
-// Describes one actor to be spawned: all that the runtime needs besides its name and options.
+// Describes an actor that is about to be spawned: its object, its handlers and its class. The name
+// and the options are passed separately.
 struct ActorSpec {
   std::unique_ptr<Actor> object;
   const Behaviour* behaviour;

@@ -78,8 +78,9 @@ Result<std::shared_ptr<Extension>> as_extension(std::shared_ptr<A> made) {
 
 #undef GOAKT_CHECK_HOOK
 
-// Detects whether a settings struct declares a member `check`. In a class that derives from both
-// structs, the name is ambiguous if the settings declare it, whatever its signature.
+// A helper that detects whether a settings struct has a member named `check`, whatever its
+// signature. A test class derives from both this struct and the settings struct, and the name
+// `check` is ambiguous in it exactly if the settings struct has such a member.
 struct DefaultCheck {
   void check();
 };

@@ -13,8 +13,9 @@
 
 namespace goakt {
 
-// Describes the message that causes the activation of a grain. A node uses it to decide whether it
-// may run the grain (grain_admission.h). Plain value.
+// Describes the message that causes the activation of a grain. A node uses this to decide whether
+// it can run the grain, for example whether it knows the type of the message (grain_admission.h).
+// Plain value.
 struct ActivationCause {
   // The Message::type_name() of the first message that waits. Empty if that needs no handler.
   std::string message_type = {};

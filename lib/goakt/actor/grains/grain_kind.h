@@ -16,8 +16,9 @@ namespace goakt::internal {
 class IndexSet;
 struct KindInfo;
 
-// A registered kind of grain. Its options are kept here and not in each cell, so that a grain is no
-// larger than a plain actor. Constant but for its mutable members; exists as long as its system.
+// A registered kind of grain. The options are kept here, and not in each grain, so that a grain
+// needs no more memory than a plain actor. The object exists as long as its actor system, and only
+// its members that are marked `mutable` change.
 struct GrainKind {
   GrainFactory factory;  // with the kind in lower case, and with a supervisor
   // Those of the options that a cell must have itself.

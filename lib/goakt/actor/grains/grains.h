@@ -25,10 +25,11 @@ namespace goakt::internal {
 
 // Routes messages to grains, and activates grains on demand (docs/design/024-grains.md).
 //
-// An active grain is an ordinary actor, and senders deliver to it as to any other. A message for a
-// grain that is not active here waits in a queue of its id until the GrainDirectory has found the
-// grain or activated it. So do the messages that a grain leaves behind. Invariant: the queue of a
-// grain that accepts messages is empty, so that none is overtaken. Thread-safe.
+// An active grain is an ordinary actor, and senders deliver to its mailbox directly. A message for
+// a grain that is not active on this node waits in a queue for that grain's id, until the
+// GrainDirectory has located or activated the grain. Messages that are still in the mailbox when a
+// grain is deactivated go to the same queue. Invariant: while a grain accepts messages, its queue
+// is empty, so no message is overtaken. Thread-safe.
 class Grains final : public GrainHooks {
  public:
   explicit Grains(System& system) : system_(system) {}

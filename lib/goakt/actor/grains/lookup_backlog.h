@@ -11,8 +11,9 @@
 
 namespace goakt::internal {
 
-// Limits the lookups and activations that are in flight for one kind of grain. Each kind has its
-// own, so that a flood of new names does not delay the other kinds. Thread-safe.
+// Limits the number of lookups and activations that are in flight for one kind of grain, and queues
+// the others. Each kind has its own instance, so that a flood of new names of one kind does not
+// delay the other kinds. Thread-safe.
 class LookupBacklog {
  public:
   // Returns true if the lookup may begin. Otherwise finish() returns the grain later.

@@ -126,7 +126,8 @@ struct SlowHandler {
 // Returns those of all stalled workers, and then at most 100 that wait. Needs no worker.
 GOAKT_INTERNAL_API std::vector<SlowHandler> slow_handlers(const ActorSystem& system);
 
-// The last measurement for SystemOptions::memory. The sizes are zero if there has been none.
+// The latest measurement of the process's memory, and the limit that follows from
+// SystemOptions::memory. The sizes are zero before the first measurement.
 struct MemoryStatus {
   std::uint64_t limit = 0;
   std::uint64_t in_use = 0;
@@ -135,8 +136,8 @@ struct MemoryStatus {
 
 GOAKT_INTERNAL_API MemoryStatus inspect_memory(const ActorSystem& system);
 
-// Number of dead letters since the start for one cause: "dead", "unhandled", ..., or "refused" if a
-// handler has rejected the message.
+// The number of dead letters with one cause, since the system has started. The cause is a word such
+// as "dead", "unhandled", or "refused" if a handler has rejected the message.
 struct DeadLetterCount {
   std::string_view cause;
   std::uint64_t count = 0;

@@ -10,7 +10,8 @@ namespace goakt {
 struct Blame;
 struct Envelope;
 
-// The actor whose code a thread is running. The members are valid until that code returns.
+// Identifies the actor whose code a thread is currently running. The string views are valid until
+// that code returns.
 struct RunningActor {
   std::string_view name;
   // Empty for a top-level actor.

@@ -23,7 +23,7 @@ class Grains;
 struct TappedTable;
 }  // namespace internal
 
-// One message that an actor has handled while it was tapped.
+// The record of one message that an actor has handled while a Tap was attached to it.
 struct TappedMessage {
   WallTime time;
   std::string type;
@@ -35,12 +35,12 @@ struct TappedMessage {
   Message body;  // a copy, if Options::bodies is set and the type can be copied
 };
 
-// Records the messages that one actor handles while this object exists. Other actors pay nothing
-// for it, nor does this one afterwards: in the actor's own turn, its table of handlers is replaced
-// by one whose handlers record the message and call the original ones.
+// Records the messages that one actor handles, for as long as this object exists. It temporarily
+// replaces the actor's table of handlers with one that records each message and then calls the
+// original handler. Actors without a Tap therefore pay nothing for this feature.
 //
-// At most Options::kept messages are kept; older ones are dropped and counted. Messages that the
-// actor handles with another behaviour (ctx.become) are not recorded. Thread-safe.
+// At most Options::kept messages are kept; older ones are dropped and counted. Messages are not
+// recorded while the actor has switched to another behaviour with ctx.become. Thread-safe.
 class GOAKT_INTERNAL_API Tap {
  public:
   struct Options {

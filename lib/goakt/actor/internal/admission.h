@@ -20,11 +20,12 @@
 // messages that were accepted earlier, such as those of a stash, and no sender gets a place then.
 namespace goakt::internal {
 
-// Counts the free places of a bounded mailbox. A sender takes a place before it adds a message; the
-// runner, the thread that runs the actor's turn, frees it when it takes the message out. PostStart
-// and stashed messages occupy no place.
+// Counts the free places of a bounded mailbox. A sender takes a place before it adds a message, and
+// the thread that runs the actor frees the place when it takes the message out. PostStart and
+// stashed messages occupy no place.
 //
-// Ownership is shared, because a sender that waits for a place may outlive the actor.
+// The actor and its senders share the ownership of this object, because a sender that waits for a
+// place may outlive the actor.
 struct Admission {
   Admission(std::size_t places, Overflow policy)
       : capacity(static_cast<std::int64_t>(places)), overflow(policy), room(capacity) {}

@@ -37,8 +37,9 @@ Result<ReplySlot*> open_blocking_ask(System& system, Envelope& message,
 Error report_ask_timeout(System& system, RefView to, std::string_view type,
                          std::chrono::nanoseconds timeout);
 
-// The target of an ask that an actor awaits while it handles no other messages, for the detection
-// of deadlocks. Both members are null if the actor waits for something other than an ask.
+// The receiver of the ask for which a blocked actor is waiting. Deadlock detection follows these
+// links from actor to actor. Both members are null if the actor waits for something other than an
+// ask.
 struct Awaited {
   const Cell* actor = nullptr;
   // A grain that was not active on this node. It is looked up when a cycle is searched for.

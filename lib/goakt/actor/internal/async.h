@@ -23,7 +23,8 @@ namespace goakt::internal {
 
 struct StreamCounters;
 
-// A running coroutine handler. Only the thread that runs its actor's turn may use it.
+// The state of a coroutine handler that has not finished yet. Only the thread that is running its
+// actor may use it.
 struct AsyncReceive {
   explicit AsyncReceive(ReceiveContext&& kept) : ctx(std::move(kept)) {}
 
@@ -79,8 +80,9 @@ void cancel_async(Cell& cell);
 // no turns, so the spawning thread waits for each reply itself.
 void run_async_here(Cell& cell);
 
-// One reentrant request (request.h). Reference-counted: the actor owns it while it is open, as do
-// the handles of the user. Only the actor's turn may use the members other than the count.
+// The state of one ask that an actor has made with ReceiveContext::request. It is
+// reference-counted: the actor holds a reference until the ask ends, and so does each RequestCall.
+// Apart from the count, only the thread that is running the actor may use its members.
 struct RequestRecord {
   static void* operator new(std::size_t size) { return pool::allocate_block(size); }
 

@@ -18,8 +18,9 @@ class System;
 // The outcome of a stop, a restart or another change of an actor. Null if nothing waits for it.
 using CompletionPtr = std::shared_ptr<Completion<>>;
 
-// Owns a completion while it travels in a control task. If the task is dropped because its actor is
-// gone, the destructor finishes the completion: with `when_gone`, or successfully without one.
+// Owns a Completion while it is on its way to an actor inside a control message. If the message is
+// dropped because the actor is gone, the destructor finishes the completion, so that nobody waits
+// for ever. The result is then the error `when_gone`, or success if that is not set.
 class Waiter {
  public:
   explicit Waiter(CompletionPtr completion, std::optional<ErrorCode> when_gone = {})

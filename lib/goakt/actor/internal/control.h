@@ -26,7 +26,7 @@ void close_control(Cell& cell);
 // Destroys an envelope of the control queue without running it.
 void drop_control(Envelope* envelope);
 
-// A control message that carries a function into an actor's turn.
+// A control message that makes an actor run a function, in place of a handler.
 template <class F>
 struct ControlTask {
   F function;

@@ -15,8 +15,8 @@ namespace goakt::internal {
 class System;
 
 // Stops actors if a node has too many of them, and deactivates grains if its memory is short
-// (passivation.h, docs/design/041-memory-and-stalls.md). Its rounds run on a thread of their own,
-// because they read all actors. Thread-safe.
+// (passivation.h, docs/design/041-memory-and-stalls.md). It runs on a thread of its own, because
+// each round scans all actors. Thread-safe.
 class Evictor {
  public:
   explicit Evictor(System& system) : system_(system) {}

@@ -45,8 +45,8 @@ namespace goakt::internal {
 struct AsyncReceive;
 struct RequestRecord;
 
-// The retry state of pre_start during a restart or an activation. The tries are grouped in rounds,
-// each of which has the same number of tries as in GoAkt.
+// Counts the attempts to run pre_start while an actor restarts or a grain is activated. As in
+// GoAkt, the attempts are grouped in rounds, with a delay between the rounds.
 struct StartTries {
   unsigned rounds = 1;
   Duration round_delay{};
@@ -60,10 +60,11 @@ struct StartTries {
   bool has_met_outage = false;  // since the last check of the activation timeout
 };
 
-// The part of an actor's state that most actors do not need. Created by the spawn or on first use;
-// owned by the cell. Only the thread that runs the actor's turn may use it, except where a member
-// says otherwise. When the actor has stopped it is emptied but stays readable until the cell is
-// reused, because other threads may still hold a reference.
+// The part of the runtime's state for an actor that most actors do not need. The actor's Cell owns
+// it, and it is created by the spawn or on first use. Only the thread that is running the actor may
+// use it, except where a member says otherwise. When the actor stops, this object is emptied but
+// not destroyed, because other threads may still refer to it. It is destroyed when the cell is
+// reused.
 struct CellExtension {
   // Set by the spawn and constant afterwards. Any thread may read them.
   std::shared_ptr<const Supervisor> supervisor;

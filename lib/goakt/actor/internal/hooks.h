@@ -337,7 +337,8 @@ class QuarantineHooks {
   virtual std::function<void()> blame_on_caller(std::function<void()> task) const = 0;
 };
 
-// The features of one actor system: System::hooks. Constant after its creation.
+// The implementations of the hook interfaces above, through which the core of one actor system
+// reaches its features. It is stored in System::hooks, and does not change after its creation.
 struct Hooks {
   std::unique_ptr<RemoteHooks> remote;
   std::unique_ptr<NameHooks> names;  // null without a cluster

@@ -11,10 +11,11 @@
 
 namespace goakt::internal {
 
-// Finds the coroutine handlers that hold back the messages of their actor for longer than
-// SystemOptions::wait_warning. An actor is reviewed periodically, in its own turn, from the first
-// time that one of its handlers waits until a review finds none that does. So a wait costs no timer
-// and no look at the clock, and actors that do not wait cost nothing. Thread-safe.
+// Detects coroutine handlers that wait for longer than SystemOptions::wait_warning, and so block
+// the other messages of their actor. When a handler first waits, its actor is registered for a
+// periodic check. The check runs in the actor's own turn, and unregisters the actor once none of
+// its handlers is waiting. An individual wait thus needs no timer and does not read the clock, and
+// actors that never wait cost nothing. Thread-safe.
 class LongWaits {
  public:
   struct Wait {

@@ -27,8 +27,8 @@ class FifoQueue final : public MailboxQueue {
   EnvelopeList messages_;
 };
 
-// Takes one message per sender in turn and keeps the order of each sender. A sender uses memory
-// only while it has messages in the queue.
+// The queue of a fair mailbox. It serves the senders round robin, one message each, and keeps the
+// order of each sender's messages. A sender uses memory only while it has messages in the queue.
 class FairQueue final : public MailboxQueue {
  public:
   ~FairQueue() override;
@@ -49,9 +49,9 @@ class FairQueue final : public MailboxQueue {
   std::size_t size_ = 0;
 };
 
-// Orders messages by a function of the user, and those of equal priority by arrival: a heap with
-// four children per node. Consecutive messages of equal priority share one entry, so that adding
-// them does not touch the heap.
+// The queue of a priority mailbox. It orders messages by the user's comparison function, and
+// messages of equal priority by their arrival. It is a heap with four children per node.
+// Consecutive messages of equal priority share one entry, so adding them does not touch the heap.
 class HeapQueue final : public MailboxQueue {
  public:
   explicit HeapQueue(Mailbox::Before before) : before_(std::move(before)) {}

@@ -17,7 +17,8 @@
 // later tells: the grain replies to WatchGrain, and the sender of that reply is the handle.
 namespace goakt::internal {
 
-// The names and grains that one actor watches: CellExtension::named_watches.
+// The death watches that one actor holds on actor names and grain ids, as opposed to handles. It is
+// stored in CellExtension::named_watches.
 class NamedWatches {
  public:
   // Begin and end the watch of an address in any form. Both are idempotent.

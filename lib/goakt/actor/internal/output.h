@@ -17,14 +17,15 @@
 // grain is, because its lookup may activate the grain.
 namespace goakt::internal {
 
-// A reply that a handler has produced for an ask. The result of a tell with an idempotency key is a
-// Reply too, but it is only stored and not sent.
+// The reply that a handler has produced for an ask. A tell with an idempotency key also produces a
+// Reply, which is stored for retries but not sent.
 struct Reply {
   std::uint64_t origin;
   Result<Message> result;
 };
 
-// A message for a handle, a name or a grain. If it is discarded, its ask fails.
+// A message that a handler has sent, together with its receiver. If the message is an ask and is
+// discarded, the ask fails.
 struct Outgoing {
   Ref to;
   Message message;
@@ -39,16 +40,18 @@ struct Dispatch {
 // Output that is no message, such as the start of a task.
 using Action = std::function<void()>;
 
-// Notifies the Gate of a side effect that cannot be held until the commit, such as a spawn. After
-// such an effect, a failure can no longer be reported to the caller as "not applied".
+// Tells a Gate that a handler has caused a side effect that cannot be delayed until the commit,
+// such as a spawn. If the transaction then fails, its caller can no longer be told that the message
+// had no effect.
 struct Immediate {
   void operator()() const {}
 };
 
 using Output = std::variant<Reply, Outgoing, Dispatch, Action, Immediate>;
 
-// Intercepts the messages and replies that a handler sends, so that they can wait for a commit. It
-// takes the output of the calling thread while ThreadState::gate points to it.
+// An interface that intercepts the messages and replies that a handler sends, so that a durable
+// grain can hold them back until its transaction has committed. A gate receives the output of a
+// thread while that thread's ThreadState::gate points to it.
 class Gate {
  public:
   virtual void hold(Output output) = 0;
@@ -83,7 +86,8 @@ void emit(Effect effect) {
   emit(effect, [&] { return Output(std::move(effect)); });
 }
 
-// Sets the gate of the calling thread; null lets all output pass.
+// Installs a Gate for the calling thread, and restores the previous one at the end of the scope.
+// With a null gate, messages are sent at once.
 class GateScope {
  public:
   explicit GateScope(Gate* gate) : outer_(std::exchange(this_thread.gate, gate)) {}

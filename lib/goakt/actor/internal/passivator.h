@@ -17,10 +17,10 @@ namespace goakt::internal {
 // too. Call in the actor's own turn.
 bool has_open_work(const Cell& cell);
 
-// Stops actors that have been idle for their passivation timeout. An actor costs 24 bytes here and
-// no work per message: its deadline is not moved when it is active. Only when the deadline has
-// passed, the passivator reads the time of the last activity from the cell and sets the next
-// deadline. Thread-safe.
+// Stops actors that have been idle for their passivation timeout. It keeps a deadline for each
+// actor, but does not update it for each message. When the deadline passes, it reads the time of
+// the actor's last activity, and either stops the actor or sets a new deadline. An actor thus costs
+// 24 bytes and no work per message. Thread-safe.
 class Passivator {
  public:
   explicit Passivator(System& system);

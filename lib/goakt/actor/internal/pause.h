@@ -11,11 +11,12 @@
 
 namespace goakt::internal {
 
-// The time from which the user actors of a node handle no messages, because other nodes may then
-// take over their names (docs/design/029-threads-of-the-cluster.md).
+// The deadline after which the user actors of a node must handle no messages, because the node's
+// lease may have expired and other nodes may take over those actors
+// (docs/design/029-threads-of-the-cluster.md).
 //
-// Each turn compares that time with the clock. The pause therefore begins even if the thread that
-// renews the lease is stuck, or if the whole process was frozen. Thread-safe.
+// Each turn of an actor compares the deadline with the clock. The pause therefore begins even if
+// the thread that renews the lease is stuck, or if the whole process was frozen. Thread-safe.
 class Pause {
  public:
   explicit Pause(const Clock& clock) : clock_(clock) {}

@@ -19,12 +19,12 @@ namespace goakt::internal {
 
 struct Cell;
 
-// The place where the reply to one ask arrives. Slots are reused and their memory is never freed.
-// Each use has its own generation, so a late reply is dropped and cannot reach a later ask. One
-// thread or actor waits; any thread may reply; the first reply wins.
+// The slot into which the reply to one ask is delivered. One thread or actor waits for it, any
+// thread may reply, and the first reply wins. Slots are reused, and their memory is never freed.
+// Each use has a new generation number, so a late reply is dropped and cannot reach a later ask.
 //
-// word: [63] kHasEffect, [62:8] generation, [7:0] state. Its low half is also the futex of a
-// waiting thread.
+// The member `word` has this layout: [63] kHasEffect, [62:8] generation, [7:0] state. A waiting
+// thread uses its low 32 bits as a futex.
 struct alignas(64) ReplySlot {
   enum State : std::uint8_t {
     free,

@@ -19,8 +19,9 @@ namespace goakt::internal {
 
 class System;
 
-// Runs turns, one after the other, on the thread that owns it. The state that a turn needs of its
-// thread is created once, so that a turn of one message costs little more than its handler.
+// Runs actors on the thread that owns this object, one turn after the other. In a turn, an actor
+// handles a batch of its messages. The Runner keeps the context for handlers between turns, so that
+// a turn with one message costs little more than its handler.
 class Runner {
  public:
   explicit Runner(TurnState& state) : state_(state), ctx_(ReceiveAccess::make(Pid())) {}

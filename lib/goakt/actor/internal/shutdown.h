@@ -16,8 +16,8 @@ namespace goakt::internal {
 
 class System;
 
-// The execution of one shutdown hook on its own thread, so that a hook that does not return cannot
-// block the shutdown. Shared by that thread and the one that waits.
+// Runs one shutdown hook on a thread of its own, so that a hook that does not return cannot block
+// the shutdown. That thread and the thread that waits for it share the ownership of this object.
 class HookExecution {
  public:
   HookExecution(std::shared_ptr<ShutdownHook> hook, const System& system);

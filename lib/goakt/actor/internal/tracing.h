@@ -13,7 +13,9 @@ namespace goakt::internal {
 
 struct Cell;
 
-// When a grain was activated. Kept until its first message, in whose trace the activation belongs.
+// The times at which the activation of a grain began and ended. They are kept until the grain
+// handles its first message, so that the activation can be reported as a span in the trace of that
+// message.
 struct ActivationTime {
   WallTime begin;
   WallTime end = {};

@@ -19,8 +19,8 @@ namespace goakt {
 // The header that carries Message::idempotency_key() between nodes.
 inline constexpr std::string_view kIdempotencyKeyHeader = "goaktd-idempotency-key";
 
-// The id of a request to an HTTP port, as in its header X-Request-Id. Each call to a durable grain
-// has one, so it needs no allocation.
+// The id of an HTTP request, as in the header X-Request-Id. Every HTTP call to a durable grain
+// carries one, so the text is stored inline, without an allocation.
 class HttpRequestId {
  public:
   // In bytes. The rest of a longer id is dropped.
@@ -40,8 +40,9 @@ class HttpRequestId {
   std::uint8_t size_ = 0;
 };
 
-// The part of a context that belongs to one message. It stays with the message when that is
-// stashed, forwarded or copied, but is never inherited.
+// The part of a MessageContext that applies to a single message, such as its idempotency key. These
+// attributes stay with the message when it is stashed, forwarded or copied. Unlike the values of
+// the context, they are not inherited by the messages that its handler sends.
 struct MessageAttributes {
   std::string idempotency_key = {};  // set by Message::with_idempotency_key
   Caller caller = {};                // set by an HTTP port, or by Message::with_caller

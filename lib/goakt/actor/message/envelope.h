@@ -250,7 +250,8 @@ class Message {
   Envelope* envelope_ = nullptr;
 };
 
-// The result of with_key() and with_caller(). Typed handles treat it like an M.
+// A Message that still carries the static type M of its value, so that typed handles can check it
+// at compile time. with_key() and with_caller() return it.
 template <class M>
 class Keyed : public Message {
  public:

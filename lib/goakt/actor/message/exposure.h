@@ -20,7 +20,7 @@ namespace goakt {
 
 class Caller;
 
-// The result of messages<M...>().
+// A compile-time list of message types, as goakt::messages<M...>() returns it.
 template <class... M>
 struct MessageList {};
 
@@ -36,7 +36,8 @@ namespace internal {
 // The type of `handles` or `exposes` in a class that does not declare it.
 struct NotDeclared {};
 
-// The members `exposes`, `authorize` and `is_public` of a class, without its static type.
+// The access rules of an actor class for HTTP callers, in type-erased form: the values of its
+// static members `exposes`, `authorize` and `is_public`.
 struct Exposure {
   using Authorize = bool (*)(const Caller&, std::string_view name);
 
@@ -45,7 +46,8 @@ struct Exposure {
   bool is_public = false;
 };
 
-// The class whose `exposes` and `authorize` apply to actors of class A.
+// A type trait that names the class whose access rules (`exposes` and `authorize`) apply to actors
+// of class A. By default that is A itself.
 template <class A>
 struct GuardedAs {
   using Class = A;

@@ -11,8 +11,8 @@
 
 namespace goakt {
 
-// State, a child or queued messages that were lost when an actor moved to another node. Plain
-// value.
+// A record of something that was lost when an actor moved to another node: its state, one of its
+// children, or queued messages. Plain value.
 struct Loss {
   // The values are part of the protocol.
   enum class Kind : std::uint8_t {

@@ -12,7 +12,7 @@
 // What travels with a top-level actor that moves to another node. Plain values.
 namespace goakt {
 
-// An actor below a top-level actor that moves.
+// Describes one descendant of a top-level actor that is moving to another node.
 struct Descendant {
   // The limits of one tree. A node refuses a tree that exceeds them.
   static constexpr std::size_t kMaxCount = 100'000;
@@ -51,7 +51,8 @@ inline bool is_descendant_path(std::string_view path, std::string_view top) {
   return false;
 }
 
-// A tree whose actors have finished their work, and are about to stop for a move.
+// Describes a top-level actor and its descendants that are about to move to another node. They have
+// finished their work, but have not stopped yet.
 struct MovingTree {
   // The top-level actor, and the size of its snapshot.
   std::string name;

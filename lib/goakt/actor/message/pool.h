@@ -37,8 +37,9 @@ inline constexpr bool kBypassPool = true;
 inline constexpr bool kBypassPool = false;
 #endif
 
-// Free blocks of one size. A batch is an array of addresses, not a linked list through the blocks:
-// blocks that were freed on another CPU can then be prefetched before they are needed.
+// One thread's cache of free memory blocks of one size. It holds them in batches, each of which is
+// an array of addresses. Unlike a linked list through the blocks, an array lets the thread prefetch
+// blocks that were freed on another CPU.
 struct Magazine {
   void** blocks = nullptr;  // The current batch.
   std::uint32_t count = 0;

@@ -12,8 +12,8 @@ namespace goakt {
 
 struct MessageContext;
 
-// The place of a span in its trace: the value of the header `traceparent` (W3C Trace Context,
-// section 3.2). A message has it in its context, under that name.
+// Identifies a span and its trace. It is the parsed value of the header `traceparent` (W3C Trace
+// Context, section 3.2), which a message carries in its MessageContext.
 struct GOAKT_API TraceParent {
   // The name of the header, and the key in a MessageContext.
   static constexpr std::string_view kHeader = "traceparent";

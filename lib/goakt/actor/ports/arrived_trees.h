@@ -15,10 +15,11 @@
 
 namespace goakt::internal {
 
-// Holds the descendants of top-level actors that have moved to this node, until they are started
-// again. A descendant that was spawned from outside its parent starts as soon as the parent has
-// started. The others wait until their parent spawns them. Thread-safe, but a function that takes a
-// Cell must be called in the turn of that actor.
+// Keeps the descriptions and snapshots of the descendants of actors that have moved to this node,
+// until those descendants have been started again. If code outside the parent, such as an
+// operator's command, had spawned a descendant, the runtime starts it as soon as its parent has
+// started. Any other descendant waits until its parent spawns it again. Thread-safe, but a function
+// that takes a Cell must be called in the turn of that actor.
 class ArrivedTrees {
  public:
   // Beyond this size of all waiting descendants, those of the oldest trees expire early.
@@ -69,7 +70,7 @@ class ArrivedTrees {
     std::optional<std::vector<Loss>> first_losses = std::vector<Loss>();
   };
 
-  // The id of a tree, and the path of an actor in it.
+  // Locates an actor among the arrived trees: the id of its tree, and its path within that tree.
   struct Place {
     std::uint64_t tree = 0;
     std::string path;

@@ -7,9 +7,10 @@
 
 namespace goakt {
 
-// A cancellation flag that a group of asks (RemoteAccess::ask) shares. Their timeouts no longer
-// fire once the system stops, so closing the group makes them fail instead. The group keeps no list
-// of its asks, so joining it takes no lock. It must outlive its asks. Thread-safe.
+// A cancellation flag that a group of asks shares; see RemoteAccess::ask. Once the actor system
+// stops, timeouts no longer fire, so open asks would wait for ever. Closing the group makes them
+// fail instead. The group keeps no list of its asks, so an ask joins it without a lock. It must
+// outlive its asks. Thread-safe.
 class GOAKT_INTERNAL_API AskGroup {
  public:
   explicit AskGroup(ErrorCode why_closed) : why_closed_(why_closed) {}

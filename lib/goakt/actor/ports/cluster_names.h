@@ -10,9 +10,10 @@ namespace goakt::internal {
 
 class System;
 
-// Keeps the names of the top-level actors of a system in the Directory of its cluster, and finds
-// actors there. An actor of this node is found without the Directory, unless messages to its name
-// may still be on their way.
+// Registers the names of a system's top-level actors in the cluster's Directory, and resolves names
+// through it. A name whose actor runs on this node is resolved without the Directory. The exception
+// is a name for which earlier messages may still be on their way, because the shortcut could
+// overtake them.
 class ClusterNames final : public NameHooks {
  public:
   ClusterNames(System& system, Directory& directory) : system_(system), directory_(directory) {}

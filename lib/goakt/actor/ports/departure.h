@@ -50,8 +50,8 @@ inline std::shared_ptr<Departure> take_departure(Cell& cell) {
   return std::static_pointer_cast<Departure>(std::exchange(extension_of(cell).departure, nullptr));
 }
 
-// Implements MoveHooks for one actor system. It owns the forwarders of the actors that have moved
-// away, and the trees of the actors that have arrived from other nodes.
+// Implements MoveHooks for one actor system. It owns the Forwarders, which pass on messages for
+// actors that have moved away, and the ArrivedTrees of actors that have moved here.
 class Moves final : public MoveHooks {
  public:
   explicit Moves(System& system) : forwarders(system), arrived(system, has_trees_) {}

@@ -18,9 +18,10 @@ namespace goakt {
 
 class RemoteRoute;
 
-// The interface to the cluster's actor registry. It records which node owns the name of each
-// top-level actor, and which node sends each run of a shared schedule. The names of children are
-// local to their parents and are not registered. Implemented by cluster/.
+// The interface to the cluster's actor registry, which records the node that owns the name of each
+// top-level actor. The names of children are local to their parents, and are not registered. Nodes
+// also use the registry to agree on which of them sends each run of a schedule that they share. The
+// folder cluster/ implements it.
 //
 // No call blocks. Each calls its `done` exactly once, on any thread, possibly before it returns.
 // Thread-safe.
@@ -100,8 +101,8 @@ class Directory {
     return nullptr;
   }
 
-  // Identifies one run of a schedule that several nodes may have set, and of which only one may
-  // send the message.
+  // Identifies one run of a shared schedule. Several nodes may have set the schedule, but only one
+  // of them may send the message of each run.
   struct Run {
     std::string reference;  // of the schedule
     std::chrono::sys_seconds time = {};

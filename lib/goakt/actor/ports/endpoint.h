@@ -19,8 +19,9 @@ namespace goakt::internal {
 
 struct ActorSpec;
 
-// The part of an actor with SpawnOptions::delivery that outlasts its restarts. The core calls it in
-// the actor's turn.
+// The interface through which the core reaches the producer's or consumer's endpoint of an actor
+// that uses reliable delivery (SpawnOptions::delivery). The endpoint survives restarts of the
+// actor. The core calls it in the actor's turn.
 class FlowEndpoint {
  public:
   enum class Phase : std::uint8_t {

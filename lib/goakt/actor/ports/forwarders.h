@@ -20,10 +20,10 @@
 
 namespace goakt::internal {
 
-// The cells of actors that have moved to other nodes (kMoved). Such a cell is neither in the tree
-// nor in the table of names, but keeps its mailbox and sends on each message. So the handles and
-// the address of the actor stay valid, and messages keep their order. Its turns run in
-// ThreadPool::delivery. Thread-safe.
+// Manages the forwarders of a node. When an actor moves to another node, its Cell stays behind as a
+// forwarder: it no longer appears in the actor tree or under its name, but it keeps its mailbox,
+// and passes each message on to the new node. Existing handles and the old address therefore stay
+// valid, and messages keep their order. Forwarders run in ThreadPool::delivery. Thread-safe.
 class Forwarders {
  public:
   // Beyond this number the oldest forwarder stops.

@@ -19,13 +19,13 @@
 
 namespace goakt {
 
-// The handles of remote actors, one per key.
+// A cache of handles to remote actors, with one handle for each key, such as an address.
 //
-// Handles have no reference counts, so the table cannot know which of them are still held. Above
-// its capacity, it evicts those that are unused and not pinned (RemoteHandles::pin), with the
-// second-chance algorithm. An evicted handle behaves like that of an actor that has stopped, and
-// its key gets a new handle. Handles outlive the table. Thread-safe; the users of different keys
-// rarely share a lock.
+// Handles have no reference counts, so the table cannot know which of them are still in use. Above
+// its capacity, it evicts handles that have not been used recently, with the second-chance
+// algorithm, unless RemoteHandles::pin has pinned them. An evicted handle behaves as if its actor
+// had stopped, and the next lookup of its key creates a new handle. Handles may outlive the table.
+// Thread-safe; the table is sharded, so different keys rarely share a lock.
 class GOAKT_INTERNAL_API HandleTable {
  public:
   // A handle stays valid for at least this time after its last use, so that a flood of other keys

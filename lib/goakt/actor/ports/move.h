@@ -58,8 +58,8 @@ struct Arrival {
   std::shared_ptr<std::vector<Loss>> losses = {};
 };
 
-// The callbacks with which begin_move() moves the descendants of an actor. They run in the turns of
-// the actors of that tree.
+// The callbacks that begin_move() calls while it moves an actor together with its descendants. Each
+// runs in the turn of one of those actors.
 struct TreeMove {
   using EncodeOptions = std::function<Result<std::string>(const SpawnOptions&)>;
 

@@ -129,9 +129,9 @@ struct ClusterPorts {
   std::shared_ptr<polling::Poller> poller = {};
 };
 
-// Connects an actor system with remoting and the cluster: it sends, forwards and rejects messages
-// on behalf of other nodes. Thread-safe and cheap to copy. It must not be used after the system has
-// been destroyed. As with ActorSystem, the members that concern topics are defined in their folder.
+// The interface through which remoting and the cluster use an actor system: it sends, forwards and
+// rejects messages on behalf of other nodes. Thread-safe and cheap to copy. It must not be used
+// after the system has been destroyed. Its methods for topics are defined in the folder topics/.
 class GOAKT_INTERNAL_API RemoteAccess {
  public:
   // As ActorSystem::create, for a member of a cluster.

@@ -51,7 +51,8 @@ class RemoteWatches {
   void keep_probing(System& system, const Pid& watcher);
 
  private:
-  // The number of watchers on one node by actor, and their sum.
+  // Counts the death watches that one other node holds on actors of this node, for each watched
+  // actor and in total.
   struct NodeWatchers {
     std::unordered_map<Pid, std::size_t> by_actor;
     std::size_t sum = 0;

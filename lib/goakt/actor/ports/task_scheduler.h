@@ -17,9 +17,9 @@ namespace internal {
 class System;
 }
 
-// Runs functions on the timers and thread pools of an actor system, so that remoting and the
-// cluster need none of their own, and follow the virtual time of a seeded system. Thread-safe and
-// cheap to copy. It must not be used after the system has been destroyed.
+// Runs functions on the timers and thread pools of an actor system. Remoting and the cluster use it
+// instead of threads of their own, so in a deterministic test they follow the system's virtual
+// time. Thread-safe and cheap to copy. It must not be used after the system has been destroyed.
 class GOAKT_INTERNAL_API TaskScheduler {
  public:
   explicit TaskScheduler(ActorSystem& system);

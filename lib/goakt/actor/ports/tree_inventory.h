@@ -8,7 +8,7 @@
 
 namespace goakt {
 
-// What is known about an actor of a tree before the tree moves. Plain value.
+// Describes one actor of a tree, for planning the move of that tree to another node. Plain value.
 struct TreeMember {
   // Begins with the name of the actor at which the inventory begins, as in "orders/inventory".
   std::string path;

@@ -10,9 +10,10 @@
 
 namespace goakt::internal {
 
-// One pass over the descendants of an actor that is about to move. Each of them handles the
-// messages that it has, and then the pass continues with its children, so that it also covers what
-// parents send to their children meanwhile. Nothing is stopped. Use it in the turn of that actor.
+// One top-down pass over the descendants of an actor that is about to move, which lets them empty
+// their mailboxes. Each descendant first handles the messages that it has, and only then does the
+// pass continue with its children. The pass therefore also covers the messages that parents send to
+// their children meanwhile. It stops no actor. Use it in the turn of the actor that moves.
 class TreeWalk {
  public:
   enum class Mode : std::uint8_t {

@@ -8,8 +8,10 @@
 
 namespace goakt {
 
-// Marks a thread that runs code of a top-level actor outside its turns, such as its constructor or
-// an offloaded task, so that a crash can be attributed to the actor. The texts must outlive it.
+// A scope that marks the calling thread as running code on behalf of a top-level actor, although
+// outside that actor's turns, as in its constructor or in an offloaded task. If the process
+// crashes, the crash can then be attributed to the actor. The name and the kind that are passed to
+// the constructor must outlive this object.
 class GOAKT_INTERNAL_API Construction {
  public:
   Construction(std::string_view its_name, std::string_view its_kind);

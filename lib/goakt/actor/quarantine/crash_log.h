@@ -65,9 +65,9 @@ struct ActorFilter {
   std::size_t bit_of(std::string_view actor) const { return stable_hash(actor) % bits.size(); }
 };
 
-// The entry of one process in the crash log. The process records a crash just before it dies.
-// Because SIGKILL leaves no time for that, it also records risky work in advance, and withdraws
-// that record if it survives.
+// The entry of one process in the CrashLog. A process records a crash here just before it dies.
+// SIGKILL leaves no time for that, so a process also records risky work before it begins it, and
+// withdraws that record if it survives.
 struct CrashNote {
   NodeProcess process;
   // Counts its changes, and `time` is that of the last one.

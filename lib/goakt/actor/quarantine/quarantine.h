@@ -20,15 +20,16 @@ namespace goakt {
 
 class ActorSystem;
 
-// Keeps actors and messages that have crashed a process from running again, according to the node's
-// crash log. The runtime asks it before it runs the code of an actor; the node stores the log and
-// shares it (node/crash_log_store.h). Thread-safe, and no function blocks.
+// Keeps actors and messages that have crashed a process from running again, based on the node's
+// CrashLog. The runtime consults this class before it runs an actor. CrashLogStore
+// (node/crash_log_store.h) persists the log and shares it with other nodes. Thread-safe, and no
+// function blocks.
 class GOAKT_INTERNAL_API Quarantine {
  public:
   using Done = std::function<void()>;
 
-  // Work that may end the process without a signal that it can handle, and is therefore recorded in
-  // the crash log in advance. The members are those of CrashNote.
+  // Risky work that is recorded in the crash log before it begins, because it might get the process
+  // killed by a signal that cannot be handled. CrashNote describes the members.
   struct Attempt {
     std::optional<Blame> blame = {};
     ActorFilter resumed = {};

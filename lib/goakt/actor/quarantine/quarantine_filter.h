@@ -14,7 +14,8 @@ namespace goakt::internal {
 
 class System;
 
-// Applies the verdicts of the Quarantine to the actors of a system.
+// Connects the Quarantine to the runtime, which thereby refuses to start banned actors and to
+// deliver banned messages.
 class QuarantineFilter final : public QuarantineHooks {
  public:
   explicit QuarantineFilter(System& system);

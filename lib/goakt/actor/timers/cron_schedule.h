@@ -8,11 +8,11 @@
 
 namespace goakt::internal {
 
-// The times of a cron expression, on a wall clock that may be changed while the schedule exists.
+// Computes the next run of a cron expression, and copes with changes of the wall clock.
 //
-// After a jump ahead, times that were skipped cause one run. After the clock has been set back, the
-// schedule continues at its next time, but not before half an interval has passed since its last
-// run: a daily job does not run twice on one day. Not thread-safe.
+// If the clock jumps ahead, all the skipped times together cause one run. If the clock is set back,
+// the schedule continues at its next time, but not before half an interval has passed since its
+// last run, so that a daily job does not run twice on one day. Not thread-safe.
 class CronSchedule {
  public:
   // Error: trigger_expired if no time is left.

@@ -33,7 +33,8 @@ namespace goakt::internal {
 class System;
 
 // Sends messages later: once, at an interval, or at the times of a cron expression. Each schedule
-// has one timer and ends with its target if that is a handle. Thread-safe.
+// uses one timer. If the receiver was given as a handle, the schedule ends when that actor stops.
+// Thread-safe.
 class Scheduler final : public ScheduleHooks {
  public:
   // `directory` is null without a cluster.

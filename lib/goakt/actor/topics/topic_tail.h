@@ -17,9 +17,9 @@ namespace internal {
 struct TopicRecord;
 }
 
-// Records the messages that are published to a topic while this object exists. For tools: it counts
-// as a subscriber, but not as a user's actor. At most 1,024 messages are kept; older ones are
-// dropped and counted. Thread-safe.
+// Records the messages that are published to a topic, for as long as this object exists. It is
+// meant for diagnostic tools, and counts as a subscriber of the topic, but not as a user actor. At
+// most 1,024 messages are kept; older ones are dropped and counted. Thread-safe.
 class GOAKT_INTERNAL_API TopicTail {
  public:
   // Error: actor_system_not_started.

@@ -10,7 +10,8 @@
 // Waits of a strand's coroutines that any thread can end early, through a std::stop_source.
 namespace goakt::coro {
 
-// The shared state of a call that competes with its cancellation. The first result wins.
+// The state that an asynchronous call shares with its cancellation. Whichever finishes first
+// determines the result.
 template <class T>
 struct Race : Pending<Result<T>>::State {
   void finish(Result<T> result) {

@@ -15,8 +15,9 @@ namespace goakt {
 template <class T>
 using Callback = std::function<void(Result<T>)>;
 
-// Runs a task after a delay, and never before the call returns. Tasks run one at a time, those with
-// the same time in the order of the calls. A handle that is cheap to copy. Thread-safe.
+// A handle through which tasks are scheduled to run after a delay. A task never runs within the
+// call that schedules it. Tasks run one at a time, and those that are due at the same time run in
+// the order in which they were scheduled. The handle is cheap to copy, and thread-safe.
 class Executor {
  public:
   // Accepts no tasks.

@@ -11,8 +11,8 @@
 
 namespace goakt::coro {
 
-// Locks by number, for coroutines, which get them in the order of their requests. Each lock has
-// either one exclusive holder or any number of shared ones.
+// A table of reader-writer locks for coroutines, in which each lock is identified by a number.
+// Coroutines get a lock in the order in which they have asked for it.
 class Locks {
  public:
   enum class Mode : std::uint8_t { shared, exclusive };

@@ -6,8 +6,9 @@
 
 namespace goakt {
 
-// Paces a thread that waits for something which gives no signal, such as the state of another
-// process. Where there is a signal, wait for a Completion instead.
+// Paces a polling loop. It is for a thread that waits for a condition of which nothing can notify
+// it, such as the state of another process. If a notification is possible, wait for a Completion
+// instead.
 //
 //   for (PollLoop poll(10ms, timeout); !is_ready();)
 //     if (!poll.pause()) return fail(ErrorCode::request_timeout);

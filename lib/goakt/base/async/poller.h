@@ -17,7 +17,8 @@ namespace goakt::polling {
 
 class Poller;
 
-// Work that runs in turns, which never block.
+// A unit of I/O work, such as an event loop, that a Scheduler runs in short turns. A turn must not
+// block.
 class Job {
  public:
   // Runs one turn. Returns true if the job is still ready. Otherwise it may have been destroyed.
@@ -27,7 +28,8 @@ class Job {
   ~Job() = default;
 };
 
-// The threads that poll a poller and run its jobs.
+// The interface of a set of threads that wait on a Poller for I/O, and run the Jobs that become
+// ready.
 class Scheduler {
  public:
   using Lend = void (*)(Poller& poller, const Job* job);
@@ -48,9 +50,10 @@ class Scheduler {
   ~Scheduler() = default;
 };
 
-// Waits for sockets and timers, and schedules the jobs that they make ready. It also has the queue
-// of the jobs that no thread of its scheduler has kept. Thread-safe, except that only one thread at
-// a time may poll or wait.
+// Waits for sockets and timers, and schedules the Jobs that their events make ready. A ready job
+// normally goes to the queue of the Scheduler's thread that has made it ready. Other jobs wait in a
+// shared queue, which this class holds. Thread-safe, except that only one thread at a time may poll
+// or wait.
 class Poller : public std::enable_shared_from_this<Poller> {
  public:
   // Schedules the jobs of the events that have occurred, and runs none.

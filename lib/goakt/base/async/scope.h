@@ -13,9 +13,9 @@
 
 namespace goakt::coro {
 
-// A future for coroutines: `co_await` waits for the result of an operation in progress. Destroying
-// it does not cancel the operation. Keep it in the frame of a coroutine, because it must not
-// outlive the coroutines of the Scope.
+// A future for coroutines: `co_await` waits for the result of an operation that is in progress.
+// Destroying it does not cancel the operation. It must not outlive the coroutines of its Scope, so
+// keep it in a local variable of a coroutine.
 template <class T>
 class [[nodiscard]] Pending {
  public:
@@ -43,8 +43,8 @@ class [[nodiscard]] Pending {
   std::shared_ptr<State> state_;
 };
 
-// Owns the coroutines of a protocol core, and runs them one at a time on its caller's thread.
-// Destroys those that have not ended.
+// Owns the coroutines that implement a protocol, and runs them one at a time, on the thread that
+// calls into the Scope. The destructor destroys the coroutines that have not finished.
 class GOAKT_INTERNAL_API Scope {
  public:
   explicit Scope(Clock& clock) : clock_(clock) {}

@@ -11,8 +11,8 @@ class Job;
 class Poller;
 }  // namespace polling
 
-// Lets a thread that is going to wait for a response send the request itself, instead of waking
-// another thread for that:
+// Lets a thread that is about to wait for a response send the request itself, which saves waking an
+// I/O thread:
 //
 //   {
 //     const SendingScope sending;
@@ -20,9 +20,10 @@ class Poller;
 //   }
 //   wait_for_response();
 //
-// The destructor runs the first loop that the thread has activated meanwhile, so the code in the
-// scope must not block, and the thread must hold no lock that it would not hold while it waits.
-// Only threads with the role `application` do this; on others the scope has no effect.
+// If the code in the scope makes an event loop ready, the destructor runs that loop on the calling
+// thread. The code in the scope must therefore not block, and the thread must hold no lock that it
+// would not also hold while it waits. The scope has an effect only on threads whose ThreadRole is
+// `application`.
 class GOAKT_INTERNAL_API SendingScope {
  public:
   SendingScope();

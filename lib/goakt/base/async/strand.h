@@ -20,20 +20,22 @@
 
 namespace goakt::coro {
 
-// The boundary between the threads of a node and sequential protocol logic.
+// Serializes the coroutines of a protocol, so that they need no mutex although many threads provide
+// their inputs.
 //
-// Inputs from any thread run one at a time, each followed by the coroutines that it has woken, so
-// the code inside needs no mutex. Outputs (requests and callbacks) run afterwards, in their order
-// and outside the strand, so they may enter it again.
+// An input, such as a received message, may come from any thread. The strand runs one input at a
+// time, followed by the coroutines that it has woken. Outputs, such as requests and callbacks, are
+// collected meanwhile. They run afterwards, in order and outside the strand, so they may enter it
+// again.
 //
-// Timers and the results of calls are inputs that the executor runs, so no thread that delivers a
-// result ever waits for the strand. An inlined executor borrows that thread if the strand is free;
-// its coroutines yield() before a long step.
+// Timers and the results of calls are inputs too. They are passed to an Executor, so the thread
+// that delivers a result never waits for the strand. An inlined executor runs them on that thread
+// if the strand is free. With such an executor, a coroutine calls yield() before a long step.
 class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
  public:
-  // Gives the calling thread exclusive access to the strand while this exists. Its destructor runs
-  // the coroutines that were woken and the outputs that were added. If there are none, the caller
-  // may hold any mutex.
+  // A guard that gives the calling thread exclusive access to the strand. Its destructor runs the
+  // coroutines that have been woken, and the outputs that have been added. If the code within the
+  // guard wakes no coroutine and adds no output, the caller may safely hold any mutex.
   class GOAKT_INTERNAL_API Inside {
    public:
     explicit Inside(Strand& strand) : Inside(strand, std::unique_lock(strand.mutex_)) {}
@@ -157,14 +159,16 @@ class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
     std::shared_ptr<void> data;
   };
 
-  // The state of a call, with the function that begins it.
+  // The state of an asynchronous call that a coroutine awaits, together with the function that
+  // starts the call.
   template <class T>
   struct OpenCall : Pending<Result<T>>::State, std::enable_shared_from_this<OpenCall<T>> {
     std::function<void(Callback<T>)> begin;
     bool may_borrow = false;
   };
 
-  // Calls a callback exactly once, also if its coroutine is destroyed.
+  // Holds a completion callback, and ensures that it is called exactly once. If the coroutine that
+  // owns this object is destroyed first, the callback gets the error system_shutting_down.
   template <class T>
   class Reply {
    public:
@@ -298,7 +302,7 @@ class Waiters {
   std::vector<std::shared_ptr<State>> waiting_;
 };
 
-// Lets one coroutine wait, for a limited time, until something has happened.
+// An auto-reset event, for which one coroutine can wait with a timeout.
 class Notification {
  public:
   explicit Notification(Strand& strand) : strand_(strand) {}

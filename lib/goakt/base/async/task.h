@@ -26,8 +26,9 @@ struct TaskResult<void> {
   void take() noexcept {}
 };
 
-// A coroutine of a protocol core. `co_await` starts it and waits for its result;
-// Scope::spawn() starts it without waiting. Destroying it destroys the suspended coroutine.
+// The return type of the coroutines that implement protocols, as opposed to the handlers of actors.
+// `co_await` starts the coroutine and waits for its result, and Scope::spawn() starts it without
+// waiting. Destroying a Task destroys its suspended coroutine.
 template <class T = void>
 class [[nodiscard]] Task {
  public:

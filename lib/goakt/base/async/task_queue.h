@@ -10,7 +10,8 @@
 
 namespace goakt {
 
-// Lets one thread wait for the tasks of a TimerQueue, on the real clock. Thread-safe.
+// A queue of delayed tasks, on which one thread blocks until the next task is due by the real
+// clock. Thread-safe.
 class TaskQueue {
  public:
   TimerId add(Duration delay, std::function<void()> task) {

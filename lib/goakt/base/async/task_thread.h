@@ -16,9 +16,10 @@ namespace goakt {
 
 class TaskQueue;
 
-// A thread for work that happens at certain times: the tasks of an executor, which several strands
-// can share, or a periodic step. If the operating system refuses the thread, the work waits for it.
-// Declare it after the members that the work uses, so that it stops first. Thread-safe.
+// A thread for timed work. It runs either the tasks of an Executor, which several strands can
+// share, or one periodic function. If the operating system refuses to create the thread, the work
+// is delayed until it succeeds. Declare a TaskThread after the members that its work uses, so that
+// it is stopped before they are destroyed. Thread-safe.
 class GOAKT_INTERNAL_API TaskThread {
  public:
   // Does one round of periodic work, and returns the pause before the next.

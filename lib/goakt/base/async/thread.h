@@ -28,8 +28,9 @@ GOAKT_INTERNAL_API Result<std::thread> start_thread(std::string_view name, Threa
 // of the application, and waits for it.
 void retry_thread_start(std::function<void()> retry);
 
-// Keeps signals away from new threads, which inherit the mask of their creator. While it exists,
-// the calling thread blocks all signals, except those of program errors and stack_signal().
+// A guard under which threads are created, so that they receive no signals; a new thread inherits
+// the signal mask of its creator. While the guard exists, the calling thread blocks all signals
+// except stack_signal() and those of program errors, such as SIGSEGV.
 class BlockedSignals {
  public:
   BlockedSignals();

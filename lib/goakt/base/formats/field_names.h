@@ -9,8 +9,8 @@
 
 namespace goakt {
 
-// The fields that a type of JSON document can have, as dotted paths. A single document cannot tell
-// a misspelt field from an optional one that is absent.
+// The set of fields that a type of JSON document can have, as dotted paths. It serves to detect a
+// misspelt field name, which a document alone cannot reveal, because the field might be optional.
 class FieldNames {
  public:
   // `paths` are separated by spaces. "labels.*" stands for any member of "labels".

@@ -34,7 +34,7 @@ struct Token {
   std::string_view bytes = {};
 };
 
-// Reads an input token by token. The input must outlive the reader and its tokens.
+// Reads MessagePack token by token. The input must outlive the reader and its tokens.
 class GOAKT_INTERNAL_API Reader {
  public:
   explicit Reader(std::string_view input) noexcept : input_(input) {}
@@ -65,8 +65,8 @@ class GOAKT_INTERNAL_API Reader {
   std::size_t needed_ = 0;
 };
 
-// Appends values to a string. Uses the old MessagePack specification, which has one format for
-// strings and bytes, and neither str8 nor bin.
+// Appends MessagePack values to a string. It uses the old specification, which has one format for
+// both strings and bytes, and lacks the formats str8 and bin.
 class GOAKT_INTERNAL_API Writer {
  public:
   explicit Writer(std::string& out) noexcept : out_(out) {}

@@ -6,8 +6,8 @@
 
 namespace goakt {
 
-// How much the workers of a node have had to do in the last few seconds. Both figures are smoothed.
-// Plain value.
+// Measures of how busy the worker threads of a node have been in the last few seconds. Both figures
+// are moving averages. Plain value.
 struct NodeWork {
   // A node is saturated from this utilization on.
   static constexpr double kSaturation = 0.8;
@@ -23,7 +23,8 @@ struct NodeWork {
   bool operator==(const NodeWork&) const = default;
 };
 
-// A grain or a top-level actor, together with its descendants, that keeps workers busy.
+// A grain or a top-level actor that keeps the workers of a node busy. The work of an actor includes
+// that of its descendants.
 struct BusyActor {
   // Of a grain: its GrainId::text().
   std::string name = {};
@@ -35,7 +36,7 @@ struct BusyActor {
   bool operator==(const BusyActor&) const = default;
 };
 
-// The work of a node, and who causes it. Plain value.
+// Says how busy a node is, and which actors and grains cause the most work. Plain value.
 struct WorkReport {
   static constexpr std::size_t kMaxBusiest = 256;
 

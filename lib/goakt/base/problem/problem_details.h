@@ -21,18 +21,20 @@ struct FieldError {
   std::string detail;
 };
 
-// A client of the API for applications that is an end user, or has no valid credentials. It reads
-// only what ProblemDetails::shown_to() returns.
+// Represents an untrusted client of the API for applications: an end user, or a caller without
+// valid credentials. Such a client must not see the internal details of errors, so it gets only
+// what ProblemDetails::shown_to() returns.
 struct Outsider {
   Logger log;              // gets the texts that are withheld
   std::string request_id;  // by which an operator finds them
 };
 
-// Why a request failed, as a problem document (RFC 9457). The code, one of base/problem/problem.h,
-// decides the HTTP status and the exit code of goaktctl; the detail describes the case.
+// The reason why a request has failed, as a problem document (RFC 9457). Its code, which is listed
+// in base/problem/problem.h, determines the HTTP status and the exit code of goaktctl. Its detail
+// describes the particular case.
 //
-// An Outsider gets a fixed text in place of the detail and the hint, unless the problem is
-// disclosed or an application's rejection.
+// An untrusted client (Outsider) gets a fixed text in place of the detail and the hint, unless the
+// problem is marked as safe to disclose, or is a rejection by the application's handler.
 class GOAKT_INTERNAL_API ProblemDetails {
  public:
   // The problem is disclosed if its code blames the request, as invalid_argument and forbidden do.

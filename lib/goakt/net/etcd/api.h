@@ -42,8 +42,8 @@ struct Renewal {
   LeaseId lease_of_key = 0;
 };
 
-// The requests to etcd that the store of a cluster makes. Client sends them to a server and
-// documents their errors; the simulator has a model of the server.
+// The interface of the etcd requests that a cluster needs. The class Client implements it for a
+// real server, and documents the errors. The simulator implements it with an in-memory model.
 class GOAKT_INTERNAL_API Api {
  public:
   Api() = default;

@@ -49,7 +49,8 @@ struct KeyValue {
   bool operator==(const KeyValue&) const = default;
 };
 
-// True if the key was last written at that revision, or does not exist if that is 0.
+// A condition of an etcd transaction. It holds if `key` was last written at `revision`. The
+// revision 0 requires that the key does not exist.
 struct Condition {
   // In place of a revision: the key exists.
   static constexpr Revision kAnyRevision = -1;
@@ -70,7 +71,8 @@ struct Write {
   bool keeps_lease = false;
 };
 
-// Makes all writes at once if all conditions are true, else none. Each key is written at most once.
+// An etcd transaction. It makes all writes atomically if all conditions hold, and otherwise makes
+// none. It must not write a key twice.
 struct Transaction {
   std::vector<Condition> conditions;
   std::vector<Write> writes;

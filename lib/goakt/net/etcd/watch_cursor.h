@@ -22,8 +22,8 @@ struct WatchResponse {
   std::vector<Event> events = {};
 };
 
-// The position of a watch in the history of etcd, across connections, compactions and restores.
-// Not thread-safe.
+// Remembers the revision up to which a watch has reported changes, so that the watch can continue
+// after a reconnection, a compaction or a restore of etcd. Not thread-safe.
 class WatchCursor {
  public:
   explicit WatchCursor(WatchListener& listener) : listener_(listener) {}

@@ -6,9 +6,10 @@
 
 namespace goakt::net::internal {
 
-// Blocks of memory for bytes that are copied before they are written. The connections that a thread
-// runs share them: idle connections hold no block, and busy ones do not allocate. With a string per
-// connection instead, each burst made the heap return pages to the kernel and request them again.
+// A per-thread pool of memory blocks for outgoing bytes. A connection takes a block only while it
+// has bytes to write, so idle connections hold no memory, and busy ones do not allocate. A string
+// for each connection would make the heap return pages to the kernel after each burst, and request
+// them again for the next.
 class BlockPool {
  public:
   static constexpr std::size_t kBlockSize = 16 * 1024;

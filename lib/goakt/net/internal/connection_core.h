@@ -23,9 +23,10 @@ namespace goakt::net::internal {
 inline constexpr std::string_view kClosedInHandshake = "closed during the TLS handshake";
 inline constexpr std::string_view kHandshakeTimedOut = "TLS handshake timed out";
 
-// The implementation of a Connection: a state machine that only turn() advances. turn() runs when
-// the socket is ready, a deadline has passed or the user has called a method. Therefore callbacks
-// of the handler never nest. Call on the loop's thread only, including the constructor.
+// The implementation of a Connection, as a state machine. Only the method turn() advances it, and
+// turn() runs when the socket is ready, when a deadline has passed, or after the user has called a
+// method. The callbacks of the ConnectionHandler therefore never nest. Call all methods, including
+// the constructor, on the event loop's thread.
 class ConnectionCore final : public LoopResource,
                              public std::enable_shared_from_this<ConnectionCore> {
  public:

@@ -20,7 +20,7 @@ namespace goakt::net::internal {
 
 class InboundSlot;
 
-// The bounds and the connections of one listener.
+// The connection limits of one listener, and its current connections.
 struct InboundPort {
   std::size_t max_own = 0;
   std::size_t max_total = 0;  // of all listeners in the process
@@ -28,9 +28,10 @@ struct InboundPort {
   std::list<InboundSlot*> silent;  // oldest first; guarded by the mutex of InboundSlot
 };
 
-// Counts one accepted connection against the bounds of its listener and of the process for as long
-// as it exists. A connection is silent until it has finished its TLS handshake or, without TLS, has
-// sent a byte. At a bound, a newcomer displaces the oldest silent connection. Thread-safe.
+// Counts one accepted connection against the connection limits of its listener and of the process,
+// for as long as this object exists. A connection is called silent until it has finished its TLS
+// handshake or, without TLS, has sent a byte. When a limit is reached, a new connection displaces
+// the oldest silent one. Thread-safe.
 class InboundSlot : public std::enable_shared_from_this<InboundSlot> {
  public:
   // Returns true if the port may accept a connection. Otherwise calls `retry` once, on any thread,

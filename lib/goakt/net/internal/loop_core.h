@@ -47,8 +47,9 @@ class LoopTable : public std::enable_shared_from_this<LoopTable> {
   bool is_stopped_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-// The state of a Loop. Shared with the loop's resources, so that they may outlive its group; post()
-// and post_cleanup() then return false.
+// The implementation of a Loop. The loop's connections, listeners and timers share its ownership,
+// so they may outlive the LoopGroup. After the group has stopped, post() and post_cleanup() return
+// false.
 class LoopCore final : public polling::Job, public std::enable_shared_from_this<LoopCore> {
  public:
   // What the loop accepts.

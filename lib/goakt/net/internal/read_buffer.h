@@ -16,8 +16,9 @@ inline std::span<char> scratch_buffer() {
   return {bytes.get(), kSize};
 }
 
-// Received bytes that have not been consumed. Usually there are none, and then the buffer has no
-// memory. It grows with the bytes received, never with a length that the peer has announced.
+// A buffer for bytes that a connection has received but not yet consumed. It is usually empty, and
+// then holds no memory. It grows only with the bytes that really arrive, never with a length that
+// the peer has announced.
 class ReadBuffer {
  public:
   std::size_t size() const noexcept { return end_ - begin_; }

@@ -10,8 +10,8 @@ namespace goakt::net::internal {
 
 class LoopCore;
 
-// A descriptor whose loop reports when it is readable or writable. Call on the loop's thread only,
-// except for the constructor.
+// A file descriptor that is registered with an event loop, which reports when it is readable or
+// writable. Call all methods except the constructor on the loop's thread.
 class PollableDescriptor {
  public:
   explicit PollableDescriptor(LoopCore& loop);

@@ -24,7 +24,7 @@ struct IoResult {
   Error error = Error(ErrorCode::internal);  // when failed
 };
 
-// What its certificate says about a peer. See the methods of Connection.
+// The facts from the TLS certificate of a peer. The methods of Connection describe them.
 struct TlsPeer {
   std::string subject = {};  // as in RFC 2253
   WallTime expiry = WallTime::max();

@@ -27,7 +27,8 @@ struct BucketOptions {
   std::chrono::milliseconds timeout{5'000};
 };
 
-// How the servers keep a bucket, whoever has created it.
+// The actual configuration of a JetStream bucket. It can differ from our BucketOptions if the
+// bucket existed before.
 struct BucketStatus {
   // See BucketOptions.
   std::chrono::nanoseconds ttl{0};
@@ -66,8 +67,9 @@ struct Change {
   bool operator==(const Change&) const = default;
 };
 
-// Reports all entries of a bucket, and then all changes in order. Ends with the connection of its
-// client, and begins anew if another server that sends the changes is lost.
+// A watch of a JetStream bucket. It reports all entries, and then all changes in order. The watch
+// ends when its Client loses its connection. If the changes come from a different server and that
+// server is lost, the watch starts over with all entries.
 class Watch {
  public:
   struct Impl;
@@ -87,9 +89,9 @@ class Watch {
   std::unique_ptr<Impl> impl_;
 };
 
-// A set of entries that the servers keep. Errors: those of Client; `invalid_argument` for keys with
-// other characters than letters, digits and -/_=. Reads go to the leader of the replicas, so they
-// reflect all confirmed writes. Thread-safe.
+// A key-value bucket of NATS JetStream. Reads go to the leader of the bucket's replicas, so they
+// reflect all confirmed writes. Errors: those of Client, and `invalid_argument` for keys with
+// characters other than letters, digits and -/_=. Thread-safe.
 class Bucket {
  public:
   // Creates the bucket if it does not exist, with kReplicas if NATS can place that many, and

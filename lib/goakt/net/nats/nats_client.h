@@ -45,7 +45,8 @@ struct Message {
   std::string data;
 };
 
-// Receives the messages of a subject until it is destroyed, which waits for a running call.
+// A subscription to a NATS subject, which lasts until this object is destroyed. The destructor
+// waits for a callback that is running.
 class Subscription {
  public:
   struct Impl;
@@ -59,13 +60,14 @@ class Subscription {
   std::unique_ptr<Impl> impl_;
 };
 
-// A connection to a NATS server. The client is closed when that is lost, and its owner connects
-// another. The library could reconnect by itself, but it holds the lock of the connection during
-// its lookups of host names, so a silent name server would block every call.
+// A connection to a NATS server. If the connection is lost, the client is closed, and its owner
+// must create a new client. We disable the automatic reconnection of the cnats library, because
+// cnats holds the connection's lock while it looks up host names, so a silent name server would
+// block every call.
 //
 // Errors: `unreachable` (no server accepts connections, or its certificate is not trusted),
-// `permission_denied` (of the credentials, or of a subject), `connection_lost`, `request_timeout`,
-// `invalid_argument` (of the options, or of a subject).
+// `permission_denied` (for the credentials or a subject), `connection_lost`, `request_timeout`,
+// `invalid_argument` (for the options or a subject).
 //
 // Thread-safe. Subscriptions must be destroyed before the client.
 class Client {

@@ -10,10 +10,11 @@
 
 namespace goakt::node {
 
-// Finds the members that have been without a session for so long that others take their actors
-// over. Such a member keeps its connections, but does not answer the asks in its mailboxes. Unlike
-// cluster::Owners, this decides nothing about records, so gossip suffices and no member has to poll
-// the store. Not thread-safe.
+// Finds the members that have been paused, for lack of a session, for so long that other members
+// take over their actors. A paused member keeps its connections open but answers no asks, so a
+// broken connection does not reveal it. This class relies on gossip alone and never polls the
+// registry. That suffices because, unlike cluster::Owners, it decides nothing about the ownership
+// of actors. Not thread-safe.
 class PausedMembers {
  public:
   // Returns each of them once for each pause.

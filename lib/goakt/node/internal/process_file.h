@@ -6,9 +6,10 @@
 
 namespace goakt::node {
 
-// A lock file that identifies the previous process of this node, so that a restart need not wait
-// until that process times out. Each process writes its key to the file and keeps the file locked.
-// A process that gets the lock therefore knows that the previous writer has ended.
+// A lock file that lets a restarted node prove that its previous process has ended, so that the
+// node need not wait until that process times out. Each process writes its id to the file, and
+// keeps the file locked while it runs. A process that gets the lock therefore knows that the
+// process named in the file is gone.
 class ProcessFile {
  public:
   ProcessFile(const std::filesystem::path& path, cluster::ProcessKey self);

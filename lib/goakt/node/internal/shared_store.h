@@ -22,8 +22,8 @@ class MapService;
 
 namespace goakt::node {
 
-// The store that the members of a cluster share, which is etcd or the distributed map depending on
-// the topology, and the matching cluster::Authority.
+// The key-value store behind the actor registry, which is etcd or the distributed map, together
+// with the cluster::Authority that suits that store.
 struct SharedStore {
   // Null if the members share none: each has its own names.
   std::shared_ptr<operations::MeteredStore> store = nullptr;

@@ -15,7 +15,8 @@
 
 namespace goakt::node {
 
-// Pauses the actors of a node at the earliest of several deadlines. Thread-safe.
+// Pauses the actors of a node at a deadline, so that they stop before other nodes may take them
+// over. Each Reason sets its own deadline, and the earliest one applies. Thread-safe.
 class ActorPause {
  public:
   enum class Reason : std::uint8_t { store, split_brain, halted };

@@ -40,13 +40,13 @@ struct DrainRequest {
   bool keeps_cordoned = true;
 };
 
-// Changes the state of this node, and drains it:
+// Cordons, uncordons and drains this node, which moves it through these states:
 //
 //   active <-> cordoned <-> draining -> drained -> leaving
 //
-// Calls block until the other members know the new state, for a second at most. They are refused
-// with drain_in_progress during a drain, and with wrong_state once the node is leaving.
-// Thread-safe, except that the coroutines belong to the runner's strand.
+// Calls block until the other members know the new state, for a second at most. They fail with
+// drain_in_progress during a drain, and with wrong_state once the node is leaving. Thread-safe,
+// except that the coroutines must run on the strand of the OperationRunner.
 class GOAKT_INTERNAL_API Drainer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.

@@ -141,7 +141,7 @@ class GOAKT_INTERNAL_API LocalNode {
   std::atomic<bool> has_joined_{false};
 };
 
-// What operators set while the node runs. Thread-safe.
+// The attributes of a node that operators can change while it runs. Thread-safe.
 struct Attributes {
   telemetry::LogLevelControl log_level;
   std::atomic<int> weight{100};  // the relative share of actors in weighted placement

@@ -14,8 +14,9 @@
 
 namespace goakt::operations {
 
-// Lets operators take a member out of service and decide where actors run: it has the drainer and
-// the rebalancer, starts moves, and keeps the placement rules current. Thread-safe.
+// The entry point for the operations with which operators take a member out of service and control
+// where actors run. It owns the Drainer and the Rebalancer, starts moves of actors, and keeps this
+// node's copy of the placement rules current. Thread-safe.
 class GOAKT_INTERNAL_API Maintenance {
  public:
   // Reads the rules and the states of the members.

@@ -21,7 +21,8 @@ namespace goakt::operations {
 // Passes all calls to another store, and counts their durations and errors. Thread-safe.
 class GOAKT_INTERNAL_API MeteredStore final : public cluster::Store {
  public:
-  // The calls of one operation that have ended, including those that have failed.
+  // Statistics of the finished calls of one store operation, such as "get", including the failed
+  // calls.
   struct Calls {
     std::string_view operation;
     std::uint64_t errors = 0;
@@ -67,7 +68,8 @@ class GOAKT_INTERNAL_API MeteredStore final : public cluster::Store {
   // The indexes of Meter::calls.
   enum Call : std::uint8_t { kGet, kList, kWrite, kRenew };
 
-  // Shared with the callbacks, which the map may call after this object has been destroyed.
+  // The statistics of all operations. Completion callbacks share its ownership, because the
+  // distributed map may call them after the MeteredStore has been destroyed.
   struct Meter {
     Mutex mutex;
     AllCalls calls GOAKT_GUARDED_BY(mutex) = {{{"get"}, {"list"}, {"write"}, {"renew"}}};

@@ -13,9 +13,9 @@
 
 namespace goakt::operations {
 
-// Runs drains, rebalances and moves as the coroutines of one strand, and lets other threads wait
-// for them. The clock and the executor are injected, so a TestCluster runs the same code on virtual
-// time.
+// Runs drains, rebalances and moves as coroutines on one strand, so that only one of them executes
+// at a time, and lets other threads wait for their results. The clock and the executor are
+// injected, so a TestCluster runs the same code on virtual time.
 class GOAKT_INTERNAL_API OperationRunner {
  public:
   // The body of an operation, as Operations::Work. It exists until its coroutine has ended.

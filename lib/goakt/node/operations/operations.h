@@ -43,7 +43,7 @@ struct OperationFailure {
   std::string detail;
 };
 
-// An operation at one moment.
+// A snapshot of the state and progress of an Operation.
 struct OperationStatus {
   std::string id;
   std::string type;    // "debug.bundle", "deadletter.replay"
@@ -75,7 +75,8 @@ struct OperationStatus {
 
 class Operations;
 
-// One operation. Its work reports progress, while others inspect and cancel it. Thread-safe.
+// A long-running task of a node, such as a drain or a backup. The code that does the work reports
+// its progress here, and operators inspect and cancel it. Thread-safe.
 class GOAKT_INTERNAL_API Operation {
  public:
   const std::string& id() const { return id_; }

@@ -21,17 +21,20 @@ namespace goakt::operations {
 // What a rebalance levels: with a cluster::Balance, or with one round of cluster::Shed.
 enum class RebalanceBy : std::uint8_t { count, work };
 
-// The options of a rebalance that are not stored in its cluster::RebalanceClaim, because a node of
-// release 3.0 would drop them when it rewrites the claim.
+// The options of a rebalance that are kept only by the member that runs it. The other options are
+// in the shared record cluster::RebalanceClaim. These are not, because a node of release 3.0 would
+// drop them when it rewrites that record.
 struct RebalanceMode {
   RebalanceBy measure = RebalanceBy::count;
   bool requires_lossless = false;
 };
 
-// Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
-// runs one fails or stops working, another one continues with a new operation
-// (cluster::standby_delay), or only removes the claim of a rebalance by work or a lossless one.
-// Thread-safe, except that tick() and stop() belong to the runner's strand.
+// Runs rebalances of the cluster. A shared record, cluster::RebalanceClaim, ensures that only one
+// runs at a time. If the member that runs a rebalance fails or stops making progress, another
+// member continues it as a new operation, after cluster::standby_delay. A rebalance by work or a
+// lossless one is not continued, because the record lacks these options; the other member only
+// removes the record. Thread-safe, except that tick() and stop() must run on the strand of the
+// OperationRunner.
 class GOAKT_INTERNAL_API Rebalancer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.

@@ -23,12 +23,13 @@ GOAKT_INTERNAL_API std::optional<WallTime> next_run(const cluster::ScheduleRule&
 // this node has no name.
 GOAKT_INTERNAL_API Result<Zone> zone_to_store(Zone zone);
 
-// Sends the messages of the schedules in the placement rules (docs/design/056-stored-schedules.md).
+// Sends the messages of the schedules that operators have created, which are stored with the
+// placement rules (docs/design/056-stored-schedules.md).
 //
-// A schedule has no owner that could fail. Every member computes the same times from the rule, and
-// they compete in the registry for the right to send each run. A recurring run goes to the member
-// that claims it, as with the shared schedules of applications, and a one-time run to the member
-// that removes its rule.
+// No single member owns a schedule, so no failure can stop it. Every member computes the same due
+// times, and at each of them the members race in the actor registry for the right to send the
+// message. For a recurring schedule, the winner is the member that first claims that time. For a
+// one-time schedule, it is the member that removes the schedule.
 class GOAKT_INTERNAL_API StoredSchedules {
  public:
   // Both must outlive it.
@@ -41,7 +42,8 @@ class GOAKT_INTERNAL_API StoredSchedules {
   void wake();
 
  private:
-  // How far this member has come with a schedule that is not paused.
+  // This member's progress through one schedule: when it is next due, and which time was last
+  // claimed. A paused schedule has none.
   struct Progress {
     cluster::ScheduleRule rule;
     // Empty after the last run.

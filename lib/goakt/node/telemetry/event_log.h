@@ -29,8 +29,8 @@ struct EventRecord {
 // Adds an event that has just happened to the log of a node. Thread-safe.
 using AddEvent = std::function<void(std::string_view type, std::string actor, std::string reason)>;
 
-// The most recent events of a node, which readers can list and follow. No type of event displaces
-// a rarer one. Thread-safe.
+// The most recent events of a node, which readers can list and follow. When the log is full, it
+// drops the oldest event of the most frequent type. Thread-safe.
 class GOAKT_INTERNAL_API EventLog {
  public:
   static constexpr std::size_t kKept = 8'192;  // events

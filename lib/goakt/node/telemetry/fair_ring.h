@@ -12,9 +12,10 @@
 
 namespace goakt::telemetry {
 
-// Like a SequenceRing, but each element belongs to a group, and a full ring drops the oldest
-// element of the largest group. A flood thus takes the room that the other groups leave, and never
-// reduces one of them below an equal share. The number of groups must be small.
+// A bounded buffer of numbered elements, each of which belongs to a group. When it is full, it
+// drops the oldest element of the largest group. A group that floods the buffer can therefore use
+// all free room, but cannot reduce another group below an equal share. The number of groups must be
+// small.
 //
 // Not thread-safe; its owner provides the mutex.
 template <class T>

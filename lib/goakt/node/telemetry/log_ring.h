@@ -20,9 +20,9 @@ struct LogLine {
   std::string json;
 };
 
-// A log sink that keeps the most recent lines in memory, for `goaktctl logs` and debug bundles,
-// and passes all lines on to another sink. No logger of the node displaces the lines of a quieter
-// one. Readers never block writers for long. Thread-safe.
+// A log sink that keeps the most recent lines in memory, for `goaktctl logs` and debug bundles, and
+// passes all lines on to another sink. When it is full, it drops the oldest line of the logger that
+// has the most lines. Readers never block writers for long. Thread-safe.
 class GOAKT_INTERNAL_API LogRing final : public LogSink {
  public:
   static constexpr std::size_t kDefaultCapacity = 10'000;

@@ -22,7 +22,8 @@ struct HttpRequest {
   bool follow_redirects = true;  // if false, a redirect is the response
 };
 
-// The response to a request. Its body is complete, except that of an error which is too long.
+// The response to an HTTP request. The body is complete, except that an overlong body of an error
+// response is truncated.
 struct GOAKT_API HttpResponse {
   int status = 0;            // such as 200
   HttpHeaders headers = {};  // as the server has written them, followed by the trailers

@@ -30,8 +30,8 @@ struct Sender {
   std::string first_host;  // in the URL of the application, before any redirect
 };
 
-// The HTTP requests of the activities of one node. They share one thread, which the first request
-// starts, and its connections. docs/design/053-http-client.md has the reasons. Thread-safe.
+// Performs the HTTP requests of all activities of a node. The requests share their connections and
+// one thread, which is started for the first request (docs/design/053-http-client.md). Thread-safe.
 class Transfers final : public Extension {
  public:
   static constexpr std::string_view kId = "goakt-http-client";

@@ -45,7 +45,8 @@ namespace goakt::schema {
 // How an application has encoded a message.
 enum class Encoding : std::uint8_t { json, binary };
 
-// A message of an application, and an estimate of the memory that it takes.
+// A message of an application that has been parsed and validated, and an estimate of its size in
+// memory.
 struct Validated {
   Message message;
   std::size_t size;
@@ -70,7 +71,8 @@ enum class Defaults : std::uint8_t { omitted, printed };
 [[nodiscard]] GOAKT_INTERNAL_API std::string json_from_message(
     const MessageTypes& types, const Message& message, Defaults defaults = Defaults::printed);
 
-// What a message has that this node does not know. A newer version of its type may know it.
+// Says whether a message contains fields or names that this node's version of its type does not
+// define. A newer version of the type may define them.
 struct UnknownParts {
   bool has_fields = false;  // whose numbers are not reserved; the JSON lacks them
   bool has_names = false;   // of types or enumerators; the JSON has their bytes or numbers instead

@@ -67,7 +67,8 @@ struct WebhookCall {
 
 namespace internal {
 
-// A webhook without the static type of its class. Thread-safe.
+// A registered webhook in type-erased form: the function that verifies a request, and the function
+// that turns it into a call to a grain. Thread-safe.
 struct GOAKT_API Webhook {
   std::string name;
   std::function<Status(const WebhookRequest&)> verify;

@@ -23,8 +23,9 @@ namespace goakt::duplex {
 // The dialer sends requests and tells, and the acceptor replies.
 enum class Role : std::uint8_t { dialer, acceptor };
 
-// Gets what a Channel has received. Views are valid during the call, which may use the channel but
-// must not destroy it.
+// The callback interface through which a duplex::Channel delivers received messages. The string
+// views that it passes are valid only during the call. A callback may use the channel, but must not
+// destroy it.
 class GOAKT_INTERNAL_API Receiver {
  public:
   Receiver() = default;
@@ -44,8 +45,9 @@ class GOAKT_INTERNAL_API Receiver {
   virtual void on_error(std::uint64_t /*correlation*/, const wire::RemoteError& /*error*/) {}
 };
 
-// One side of a duplex connection after the handshake: converts between bytes and messages, with
-// tables, chunks, credits and pings. It has no I/O and no clock. Not thread-safe.
+// One side of a connection in the duplex protocol (docs/protocols/duplex.md), after the handshake.
+// It converts between bytes and messages, and implements the string tables, the chunking of large
+// messages, flow control and pings. It has no I/O and no clock. Not thread-safe.
 class GOAKT_INTERNAL_API Channel {
  public:
   static constexpr std::size_t kChunkSize = 256 * 1024;

@@ -32,7 +32,8 @@ enum class Serializer : std::uint8_t {
 // The type of an internal message whose payload parse_tell_batch() reads.
 inline constexpr std::string_view kTellBatchType = "goakt.duplex.TellBatch";
 
-// A request, a tell or a reply. Its views refer to the frame and to the tables.
+// A request, a tell or a reply in the duplex protocol. Its string views point into the received
+// frame and into the connection's string tables.
 struct Message {
   FrameType kind = FrameType::data;  // or reply
   std::uint64_t correlation = 0;     // 0 for a tell

@@ -12,8 +12,9 @@
 
 namespace goakt::duplex {
 
-// Joins CHUNK frames to the frames that they were cut from. Its memory grows with the bytes
-// received, never with an announced length.
+// Reassembles a large frame from the CHUNK frames into which the sender has split it. Its memory
+// grows only with the bytes that really arrive, never with an announced length. The bodies of the
+// chunks have this layout:
 //
 //   first chunk: 0 | total length | data          later chunks: index | data
 class GOAKT_INTERNAL_API Reassembler {

@@ -20,7 +20,7 @@ enum class Order : std::uint8_t { keep, any };
 // split into chunks, so that small ones can be sent in between.
 class GOAKT_INTERNAL_API SendQueue {
  public:
-  // The frame of a message: `head` and then `payload`.
+  // A queued message. Its frame consists of `head`, followed by `payload`.
   struct Item {
     FrameType kind = FrameType::data;
     bool expects_reply = false;
@@ -51,7 +51,7 @@ class GOAKT_INTERNAL_API SendQueue {
   void trim();
 
  private:
-  // Messages that are sent one after the other.
+  // A queue of messages that must be sent in order, and the progress of the first one.
   struct Sequence {
     std::deque<Item> items;
     // Of the first item.

@@ -13,10 +13,11 @@
 
 namespace goakt::remote {
 
-// Opens the session of an accepted connection, in the protocol that its first byte selects, and
-// then passes all events to it. A duplex session begins after the handshake.
+// The first handler of an accepted remoting connection. It tells from the first byte whether the
+// peer speaks the duplex or the legacy protocol, performs the duplex handshake if necessary, and
+// creates the matching session. After that, it passes all events of the connection to the session.
 //
-// Runs on the transport's thread; post() is thread-safe.
+// It runs on the connection's thread; post() is thread-safe.
 class Acceptor final : public net::ConnectionHandler,
                        public std::enable_shared_from_this<Acceptor> {
  public:

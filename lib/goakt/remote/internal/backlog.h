@@ -22,8 +22,8 @@ namespace goakt::remote {
 inline constexpr std::string_view kResentTellType = "goaktd.v1.ResentTellRequest";
 static_assert(kResentTellType.size() <= wire::kTellType.size());
 
-// The tells for one actor that a goaktd has returned because its mailbox was full. They are
-// numbered from 1, and are sent again one frame at a time. Not thread-safe.
+// The tells for one remote actor that its node has sent back, because the actor's mailbox was full.
+// The backlog numbers them from 1, and sends them again one frame at a time. Not thread-safe.
 class Backlog {
  public:
   // The peer parks at most this number of the tells.

@@ -12,9 +12,9 @@
 
 namespace goakt::remote {
 
-// The open calls of a duplex connection, by their correlations. The low bits of a correlation are
-// the index of its entry, and numbers whose entry is taken are skipped, so a call needs neither an
-// allocation nor a search. Not thread-safe.
+// The calls that are waiting for a response on a duplex connection, by their correlation ids. The
+// low bits of an id are the index of the call in an array. When a new id is chosen, ids whose entry
+// is occupied are skipped, so a call needs neither an allocation nor a search. Not thread-safe.
 template <class Call>
 class CallTable {
  public:

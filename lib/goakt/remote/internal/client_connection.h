@@ -17,12 +17,12 @@ namespace goakt::remote {
 // What a connection carries. The values are its lane in the duplex protocol.
 enum class Traffic : std::uint8_t { requests = 0, tells = 1, asks = 2 };
 
-// The client side of one connection. With either protocol, asks and responses are views as in the
-// duplex protocol. Tells and other requests are protobuf messages, for which a frame
-// (remote/wire/frame.h) holds the type, the metadata and the body; neither protocol has to convert
-// these.
+// The base class of an outgoing remoting connection, in either the duplex or the legacy protocol.
+// Its interface is the same for both: asks and responses are duplex::Message values, and tells and
+// other requests are encoded frames (remote/wire/frame.h), which both protocols can send without
+// converting them.
 //
-// Call all methods except post() and is_duplex() on the transport's thread. retire() waits for the
+// Call all methods except post() and is_duplex() on the connection's thread. retire() waits for the
 // requests in flight, unless the connection carries tells.
 class ClientConnection : public net::LinkConnection,
                          public std::enable_shared_from_this<ClientConnection> {

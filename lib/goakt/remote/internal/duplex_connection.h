@@ -17,11 +17,12 @@
 
 namespace goakt::remote {
 
-// The client side of a duplex connection, on which any number of requests are in flight.
+// The client side of a duplex connection, on which any number of requests can be in flight.
 //
-// A request that times out affects no other one. Tells have no deadline, because a peer whose
-// mailbox is full acknowledges them late. Instead, the peer must answer pings while anything is in
-// flight. If it does not, a connection of tells is reset; others take no further requests.
+// A request that times out affects no other request. Tells have no deadline, because a peer delays
+// their acknowledgement while the receiver's mailbox is full. A dead peer is detected by pings
+// instead, which it must answer while anything is in flight. If it does not, a connection that
+// carries tells is reset, and any other connection accepts no further requests.
 class DuplexConnection final : public ClientConnection, private duplex::Receiver {
  public:
   struct Options {

@@ -19,12 +19,15 @@
 
 namespace goakt::remote {
 
-// The server side of a duplex connection after the handshake. It delivers asks itself, and passes
-// other messages to the handler of their type. Asks and requests run concurrently; tells are
-// delivered in order, and one that waits for a mailbox keeps its credit and that of the following
-// ones. A goaktd gets such a tell back instead (TellStream).
+// The server side of a duplex connection after the handshake. It delivers asks to actors, and
+// passes other requests to the handler that is registered for their type. Asks and requests run
+// concurrently.
 //
-// Runs on its transport's thread; post() is thread-safe.
+// Tells are delivered in order. While a tell waits for room in a mailbox, the session withholds the
+// flow-control credit for it and for the following tells, which slows the sender down. If the
+// sender is a goaktd, the session sends such a tell back instead (see TellStream).
+//
+// It runs on the connection's thread; post() is thread-safe.
 class DuplexSession final : public net::ConnectionHandler,
                             public std::enable_shared_from_this<DuplexSession>,
                             private duplex::Receiver {
@@ -60,7 +63,7 @@ class DuplexSession final : public net::ConnectionHandler,
  private:
   class Call;
 
-  // What is needed to answer a message.
+  // What the session must remember about a received message in order to answer or acknowledge it.
   struct Origin {
     bool is_tell = false;
     std::uint64_t correlation = 0;  // 0: the response is discarded

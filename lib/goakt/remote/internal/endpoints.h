@@ -18,10 +18,10 @@ namespace goakt::remote {
 
 class RemoteEndpoint;
 
-// The endpoints of a Client, one for each peer, and the handles that send through them. An idle
-// endpoint first loses its connections and buffers, and is then removed, because peers that were
-// replaced rarely return at the same address. Its handles stay valid: their next use creates
-// another endpoint. Thread-safe.
+// The table of a Client's RemoteEndpoint objects, one for each peer, and of the actor handles that
+// send through them. An idle endpoint first closes its connections and frees its buffers, and is
+// later removed, because a peer that has been replaced rarely returns at the same address. Handles
+// to the peer's actors stay valid, and their next use creates a new endpoint. Thread-safe.
 class Endpoints final : public std::enable_shared_from_this<Endpoints> {
  public:
   Endpoints(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer, ClientOptions options);

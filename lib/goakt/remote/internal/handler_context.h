@@ -35,8 +35,9 @@ inline tl::unexpected<wire::RemoteError> reject(RemoteCode code, std::string tex
   return tl::unexpected<wire::RemoteError>(wire::RemoteError{code, std::move(text)});
 }
 
-// This node as request handlers see it: its actors by address, and the checks that all requests
-// have in common. Handlers that continue on another thread share it. Thread-safe.
+// What the handlers of remote requests need from this node: the lookup of actors by address, and
+// the checks that all requests have in common. A handler that continues on another thread shares
+// its ownership. Thread-safe.
 class HandlerContext : public std::enable_shared_from_this<HandlerContext> {
  public:
   HandlerContext(ActorSystem& system, ServiceOptions options);
@@ -60,7 +61,7 @@ class HandlerContext : public std::enable_shared_from_this<HandlerContext> {
   // Returns the actor of that address in any state, or an empty Pid if it does not exist.
   Pid find(std::string_view address) const;
 
-  // Where the messages for an address go.
+  // The result of looking up the address of a message: the actor that should receive it.
   struct Receiver {
     // The actor, or its former handle if it has moved to another node. May be empty.
     Pid pid = {};

@@ -19,7 +19,7 @@
 
 namespace goakt::remote {
 
-// A request, an ask, or a task that needs the connection.
+// An item of work for a Link: a request, an ask, or a task that needs the connection.
 struct LinkWork {
   // Gets the connection, on its thread, or the reason why there is none, on any thread.
   using Task = net::Function<void(Result<ClientConnection*>)>;
@@ -43,7 +43,8 @@ struct LinkWork {
   std::variant<Request, OutgoingAsk, Task> what;
 };
 
-// The link to a peer for one kind of traffic. Thread-safe.
+// The outgoing connections to one peer for one kind of traffic: tells, asks or other requests. See
+// net::Link. Thread-safe.
 class Link final : public net::Link<ClientConnection, LinkWork, net::Threads::any> {
  public:
   using Audience = LinkWork::Audience;

@@ -17,9 +17,9 @@
 
 namespace goakt::remote {
 
-// An ask for an actor on another node, from its encoding on the caller's thread until its reply. It
-// has one allocation, and is moved through the link into the table of a connection. End it with one
-// of finish(), fail() and give_back(). Not thread-safe.
+// An encoded ask for an actor on another node. It is created on the caller's thread with a single
+// allocation, is moved to the connection that sends it, and exists until the reply arrives. It must
+// be ended by one of finish(), fail() and give_back(). Not thread-safe.
 class OutgoingAsk {
  public:
   // Takes `ask` only if there is an `on_missing`, and never on an error. Errors: invalid_message if

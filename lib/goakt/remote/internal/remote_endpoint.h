@@ -27,9 +27,10 @@ class MessageLite;
 
 namespace goakt::remote {
 
-// The outbound side of remoting for one peer. Tells, asks and other requests have a link each. An
-// ask waits until the earlier tells for its actor are in the mailbox. The messages of death watch
-// take the link of requests. Thread-safe.
+// The outbound side of remoting for one peer. It has three Links, so tells, asks and other requests
+// use separate connections; the messages of death watch count as requests. To preserve the order of
+// messages, an ask is sent only after the earlier tells for the same actor have reached its
+// mailbox. Thread-safe.
 class RemoteEndpoint final : public RemoteRoute {
  public:
   RemoteEndpoint(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer, ClientOptions options,

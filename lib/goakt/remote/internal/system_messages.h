@@ -20,10 +20,11 @@
 
 namespace goakt::remote {
 
-// Delivers watch, unwatch and Terminated to one goaktd, once and in order. They are numbered, and
-// one batch at a time is sent until the peer has responded. A message is given up at its expiry,
-// but not while the peer is a member of the cluster. Other peers get each message as a plain
-// request or tell, with a single attempt. Thread-safe.
+// Delivers the messages of death watch (watch, unwatch and Terminated) to one peer. If the peer is
+// a goaktd, they arrive once and in order: they are numbered, and each batch is sent again until
+// the peer acknowledges it. A message is given up when it expires, but never while the peer is a
+// member of the cluster. If the peer is not a goaktd, each message is sent once, as a plain request
+// or tell. Thread-safe.
 //
 //   idle ──> sending ──> idle
 //              │  ^

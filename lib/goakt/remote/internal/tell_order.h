@@ -15,10 +15,11 @@
 
 namespace goakt::remote {
 
-// Delays a request until the earlier tells for the same actor have finished, because they use
-// different connections and the request could overtake them. The tells for a peer are numbered from
-// 1 and finish in that order. A tell that the peer returns counts as finished, and gets a new
-// number in its Backlog. Not thread-safe.
+// Delays a request to a remote actor until the earlier tells for the same actor have been
+// acknowledged. Tells and requests use different connections, so the request could otherwise
+// overtake them. The tells for a peer are numbered from 1, and are acknowledged in that order. If
+// the peer sends a tell back because a mailbox is full, its number counts as acknowledged, and the
+// tell is tracked by its new number in a Backlog. Not thread-safe.
 class TellOrder {
  public:
   struct Request {

@@ -27,12 +27,13 @@
 
 namespace goakt::remote {
 
-// Sends the tells for one peer over one link, in their order. Up to
+// Sends the tells for one peer, in order and in batches of one frame each. Up to
 // ClientOptions::max_frames_in_flight frames are in flight. A frame that is not acknowledged is not
 // sent again, because the peer may have delivered it; its messages become dead letters.
 //
-// A goaktd returns the tells that find a full mailbox, and the following ones for that receiver.
-// They continue in the receiver's Backlog, so that they delay no other receiver.
+// If the peer is a goaktd and a receiver's mailbox is full, the peer sends that tell back, and also
+// the following tells for the same receiver. They are then sent again from a Backlog for that
+// receiver, so that they delay no other receiver.
 //
 // Thread-safe.
 class TellSender final : public std::enable_shared_from_this<TellSender> {

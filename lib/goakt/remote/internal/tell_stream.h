@@ -13,8 +13,8 @@
 
 namespace goakt::remote {
 
-// The ordering state of the tells that one goaktd sends to this node. It spans the successive
-// connections of that sender.
+// The receiver's state for the sequence of tells that one other goaktd sends to this node. It keeps
+// those tells in order even if the sender reconnects, so it outlasts a single connection.
 struct TellStream {
   // Held while tells are delivered, because two connections may have different threads.
   Mutex mutex;

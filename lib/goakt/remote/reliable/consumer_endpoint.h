@@ -8,8 +8,9 @@
 
 namespace goakt::reliable {
 
-// The endpoint of an actor that gets the messages of a flow. Its controller asks the actor with one
-// message at a time, and without a timeout, because a local ask cannot be lost.
+// The consumer's endpoint in reliable delivery. A hidden controller actor passes each message of
+// the flow to the application's actor as an ask, one at a time. The ask has no timeout, because a
+// local ask cannot be lost.
 class ConsumerEndpoint final : public Endpoint, private Consumer::Output {
  public:
   explicit ConsumerEndpoint(Place place);

@@ -21,8 +21,9 @@
 
 namespace goakt::reliable {
 
-// A message that makes the controller actor of an endpoint look for its peer. For a producer, it
-// carries the consumer's registration that must be verified.
+// A message that makes an endpoint's controller actor look up the other end of its flow. If a
+// consumer has asked to register with a producer, the message carries that registration, so that
+// the producer can verify it by the lookup.
 struct Search {
   Pid candidate = {};
   std::string nonce = {};
@@ -31,13 +32,13 @@ struct Search {
 // Makes a controller call Endpoint::proceed().
 struct Proceed {};
 
-// The base class of the producer and consumer endpoints of reliable delivery
+// The base class of the producer's and the consumer's endpoint in reliable delivery
 // (docs/design/058-reliable-delivery.md).
 //
-// An endpoint runs a state machine of reliable/core under its mutex. Two actors share it: the
-// application's actor, and a hidden controller that owns the flow's address, timers and watches.
-// Because both call it directly, an outgoing message passes through no mailbox between them.
-// Thread-safe.
+// An endpoint runs a Producer or Consumer state machine under its mutex. Two actors share the
+// endpoint: the application's actor, and a hidden controller actor, which receives the protocol's
+// messages and owns the timers and watches. Both call the endpoint directly, so an outgoing message
+// passes through no mailbox on this node. Thread-safe.
 class Endpoint : public internal::FlowEndpoint, public std::enable_shared_from_this<Endpoint> {
  public:
   struct Place {

@@ -21,7 +21,7 @@ namespace goakt::reliable {
 class Endpoint;
 class Network;
 
-// What operators see of one endpoint.
+// The status of one endpoint of reliable delivery, as operators see it.
 struct FlowStatus {
   std::string endpoint;
   Delivery::Role role = Delivery::Role::producer;
@@ -40,7 +40,8 @@ struct FlowStatus {
   std::uint64_t dead_letters = 0;
 };
 
-// The running endpoints of one actor system. Thread-safe.
+// The table of the producer and consumer endpoints of reliable delivery that run in one actor
+// system. Thread-safe.
 class GOAKT_INTERNAL_API Flows final : public internal::FlowHooks {
  public:
   static Flows& of(const ActorSystem& system);

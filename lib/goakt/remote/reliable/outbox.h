@@ -12,13 +12,15 @@
 
 namespace goakt {
 
-// The producer of a flow whose messages durable grains store with Durable::produce:
+// An actor that sends, by reliable delivery, the messages that durable grains have stored with
+// Durable::produce. It implements the transactional outbox pattern:
 //
 //   plugin.actor<goakt::Outbox>("orders", {.delivery = goakt::Delivery::to("billing")});
 //
-// It produces the messages that are stored under its name, each with its number as its id, and
-// removes them when they are confirmed. It has no state of its own, so it loses nothing when it
-// restarts or its node fails. docs/guides/reliable-delivery.md has the guarantees.
+// The actor reads the messages that were stored for its name, sends each with its row number as the
+// message id, and removes it from the database when the consumer confirms it. It has no state of
+// its own, so it loses nothing when it restarts or its node fails. docs/guides/reliable-delivery.md
+// has the guarantees.
 class GOAKT_API Outbox final : public Actor {
   Task<> begin(const PostStart&, ReceiveContext& ctx);
   Task<> wake(const internal::WakeUp&, ReceiveContext& ctx);

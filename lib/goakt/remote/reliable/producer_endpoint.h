@@ -12,7 +12,8 @@
 
 namespace goakt::reliable {
 
-// The endpoint of an actor that calls ReceiveContext::produce.
+// The producer's endpoint in reliable delivery. It belongs to an actor that calls
+// ReceiveContext::produce.
 class ProducerEndpoint final : public Endpoint, private Producer::Output {
  public:
   explicit ProducerEndpoint(Place place);

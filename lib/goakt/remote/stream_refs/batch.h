@@ -14,8 +14,9 @@ namespace goakt::stream_refs {
 
 using Elements = std::vector<Message>;
 
-// Collects the elements of the next message of a writer. Those for another node are serialized at
-// once, so that the size of a batch is known, and its connection has only bytes to copy.
+// Collects the stream elements that a Writer will send in its next message. If the reader is on
+// another node, each element is serialized when it is added. The size of the batch is then always
+// known, and the connection's thread only has to copy bytes.
 class Batch {
  public:
   static constexpr std::size_t kMaxElements = 256;

@@ -11,8 +11,9 @@
 
 namespace goakt::stream_refs {
 
-// The end that receives a stream for its consumer, which is another actor. It demands a limited
-// number of messages beyond those that the consumer has taken.
+// The actor that receives a stream from a Writer, and buffers the elements for the actor that
+// consumes them. For back-pressure, it requests only a limited number of batches beyond those that
+// the consumer has taken.
 class Reader final : public StreamEnd {
  public:
   // What the reader shares with its consumer.

@@ -68,8 +68,9 @@ void answer_with_stream(ReceiveContext& ctx, Stream<T> stream) {
 
 }  // namespace internal
 
-// Refers to a stream that another actor produces. Stream::offer() makes one, and so does a handler
-// that returns a stream. With T = Message, the elements may have any type.
+// A reference to a stream that another actor produces, possibly on another node. Stream::offer()
+// creates one, and so does a handler that returns a stream. With T = Message, the elements may have
+// any type.
 template <class T>
 struct SourceRef : StreamRef {
   // Returns the stream. It subscribes when it is first read, and destroying it cancels the source.
@@ -93,8 +94,8 @@ struct SourceRef : StreamRef {
   }
 };
 
-// Refers to an actor that waits for a stream. stream::accept() makes one, and Stream::into() writes
-// to it.
+// A reference to an actor that is waiting to receive a stream, possibly on another node.
+// stream::accept() creates one, and Stream::into() writes a stream to it.
 template <class T>
 struct SinkRef : StreamRef {
   // The inverse of to_string(). Error: invalid_argument.

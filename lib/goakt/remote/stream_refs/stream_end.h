@@ -20,21 +20,21 @@ class Client;
 
 namespace goakt::stream_refs {
 
-// The base class of Writer and Reader, the two actors that carry a stream between nodes. Either of
-// them can be the endpoint that a StreamRef names; the other then subscribes to it.
+// The base class of Writer and Reader, the two actors that carry a stream between nodes. A
+// StreamRef names one of the two, and the other one subscribes to it.
 //
 //   unconnected --subscription--> open --own last word--> closing --peer's last word--> closed
 //
-// Each end sends one final message, its "last word": Complete, Cancel or Error. It stops when it
-// has also received that of its peer, so no message of a stream becomes a dead letter. GoAkt does
-// not answer a final message, so each phase has a timeout and never depends on the peer.
+// Each end sends one final message, its "last word": Complete, Cancel or Error. An end stops only
+// after it has also received the last word of its peer, so that no message of the stream becomes a
+// dead letter. A GoAkt (Go) peer does not answer a final message, so every state also has a
+// timeout.
 class StreamEnd : public Actor {
  public:
-  // The first message of a StreamEnd. It starts run(), in the context of this message, and the
-  // subscription.
+  // The first message of a StreamEnd. Its handler starts the coroutine run() and the subscription.
   struct Start {};
 
-  // The node is being drained.
+  // A message that tells a StreamEnd that its node is being drained.
   struct Drain {};
 
   // Returns the number of ends in the process.

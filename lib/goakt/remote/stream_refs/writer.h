@@ -11,8 +11,9 @@
 
 namespace goakt::stream_refs {
 
-// The end that runs a source, and sends its elements as far as the reader's demand goes. A batch
-// leaves as soon as the source has to wait; while there is no demand, the next one fills up.
+// The actor that runs the source of a stream, and sends as many elements as the Reader has
+// requested. It sends a batch as soon as the source has no further element ready. While the Reader
+// has requested nothing, the Writer fills the next batch.
 class Writer final : public StreamEnd {
  public:
   // The endpoint of a source.

@@ -30,7 +30,7 @@ namespace goakt::wire {
 template <class Request>
 struct OpenCall;
 
-// A call in progress, for an RpcClient that need not know the type of its request.
+// The type-erased form of a call in progress, which lets an RpcClient send any type of request.
 class AnyCall {
  public:
   virtual ~AnyCall() = default;
@@ -75,12 +75,13 @@ struct OpenCall final : AnyCall {
 template <class Request>
 class Call;
 
-// Sends requests to nodes: remote::Client over the network, and the simulators in memory.
-// Thread-safe.
+// The interface for sending requests to other nodes. remote::Client implements it over the network,
+// and the simulators in memory. Thread-safe.
 //
-// Errors of all calls: those of the node, converted by from_remote(), among them address_not_found
-// for an actor that does not exist; unreachable, connection_lost, request_timeout and
-// invalid_response. A request that has timed out may still be executed.
+// A call can fail with the error that the other node returns, converted by from_remote(), such as
+// address_not_found for an actor that does not exist. It can also fail with unreachable,
+// connection_lost, request_timeout and invalid_response. A request that has timed out may still be
+// executed.
 class GOAKT_INTERNAL_API RpcClient {
  public:
   virtual ~RpcClient() = default;
@@ -106,8 +107,8 @@ class GOAKT_INTERNAL_API RpcClient {
   }
 };
 
-// A call that has not begun. Each function sends the request, and differs in how the response is
-// delivered.
+// A prepared call to another node, which has not been sent yet. Each method sends the request; the
+// methods differ in how they deliver the response.
 template <class Request>
 class [[nodiscard]] Call {
  public:

@@ -26,19 +26,19 @@ struct SharedBytes {
   }
 };
 
-// Introduces a consumer.
+// The command with which a consumer registers with its producer.
 struct RegisterConsumer {
   std::string nonce;  // identifies this registration
 };
 
-// Accepts a registration.
+// The command with which a producer accepts the registration of a consumer.
 struct RegistrationAck {
   std::string session;    // within which the numbers are valid
   std::int64_t next = 1;  // the first number that is not confirmed
   std::string nonce;      // of the registration
 };
 
-// Confirms messages and asks for more.
+// The command with which a consumer confirms messages and asks for more.
 struct DeliveryRequest {
   std::string session;         // from the RegistrationAck
   std::string nonce;           // of the registration
@@ -47,14 +47,15 @@ struct DeliveryRequest {
   bool resend = false;         // asks for the unconfirmed messages again ("via timeout")
 };
 
-// Confirms messages.
+// The command with which a consumer confirms messages.
 struct DeliveryAck {
   std::string session;         // from the RegistrationAck
   std::string nonce;           // of the registration
   std::int64_t confirmed = 0;  // this number and all before it
 };
 
-// A message, or a chunk of one. A whole message is both the first chunk and the last.
+// The command in which a producer sends a message, or a chunk of one. A message that is not split
+// has both `is_first` and `is_last` set.
 struct SequencedMessage {
   std::string session;      // from the RegistrationAck
   std::string id;           // of the message

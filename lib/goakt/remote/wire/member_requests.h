@@ -26,8 +26,9 @@ inline constexpr std::string_view kOverridesCordonHeader = "goaktd-overrides-cor
 // placement of a GoAkt (Go) node.
 inline constexpr std::uint64_t kCordonedLoad = std::uint64_t{1} << 62;
 
-// Looks up an actor, which may run on another member of the node's cluster. With the id of a
-// datacenter, a goaktd outside of it responds with datacenter_record_not_found.
+// A request to look up an actor, which may run on any member of the receiving node's cluster. If
+// `datacenter` is set, a goaktd in a different datacenter responds with
+// datacenter_record_not_found.
 struct GOAKT_INTERNAL_API FindActor {
   using Response = Address;
   std::string name;
@@ -35,34 +36,38 @@ struct GOAKT_INTERNAL_API FindActor {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Asks a node whether it has an actor (LocalActors::has_actor). The request uses the same
-// connection as tells. On a GoAkt (Go) node, a suspended actor counts as paused.
+// A request that asks a node whether it runs an actor; see LocalActors::has_actor. It uses the same
+// connection as tells. A GoAkt (Go) node reports a suspended actor as paused.
 struct GOAKT_INTERNAL_API HasActor {
   using Response = bool;
   std::string name;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets the children of an actor or a guardian, in any order, except those with invalid addresses.
+// A request for the addresses of the children of an actor or a guardian, in any order. Invalid
+// addresses are left out.
 struct GOAKT_INTERNAL_API GetChildren {
   using Response = std::vector<Address>;
   std::string name;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets the number of actors on a member. Error: no_eligible_node if it accepts no more.
+// A request for the number of actors on a member. Error: no_eligible_node if the member accepts no
+// further actors.
 struct GOAKT_INTERNAL_API GetLoad {
   using Response = std::uint64_t;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets the kinds of actors that a member can run, in lower case.
+// A request for the kinds of actors that a member can run, in lower case.
 struct GOAKT_INTERNAL_API GetKinds {
   using Response = std::vector<std::string>;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets Abilities::moves_trees of a member of another datacenter, whose metadata is not known.
+// A request that asks a node whether it can move actors together with their children
+// (Abilities::moves_trees). It is needed for nodes in other datacenters, whose abilities are not
+// known from gossip.
 struct GOAKT_INTERNAL_API MovesTrees {
   using Response = bool;
   Encoded<Response> encode(const HostPort& node) const;
@@ -81,16 +86,18 @@ struct GrainLoad {
   bool is_placed_by_hash = false;
 };
 
-// Gets the load of each kind of grain that a goaktd has.
+// A request for the number of active grains of each kind on a goaktd.
 struct GOAKT_INTERNAL_API GetGrainLoads {
   using Response = std::vector<GrainLoad>;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Asks a goaktd for the loads of its grains, as GetGrainLoads does, and for its WorkReport. The
-// response is sanitized: its figures pass through plausible_work(), it has at most kMaxWorkers
-// workers, and its busiest actors are distinct, sorted, and together occupy no more workers than
-// are utilized. Release 3.0 reports no workers and no work.
+// A request for the grain counts of a goaktd, as with GetGrainLoads, and for its WorkReport, which
+// says how busy it is. A node of release 3.0 reports no workers and no work.
+//
+// The response is sanitized, because it comes from a peer: its figures pass through
+// plausible_work(), it has at most kMaxWorkers workers, and its list of the busiest actors is
+// sorted, has no duplicates, and claims no more work than the node has reported in total.
 struct GOAKT_INTERNAL_API GetWork {
   static constexpr std::size_t kMaxWorkers = 4'096;
 
@@ -102,7 +109,8 @@ struct GOAKT_INTERNAL_API GetWork {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Lets a goaktd hand grains over to another member. Gets the number of those that have moved.
+// A request that makes a goaktd hand some of its grains over to another member. The response is the
+// number of grains that have moved.
 struct GOAKT_INTERNAL_API HandOverGrains {
   using Response = std::uint64_t;
 
@@ -126,8 +134,9 @@ struct NotRelocated {
   std::string reason;
 };
 
-// Lets a member start actors of the node `departed` again, or a GoAkt (Go) member activate its
-// grains. Those that already run, on any node, count as started.
+// A request that makes a member restart actors that ran on the node `departed`. A GoAkt (Go) member
+// also activates the listed grains. The response lists the failures; an actor that already runs on
+// any node counts as restarted.
 struct GOAKT_INTERNAL_API Relocate {
   using Response = std::vector<NotRelocated>;
   std::string departed;
@@ -138,8 +147,9 @@ struct GOAKT_INTERNAL_API Relocate {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Lets a goaktd continue actors that the node `source` has stopped. Gets for each of them whether
-// it has started, and what its tree has lost at that start.
+// A request that makes a goaktd start actors that the node `source` has stopped in order to move
+// them. The response says for each actor whether it has started, and what it and its descendants
+// have lost.
 struct GOAKT_INTERNAL_API TakeOver {
   // The limit of Descendant::kind, which may be the name of a C++ class.
   static constexpr std::size_t kMaxKindBytes = 1'024;
@@ -166,8 +176,8 @@ struct GOAKT_INTERNAL_API TakeOver {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Lets a GoAkt (Go) member start an actor with the options in its record. The store must not have a
-// record of the name.
+// A request that makes a GoAkt (Go) member spawn an actor with the options from the actor's
+// registry record. The record must have been removed from the registry first.
 struct GOAKT_INTERNAL_API SpawnFromRecord {
   using Response = void;
   std::string record;
@@ -186,21 +196,23 @@ struct GOAKT_INTERNAL_API AnnounceLeave {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Lets a goaktd look up these names again.
+// A request that makes a goaktd remove these actor names from its cache, so that it looks them up
+// again.
 struct GOAKT_INTERNAL_API ForgetNames {
   using Response = void;
   std::vector<std::string> names;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Passes an encoded CrashLog to a goaktd.
+// A request that passes this node's encoded CrashLog to another goaktd.
 struct GOAKT_INTERNAL_API ShareCrashes {
   using Response = void;
   std::string log;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Passes the ids of grains to the storage::EventWatchers of a goaktd.
+// A request that tells a goaktd which grains have recorded new events, so that it can wake the
+// clients that follow them (storage::EventWatchers).
 struct GOAKT_INTERNAL_API AnnounceEvents {
   struct Response {
     bool has_readers = false;
@@ -214,14 +226,16 @@ struct GOAKT_INTERNAL_API AnnounceEvents {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Passes an encoded report to KnownSingletons::receive of a goaktd.
+// A request that passes an encoded report about singletons to another goaktd; see
+// KnownSingletons::receive.
 struct GOAKT_INTERNAL_API ReportSingletons {
   using Response = void;
   std::string report;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Passes the encoded MemberStatus of this node to a goaktd, and gets that node's.
+// A request that sends the encoded MemberStatus of this node to another goaktd. The response is the
+// status of that node.
 struct GOAKT_INTERNAL_API ExchangeStatus {
   using Response = std::string;
   std::string status;

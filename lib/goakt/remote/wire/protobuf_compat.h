@@ -62,8 +62,8 @@ inline void silence_log() {
   google::protobuf::SetLogHandler(nullptr);
 }
 
-// This class and TextErrorCollector give the error collectors of older protobuf releases the
-// interface of the current ones.
+// An adapter that gives the error collector of older protobuf releases the interface of the current
+// releases. TextErrorCollector does the same for the text format.
 class DescriptorErrorCollector : public google::protobuf::DescriptorPool::ErrorCollector {
   virtual void RecordError(std::string_view file, std::string_view element,
                            const google::protobuf::Message* descriptor, ErrorLocation location,

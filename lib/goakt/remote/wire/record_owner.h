@@ -7,7 +7,8 @@
 
 namespace goakt::wire {
 
-// The node and the session that the record of an actor or a grain names. Refers to its bytes.
+// The owner that a registry record of an actor or a grain names: a node and its session. The string
+// views point into the bytes of the record.
 struct RecordOwner {
   // Takes HOST:PORT.
   GOAKT_INTERNAL_API void set_node(std::string_view host_port);

@@ -29,7 +29,7 @@ enum class RemoteCode : std::int32_t {
   unknown = 10,
 };
 
-// An Error without the errors that it wraps.
+// One link in a chain of wrapped errors: an Error without its cause.
 struct ErrorLink {
   ErrorCode code = ErrorCode::internal;
   std::string message;

@@ -85,8 +85,8 @@ struct StreamCancel {
   static constexpr auto fields = describe(field("StreamID", &StreamCancel::stream));
 };
 
-// Takes the place of an element from GoAkt that this node cannot decode, which would otherwise be
-// a silent gap. It is never sent.
+// A placeholder for a stream element from a GoAkt (Go) node that this node cannot decode. Without
+// it, the element would be missing unnoticed. It is never sent to another node.
 struct UndecodableElement {
   std::string reason;
 };

@@ -7,8 +7,8 @@
 
 namespace goakt::wire {
 
-// What a plan must know about a top-level actor and its descendants. Its size does not depend on
-// their number. Plain value.
+// A fixed-size summary of a top-level actor and its descendants, with what is needed to plan their
+// move to another node. Plain value.
 struct TreeSummary {
   // A count of descendants, with the paths of the first few as examples.
   struct Sample {

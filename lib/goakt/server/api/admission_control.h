@@ -32,9 +32,9 @@ namespace goakt::api {
 // Returns the number of connections that the port accepts.
 std::size_t max_api_connections(const config::Settings& settings);
 
-// Decides from the head of a request whether its sender may use the port now, which takes valid
-// credentials and room within the limits of that caller. What the caller may reach is decided
-// afterwards. Thread-safe, and never waits.
+// Decides from its headers whether a request to the HTTP API for applications is admitted. The
+// request needs valid credentials, and its caller must be within its limits. Whether the caller may
+// reach a particular grain is decided later. Thread-safe, and never blocks.
 class AdmissionControl {
  public:
   // `health` must outlive it. Errors: those of server::Authenticator.

@@ -25,8 +25,9 @@ class LocalNode;
 
 namespace goakt::api {
 
-// Admits the calls of applications, and runs the steps of server::MessageCall in such a way that
-// no thread waits for one, and none delays the others. Thread-safe.
+// Handles the calls to actors and grains that arrive through the HTTP API for applications. It
+// applies the quotas, and then runs the steps of server::MessageCall asynchronously, so that a slow
+// call neither occupies a thread nor delays other calls. Thread-safe.
 class Calls {
  public:
   static constexpr std::chrono::milliseconds kMaxTimeout{60'000};

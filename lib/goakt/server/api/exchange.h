@@ -13,7 +13,8 @@
 
 namespace goakt::api {
 
-// What the API counts. Calls share it, because a reply can arrive after the server has stopped.
+// The metrics and the stream quota of the HTTP API for applications. Open calls share its
+// ownership, because a reply can arrive after the server has stopped.
 struct Counters {
   Counters(std::size_t max_streams, Logger problems)
       : log(std::move(problems)), streams(Limit::api_streams, max_streams) {}
@@ -23,8 +24,8 @@ struct Counters {
   server::RequestMetrics requests;
 };
 
-// A request that occupies no thread, and the obligation to answer it once. Move-only, for any
-// thread.
+// An HTTP request that is being handled asynchronously, together with the means to respond to it.
+// It must be answered exactly once. Move-only; any thread may use it.
 class Exchange {
  public:
   Exchange(server::Request&& received, http::server::Responder responder,

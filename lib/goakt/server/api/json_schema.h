@@ -15,9 +15,9 @@ class FieldDescriptor;
 
 namespace goakt::api {
 
-// Describes the JSON form of protobuf messages as the schemas of an OpenAPI document. A client that
-// was generated from them must still read the messages of a later version, so they allow unknown
-// fields and enumerators, although requests must have none.
+// Generates the OpenAPI schemas for the JSON form of protobuf messages. The schemas allow unknown
+// fields and enumerators, so that a client that was generated from them can still read the replies
+// of a later version. The node nevertheless refuses such fields in requests.
 class JsonSchemas {
  public:
   // Returns a reference to the schema of the type, and adds that and all which it refers to. For a

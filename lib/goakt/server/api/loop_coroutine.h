@@ -12,9 +12,10 @@
 
 namespace goakt::api {
 
-// The return type of a coroutine that takes one request from loop to loop. It starts at once, and
-// nothing awaits it. It shares no state with other requests, so it needs no strand, unlike a
-// coro::Task. If the loop on which it should continue has stopped, it is destroyed.
+// The return type of a coroutine that handles one HTTP request and may switch between event loops.
+// The coroutine starts at once, and nothing awaits it. It shares no state with other requests, so
+// unlike a coro::Task it needs no strand. If it tries to continue on a loop that has stopped, it is
+// destroyed.
 struct LoopCoroutine {
   struct promise_type {
     LoopCoroutine get_return_object() noexcept { return {}; }
@@ -35,7 +36,8 @@ struct LoopCoroutine {
   }
 };
 
-// `co_await` continues a LoopCoroutine on that loop, or at once if it is null.
+// An awaitable that moves a LoopCoroutine to the given event loop. If the loop is null, the
+// coroutine continues where it is.
 class [[nodiscard]] ContinueOn {
  public:
   explicit ContinueOn(const net::Loop* loop) : loop_(loop) {}
@@ -52,7 +54,8 @@ class [[nodiscard]] ContinueOn {
   const net::Loop* loop_;
 };
 
-// `co_await` begins an operation, and continues a LoopCoroutine on that loop with its result.
+// An awaitable that starts an asynchronous operation, and resumes a LoopCoroutine with the result
+// on the given event loop.
 template <class T>
 class [[nodiscard]] ResultOn {
  public:

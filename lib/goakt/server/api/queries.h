@@ -15,8 +15,9 @@ class LocalNode;
 
 namespace goakt::api {
 
-// Runs the queries of applications. No thread waits for the database. The results are printed on
-// threads of their own, so that a large page delays only other queries. Thread-safe.
+// Runs the index queries that arrive through the HTTP API for applications. No thread blocks while
+// the database works. The results are converted to JSON on a dedicated thread pool, so that a large
+// result delays only other queries. Thread-safe.
 class Queries {
  public:
   static constexpr std::size_t kThreads = 8;

@@ -17,7 +17,7 @@ namespace goakt::server {
 
 struct Request;
 
-// The caller to whom a quota charges a request.
+// The caller of an HTTP request, as a CallerQuota identifies and ranks it.
 struct Claimant {
   enum class Priority : std::uint8_t {
     low,       // end users and viewers
@@ -34,16 +34,18 @@ struct Claimant {
   auto operator<=>(const Claimant&) const = default;
 };
 
-// Divides the places of a resource among the callers of an HTTP port (docs/design/067-quotas.md).
-// In quarters of the capacity:
+// Divides the capacity of a resource, such as the number of concurrent requests, among the callers
+// of an HTTP port (docs/design/067-quotas.md). The limits are, in quarters of the capacity:
 //
 //   priority    one caller    all callers of this and lower priorities
 //   low         2             3
 //   normal      3             4
 //   reserved    4             5
 //
-// So each caller leaves a quarter to the others, and each priority to the next. Callers of low
-// priority are many, so each gets only a sixteenth for large requests. Thread-safe.
+// A single caller thus always leaves a quarter for other callers, and each priority leaves a
+// quarter for the next higher one. The fifth quarter is a reserve beyond the nominal capacity.
+// There are many callers of low priority, so for large requests each of them gets only a sixteenth.
+// Thread-safe.
 class CallerQuota {
  public:
   // The places have equal parts of `bytes`.

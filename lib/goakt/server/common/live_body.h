@@ -16,11 +16,13 @@ namespace goakt::server {
 // Encoded objects that the bodies of many clients share.
 using SharedText = std::shared_ptr<const std::string>;
 
-// Sends the objects of an ObjectWriter at the pace of the client, without a thread. It sends the
-// heartbeats, and ends the body in all the cases that ObjectWriter lists.
+// The body of a streaming HTTP response. It sends JSON objects in the format of an ObjectWriter, as
+// fast as the client reads them, and needs no thread of its own. It also sends heartbeats, and ends
+// the body under the conditions that ObjectWriter describes.
 //
-// A move-only handle for any thread, which may outlive the server. No method blocks, and none has
-// an effect after the end. Destroying the handle ends the body without a last object.
+// This move-only handle may be used on any thread, and may outlive the server. No method blocks,
+// and none has an effect after the body has ended. Destroying the handle ends the body without a
+// final object.
 class LiveBody {
  public:
   // The bytes that a producer may be ahead of the connection.

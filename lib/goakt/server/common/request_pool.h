@@ -13,17 +13,18 @@ namespace goakt::server {
 // is matched to its route, if it has one.
 bool is_local_probe(const Request& request);
 
-// The threads for the requests of one listener, or for those of other nodes. Any handler may wait
-// for long, so each request counts against the quota of its caller. Changes may use the reserve,
-// and probes have threads of their own. Thread-safe.
+// The thread pool for the blocking requests of one HTTP listener, or for those that other nodes
+// forward. A handler may block for a long time, so each request counts against the CallerQuota of
+// its caller. Requests that change something may also use the quota's reserve, and health probes
+// have separate threads. Thread-safe.
 class RequestPool {
  public:
   static constexpr std::size_t kCapacity = 128;
   // With this many threads, no admitted request waits for another.
   static constexpr std::size_t kMaxRequests = CallerQuota::with_reserve(kCapacity);
 
-  // The permission to submit one task to the pool. The task holds the share of the quota in `place`
-  // until it has its response.
+  // The permission to submit one task to the pool. `place` is the request's share of the quota,
+  // which the task holds until it has produced its response.
   struct Permit {
     BlockingPool* workers;
     Quota::Share place;

@@ -14,9 +14,10 @@ namespace goakt::server {
 
 class Authenticator;
 
-// A listener of either port. Asynchronous routes start on the loops of their connections. All other
-// requests go to `handle`, which may block and is called by several workers at the same time. A
-// worker is occupied only while it handles a request; a stream needs none.
+// One HTTP listener of the admin API or of the API for applications. An asynchronous route starts
+// directly on the event loop of its connection. Every other request is passed to the callback
+// `handle` on a thread pool, so that callback may block and must be thread-safe. A streaming
+// response occupies no thread of the pool.
 class HttpServer {
  public:
   struct Options {

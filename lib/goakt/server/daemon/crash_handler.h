@@ -21,8 +21,9 @@ namespace goakt::daemon {
 // Call it once, before any actor runs.
 void handle_fatal_signals(LogFormat format, const std::string& log_file);
 
-// A thread that does what the signal handler cannot do safely: it has the crash noted in the crash
-// log, and flushes the log of the node. At most one may exist.
+// A thread that finishes the handling of a fatal signal, because a signal handler cannot safely do
+// so itself. It records the crash in the crash log, and flushes the node's log. At most one
+// instance may exist.
 class CrashReporter {
  public:
   // `store` must outlive it.

@@ -12,7 +12,8 @@ namespace goakt::daemon {
 // Registers the kinds that are compiled into a program.
 using Registrar = std::function<void(Plugin&)>;
 
-// What is compiled into a program. Each part may be empty.
+// What a program has linked in for the node that it runs: discovery providers and control planes,
+// its own actors, and the demo kinds. Each member may be empty.
 struct Program {
   Adapters adapters = {};
   std::string name = {};  // of `body`, as that of a plugin

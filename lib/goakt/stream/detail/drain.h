@@ -15,9 +15,10 @@ class StreamBase;
 
 namespace goakt::internal {
 
-// The interface of an object that feeds a stream from elsewhere, such as the input of a fan-out. A
-// drain does not end a coroutine that takes a shared_ptr to a Drainable as a parameter. It calls
-// drain() instead, and the coroutine ends when it has yielded the remaining elements.
+// The interface of an object that feeds elements into a stream from outside, such as one output of
+// a fan-out. A graceful shutdown (see Drain) normally destroys the coroutine of a source. If that
+// coroutine has a shared_ptr to a Drainable as a parameter, the shutdown calls drain() instead, and
+// the coroutine ends after it has yielded the remaining elements.
 class GOAKT_API Drainable {
  public:
   virtual ~Drainable() = default;
@@ -28,12 +29,13 @@ class GOAKT_API Drainable {
   virtual void on_transfer() {}
 };
 
-// Shuts pipelines down gracefully: it ends their sources, and lets the elements in flight pass. A
-// source is a stream that has no other stream as a parameter. Its reader destroys it instead of
-// asking for the next element, so an element that has been yielded is never lost. Thread-safe.
+// Shuts stream pipelines down gracefully: it ends their sources, and lets the elements in flight
+// pass. A source is a stream that has no other stream as a parameter. A source is destroyed only
+// when its reader would ask for the next element, so an element that has been yielded is never
+// lost. Thread-safe.
 //
-// An operator that creates streams while it runs takes a Drain for them as a parameter. The Drain
-// of its own pipeline is forwarded to that one.
+// Some operators, such as flat_map, create further streams while they run. Such an operator has its
+// own Drain for those streams, which is triggered by the Drain of the outer pipeline.
 class GOAKT_API Drain final : public Drainable, public std::enable_shared_from_this<Drain> {
  public:
   // The finite sources of an operator's inner streams, such as ranges and groups, hold elements

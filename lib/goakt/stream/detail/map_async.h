@@ -25,7 +25,7 @@ namespace goakt {
 
 namespace internal {
 
-// The result of co_await for an R, or R itself if it cannot be awaited.
+// A type trait that gives the type of `co_await` on an R, or R itself if it cannot be awaited.
 template <class R>
 struct AwaitedValue : std::type_identity<R> {};
 

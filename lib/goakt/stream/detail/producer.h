@@ -47,8 +47,9 @@ struct Outlet final : Drainable {
   const std::shared_ptr<Drain> input_drain;  // null if a drain ends only this output
 };
 
-// Runs the job that feeds the outputs of an operator, from the first demand on any output until the
-// last output is destroyed. The outputs share its ownership, and may be read by different actors.
+// Runs the job behind a stream operator that has several outputs, such as a broadcast. The job
+// starts when any output is first read, and stops when the last output is destroyed. The outputs
+// share the ownership of this object, and different actors may read them.
 class GOAKT_API Producer {
  public:
   // The job will run in the handler that calls start() first.

@@ -28,7 +28,7 @@ Task<Status> hand_to_reader(ReceiveContext& ctx, const Channel<T>& channel, T& e
   co_return co_await channel.wait_for_room(ctx);
 }
 
-// The writing end of a stream of substreams.
+// The writing end of a stream whose elements are themselves streams.
 template <class T>
 struct Substreams {
   using OutletPtr = std::shared_ptr<Outlet<T>>;

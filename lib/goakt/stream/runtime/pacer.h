@@ -9,9 +9,9 @@
 
 namespace goakt::internal {
 
-// Decides when a stream may compute its next element. The streams of one handler share a slice of
-// a millisecond. When it is used up, their steps are postponed to a later turn, so that other
-// actors, and a stop of this one, are not kept waiting.
+// Keeps streams from monopolizing a worker thread. All streams of one handler share a time slice of
+// a millisecond. When the slice is used up, the computation of further elements is postponed until
+// the actor is scheduled again, so that other actors can run and this actor can be stopped.
 class GOAKT_API Pacer {
  public:
   enum class Step : std::uint8_t { now, postponed, canceled };

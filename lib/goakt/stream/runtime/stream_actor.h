@@ -21,7 +21,8 @@ class ReceiveContext;
 
 namespace goakt::internal {
 
-// The work of a StreamActor. It is destroyed when the actor has stopped, which may be before run().
+// The job that a StreamActor runs. It is destroyed when the actor has stopped, which can happen
+// before run() is called.
 class GOAKT_API StreamJob {
  public:
   virtual ~StreamJob() = default;

@@ -11,7 +11,7 @@
 
 namespace goakt {
 
-// Resumes the coroutine that waits for a Wakeup. A value that any thread may use, also after the
+// A handle that resumes the coroutine that awaits a Wakeup. Any thread may use it, even after the
 // wait has ended.
 class GOAKT_API Waker {
  public:
@@ -33,9 +33,9 @@ class GOAKT_API Waker {
   std::uint64_t origin_ = 0;
 };
 
-// A wait of a coroutine that any thread can end, once. Pass its waker() to everything that the
-// coroutine waits for, and then await it: `Status woken = co_await wakeup`. A wake() before the
-// co_await is not lost. Error: request_canceled if the actor stops.
+// A one-shot event that a coroutine awaits, and that any thread can signal. Pass its waker() to
+// everything that should end the wait, and then await it: `Status woken = co_await wakeup`. A
+// wake() before the co_await is not lost. Error: request_canceled if the actor stops.
 class GOAKT_API Wakeup : private internal::PendingReply {
  public:
   // Waits without a limit.
@@ -69,8 +69,8 @@ class GOAKT_API Wakeup : private internal::PendingReply {
   Waker waker_;
 };
 
-// The coroutines that wait for one condition. Not thread-safe: guard it as the condition is
-// guarded.
+// The coroutines that wait for one condition. It is not thread-safe, so protect it with the mutex
+// that protects the condition.
 class GOAKT_API WaitList {
  public:
   // Adds a wait. One that ends in another way need not be removed.

@@ -13,8 +13,8 @@
 
 namespace goakt::testkit {
 
-// The data of an etcd server: keys with revisions, leases, and the history of changes. The
-// simulations in tests/simulation use it, too.
+// An in-memory model of an etcd server for tests: keys with revisions, leases, and the history of
+// changes. The simulations in tests/simulation use it, too.
 class EtcdModel {
  public:
   explicit EtcdModel(Clock& clock) : clock_(clock) {}

@@ -12,8 +12,9 @@
 
 namespace goakt::testkit {
 
-// The members as one process sees them. It replaces gossip: a member is present while the process
-// can reach it, and is declared dead some seconds later.
+// A simulated membership, which replaces gossip for one node of a TestCluster. The node sees
+// another member as alive while it can reach that member, and declares it dead some seconds after
+// it no longer can.
 class Members {
  public:
   // The processes that have joined and still run.

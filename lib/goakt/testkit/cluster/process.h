@@ -74,11 +74,12 @@ struct Site {
 // Returns HOST:PORT of the node's remoting.
 std::string address_of(Machine machine);
 
-// A node from one start to its crash or stop. It runs the node::ClusterServices of goaktd on the
-// simulated network, servers, membership and clock.
+// One run of a node of a TestCluster, from its start to its crash or stop. It runs goaktd's
+// node::ClusterServices on a simulated network, database, membership and clock.
 //
-// It must exist until the world is closed: events refer to it, and the test may keep its handles.
-// The functions that return a Status run the world while they wait.
+// It must exist until the simulation's World is closed, because pending events refer to it, and the
+// test may still hold handles to its actors. The functions that return a Status advance the
+// simulation while they wait.
 class GOAKT_INTERNAL_API Process {
  public:
   // `site` must outlive it.

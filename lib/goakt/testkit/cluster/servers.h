@@ -15,8 +15,9 @@
 
 namespace goakt::testkit {
 
-// The etcd and the database of a test cluster. They never fail. All requests and responses between
-// a process and one of them travel through one channel, so they end when that is closed.
+// The simulated etcd and database of a TestCluster, which never fail. All requests and responses
+// between one node and one of these servers travel through one Channel, so closing that channel
+// drops those in flight.
 class Servers {
  public:
   using LeaseExchange = std::function<void(storage::LeaseRequest, Callback<storage::LeaseView>)>;

@@ -35,7 +35,8 @@ inline constexpr Machine kServers = std::numeric_limits<Machine>::max();
 inline constexpr Machine kDatabaseServer = kServers - 1;
 inline constexpr Machine kRegistryServer = kServers - 2;
 
-// Decides what goes wrong with the connections between two nodes. This class lets nothing go wrong.
+// The interface through which a simulation injects faults into the connections between two nodes.
+// The base class injects none.
 class ConnectionFaults {
  public:
   struct Write {
@@ -54,8 +55,9 @@ class ConnectionFaults {
   }
 };
 
-// Runs the turns of several seeded actor systems, and the events between them, on one clock. The
-// seed decides which of those that are due comes next. Turns take no time.
+// The scheduler of a deterministic simulation. It runs the actors of several actor systems, and the
+// network events between them, on one fake clock. If several are due, a seeded random generator
+// chooses which runs next. Running an actor takes no simulated time.
 class GOAKT_INTERNAL_API World {
  public:
   using Task = net::Function<void()>;
@@ -120,8 +122,9 @@ class GOAKT_INTERNAL_API World {
   bool is_closed_ = false;
 };
 
-// Carries tasks between two machines, in order and with a latency. As with TCP, a partition delays
-// them until it is healed. Its pending events own it.
+// A simulated one-way link between two machines. It delivers tasks in order and with a latency. As
+// with TCP, a network partition delays them until it is healed. The events that are scheduled for
+// its deliveries keep it alive.
 class Channel : public std::enable_shared_from_this<Channel> {
  public:
   Channel(World& world, Machine from, Machine to) : world_(world), from_(from), to_(to) {}

@@ -15,7 +15,8 @@
 
 namespace goakt::storage {
 
-// The messages and the wake-ups of the memory engine. Not thread-safe.
+// The durable messages of the in-memory storage engine that tests use, and the times at which their
+// actors must be woken. Not thread-safe.
 class MemoryMessages {
  public:
   using Rows = std::map<std::pair<std::string, std::int64_t>, MessageRow>;  // by id and number

@@ -90,13 +90,14 @@ enum MaskReason : std::uint8_t {
   kMaskUnconfirmed = 64,  // too much of a durable actor's work waits for the database
 };
 
-// The control block of an actor: three cache lines. Its memory is not freed while the system exists
-// and is reused only under a new generation. A stale handle therefore reads a valid cell and
-// notices that the generation differs.
+// The runtime's control block of one actor, which occupies three cache lines. A handle (Pid) is a
+// pointer to a cell plus a generation number. The memory of a cell is not freed while the system
+// exists, and its generation changes when it is reused. A stale handle therefore always reads a
+// valid cell, and notices that the generation differs.
 //
-// Every sender reads line 1, which changes rarely. Line 2 is the hot one: senders exchange the
-// inbox word, and the runner, the thread that runs the actor's turn, owns the rest. Line 3 is for
-// inspection and the tree.
+// The first cache line is read by every sender, and rarely changes. The second one is written all
+// the time: senders update the inbox in it, and its other members belong to the runner, which is
+// the thread that is running the actor. The third line serves inspection and the tree of actors.
 struct alignas(64) Cell {
   // -- Line 1: read-mostly
   std::atomic<std::uint32_t> flags{0};

@@ -10,9 +10,10 @@
 
 namespace goakt::internal {
 
-// Allocates the cells of one system, in slabs that are freed with the system, because a stale
-// handle may read its cell at any time. The cell of a stopped actor is reused only after
-// kQuarantine others have been released, so that its name stays readable for a while. Thread-safe.
+// Allocates the Cells of one actor system. It never frees a cell before the system is destroyed,
+// because a stale handle may read it at any time. The cell of a stopped actor is reused only after
+// kQuarantine other cells have been released, so that the actor's name stays readable for a while.
+// Thread-safe.
 class CellStore {
  public:
   static constexpr std::size_t kQuarantine = 16'384;

@@ -8,15 +8,16 @@
 
 namespace goakt::internal {
 
-// The entrance of every mailbox: a stack of envelopes in one atomic word. Any thread pushes; the
-// actor's runner, the thread that runs its turn, takes all of them at once. The same word says
-// whether the actor must be scheduled, so a send costs one compare-and-swap. The order of handling
-// is decided behind the inbox (mailbox.h) by the runner.
+// The lock-free part of a mailbox, into which senders push messages. It is a stack of envelopes
+// whose head is one atomic word. Any thread may push, and the runner, which is the thread that is
+// running the actor, takes the whole stack at once. The runner then puts the messages into their
+// final order (mailbox.h). The same word also says whether the actor must be scheduled, so a send
+// costs one compare-and-swap.
 //
 // Word: [63:48] messages pushed since the last take (saturating; the excess is in `overflow_`),
 //       [47:6]  newest envelope (64-byte aligned),
-//       [5:2]   low bits of the cell's generation: a push through a stale handle fails even if the
-//               cell was reused between the sender's check and its swap,
+//       [5:2]   low bits of the cell's generation, so that a push through a stale handle fails
+//               even if the cell was reused between the sender's check and its swap,
 //       [1:0]   0 active (scheduled or running), 1 idle, 2 closed.
 class Inbox {
  public:

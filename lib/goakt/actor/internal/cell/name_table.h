@@ -10,12 +10,12 @@
 
 namespace goakt::internal {
 
-// All actors of a node by name. Names are unique among siblings, not in the table: lookup.h selects
-// among several actors of a name.
+// The index of all actors of a node by name. Actors with different parents may have the same name,
+// so a name can have several entries; lookup.h chooses among them.
 //
-// A sharded hash table with linear probing. Each shard keeps its cells in the order of their
-// hashes, so that pages of actors can be listed without a second index, also while the table grows.
-// 12 bytes per slot. Thread-safe.
+// It is a sharded hash table with linear probing and 12 bytes per slot. Each shard keeps its
+// entries sorted by hash, so a paginated list of actors needs no second index, and can continue
+// after the table has grown. Thread-safe.
 class NameTable {
  public:
   NameTable();
@@ -27,7 +27,8 @@ class NameTable {
   bool insert(Cell& cell, bool& wire_address_taken);
   void erase(Cell& cell);
 
-  // The two halves of a Pid. Converts to false if no actor was found.
+  // The result of a lookup: the cell and the generation that make up the actor's Pid. It converts
+  // to false if no actor was found.
   struct Found {
     Cell* cell = nullptr;
     std::uint32_t generation = 0;

@@ -21,10 +21,11 @@
 
 namespace goakt::internal {
 
-// Assigns actors to pools: the workers, the runtime's own threads, or the threads that may block.
+// Assigns each actor to a thread pool: the workers, the runtime's own threads, or the threads that
+// may block.
 //
-// With a seed there are no threads: every turn runs on the thread that calls run_one(), in an order
-// drawn from the seed. Thread-safe.
+// In a deterministic test, which passes a seed, there are no pools. All actors then run on the
+// thread that calls run_one(), in an order that depends only on the seed. Thread-safe.
 class Dispatcher {
  public:
   struct Options {

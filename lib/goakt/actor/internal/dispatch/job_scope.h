@@ -7,10 +7,11 @@
 
 namespace goakt::internal {
 
-// Resets the thread-local state while a thread runs I/O jobs, so that they run as on an idle
-// worker: outside any actor's turn and output Gate. The jobs also bypass the thread's
-// SubmissionLane, because a job may continue on another thread and overtake the messages that are
-// still in the lane.
+// Resets the thread-local state of the runtime while a thread runs I/O jobs, and restores it
+// afterwards. The jobs then run as they would on an idle worker, and not as part of the actor or
+// transaction that the thread was in. They also send messages directly instead of through the
+// thread's SubmissionLane. A job may continue on another thread, and its later messages would
+// overtake those that are still in the lane.
 class JobScope {
  public:
   JobScope() {
@@ -27,9 +28,9 @@ class JobScope {
   const ThreadState outer_ = this_thread;
 };
 
-// A SendingScope for requests to the cluster's store, which lets the calling thread send them
-// itself. It runs the event loop of the distributed map inside a JobScope. A worker pool would
-// normally provide that scope, but none serves this loop.
+// A SendingScope for requests to the distributed map: it lets the calling thread run the map's
+// event loop and send the request itself. It does so inside a JobScope. For other event loops the
+// worker pool provides that scope, but no worker pool serves the map's loop.
 class StoreSendingScope {
  public:
   StoreSendingScope() : sending_(std::in_place) {}

@@ -5,9 +5,9 @@
 
 namespace goakt::internal {
 
-// Lets a thread sleep until a time that other threads can change without waking it, which a
-// condition variable cannot do. Uses real time. One thread may wait; all other calls must not
-// overlap with each other.
+// A timer on which one thread sleeps, and whose deadline other threads can change without waking
+// that thread. A condition variable cannot do that. It uses real time. Apart from the wait, no two
+// calls may run concurrently.
 class KernelTimer {
  public:
   KernelTimer() = default;

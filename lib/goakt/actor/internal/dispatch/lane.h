@@ -11,18 +11,19 @@ namespace goakt::internal {
 
 struct Worker;
 
-// The queue through which one thread outside the worker pool sends messages: a ring of envelopes
-// that the thread fills with plain stores, and that a worker drains into the actors' inboxes in
-// batches. A tell from such a thread needs no atomic read-modify-write and never waits for the
-// cache line of an inbox that a worker is using.
+// A queue through which one thread outside the worker pool sends messages. The thread appends
+// envelopes to a ring buffer with plain stores, and a worker moves them into the actors' inboxes in
+// batches. A tell from such a thread thus needs no atomic read-modify-write, and never contends
+// with a worker for the cache line of an inbox.
 //
 // There is one producer, the owning thread, and one consumer at a time, the holder of `draining_`,
 // so the messages of a thread keep their order. The worker that drained a lane last keeps draining
-// it, and the others leave it alone while it moves. If the ring stays full, the producer drains it:
-// lanes delay messages, they never drop them and never bound a mailbox.
+// it, and other workers step in only if it makes no progress. If the ring stays full, the producer
+// drains it itself. A lane therefore never drops a message, and does not limit the size of a
+// mailbox.
 //
-// While an envelope is in the ring, its `next` holds the target: the cell and the low half of its
-// generation.
+// While an envelope is in the ring, its member `next` holds the receiver: the address of its Cell
+// and the low half of its generation.
 class alignas(64) SubmissionLane {
  public:
   static constexpr std::uint32_t kCapacity = 4096;

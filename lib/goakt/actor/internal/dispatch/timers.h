@@ -18,14 +18,14 @@
 
 namespace goakt::internal {
 
-// Calls functions at given times, with a resolution of one millisecond and never early. A thread
-// sleeps until the next timer is due; with a fake clock, the test that advances the clock calls
-// fire_due(). Functions must be short; they usually send a message. Thread-safe. Timers that one
-// thread sets for the same time fire in the order in which they were set.
+// Calls functions at given times, with a resolution of one millisecond and never early. A dedicated
+// thread sleeps until the next timer is due. With a fake clock, the test that advances the clock
+// calls fire_due() instead. The functions must be short; they usually send a message. Timers that
+// one thread sets for the same time fire in the order in which they were set. Thread-safe.
 //
-// There are several timing wheels, each with its own lock, so that concurrent asks do not contend
-// for one mutex. Setting and cancelling a timer takes O(1) and, after warm-up, does not allocate if
-// the function has at most 80 bytes.
+// There are several timing wheels, each with its own lock, so that concurrent asks, which each set
+// a timeout, do not contend for one mutex. Setting and cancelling a timer takes constant time.
+// After a warm-up it does not allocate, if the function has at most 80 bytes.
 class Timers {
  public:
   using Id = std::uint64_t;  // never 0

@@ -44,8 +44,9 @@ void enqueue_received(Cell& cell, Envelope* first, Envelope* last, std::int64_t 
 // Makes a dead letter of a message for an earlier generation of the cell. Takes ownership.
 void undeliverable(Cell& cell, Envelope* message);
 
-// The turn that a thread is running. Only that thread writes; the watchdog and tools read the
-// atomic members and what they point to, so pointers are stored with release order.
+// Says which actor and message a worker thread is currently running. Only that thread writes it.
+// The watchdog and diagnostic tools read the atomic members, and follow the pointers in them, so
+// those are stored with release order.
 struct TurnState {
   std::atomic<Cell*> running{nullptr};
   std::atomic<const MessageType*> handling{nullptr};

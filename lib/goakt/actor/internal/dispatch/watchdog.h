@@ -18,23 +18,21 @@
 
 namespace goakt::internal {
 
-// Limits the harm of handlers that do not return. Its thread checks the workers periodically while
-// they run actors. If a worker is in the same turn at two checks, its queued actors are made
-// available to other workers. A turn that exceeds the limit is reported once.
+// A thread that watches the workers, to limit the harm of handlers that do not return. While
+// workers run actors, it checks them periodically:
 //
-// If a job has waited for a whole period, or no thread has polled, it wakes a worker. If none is
-// idle, it polls and runs jobs itself. It never runs an actor.
+// - If a worker is in the same turn of an actor at two checks, the actors in its queue are made
+//   available to other workers. A turn that exceeds the time limit is reported once.
+// - If I/O has been waiting for a whole period, it wakes a worker. If no worker is idle, it polls
+//   the sockets and runs the I/O jobs itself. It never runs an actor.
+// - It reports a worker as stalled when a single handler has occupied it for the stall timeout.
+//   Time in which the worker waited for a processor, or the process was stopped, does not count.
+// - It passes each check to the WorkMeter as a sample. Work that ends before the first check is
+//   counted by its duration, and is attributed to no actor.
 //
-// While the pool is not watched, the thread waits for a timer that the workers set and clear. So
-// work that takes less than a period does not wake it.
-//
-// A worker is stalled when a single handler has occupied it for the stall timeout. The time in
-// which the worker has waited for a processor, or the process was stopped, does not count.
-//
-// Each check is also a sample for the WorkMeter. Work that ends before the first check counts by
-// its duration, for one worker and for no actor.
-//
-// Uses real time, also if the system has a fake clock. Thread-safe.
+// While the pool is idle, the thread sleeps on a timer that workers set when they begin work and
+// clear when they finish. Work that takes less than a period therefore does not wake it. The
+// watchdog uses real time, even if the system has a fake clock. Thread-safe.
 class Watchdog {
  public:
   // A turn that exceeds the limit, and the message that it is handling.

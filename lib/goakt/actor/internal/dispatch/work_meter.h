@@ -14,9 +14,10 @@ namespace goakt::internal {
 
 struct Cell;
 
-// Turns samples of a pool's workers into exponential moving averages, for the pool and for the
-// actors that they run most often. Time without a sample is idle, so an idle pool needs no samples.
-// A sample allocates no memory. The meter never reads a cell or a clock. Thread-safe.
+// Measures how busy a pool of workers is, and which actors cause the most work. It turns periodic
+// samples of the workers into exponential moving averages. Time without samples counts as idle, so
+// an idle pool need not be sampled. Adding a sample allocates no memory. The meter itself reads
+// neither a Cell nor a clock. Thread-safe.
 class WorkMeter {
  public:
   static constexpr std::chrono::seconds kTimeConstant{3};
@@ -26,7 +27,7 @@ class WorkMeter {
   // It remembers at least so many of the busiest actors.
   static constexpr std::size_t kTracked = 4 * WorkReport::kMaxBusiest;
 
-  // An actor, which may have stopped since.
+  // Identifies an actor, which may have stopped since it was sampled.
   struct Key {
     Cell* cell = nullptr;
     std::uint32_t generation = 0;

@@ -40,7 +40,7 @@ namespace goakt::internal {
 
 class WorkerPool;
 
-// One thread of a pool. Only its own thread touches what is not atomic.
+// The state of one thread of a WorkerPool. Other threads may access only its atomic members.
 struct alignas(64) Worker {
   WorkerPool* pool = nullptr;
   std::uint32_t index = 0;
@@ -94,19 +94,20 @@ struct ThreadState {
 
 extern constinit thread_local ThreadState this_thread __attribute__((tls_model("initial-exec")));
 
-// A fixed set of threads that run actors, with work stealing, and the lanes of other threads.
+// A fixed set of threads that run actors, with work stealing. The workers also drain the
+// SubmissionLanes, through which other threads send messages, and poll the sockets.
 //
-// A worker without work searches, for some microseconds if its Pace suggests that, and then sleeps
-// in the kernel. Whoever publishes work wakes one sleeper, unless another worker is already
-// searching.
+// A worker that has no work searches for some, for a few microseconds if its Pace predicts more
+// work, and then sleeps in the kernel. A thread that publishes work wakes one sleeping worker,
+// unless another worker is already searching.
 //
-// A lane is left to the worker that drained it last, so that one producer does not keep two workers
-// awake. In case that worker is held up by a long handler, one sleeping worker of a partly busy
-// pool monitors the lanes: it wakes periodically and drains those that have not moved.
+// Each lane is drained by the worker that drained it last, so that one producer does not keep two
+// workers awake. That worker could be held up by a long handler. While some workers are busy, one
+// sleeping worker therefore wakes periodically, and drains the lanes that have made no progress.
 //
-// One idle worker at a time has the right to poll, and sleeps in the poller. It gives up that right
-// and runs what has arrived, and wakes another worker only if more than one actor or job is ready.
-// If its Pace suggests that, it polls for some microseconds before it blocks.
+// One idle worker at a time sleeps in the poller, waiting for sockets. When events arrive, it runs
+// the resulting work itself, and wakes another worker only if more than one actor or job is ready.
+// If its Pace predicts more work, it polls for a few microseconds before it blocks.
 //
 // Thread-safe, except where a method says otherwise.
 class WorkerPool final : private polling::Scheduler {

@@ -16,9 +16,10 @@
 
 namespace goakt::etcd {
 
-// The state that the connections of one client share. They share the latest token because each
-// check of a password costs etcd about 100 ms of CPU time. They share the current endpoint so that
-// only one of them has to wait for an unresponsive server. Thread-safe.
+// The state that all connections of one etcd client share: the authentication token and the
+// endpoint in use. The token is shared because each check of a password costs etcd about 100 ms of
+// CPU time. The endpoint is shared so that only one connection has to wait for an unresponsive
+// server before all switch to the next. Thread-safe.
 class SharedState {
  public:
   // Returns an empty string if there is none.

@@ -62,7 +62,7 @@ std::string encode_watch(const std::string& prefix, bool only_deletions, Revisio
 // Parses one line of the response.
 [[nodiscard]] Result<WatchResponse> decode_watch(std::string_view line);
 
-// What etcd says about a request that it did not carry out.
+// The error with which etcd has rejected a request.
 struct Rejection {
   // The code of gRPC.
   int code = 0;

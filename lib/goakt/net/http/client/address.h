@@ -9,11 +9,11 @@
 
 namespace goakt::http {
 
-// The URL of an HTTP server, as settings and flags give it: a Unix socket, or a host and port with
-// an optional path and query.
+// The parsed URL of an HTTP server from a setting or a flag: either a Unix socket, or a host and
+// port with an optional path and query.
 //
-// The parser is our own, because goaktctl does not load libcurl. It accepts only plain URLs,
-// without a user or a fragment, which every other parser reads in the same way.
+// goaktctl does not load libcurl, so this struct has its own parser. The parser refuses URLs with a
+// user or a fragment, because different parsers could disagree about those.
 struct GOAKT_INTERNAL_API Address {
   // Path of the Unix socket. Empty for TCP.
   std::string unix_path;

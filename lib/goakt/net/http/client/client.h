@@ -11,17 +11,17 @@
 
 namespace goakt::http {
 
-// Sends the node's own requests to one server, such as etcd or a collector of spans, and waits for
-// the responses. It runs libcurl on the calling thread and shares nothing with other clients, so no
-// other request can delay the renewal of a lease.
+// A blocking HTTP client for one server that the node itself needs, such as etcd or a collector of
+// traces. It runs libcurl on the calling thread and shares nothing with other clients, so that, for
+// example, no other request can delay the renewal of a lease in etcd.
 //
-// The connection is persistent. For each new one, the host name is resolved and the files of `Tls`
-// are read again. Only cancel() is thread-safe. The program must ignore SIGPIPE.
+// The connection is persistent. For each new connection, the host name is resolved and the
+// certificate files are read again. Only cancel() is thread-safe. The program must ignore SIGPIPE.
 //
 // Errors: `unreachable` (the request was not sent), `connection_lost` and `request_timeout` (it is
 // unknown whether the server has processed the request), `permission_denied` (the server has
-// rejected the client's certificate), `invalid_argument` (a header is not valid, or a file of `Tls`
-// cannot be read).
+// rejected the client's certificate), `invalid_argument` (a header is not valid, or a certificate
+// file cannot be read).
 class GOAKT_INTERNAL_API Client {
  public:
   Client(Address address, Timeouts timeouts, Tls tls = {}, Proxy proxy = {});

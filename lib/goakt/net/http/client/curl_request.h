@@ -23,9 +23,10 @@ CURLM* make_curl_multi();
 // Returns false if the text could end its header and begin another.
 bool is_header_value(std::string_view text);
 
-// One HTTP request on libcurl, with the rules that hold for all requests of a node: HTTP/1.1, no
-// redirects, no silent retries, and a bound on the headers of the response. A subclass adds its
-// options and takes the body, and its owner runs it in a multi handle. Not thread-safe.
+// The base class of an HTTP request that libcurl performs. It applies the rules for all requests of
+// a node: HTTP/1.1, no redirects, no automatic retries, and a limit on the headers of the response.
+// A subclass adds further options and receives the body. The owner of the request runs it in a
+// multi handle of libcurl. Not thread-safe.
 class CurlRequest {
  public:
   CurlRequest(const CurlRequest&) = delete;

@@ -10,9 +10,9 @@ namespace goakt::http {
 // which drops packets hardly delays the others. If none does, each gets the full timeout.
 inline constexpr std::chrono::milliseconds kBriefConnect{300};
 
-// Tracks the attempts of one request, which goes to the next server after each failure. The first
-// round over the servers uses the short connect timeout kBriefConnect. If that has cut an attempt
-// short, a second round uses the full timeout.
+// Tracks the attempts of one HTTP request that can go to several servers, and that tries the next
+// server after each failure. In the first round over the servers, the connect timeout is the short
+// kBriefConnect. If an attempt has hit that timeout, a second round uses the full timeout.
 class Failover {
  public:
   Failover(std::size_t servers, std::chrono::milliseconds connect_timeout)

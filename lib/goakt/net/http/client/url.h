@@ -8,8 +8,8 @@
 
 namespace goakt::http {
 
-// The URL of a request, as libcurl reads it, so that a check sees the host to which libcurl
-// connects. Address is for the URLs of settings.
+// The URL of an outgoing request, parsed by libcurl. A check of `host` therefore applies to the
+// very host to which libcurl will connect. The URLs of settings use http::Address instead.
 struct Url {
   bool tls = false;
   std::string host;  // in lower case, and without brackets; "0x7f.1" has become "127.0.0.1"

@@ -16,9 +16,10 @@ namespace internal {
 class Session;
 }
 
-// A body that is sent while it is produced. A move-only handle for any thread, one at a time, which
-// may outlive the server. No method blocks. Destroying it before end() closes the connection, so
-// that the client knows that the body is incomplete.
+// A response body that is sent while it is being produced. This move-only handle may be used by any
+// thread, but by only one at a time, and it may outlive the server. No method blocks. Destroying
+// the handle before end() closes the connection, so that the client knows that the body is
+// incomplete.
 class GOAKT_INTERNAL_API Stream {
  public:
   Stream() = default;
@@ -50,9 +51,10 @@ class GOAKT_INTERNAL_API Stream {
   std::shared_ptr<internal::Session> session_;
 };
 
-// The obligation to answer one request. A move-only handle for any thread, one at a time, which may
-// outlive the server. No method blocks, calls a handler or fails: if the client has gone, the
-// response is dropped. Destroying it without a response sends status 500.
+// A handle through which one HTTP request must be answered. It is move-only, may be used by any
+// thread but by only one at a time, and may outlive the server. No method blocks, calls a handler
+// or fails; if the client has gone, the response is dropped. Destroying the handle without a
+// response sends status 500.
 class GOAKT_INTERNAL_API Responder {
  public:
   Responder() = default;

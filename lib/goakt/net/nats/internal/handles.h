@@ -34,9 +34,10 @@ struct Delete {
 template <class T>
 using Handle = std::unique_ptr<T, Delete>;
 
-// Subscriptions that have ended, but cannot be destroyed yet: the reader thread of cnats 3.4 holds
-// no reference to the subscription to which it delivers a message. It has finished with one when it
-// has read the response to a later request, or when the connection has been closed. Thread-safe.
+// NATS subscriptions that have been unsubscribed, but must not be destroyed yet. In cnats 3.4, the
+// library's reader thread may still be delivering a message to such a subscription, without holding
+// a reference to it. Destroying it is safe once the response to a later request has arrived, or the
+// connection has been closed. Thread-safe.
 class EndedSubscriptions {
  public:
   // Call it after unsubscribing.

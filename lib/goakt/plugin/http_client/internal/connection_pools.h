@@ -13,11 +13,13 @@
 
 namespace goakt::http_client {
 
-// The connections that stay open between requests. A pool belongs to one server and one set of
-// addresses, so a request never gets a connection to an address that it was not given.
+// The pools of keep-alive connections of the HTTP client. There is a pool for each combination of a
+// server and a set of resolved IP addresses, so a request never reuses a connection to an address
+// that was not approved for it.
 //
-// libcurl cannot close single connections on request. Instead a whole pool is retired: it gets no
-// further requests, and its connections close with the last one that it has. Not thread-safe.
+// libcurl cannot be told to close a single connection. To close old connections, a whole pool is
+// therefore retired: it gets no further requests, and its connections close when its last request
+// has ended. Not thread-safe.
 class ConnectionPools {
  public:
   // A load balancer that gets new servers sends them only new connections.

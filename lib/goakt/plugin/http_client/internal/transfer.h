@@ -19,8 +19,8 @@ namespace goakt::http_client {
 // server has accepted a request that changes something.
 Error mark_if_accepted(Error error, std::string_view method, const HttpResponse& response);
 
-// The HTTP request of an activity, with its limits and errors. Any thread may prepare it;
-// afterwards it belongs to that of the TransferLoop, until it is finished.
+// One HTTP request of an activity, with its limits and its error handling. Any thread may prepare
+// it. After that, only the thread of the TransferLoop may use it, until it has finished.
 class Transfer final : public http::CurlRequest {
  public:
   // Error: invalid_argument.

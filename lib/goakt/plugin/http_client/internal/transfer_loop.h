@@ -17,9 +17,9 @@
 
 namespace goakt::http_client {
 
-// The thread that runs all transfers, with libcurl's multi interface. It waits in epoll, so the
-// cost of an event does not depend on the number of transfers. Its public functions are
-// thread-safe.
+// The thread that performs the HTTP requests of all activities, with libcurl's multi interface. It
+// waits in epoll, so the cost of an event does not depend on the number of open requests. Its
+// public functions are thread-safe.
 class TransferLoop {
  public:
   // Error: overloaded if the process has no descriptor or thread left.

@@ -28,8 +28,8 @@ inline void append_text(wire::Buffer& out, std::string_view text) {
   out.append(text);
 }
 
-// Reads a body from its beginning. After a read has failed, all further ones return 0 or nothing,
-// so that a parser checks is_valid() once, at its end.
+// Reads the fields of a frame's body in sequence. After one read has failed, all further reads
+// return 0 or an empty view, so a parser needs to check is_valid() only once, at its end.
 class Cursor {
  public:
   explicit Cursor(std::string_view bytes) : rest_(bytes) {}

@@ -8,8 +8,10 @@
 
 namespace goakt::remote {
 
-// Caches the actor handle for each entry of a connection's table of addresses, so the cache is no
-// larger than that table. Entry 0 stands for an address outside the table. Not thread-safe.
+// Caches the actor handles for the addresses that arrive on one duplex connection. The peer refers
+// to each address by its entry in a string table, and the cache has one element for each entry, so
+// it is bounded by that table. The entry 0 stands for an address that is not in the table. Not
+// thread-safe.
 class HandlesByEntry {
  public:
   // Returns an empty handle unless the address still leads to the one that was kept.

@@ -11,8 +11,9 @@
 
 namespace goakt::remote {
 
-// Runs the asks that a peer sends in either protocol, one at a time. A subclass responds in its
-// protocol, and keeps the node alive while an ask is open.
+// The base class that delivers asks from a peer to local actors, one at a time, and waits for their
+// replies. There is a subclass for each protocol, which sends the response and keeps the
+// HandlerContext alive while an ask is open.
 class IncomingAsk : public RemoteAskHandler {
  public:
   struct Terms {

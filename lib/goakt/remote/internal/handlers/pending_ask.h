@@ -10,7 +10,8 @@
 
 namespace goakt::remote {
 
-// Responds to a request with the result of an ask. Is owned by that ask.
+// The completion handler of an ask that was made for a peer's request. It sends the result of the
+// ask as the response. The ask owns this object.
 class PendingAsk final : public RemoteAskHandler {
  public:
   // Sends the response for a reply, or returns the error to send.

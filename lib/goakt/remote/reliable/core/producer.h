@@ -17,12 +17,14 @@
 
 namespace goakt::reliable {
 
-// The producer's side of a reliable flow (docs/protocols/reliable-delivery.md), without I/O.
+// The state machine of a producer in reliable delivery (docs/protocols/reliable-delivery.md),
+// without I/O.
 //
-// Messages wait in one pool and go round robin to the workers that have demand. Each worker has a
-// session and numbers of its own. When a worker is removed, its unconfirmed messages return to the
-// front of the pool. A point-to-point flow has one worker, which only its successor removes.
-// Not thread-safe.
+// Messages wait in one queue, and are distributed round robin to the consumers, here called
+// workers, that have asked for more. Each worker has its own session and sequence numbers. When a
+// worker is removed, its unconfirmed messages return to the front of the queue. A point-to-point
+// flow has a single worker, which is removed only when a new consumer registers in its place. Not
+// thread-safe.
 class Producer {
  public:
   // Same as GoAkt.

@@ -43,22 +43,21 @@ struct Call {
   http::Receiver receive_stream = {};
 };
 
-// Calls the admin API at the first endpoint that responds, and keeps using it. One thread at a
-// time.
+// The HTTP client of the admin API. It uses the first of several endpoints that responds, and moves
+// an endpoint that fails to the end of the list. Only one thread at a time may use it.
 //
-// An endpoint that fails moves to the end of the list. A request that no server has processed (no
-// connection, status 429 or 503) is sent to the next endpoint, and in further rounds after a pause
-// that respects Retry-After. Reads are also repeated after other connection errors and status 502
-// and 504. A POST with an Idempotency-Key is repeated after a lost connection as well, but
-// only at the same endpoint, which knows the key. Idempotency-Age tells it when the first attempt
-// was made: a node that has restarted since does not know the key any more, and refuses. If all
-// endpoints fail, the result is the response of the first node that has responded.
+// It retries in these cases:
+// - A request that no server has processed (no connection, status 429 or 503) is sent to the next
+//   endpoint. After all endpoints, it pauses, respecting Retry-After, and begins another round.
+// - A read is also retried after other connection errors, and after status 502 and 504.
+// - A POST with an Idempotency-Key is also retried after a lost connection, but only at the same
+//   endpoint, because only that node knows the key. The header Idempotency-Age says when the first
+//   attempt was made, so that a node that has restarted since, and has forgotten the key, refuses.
 //
-// A write fails with kExitNotApplied only if no attempt can have been executed. If one may have
-// been, and no later one has learned its result, it fails with kExitOutcomeUnknown.
-//
-// Request-Timeout has the timeout in milliseconds, so that a node which waits for another one can
-// say so in time.
+// If all endpoints fail, the result is the first response that any node has sent. A write fails
+// with kExitNotApplied if no attempt can have been executed, and with kExitOutcomeUnknown if one
+// may have been. The header Request-Timeout carries the client's timeout in milliseconds, so that a
+// node that forwards the request can report a slow peer in time.
 class Client {
  public:
   struct Options {

@@ -16,9 +16,10 @@ class Remoting;
 
 namespace goakt::admin {
 
-// The state that one periodic health check passes to the next. Each check probes a few members in
-// rotation, and the ports that the previous check or the link monitor has found closed. While the
-// link monitor is probing, the check opens no connection to other ports.
+// The state that one periodic health check passes to the next. To save connections, a periodic
+// check does not probe the ports of all members. It probes a few members in rotation, and also the
+// ports that were found closed by the previous check or by the LinkMonitor. While the LinkMonitor
+// is probing, the check skips the rotation.
 struct PeriodicCheck {
   std::size_t round = 0;
   Findings previous;

@@ -23,7 +23,8 @@ class Remoting;
 
 namespace goakt::admin {
 
-// One run of the checks of a node.
+// The context of one run of a node's health checks. It gives the checks access to the node, and
+// collects their findings.
 class Inspection {
  public:
   Inspection(const operations::LocalNode& inspected, const operations::Health& its_health)
@@ -56,7 +57,8 @@ class Inspection {
   std::vector<std::pair<Finding, std::shared_ptr<Completion<>>>> probes_;
 };
 
-// One run of the checks of a node that has joined a cluster.
+// An Inspection of a node that has joined a cluster. It also gives the checks access to the other
+// members.
 class MemberInspection : public Inspection {
  public:
   MemberInspection(const operations::LocalNode& inspected, const operations::Health& its_health,

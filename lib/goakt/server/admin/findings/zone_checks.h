@@ -11,7 +11,8 @@
 
 namespace goakt::admin {
 
-// All that decides whether a cluster survives the loss of a zone. Plain value.
+// The facts from which the health check determines whether a cluster would survive the loss of an
+// availability zone. Plain value.
 struct ZoneLayout {
   // The members that are present.
   std::vector<cluster::Host> members = {};

@@ -22,12 +22,13 @@ class StreamPump;
 OrProblem<std::string> find_target_datacenter(const Request& request,
                                               const operations::LocalNode& node);
 
-// Passes requests to a member of another datacenter, which handles them as those of its own
-// clients, except that they do not leave its datacenter. Thread-safe.
+// Forwards admin requests to a member of another datacenter. That member handles them like requests
+// from its own clients, except that it never forwards them to yet another datacenter. Thread-safe.
 //
-// After a lost connection, it is unknown whether a change was made, but a probe can be repeated. So
-// probes find a member that responds, and the request itself is sent once. Successive requests go
-// to the same member, because cursors, the ids of events and idempotency keys belong to one node.
+// A change cannot be retried after a lost connection, because it may have been made. The relay
+// therefore first sends harmless probes to find a member that responds, and then sends the request
+// once. Successive requests go to the same member, because cursors, event ids and idempotency keys
+// are valid only on one node.
 class DatacenterRelay {
  public:
   // The references must outlive it.

@@ -28,12 +28,14 @@ namespace goakt::admin {
 class RequestPipeline;
 class StreamPump;
 
-// Handles the requests that other members and datacenters forward to this node: see forwarder.h,
-// and server/common/gateway/converter.h for the messages that an older member cannot convert. Also
-// lets remoting identify the tokens of clients.
+// Handles the admin requests that other members and datacenters forward to this node (see
+// forwarder.h). These include requests to convert a message for a member with an older application
+// (see server/common/gateway/converter.h). It also verifies the bearer tokens of clients on the
+// remoting port.
 //
-// If this node trusts its peers, a request keeps the role that the forwarding node has assigned.
-// Otherwise, any local user could claim any role, so it has at most that of a viewer.
+// If this node trusts its peers, a request keeps the role that the forwarding node has assigned to
+// the caller. Otherwise the request has at most the role viewer, because any local user could pose
+// as a peer and claim a higher role.
 class ForwardedRequests {
  public:
   // The node must have remoting. All three must outlive this object.

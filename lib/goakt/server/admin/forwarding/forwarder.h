@@ -19,13 +19,14 @@ bool is_leaving(const operations::LocalNode& node);
 // `name` is empty, means this node or is unknown.
 std::optional<std::string> find_peer(const std::string& name, const operations::LocalNode& node);
 
-// Runs the route of a request on the node that the request is about, which follows from the query
-// parameters `dc`, `node` and `nodes`, or else from the route's Target. It knows no route by name.
-// In another datacenter, the forwarder of a member chooses the node (datacenter_relay.h).
+// Forwards an admin request to the node that should handle it. The query parameters `dc`, `node`
+// and `nodes` choose that node. Without them, the Target of the request's route does, for example
+// the node on which an actor runs. For another datacenter, see datacenter_relay.h.
 //
-// Another goaktd of the cluster gets the whole request, and runs the same route. Other nodes cannot
-// do that, and a member without trust in its peers makes no change for them. For those, the route
-// may have an adapter (remoting_adapter.h), which does only what any peer may do through remoting.
+// Another goaktd of the cluster receives the whole request and runs the same route. That is not
+// possible for a GoAkt (Go) node, or for a change on a member that does not trust its peers. For
+// those cases a route may have a fallback (remoting_adapter.h), which uses only the ordinary
+// requests of remoting.
 //
 // All requests must have been matched to their routes. Thread-safe.
 class Forwarder {

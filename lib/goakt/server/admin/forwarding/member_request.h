@@ -55,7 +55,7 @@ MemberResponse response_of_member(Result<remote::AdminResponse> received, const 
 MemberResponse ask_member(const Request& request, const cluster::Member& member,
                           const operations::LocalNode& node);
 
-// The responses to one request, which several members handle at the same time.
+// Sends one admin request to several members concurrently, and collects their responses.
 class MemberResponses {
  public:
   // The maximum size of all bodies together, in bytes.

@@ -19,7 +19,7 @@ class LocalNode;
 
 namespace goakt::admin {
 
-// The node that a route asks, and how long it waits for each response.
+// A node that an admin route queries through remoting, and the timeout for each of its responses.
 struct Peer {
   wire::RpcClient& client;
   HostPort address;

@@ -11,10 +11,10 @@
 
 namespace goakt::admin {
 
-// Stores the responses to an operator's changes with an Idempotency-Key for ten minutes, so that a
-// client can safely repeat a request if it did not receive the response. Calls do not use it
-// (CallKey). A key belongs to one caller and path. The number of responses and their
-// size are limited; the oldest are removed first. Thread-safe.
+// Keeps the responses to admin requests that have an Idempotency-Key for ten minutes, so that a
+// client can safely retry a change whose response was lost. A key is valid for one caller and one
+// path. The number and the size of the responses are limited, and the oldest are removed first.
+// Messages to actors do not use this store; see CallKey. Thread-safe.
 class IdempotencyStore {
  public:
   static constexpr Duration kKept = std::chrono::minutes(10);

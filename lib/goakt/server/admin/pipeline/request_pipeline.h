@@ -24,9 +24,10 @@ class LocalNode;
 
 namespace goakt::admin {
 
-// Handles the requests of all listeners: authentication, rate limit and authorization from the
-// head; then idempotency, the choice of the node and the route itself; and finally the audit log
-// and metrics. Thread-safe.
+// Processes each request to the admin API in three steps. As soon as the headers have arrived, it
+// authenticates the caller and applies the rate limit and authorization. It then checks the
+// idempotency key, and runs the route on this node or forwards the request. Finally it updates the
+// audit log and the metrics. Thread-safe.
 class RequestPipeline {
  public:
   // The components that the pipeline uses. All of them must outlive it.

@@ -15,9 +15,10 @@ class LocalNode;
 
 namespace goakt::admin {
 
-// Selects the records of one actor, such as its events or dead letters. The actor may have stopped,
-// and another one may have the same short name, so a name is resolved among the running actors and
-// those of the records. So is KIND/NAME, which means a grain unless it is PARENT/NAME of an actor.
+// A filter that selects the events, dead letters or similar records of the actor that an operator
+// has named. The actor may have stopped, and several actors may share a short name, so the name is
+// resolved among both the running actors and the actors in the records. A name of the form A/B
+// means the child B of the actor A if there is one, and otherwise the grain B of the kind A.
 // Immutable and thread-safe.
 class ActorSelector {
  public:

@@ -22,9 +22,10 @@ struct MessageId {
   static std::optional<MessageId> parse(std::string_view text);
 };
 
-// The place of a row in the list. The sent messages of an actor precede its reminders. A reminder
-// has its place by its name, because its number changes with each occurrence, and that of an
-// activity with each attempt. So no row appears on two pages.
+// The position of a row in the paginated list of durable messages. Rows are ordered by actor, and
+// an actor's sent messages precede its reminders. Reminders are ordered by name instead of by
+// number, because the number changes with each occurrence of a reminder and each attempt of an
+// activity. No row therefore appears on two pages.
 struct MessagePlace {
   std::string actor = {};     // empty before the first row
   std::string reminder = {};  // empty for a sent message

@@ -19,7 +19,8 @@ namespace goakt::admin {
 inline constexpr std::chrono::milliseconds kLargeRingPause{20};
 inline constexpr std::chrono::milliseconds kSmallRingPause{5};
 
-// Describes how a stream follows a SequenceRing.
+// Describes a streaming response that follows a SequenceRing, such as the node's log: where it
+// begins, how it reads new elements, and how it prints them.
 template <class T>
 struct FollowedRing {
   std::uint64_t after = 0;  // The stream begins after the element with this number.
@@ -37,7 +38,8 @@ template <class T>
 StreamPump::Source ring_source(FollowedRing<T> ring) {
   constexpr std::size_t kPageSize = 1'024;
 
-  // How much of the current page has been sent. A page with large elements takes several turns.
+  // How much of the current page of elements has been sent. A page with large elements is sent in
+  // several batches.
   struct Progress {
     RingPage<T> page;
     std::size_t printed = 0;

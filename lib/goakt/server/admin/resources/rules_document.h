@@ -24,7 +24,7 @@ void read_policy_fields(server::Fields& fields, cluster::PlacementPolicy& policy
 // Adds the members that differ from their defaults.
 void write_zone_rules(const cluster::ZoneRules& zones, Json& policy);
 
-// What the rules of a document are checked against.
+// The state of the cluster against which a submitted document of placement rules is validated.
 struct RulesContext {
   // Rules that equal these are accepted, so that an absent node does not block other changes.
   cluster::PlacementRules current = {};

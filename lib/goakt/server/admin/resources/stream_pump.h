@@ -16,7 +16,8 @@
 
 namespace goakt::admin {
 
-// The objects that a stream sends in one turn.
+// A batch of JSON objects for a streaming response. The StreamPump lets the source of the response
+// fill one batch at a time.
 struct StreamBatch {
   // See ObjectWriter::encode.
   void put(const Json& object, std::string_view id = {}, std::string_view type = {});
@@ -31,10 +32,11 @@ struct StreamBatch {
   std::optional<std::string> end = {};
 };
 
-// Feeds the clients that follow events, log lines, dead letters, topics, traces and operations.
-// They share one thread, which asks the source of each stream for new objects whenever its client
-// has room for them. Sources are polled so that their writers, which are often actors, do the same
-// work however many clients follow them. Thread-safe.
+// Serves the streaming responses of the admin API, with which clients follow events, log lines,
+// dead letters, topics, traces and operations. One thread serves all streams. It polls the source
+// of a stream for new objects whenever the client's connection can take more. Polling means that
+// the writers of those sources, which are often actors, do the same work however many clients
+// follow them. Thread-safe.
 class StreamPump {
  public:
   // Adds what is new to the batch, and returns the pause before the next call. It must not wait.

@@ -55,7 +55,7 @@ struct OwnNode {
   operations::Attributes& attributes;
 };
 
-// What /metrics reports on.
+// The components whose metrics the route /metrics reports.
 struct MetricSources {
   const operations::LocalNode& node;
   const operations::Health& health;

@@ -23,7 +23,7 @@ class Settings;
 
 namespace goakt::server {
 
-// The ways in which the two ports differ when they authenticate a request.
+// The rules of authentication in which the admin API and the HTTP API for applications differ.
 struct PortPolicy {
   IssuerSettings issuer;
   // Returns the role of a caller on loopback who has no credentials.
@@ -39,9 +39,10 @@ struct PortPolicy {
   static PortPolicy api();
 };
 
-// Determines who has sent a request to a port, and with which role. Its evidence is the listener,
-// the client certificate and the bearer token, which is either in the token file or a JSON Web
-// Token. Each port has its own instance. Thread-safe, and never waits.
+// Determines who has sent an HTTP request, and which role that caller has. It considers the
+// listener on which the request arrived, the client certificate, and the bearer token, which is
+// either listed in the token file or a JSON Web Token. The admin API and the API for applications
+// each have an instance. Thread-safe, and never blocks.
 class Authenticator {
  public:
   struct Outcome {

@@ -14,9 +14,11 @@ namespace goakt::server {
 // The token, rule or key for which a caller was admitted. It expires when that is removed.
 using RevocationToken = std::weak_ptr<const void>;
 
-// The revocation tokens of one configuration or key set. A request holds such a token, and its
-// credential counts as revoked once the token has expired. Tokens expire with this object, unless
-// its successor takes them over, so a revocation needs no list of the affected requests.
+// Lets a reload revoke the credentials of open requests without keeping a list of those requests.
+// For each credential that is valid in one configuration or key set, this class owns a small
+// object, and requests hold weak pointers to it, called revocation tokens. The next configuration
+// takes over the objects of the credentials that remain valid. The others are destroyed with this
+// instance, so their weak pointers expire.
 class RevocationTokens {
  public:
   // Returns the revocation token that `text` describes, which is the one of `previous` if that has
@@ -27,8 +29,8 @@ class RevocationTokens {
   std::map<std::string, std::shared_ptr<const void>> by_text_;
 };
 
-// How long the credentials of a request are valid, and so its stream may last. A plain value, which
-// may outlive the port.
+// Says whether the credentials of a request are still valid, so that a long streaming response can
+// end when they expire or are revoked. It is a plain value, which may outlive the server.
 struct Validity {
   std::optional<RevocationToken> revocation_token = {};  // empty if nothing can revoke them
   WallTime until = WallTime::max();

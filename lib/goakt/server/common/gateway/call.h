@@ -28,8 +28,9 @@ struct CallKey {
   static OrProblem<CallKey> of(const Request& request);
 };
 
-// A message on its way from a request of either port to an actor or grain on any node. A port
-// fills in the members, chooses the thread for prepare() and send(), and responds in finish().
+// A message that an HTTP request sends to an actor or a grain on any node. The admin API and the
+// API for applications each derive a class from it. The subclass fills in the data members, chooses
+// the threads for prepare() and send(), and sends the HTTP response in finish().
 class MessageCall : public RemoteAskHandler {
  public:
   // When the call has succeeded.

@@ -27,8 +27,8 @@ struct AdminResponse;
 
 namespace goakt::server {
 
-// Options for printing a message as JSON. Both HTTP ports always print the fields that have their
-// default values.
+// Options for printing a protobuf message as JSON. There is no option for fields that have their
+// default values, because those are always printed.
 struct JsonStyle {
   // If no member knows all its fields, the result is {"@type", "@raw"} instead of the known ones.
   bool is_lossless = false;
@@ -43,13 +43,13 @@ struct Applicant {
 // Returns true if a member has a newer cluster.app-version than this node.
 bool has_newer_member(const operations::LocalNode& node);
 
-// Converts messages from and to JSON. During an update of the application, the bytes that this node
-// cannot convert completely are forwarded to a member with a newer cluster.app-version
-// (docs/design/039-updates-of-an-application.md). A conversion has no effect, so it
-// can be repeated, and its receiver need not trust this node.
+// Converts protobuf messages from and to JSON. During a rolling update of the application, this
+// node may not know all fields of a message. It then asks a member with a newer cluster.app-version
+// to convert it (docs/design/039-updates-of-an-application.md). A conversion has no side effects,
+// so it can be retried, and the other member need not trust this node.
 //
-// Only the functions that begin with "await" block. The others call `done` once, on any thread,
-// possibly before they return. Cheap to create, and thread-safe.
+// Only the functions whose names begin with "await" block. The others call `done` once, on any
+// thread, possibly before they return. The class is cheap to create, and thread-safe.
 class Converter {
  public:
   // How long a conversion on other members may take.

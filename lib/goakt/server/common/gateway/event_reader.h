@@ -45,8 +45,9 @@ struct PrintedPage {
   std::string json() const;
 };
 
-// Reads committed events from the database, with a connection of its own, so that no actor waits
-// for it. Call it on the loop.
+// Reads the committed events of durable grains from the database, and converts them to JSON. It has
+// a connection of its own, so that its reads delay no actor. Call it on the event loop that it was
+// given.
 class EventReader {
  public:
   using Done = net::Function<void(const OrProblem<PrintedPage>&)>;

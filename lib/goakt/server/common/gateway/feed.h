@@ -24,10 +24,11 @@ using EventFilter = std::function<bool(std::string_view id)>;
 // Tells whether a port may serve the events of that grain to any of its clients.
 using EventCheck = std::function<OrProblem<void>(std::string_view id)>;
 
-// Serves the feed and the events of single grains, as pages and as streams. One thread with one
-// connection to the database reads for all clients, and those who want the same events share a
-// query (docs/design/048-live-clients.md). Each port has its own object, so that applications
-// cannot keep operators out. Thread-safe.
+// Serves the events of durable grains over HTTP: those of all grains (the feed) or of one grain, as
+// pages or as live streams. One thread with one database connection reads for all clients, and
+// clients that want the same events share a query (docs/design/048-live-clients.md). The admin API
+// and the API for applications each have an instance, so that applications cannot crowd out
+// operators. Thread-safe.
 class Feed {
  public:
   static constexpr std::size_t kMaxWaiting = 512;  // requests for pages that wait for the thread

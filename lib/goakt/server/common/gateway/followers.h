@@ -26,14 +26,16 @@ class Client;
 
 namespace goakt::server {
 
-// The clients that follow the feed or the events of a grain (docs/design/048-live-clients.md).
+// Sends new events of durable grains to the HTTP clients that follow them live, called followers
+// (docs/design/048-live-clients.md).
 //
-// Followers that have reached the same event form a group, for which the next page is read and
-// encoded once. Those that take the page move on to the next group. A slow one stays behind, and
-// no events are kept for it: it reads again when it has room. Notifications and the poll only say
-// which groups should read, so they can neither reorder nor repeat an event.
+// Followers that have reached the same event form a group, and the next page of events is read and
+// encoded once for the whole group. A follower whose connection cannot take more data stays behind
+// at its position. No events are buffered for it; they are read again when its connection has
+// drained. Events always come from the database. Notifications and periodic polling only trigger a
+// read, so they can neither reorder nor duplicate an event.
 //
-// Call it on the loop, which must stop before this object is destroyed.
+// Call it on its event loop, which must stop before this object is destroyed.
 class Followers {
  public:
   // The next query of a follower. It has a cursor.

@@ -25,9 +25,9 @@ namespace goakt::server {
 
 inline constexpr std::string_view kProtobufType = "application/x-protobuf";
 
-// The message in the body of a request, which must outlive this object. Reading finds the type and
-// where the message is. The message itself stays text, because it may be hostile, and is parsed
-// only if the receiver handles its type.
+// The message in the body of an HTTP request. The request must outlive this object. Reading the
+// body only extracts the type name and locates the message. The message may be hostile, so it is
+// parsed later, and only if the receiver handles its type.
 struct MessageBody {
   using Types = std::shared_ptr<const schema::MessageTypes>;
 
@@ -39,7 +39,8 @@ struct MessageBody {
     protobuf,      // the type is in the path, or is a parameter of Content-Type
   };
 
-  // A message that another member has parsed, and its `parsed_size` there.
+  // A message that a member with a newer application has converted for this node, and the memory
+  // that the parsed message took there.
   struct Converted {
     UnknownMessage message;
     std::size_t parsed_size;

@@ -27,7 +27,8 @@ inline constexpr std::pair<std::string_view, Comparison> kComparisonSuffixes[] =
     {".lte", Comparison::lte}};
 inline constexpr std::string_view kUnsetSuffix = ".unset";
 
-// The ways in which the two ports differ.
+// The names of the URL parameters of an index query, which differ between the admin API and the API
+// for applications.
 struct QuerySyntax {
   // With an empty prefix, every parameter that has no other meaning is a condition.
   std::string_view condition_prefix;

@@ -15,8 +15,9 @@
 
 namespace goakt::server {
 
-// Runs blocking reads of events in batches, on a loop that has a thread of its own. Their classes
-// take turns, and the other tasks of the loop run between the rounds. Call it on the loop, which
+// A queue of blocking reads of events from the database. It runs them in batches, on an event loop
+// that has a thread of its own. Each read has a Class, and the classes are served round robin, so
+// that none starves. Other tasks of the loop run between the rounds. Call it on that loop, which
 // must stop before the queue is destroyed.
 class ReadQueue {
  public:
@@ -45,7 +46,7 @@ class ReadQueue {
   void add(Class of, Prepare prepare);
 
  private:
-  // The reads of one class.
+  // The waiting reads of one Class, and the batch of them that is in progress.
   struct Lane {
     // Forms the next batch if the last one is done. Returns false if there is nothing to read.
     bool fill_batch();

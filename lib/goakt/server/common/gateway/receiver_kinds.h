@@ -42,7 +42,8 @@ struct FoundActor {
   std::optional<const Kind*> kind = {};  // empty if its node has not responded
 };
 
-// The kinds of named actors on other members, for callers that cannot wait. Thread-safe.
+// Caches the kinds of the named actors that run on other members. It serves code that must know an
+// actor's kind but must not block. Thread-safe.
 class KindCache : public std::enable_shared_from_this<KindCache> {
  public:
   // The cache is emptied when it has this many names.

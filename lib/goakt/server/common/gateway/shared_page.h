@@ -11,8 +11,8 @@
 
 namespace goakt::server {
 
-// A page of events for many clients. It is encoded once for each format, and again only for a
-// client that may not see all of it. Not thread-safe.
+// A page of events that is sent to many clients. It is encoded only once for each output format. A
+// client that is not allowed to see all its events gets a separate encoding. Not thread-safe.
 class SharedPage {
  public:
   // The texts count against `unsent` until the last connection has sent them.

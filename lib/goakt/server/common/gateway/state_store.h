@@ -20,7 +20,8 @@ class LocalNode;
 // What the routes under /v1/state share.
 namespace goakt::server {
 
-// The access of one HTTP request to the database of durable grains, with a connection of its own.
+// Gives one HTTP request access to the database of durable grains, through a connection that
+// belongs to that request.
 struct StateStore {
   const operations::LocalNode& node;
   const schema::CurrentTypes& types;

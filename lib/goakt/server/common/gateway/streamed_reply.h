@@ -16,7 +16,7 @@ class ActorSystem;
 // elements in place of the reference. No function blocks.
 namespace goakt::server {
 
-// How a port sends the elements.
+// The JSON format in which the elements of a streamed reply are sent over HTTP.
 struct ElementFormat {
   enum class Shape : std::uint8_t {
     bare,     // MESSAGE

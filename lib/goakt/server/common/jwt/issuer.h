@@ -27,7 +27,7 @@ class Settings;
 
 namespace goakt::server {
 
-// The names of the settings that describe an issuer.
+// The names of the settings that configure an issuer of JSON Web Tokens.
 struct IssuerSettings {
   config::TextKey issuer, audience, jwks;
   config::DurationKey refresh;
@@ -37,8 +37,8 @@ struct IssuerSettings {
 extern const IssuerSettings kOperatorIssuer;  // admin.jwt.*
 extern const IssuerSettings kEndUserIssuer;   // api.jwt.*
 
-// An issuer of JSON Web Tokens (RFC 7519). Its keys come from a file or a URL. They are only ever
-// replaced by another set, so a failure of their source does not end them. Thread-safe.
+// An issuer of JSON Web Tokens (RFC 7519), with the keys that verify its tokens. The keys are read
+// from a file or fetched from a URL. If a refresh fails, the last keys stay in use. Thread-safe.
 class Issuer {
  public:
   // Gets the error of the fetches from the URL whenever it changes, on another thread. It is empty

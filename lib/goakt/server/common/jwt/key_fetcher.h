@@ -28,7 +28,8 @@ class KeyFetcher {
   static constexpr Duration kMinPause = std::chrono::seconds(5);
   static constexpr std::size_t kMaxWaiters = 4096;
 
-  // A request that waits for a key. Neither function may block or use the fetcher.
+  // A request whose token names an unknown key, and that waits until the keys have been fetched
+  // again. Neither function may block or use the KeyFetcher.
   struct Waiter {
     std::function<bool()> has_key;
     std::function<void()> resume;

@@ -13,10 +13,11 @@
 
 namespace goakt::server {
 
-// The keys that sign the tokens of an issuer: a JSON Web Key Set (RFC 7517). Immutable.
+// The keys that verify the tokens of an issuer: a JSON Web Key Set (RFC 7517). Immutable.
 //
-// The key determines which algorithms a token may use. So the header of a token cannot turn a
-// public key into a secret, nor choose "none", and the keys and URLs that it names are ignored.
+// The key, and not the token's header, determines which signature algorithms are accepted. A forged
+// header therefore can neither choose the algorithm "none", nor have a public key used as an HMAC
+// secret. Keys and URLs in a header are ignored.
 class KeySet {
  public:
   static constexpr std::size_t kMaxBytes = 1 << 20;

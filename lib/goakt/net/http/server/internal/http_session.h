@@ -19,7 +19,7 @@
 
 namespace goakt::http::server::internal {
 
-// What the sessions of a server have in common.
+// The state that all connections of one HTTP server share.
 struct Shared {
   const ServerOptions options;
   const Server::Admit admit;
@@ -28,9 +28,9 @@ struct Shared {
   std::optional<net::LoopThread> costly_heads = {};  // if the options have is_costly
 };
 
-// HTTP on one connection. Call on the connection's loop, unless a method is marked as thread-safe.
-// A Responder or Stream can keep a closed session beyond the end of its server, which it then no
-// longer uses.
+// The server side of one HTTP connection. Call its methods on the connection's event loop, unless
+// they are marked as thread-safe. A Responder or a Stream can keep a closed Session alive after the
+// server has been destroyed, so a closed Session never accesses the server.
 class Session final : public net::ConnectionHandler, public std::enable_shared_from_this<Session> {
  public:
   // What the session waits for.

@@ -10,7 +10,8 @@
 
 namespace goakt::http::server::internal {
 
-// Cuts the bytes of one connection into requests (RFC 9112). Owns no socket and never blocks.
+// Parses the bytes of one connection into HTTP requests (RFC 9112). It owns no socket and never
+// blocks.
 class RequestParser {
  public:
   struct Limits {

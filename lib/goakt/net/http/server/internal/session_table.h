@@ -15,9 +15,9 @@ namespace goakt::http::server::internal {
 
 class Session;
 
-// The sessions of a server, each of which has a loop of its own. Evicts sessions that wait for
-// their clients, to make room for others. Thread-safe; a request that arrives at once takes no
-// lock.
+// The open connections (sessions) of an HTTP server. When the server is full, the table evicts
+// sessions that are waiting for their clients, to make room for new ones. Thread-safe. A request
+// that arrives in one piece takes no lock.
 class SessionTable {
   // By a time that is no later than the start of the session's current wait. Requests leave the
   // keys outdated, and a search for the longest wait corrects those that it meets.
