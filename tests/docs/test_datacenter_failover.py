@@ -1,8 +1,10 @@
-"""Follows docs/reference/operations/datacenter-failover.md in two datacenters under load. The first line of a block says where it runs."""
+"""Runs the procedures of docs/handbook/9-a-second-datacenter.md and of its page in the reference under load, and across a distance.
+
+test_handbook_datacenter.py follows the rest of the chapter, and compares the output.
+"""
 import os
 import re
 import shlex
-import shutil
 import subprocess
 
 import pytest
@@ -15,40 +17,55 @@ from support.postgres import PASSWORD, USER
 from support.standby import SHORT_RECORDS, World
 from support.waiting import eventually
 
-PAGE = (build.SOURCE / "docs/reference/operations/datacenter-failover.md").read_text(encoding="utf-8")
-BLOCKS = {section.partition("\n")[0]: re.findall(r"```sh\n(.*?)\n```", section, re.S) for section in PAGE.split("\n## ")[1:]}
+DATABASES = {"db": "fra", "db2": "nyc"}
 
 
-def exchanged(block):
-    return re.sub(r"\b(fra|nyc)\b", lambda name: {"fra": "nyc", "nyc": "fra"}[name[0]], block)
+def commands_of(page):
+    """Returns the commands of each section, except for the loops, which configure machines or start and stop nodes."""
+    sections = (build.SOURCE / page).read_text(encoding="utf-8").split("\n## ")[1:]
+    return {section.partition("\n")[0]: re.findall(r"^\$ (?!for )(.*)", section, re.M) for section in sections}
+
+
+CHAPTER = commands_of("docs/handbook/9-a-second-datacenter.md")
+REFERENCE = commands_of("docs/reference/operations/datacenter-failover.md")
+
+
+def exchanged(command):
+    return re.sub(r"\b(fra|nyc|db2?)\b", lambda name: {"fra": "nyc", "nyc": "fra", "db": "db2", "db2": "db"}[name[0]], command)
 
 
 class Operator:
     """Its goaktctl uses a node of nyc."""
 
     def __init__(self, world):
-        self.world, self.servers = world, {each.name: each.database for each in world.datacenters}
+        servers = {each.name: each.database for each in world.datacenters}
+        self.world, self.servers = world, {host: servers[name] for host, name in DATABASES.items()}
 
-    def run(self, *blocks):
-        for block in blocks:
-            print(block, flush=True)
-            place = re.match(r"# On db-(\w+)", block)
-            script, options = self.on_server(self.servers[place[1]], block) if place else self.at_desk(block)
-            result = subprocess.run(["sh", "-ec", script], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+    def run(self, *commands):
+        for command in commands:
+            print(command, flush=True)
+            remote = re.fullmatch(r"ssh (\w+) (?:sudo -iu postgres )?(.*)", command)
+            script, options = self.on_server(self.servers[remote[1]], remote[2]) if remote else self.at_desk(command)
+            result = subprocess.run(["bash", "-ec", script], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                     text=True, timeout=RECOVERY, check=False, **options)
             print(result.stdout, flush=True)
-            assert result.returncode == 0, f"{block}\n{result.stdout}"
+            assert result.returncode == 0, f"{command}\n{result.stdout}"
 
-    def at_desk(self, block):
-        return block, {"env": {**self.world.datacenters[1].node.environment, "PATH": f"{build.goaktctl().parent}:{os.environ['PATH']}"}}
+    def at_desk(self, command):
+        return re.sub(r" --context \w+", "", command), {
+            "env": {**self.world.datacenters[1].node.environment, "PATH": f"{build.goaktctl().parent}:{os.environ['PATH']}"}}
 
-    def on_server(self, server, block):
-        """The servers of the tests have other addresses, and their settings are options."""
-        for name, each in self.servers.items():
-            block = block.replace(f"host=db-{name}", f"host={each.address} port={each.port}")
+    def on_server(self, server, command):
+        """The servers of the tests have other addresses and paths, are no services, and have their settings as options."""
         settings = shlex.join(word for word in map(str, server.command) if word.startswith("--"))
-        block = block.replace("pg_ctl start", f"pg_ctl start --log=restarted.log --options={shlex.quote(settings)}")
-        return block, {"cwd": server.home, "preexec_fn": server.enter, "env": {
+        here = {"systemctl start postgresql": f"pg_ctl start --log=restarted.log --options={shlex.quote(settings)}",
+                "systemctl stop postgresql": "if pg_ctl status; then pg_ctl stop; fi", "psql ": "psql --set=ON_ERROR_STOP=1 ",
+                "/var/lib/postgresql/15/main": server.data, "/var/lib/postgresql/15": server.home, "change-me-too": PASSWORD}
+        for name, each in self.servers.items():
+            here |= {f"host={name} ": f"host={each.address} port={each.port} ", f"-h {name} ": f"-h {each.address} -p {each.port} "}
+        for shown, real in here.items():
+            command = command.replace(shown, str(real))
+        return command, {"cwd": server.home, "preexec_fn": server.enter, "env": {
             "PATH": f"{server.programs}:{os.environ['PATH']}", "PGDATA": str(server.data), "PGHOST": str(server.home), "PGPORT": str(server.port),
             "PGUSER": USER, "PGPASSWORD": PASSWORD, "PGDATABASE": "postgres"}}
 
@@ -60,29 +77,28 @@ def test_a_switch_a_disaster_and_the_way_back_lose_nothing(folder):
     def is_in_order(owner, standby):
         world.primary = owner.database
         world.wait_until_served_by(owner)
-        eventually("the standby is synchronous",
+        eventually("the replica is synchronous",
                    lambda: owner.database.sql("SELECT application_name, sync_state FROM pg_stat_replication") == f"{standby.name}|sync")
         customers.are_served()
         check_says_healthy(owner.node, standby.node)
 
-    assert list(BLOCKS) == ["Prepare", "A planned switch", "A disaster", "The way back", "If the standby is lost"]
-    (*replication, look), switch, disaster, (*rebuild, await_return), without_standby = BLOCKS.values()
+    look = [command for command in CHAPTER["Start both datacenters"] if "--context" in command]
+    (_, *disaster), (*rebuild, await_return) = CHAPTER["When a datacenter is lost"], CHAPTER["The way back"]
+    evacuate, activate = CHAPTER["A planned switch"]
+    to_fra = [*REFERENCE["Check an evacuation first"], evacuate, *REFERENCE["Move the primary"], activate]
     with World(folder, *SHORT_RECORDS, is_synchronous=False, plugins=PLUGINS) as world, Customers(world) as customers, \
             keeping_evidence(folder, "datacenter-failover"):
         (fra, nyc), operator = world.datacenters, Operator(world)
         world.flags += customers.flags
-        nyc.database.stop()
-        shutil.rmtree(nyc.database.data)
-        fra.database.sql(f"CREATE USER replicator REPLICATION PASSWORD '{PASSWORD}'")
-        operator.run(*replication)
+        operator.run(*CHAPTER["Create the replica"])
         world.start()
         customers.begin()
         is_in_order(fra, nyc)
-        operator.run(look)
+        operator.run(*look)
 
-        operator.run(*switch)
+        operator.run(*map(exchanged, to_fra))
         is_in_order(nyc, fra)
-        operator.run(*map(exchanged, switch))
+        operator.run(*to_fra)
         is_in_order(fra, nyc)
 
         fra.unplug()
@@ -97,10 +113,10 @@ def test_a_switch_a_disaster_and_the_way_back_lose_nothing(folder):
         fra.launch()
         operator.run(await_return)
         is_in_order(nyc, fra)
-        operator.run(*map(exchanged, switch))
+        operator.run(*to_fra)
         is_in_order(fra, nyc)
 
         nyc.database.run("pg_ctl", "stop", f"--pgdata={nyc.database.data}", "--mode=immediate")
         check_says(fra.node, {"state-store": "standby"})
-        operator.run(*without_standby)
+        operator.run(*map(exchanged, CHAPTER["What can go wrong"]))
         customers.verify(fra, nyc)

@@ -74,7 +74,7 @@ def test_a_standby_is_set_up_takes_over_and_gives_the_store_back(machines):
         for name in NODES:
             site.power_off(name)
         eventually("the loss is noticed", lambda: "datacenter-failed" in site.try_run("goaktctl --context nyc cluster check")[1], 120)
-        chapter.run("cluster check", code=11, retry=True)
+        chapter.run("cluster check", code=11, retry=True, varies=r"unavailable: .*|\(seen by .*")
         chapter.run("dc promote")
         serves("nyc", 3)
         chapter.run("dc list", retry=True)

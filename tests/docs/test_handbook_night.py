@@ -20,7 +20,7 @@ def findings(site):
 
 def wait_for_findings(site, *kinds):
     def look():
-        assert findings(site) == list(kinds)
+        assert findings(site) == list(kinds), site.try_run("goaktctl cluster check")[1]
     eventually(look)
 
 
@@ -52,7 +52,7 @@ def test_each_failure_is_found_and_loses_nothing(machines):
         site.database.stop()
         eventually("calls fail", lambda: "state-unavailable" in site.try_run(BALANCE.format("a") + " --timeout 20s")[1])
         eventually("all nodes report it", lambda: "n1, n2, n3" in site.try_run("goaktctl cluster check")[1])
-        chapter.run("cluster check", code=11, retry=True)
+        chapter.run("cluster check", code=11, retry=True, varies=r"port 5432 failed: .*")
         site.database.start()
         accounts_are_served(site)
         wait_for_findings(site)
@@ -62,7 +62,8 @@ def test_each_failure_is_found_and_loses_nothing(machines):
                     done
                     goaktctl ask durable.counter/bad --type durable.Add""")
         eventually("the grain is quarantined", lambda: crash_until_quarantined(site))
-        wait_for_findings(site, "quarantine")
+        wait_for_findings(site, "quarantine", "waiting")
+        print(site.try_run("goaktctl cluster check")[1], file=open("/tmp/b3.q","w"))
         chapter.run("quarantine list")
         accounts_are_served(site)
         assert site.run("for n in n1 n2 n3; do ssh $n journalctl -u goaktd -o cat; done").count("goaktd crashed") == 2

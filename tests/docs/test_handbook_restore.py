@@ -33,10 +33,11 @@ def test_a_drill_leaves_production_alone_and_a_restore_returns_to_the_backup(sit
         chapter.run("pg_dump")
         site.run(deposit(20))
 
-        chapter.run("wait endpoint")
-        assert "100" in chapter.run("bank.GetBalance")
-        assert site.run(f"ssh spare {shlex.quote(f'{deposit(1)} --endpoint unix://{SOCKET}')}").split() == ["101"]
-        assert interfaces_of_drill(site) == ["lo"]
+        chapter.run("pg_restore")
+        with site.running(re.search(r"^\$ (ssh -t spare .*)", chapter.page.read_text(encoding="utf-8"), re.M)[1]):
+            assert "100" in chapter.run("bank.GetBalance")
+            assert site.run(f"ssh spare {shlex.quote(f'{deposit(1)} --endpoint unix://{SOCKET}')}").split() == ["101"]
+            assert interfaces_of_drill(site) == ["lo"]
         assert site.run(deposit(0)).split() == ["120"]
         assert json.loads(site.run("goaktctl cluster check -o json"))["findings"] == []
 
