@@ -62,8 +62,7 @@ def test_each_failure_is_found_and_loses_nothing(machines):
                     done
                     goaktctl ask durable.counter/bad --type durable.Add""")
         eventually("the grain is quarantined", lambda: crash_until_quarantined(site))
-        wait_for_findings(site, "quarantine", "waiting")
-        print(site.try_run("goaktctl cluster check")[1], file=open("/tmp/b3.q","w"))
+        eventually("the check begins with it", lambda: findings(site)[0] == "quarantine")
         chapter.run("quarantine list")
         accounts_are_served(site)
         assert site.run("for n in n1 n2 n3; do ssh $n journalctl -u goaktd -o cat; done").count("goaktd crashed") == 2
@@ -72,6 +71,9 @@ def test_each_failure_is_found_and_loses_nothing(machines):
 
         site.run("""goaktctl ask bank.branch/main --type bank.Orders --json '{"transfers": 1, "accounts": 2}'""")
         wait_for_findings(site, "messages-failed")
-        chapter.run("state retry")
+        eventually("a retry has failed too", lambda: "First at" in site.run("goaktctl state history bank.account/account-0"))
+        chapter.run("state messages", retry=True)
+        chapter.run("state history", retry=True)
+        chapter.run("bank.Credit")
         wait_for_findings(site)
     assert site.run("goaktctl state get bank.account/account-0 --jq .state.transfers").strip('"\n') == "1"

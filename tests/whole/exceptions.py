@@ -55,7 +55,7 @@ EXCUSES = (
            "If etcd is wiped, and a node fails or stops before it has registered its spawned actors and eager grains again, "
            "the application must start them.", ("etcd",), together_with=FAILOVERS + FULL_STOPS + SHUTDOWNS),
     Excuse(Effect.WAITS, ("datacenter-cut",), SHARED,
-           "Commits wait for the synchronous standby, [unless you continue without it](operations/datacenter-failover.md#if-the-standby-is-lost).",
+           "Commits wait for the synchronous replica, [unless you continue without it](../handbook/9-a-second-datacenter.md#what-can-go-wrong).",
            (DATACENTERS,)),
 )
 
