@@ -41,7 +41,7 @@ MERGING = {
     "ls": "--columns NAME,NODE", "tree": "--jq [..|.node?|strings]|unique", "top": "--once --interval 100ms --jq [.items[].node]|unique",
     "events": "--jq [.items[].node]|unique", "logs": "--limit 10000 --jq [.items[].node]|unique", "health": "", "version": "",
     "data list": "", "schedule list": "", "deadletter list": "", "deadletter stats": "--jq .nodes", "topic list": "", "op list": "",
-    "config reload": "", "debug bundle": "--no-logs -f bundle.tar.zst --dry-run", "cluster partitions": "--jq [.items[].owner]|unique"}
+    "config reload": "", "debug bundle": "--no-logs --quiet --jq .nodes", "cluster partitions": "--jq [.items[].owner]|unique"}
 
 
 def check_shown(cluster, first):
@@ -130,7 +130,8 @@ def flags_for_nodes(path):
 
 
 @pytest.mark.slow
-def test_all_commands_accept_the_same_forms_of_a_node_and_show_its_name(folder):
+def test_all_commands_accept_the_same_forms_of_a_node_and_show_its_name(folder, monkeypatch):
+    monkeypatch.chdir(folder)  # for the debug bundles
     cluster = Cluster(folder, 3, "--remoting.trust-loopback=true", "--admin.rate=0")
     with three_nodes(cluster, *([f"--node.name={name}"] for name in NAMES)) as (first, _, _):
         first.ctl("spawn", "sum", "--kind", "demo.counter", "--node", "n2")
