@@ -29,7 +29,8 @@ class Rehearsal:
                        "DATABASE_URL": self.database.url, "GOAKTCTL_CONTEXT": "prod", "GOAKTD_REMOTING_BIND": "10.0.0.1"}
         with open(self.log, "wb") as log:
             self.process = subprocess.Popen([RECIPE / "rehearse.sh", build.plugin("bank"), "none.yaml", build.plugin(plugin), rules],
-                                            cwd=self.folder, env=environment, stdout=log, stderr=log)
+                                            cwd=self.folder, env=environment, stdout=log, stderr=log, start_new_session=True,
+                                            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
         return self
 
     def output(self):
@@ -90,11 +91,11 @@ def test_a_signal_during_a_restart_leaves_nothing_behind(rehearsal):
         invariant(rehearsal.process.poll() is None, rehearsal.output())
         return "--restart n3" in rehearsal.output()
 
-    # The second run also shows that the first has left the database usable.
-    for number in (signal.SIGTERM, signal.SIGHUP):
+    # A CI system signals the script, and Ctrl-C signals its process group.
+    for send, number in ((os.kill, signal.SIGTERM), (os.killpg, signal.SIGINT)):
         rehearsal.start()
         eventually("the first restart", restarts)
-        rehearsal.process.send_signal(number)
+        send(rehearsal.process.pid, number)
         assert "== Apply" not in rehearsal.ends(128 + number)
 
 
