@@ -36,8 +36,9 @@ static_assert((kRoundsToIsolate - 1) * kLinkInterval > kLinkReportTime);
 
 // -- Sessions, claims and lookups
 
-// The durations that follow from the ttl of a session. Those of the lease count from the moment at
-// which the last successful renewal was sent.
+// The timeouts and intervals of a node's session in the actor registry, all derived from the time
+// to live of its lease. Durations that concern the lease are measured from the moment at which the
+// last successful renewal was sent.
 struct SessionTimes {
   Duration ttl;
 

@@ -13,7 +13,8 @@
 // none reaches a server for which it was not meant.
 namespace goakt::config {
 
-// How to reach one etcd cluster. Plain value.
+// The settings for connecting to one etcd cluster: its endpoints, credentials and TLS files. Plain
+// value.
 struct EtcdConnection {
   std::vector<std::string> endpoints = {};
   std::string username = {};

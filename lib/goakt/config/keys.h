@@ -27,9 +27,9 @@ enum class KeyType : std::uint8_t {
 // The syntax that a value of type `text` must have.
 enum class Form : std::uint8_t { any, system_name, node_name, ip, ipv4, host_port, store_id };
 
-// One setting of a node. Flags, environment variables, configuration files, the help, the
-// reference, the man page and the JSON schema are all made from this table, so that none of them
-// can lack a key.
+// The definition of one setting of a node: its name, type, default and limits. Flags, environment
+// variables, configuration files, the help, the reference, the man page and the JSON schema are all
+// derived from one table of these definitions, so none of them can lack a setting.
 struct Key {
   std::string_view name;  // "admin.listen"
   KeyType type;
@@ -70,7 +70,8 @@ class KeyRef {
   std::string_view name_;
 };
 
-// Identifies a setting whose type is known, and so selects what Settings::get returns.
+// Identifies a setting whose type is known at compile time. The template argument determines the
+// return type of Settings::get.
 template <KeyType Type>
 class TypedKey : public KeyRef {
  public:
@@ -92,7 +93,8 @@ GOAKT_API std::span<const Key> keys();
 // Returns null if none of them has that name.
 GOAKT_API const Key* find_key(std::string_view name);
 
-// The keys of one node: those of keys(), followed by those of its plugins. Value type.
+// The definitions of all settings that a node accepts: the built-in ones from keys(), followed by
+// those of the node's plugins. Value type.
 class GOAKT_API KeyTable {
  public:
   // Begins with keys().

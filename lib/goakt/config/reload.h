@@ -12,14 +12,16 @@
 
 namespace goakt::config {
 
-// The keys whose values a reload changed, or would change.
+// The result of a reload of the configuration. It lists the settings whose values have changed or,
+// in a dry run, would change.
 struct ReloadReport {
   std::vector<std::string> changed;        // in effect
   std::vector<std::string> needs_restart;  // without effect until the node restarts
   std::vector<Diagnostic> warnings = {};   // about the new configuration
 };
 
-// One participant's part of a reload, after everything that it needs has been read and checked.
+// A change of configuration that one component of the node has validated but not yet applied. Each
+// component returns one in the first phase of a reload (see Reloader).
 struct PreparedReload {
   // Keys whose change the participant cannot apply while it runs.
   std::vector<KeyRef> needs_restart = {};
@@ -31,11 +33,12 @@ struct PreparedReload {
 // Reads and checks what a participant takes from a new configuration, without changing anything.
 using ReloadHook = std::function<Result<PreparedReload>(const Settings&)>;
 
-// The effective configuration of a node, and its replacement while the node runs.
+// Holds the effective configuration of a node, and reloads it while the node runs.
 //
-// A reload has two phases. The first one reads and checks everything: the settings, and what each
-// participant needs. Only if all of it is valid does the second one apply the changes. A dry run is
-// the first phase alone. Thread-safe; one reload runs at a time.
+// A reload has two phases. In the first, the settings are read and validated, and each
+// participating component reads and validates whatever else it needs, such as certificate files.
+// Only if everything is valid does the second phase apply the changes. A dry run consists of the
+// first phase alone. Thread-safe; one reload runs at a time.
 class GOAKT_INTERNAL_API Reloader {
  public:
   struct Options {

@@ -61,7 +61,8 @@ struct Sources {
   std::function<std::vector<Diagnostic>(const Settings&)> extra_warnings = {};
 };
 
-// The configuration of a node: a valid value for every key of the table. Value type.
+// The configuration of a node. It has a valid value for every setting in the node's KeyTable. Value
+// type.
 class GOAKT_API Settings {
  public:
   // Pairs of a key and its value as text.

@@ -34,7 +34,7 @@ enum class Reads : std::uint8_t {
   cached,    // Saves that round trip, but can be stale while the grain is active on two nodes.
 };
 
-// A reminder that a durable grain has set; see Durable::reminders.
+// Describes a reminder that a durable grain has set, as returned by Durable::reminders.
 struct ReminderInfo {
   std::string name;             // unique within its grain
   Duration due_in{0};           // until its next run or attempt; zero if it is due or a dead letter
@@ -64,9 +64,9 @@ class AttemptLimit {
   int count_ = 0;
 };
 
-// What becomes of a run of a recurring reminder that keeps failing. By default it is retried until
-// it succeeds, and the later runs wait. Durable::max_attempts and Durable::skip_after create
-// limits.
+// Specifies what happens when one run of a recurring reminder keeps failing. By default, the run is
+// retried until it succeeds, and later runs wait for it. Durable::max_attempts and
+// Durable::skip_after create a RunLimit that ends the retries.
 class RunLimit {
  public:
   RunLimit() = default;

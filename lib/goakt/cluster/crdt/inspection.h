@@ -30,7 +30,7 @@ GOAKT_INTERNAL_API std::optional<KeyInfo> find_key(ActorSystem& system, std::str
 // As Replicated::erase.
 GOAKT_INTERNAL_API Status erase_key(ActorSystem& system, std::string_view key);
 
-// How many keys have a value, and how many are deleted.
+// The numbers of keys of replicated data that have a value and that have been deleted.
 struct KeyCounts {
   std::uint64_t values = 0;
   std::uint64_t tombstones = 0;

@@ -23,11 +23,12 @@
 // cluster.
 namespace goakt::crdt::internal {
 
-// Notifies the replicator that keys have been updated on this node.
+// A message that tells the replicator actor that keys of replicated data have been updated on this
+// node.
 struct LocalChanges {};
 
-// Carries a call of Replicated::sync to the replicator, in a shared_ptr, and its result back.
-// Thread-safe.
+// One pending call of Replicated::sync. The caller sends this object to the replicator actor in a
+// shared_ptr, and the replicator stores the result in it and wakes the caller. Thread-safe.
 class SyncCall {
  public:
   SyncCall(std::string synced, Level awaited, Duration limit, Waker caller)
@@ -47,8 +48,8 @@ class SyncCall {
   std::optional<Status> outcome_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// Owns the helper actors that notify subscribers of changes, one for each subscriber and key.
-// Thread-safe.
+// The subscriptions of actors to changes of replicated data. Each pair of a subscriber and a key
+// has a helper actor that sends the notifications, and this class owns those actors. Thread-safe.
 class Subscriptions {
  public:
   using Job = goakt::internal::StreamJob;
@@ -69,7 +70,8 @@ class Subscriptions {
   std::unordered_map<Pid, std::map<std::string, Running>> running_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// The replicated data of one actor system, which owns it. Thread-safe.
+// All replicated data (CRDTs) of one actor system, together with the subscriptions to it. The actor
+// system owns this object. Thread-safe.
 class Replica {
  public:
   // The first call creates it, and only its options count.

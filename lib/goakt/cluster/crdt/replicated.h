@@ -36,8 +36,8 @@ namespace internal {
 
 class Replica;
 
-// A member of a message that wakes the sender when the message is destroyed, so that the sender
-// learns that it has been consumed. A copy of a receipt wakes no sender.
+// A field that is embedded in a message to tell the sender when the message has been consumed: the
+// destructor wakes the sender. A copy of a Receipt is empty, and wakes nobody.
 struct Receipt {
   Receipt() = default;
 
@@ -50,8 +50,7 @@ struct Receipt {
   Waker sender;
 };
 
-// Reads and updates one key of replicated data: the part of Replicated<T> that does not depend on
-// T.
+// The type-independent part of Replicated<T>. It reads and updates one key of replicated data.
 class GOAKT_API Handle {
  public:
   using MakeMessage = Message (*)(const std::string& key, const std::optional<Value>&, Waker);
@@ -89,7 +88,8 @@ Stream<std::optional<T>> changes_as(Stream<std::optional<Value>> changes) {
 
 }  // namespace internal
 
-// The message that Replicated::subscribe sends.
+// The message that a subscriber receives when a key of replicated data has changed. See
+// Replicated::subscribe.
 template <class T>
 struct Changed {
   // The key of the handle.

@@ -34,11 +34,13 @@ struct DatacentersOptions {
   Logger log = {};
 };
 
-// A node's connection to the control plane: runs the Controller on a thread of its own, and answers
-// from its view without blocking. Thread-safe, except for start() and stop().
+// A node's connection to the control plane. It runs a Controller on a dedicated thread, and answers
+// questions about the known datacenters from a local copy of their records, without blocking.
+// Thread-safe, except for start() and stop().
 class GOAKT_INTERNAL_API Datacenters {
  public:
-  // The callbacks of this class. They are called on the controller's thread, until stop() returns.
+  // The callbacks through which Datacenters reads the local members and reports changes. They are
+  // called on the thread that runs the Controller, until stop() returns.
   struct Hooks {
     std::function<Members()> members;
     // A datacenter has appeared, or has another state or other endpoints. The state is "gone" if it

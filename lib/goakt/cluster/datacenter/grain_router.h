@@ -27,8 +27,8 @@ namespace goakt::datacenter {
 class Datacenters;
 struct Snapshot;
 
-// The inputs from which the GrainRouter chooses the datacenter of a grain whose id names none.
-// Datacenters are identified by their names.
+// The facts from which the GrainRouter chooses a datacenter for a grain whose id does not specify
+// one. All datacenters in this struct are identified by their names.
 struct GrainRouting {
   cluster::StoreRole role = cluster::StoreRole::none;
   // The id of the PostgreSQL store. It is empty without one, and until a server has responded.
@@ -48,17 +48,16 @@ struct GrainRouting {
   }
 };
 
-// Decides in which datacenter a grain runs, and finds a gateway to it
-// (docs/design/064-standby-datacenters.md). In this order, that is:
+// Decides in which datacenter a grain runs (docs/design/064-standby-datacenters.md). The first of
+// these rules that applies gives the datacenter:
 //
-//   - the datacenter in its id;
-//   - for a durable grain, the one that serves its store;
-//   - the successor of an evacuated datacenter, as long as that responds;
-//   - this one.
+//   - the datacenter that is named in the grain's id;
+//   - for a durable grain, the datacenter that currently serves the PostgreSQL store;
+//   - if the local datacenter has been evacuated, its successor, as long as the successor responds;
+//   - the local datacenter.
 //
-// A gateway is a member of that datacenter, which passes the messages on in its cluster.
-//
-// No function blocks. Thread-safe.
+// For a remote datacenter, the router also finds a gateway: a member of that datacenter that
+// forwards messages within its own cluster. No function blocks. Thread-safe.
 class GOAKT_INTERNAL_API GrainRouter {
  public:
   struct Dependencies {

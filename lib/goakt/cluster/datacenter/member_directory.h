@@ -35,12 +35,13 @@ struct SearchResult {
   std::optional<Address> actor = {};
 };
 
-// Knows which members of other datacenters respond, and what they report. Each node has one.
+// Tracks which members of other datacenters are reachable, and caches the status that they report.
+// Each node has one MemberDirectory.
 //
-// The control plane gives only their addresses. It may be down, and is slow to notice a crash, so
-// the members are asked directly. A search asks one after the other, and keeps waiting for a slow
-// member while it asks the next. Searches and queries fail with unreachable if no member responds.
-// Thread-safe.
+// The control plane provides only the addresses of these members. It may also be down, and is slow
+// to notice a crash, so this class contacts the members directly. To find a reachable member, it
+// tries one after the other, and keeps waiting for a slow member while it tries the next. An
+// operation fails with the error `unreachable` if no member responds. Thread-safe.
 class GOAKT_INTERNAL_API MemberDirectory : public std::enable_shared_from_this<MemberDirectory> {
  public:
   // A status is used for this long after its request was sent.

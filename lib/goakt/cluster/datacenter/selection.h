@@ -13,7 +13,8 @@
 // Finds datacenters among records. All functions are pure.
 namespace goakt::datacenter {
 
-// The parts of ACTOR@DATACENTER. They refer to the text.
+// The two parts of an actor name of the form ACTOR@DATACENTER. Both are views into the string that
+// was parsed.
 struct QualifiedName {
   std::string_view actor;
   // Empty if the text names none.

@@ -5,7 +5,8 @@
 
 namespace goakt::discovery {
 
-// Lets a provider wait until it is cancelled. Thread-safe.
+// A cancellation flag with an interruptible sleep. A discovery provider uses it for waits that must
+// end when the provider is cancelled. Thread-safe.
 class Cancellation {
  public:
   // Ends all current and future calls of sleep(). It cannot be undone.

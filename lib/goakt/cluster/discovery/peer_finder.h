@@ -33,7 +33,7 @@ struct PeerFinderOptions {
   std::function<void(const Deletions&)> on_deleted = [](const Deletions&) {};
 };
 
-// What a provider does, for tools.
+// The status of one discovery provider, as it is shown to operators.
 struct ProviderStatus {
   std::string provider;
   // Not set while this node is not published, and for providers that do not publish nodes.
@@ -47,9 +47,11 @@ struct ProviderStatus {
   std::vector<std::string> addresses = {};
 };
 
-// Finds the other nodes of the cluster for as long as it exists, and publishes this one, through
-// providers that each have a thread. Errors are retried for ever, with increasing delays and the
-// previous addresses. Host names are resolved again in each search. Thread-safe.
+// Runs the discovery providers of a node, each on its own thread. Until the PeerFinder is
+// destroyed, the providers repeatedly search for the other nodes of the cluster, and publish the
+// address of this node. A failed search is retried indefinitely with increasing delays, and the
+// addresses of the previous search remain in use meanwhile. Host names are resolved again in each
+// search. Thread-safe.
 class GOAKT_INTERNAL_API PeerFinder {
  public:
   // Other nodes may connect to this one from now on.

@@ -14,7 +14,8 @@
 
 namespace goakt::discovery {
 
-// The node that a provider publishes.
+// Describes the local node to a discovery provider, which publishes it so that other nodes can find
+// it.
 struct Self {
   // The name of the actor system, which all members of a cluster share.
   std::string system;
@@ -22,7 +23,8 @@ struct Self {
   std::string address;
 };
 
-// The nodes that an orchestrator has deleted, so that their processes no longer run.
+// A discovery provider's report of the nodes that an orchestrator, such as Kubernetes, has deleted.
+// The processes of these nodes no longer run.
 struct Deletions {
   // IP:PORT of their gossip, unless another node has that address by now.
   std::vector<std::string> addresses = {};
@@ -30,12 +32,13 @@ struct Deletions {
   std::size_t remaining = 0;
 };
 
-// Finds the addresses of other nodes through a server or the network. The providers in
-// discovery/ do that as those of the same name in GoAkt do, so that nodes of both find each other.
+// The interface of a discovery provider, which finds the addresses of other nodes through a server
+// (such as Consul) or the network. Each implementation in discovery/ is compatible with GoAkt's
+// provider of the same name, so C++ and Go nodes find each other.
 //
-// All functions block, and are called one at a time, except cancel(). They must not throw. Errors:
-// `unreachable`, `request_timeout` and `connection_lost` are temporary, others need another
-// configuration.
+// All functions block and must not throw. They are called one at a time, except for cancel(). The
+// errors `unreachable`, `request_timeout` and `connection_lost` are temporary. Any other error
+// means that the configuration must be changed.
 class GOAKT_API Provider {
  public:
   Provider() = default;

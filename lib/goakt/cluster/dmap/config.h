@@ -10,8 +10,8 @@
 
 namespace goakt::dmap {
 
-// The settings of a distributed map, with the values of GoAkt. The first three must be the same on
-// all members.
+// The settings of the distributed map. The defaults are the values that GoAkt uses. The first three
+// fields must be the same on all members.
 struct Config {
   std::size_t partitions = 271;
   // The number of copies of each entry, including the primary one.

@@ -14,7 +14,8 @@ namespace goakt::dmap {
 // The longest key. Olric has one byte for its length, and real members crash if it is exceeded.
 inline constexpr std::size_t kMaxKey = 255;
 
-// An entry of a map, as members store and exchange it. Refers to the bytes from which it was read.
+// An entry of the distributed map, as members store and exchange it. It does not own its data, but
+// points into the buffer from which it was decoded.
 struct GOAKT_INTERNAL_API Entry {
   std::string_view key = {};
   // When the entry expires, in milliseconds since 1970. 0: never.

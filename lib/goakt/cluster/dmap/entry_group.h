@@ -7,8 +7,9 @@
 
 namespace goakt::dmap {
 
-// Entries that the user of a map treats together, such as the records of the grains of one node. A
-// member knows which groups each partition has, and their checksums, without reading its entries.
+// Identifies a group of related entries in the distributed map, such as the registry records of all
+// grains on one node. A member keeps track of the groups in each partition and of their checksums,
+// so it can report them without reading the entries.
 struct EntryGroup {
   // All keys of the group begin with it. Refers to a constant.
   std::string_view prefix;

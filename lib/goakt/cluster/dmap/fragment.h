@@ -15,13 +15,15 @@
 
 namespace goakt::dmap {
 
-// The entries of one map in one partition. An entry is identified by its key; `hash` is always the
-// hash of that key (hash_key), which several keys can have in common.
+// The storage for the entries that one named map has in one partition of the distributed map. An
+// entry is identified by its key. Each `hash` parameter must be hash_key() of that key; different
+// keys may have the same hash.
 //
-// The entries are in one block of memory, one after the other, and a hash table has their offsets.
-// The table is ordered by hash, so a scan can continue after any changes. An entry costs 29 bytes
-// besides its key and value, and 21 to 43 bytes in the table. Space of removed and replaced entries
-// is reclaimed when it exceeds that of the others.
+// The entries lie one after the other in a single block of memory, and a hash table holds their
+// offsets. The table is ordered by hash, so an interrupted scan can continue even if entries have
+// changed meanwhile. Besides its key and value, an entry costs 29 bytes in the block and 21 to 43
+// bytes in the table. The block is compacted when removed and replaced entries take more space than
+// live ones.
 //
 // Not thread-safe.
 class GOAKT_INTERNAL_API Fragment {
@@ -88,7 +90,7 @@ class GOAKT_INTERNAL_API Fragment {
  private:
   static constexpr std::uint64_t kEmpty = ~std::uint64_t{0};
 
-  // An element of the table.
+  // A slot of the hash table, which holds the hash of an entry's key and the offset of the entry.
   struct Slot {
     std::uint64_t hash = 0;
     std::uint64_t offset = kEmpty;

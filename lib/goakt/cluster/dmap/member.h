@@ -22,7 +22,7 @@ class Subscriptions;
 // A reply to goaktd.list ends with the entry with which it reaches this size.
 inline constexpr std::size_t kListPageBytes = std::size_t{4} * 1024 * 1024;
 
-// The state of a partition, for tools.
+// The state of one partition of the distributed map, as it is shown to operators.
 struct PartitionStatus {
   // The names of the members that have copies; the first is the owner (or the backup) and the
   // others are about to hand over their entries.
@@ -49,14 +49,16 @@ struct MapStatus {
   std::size_t required_copies = 1;
 };
 
-// A member of a distributed map that is compatible with Olric: it owns partitions, has backups of
-// others, and coordinates the cluster if it is the oldest member.
+// One member of the distributed map, a partitioned in-memory key-value store that is compatible
+// with the Go library Olric. A member owns some partitions and keeps backups of others. The oldest
+// member also acts as the coordinator, which assigns the partitions.
 //
-// Owns no socket, thread or clock. Its user reports members, passes on requests, and calls tick().
-// docs/protocols/distributed-map.md describes the protocol.
+// This class has no socket, thread or clock of its own. Its user reports membership changes, passes
+// in requests, and calls tick(). docs/protocols/distributed-map.md describes the protocol.
 //
-// Besides Olric's commands, it knows these, for cluster::Store. The version of an entry is its
-// timestamp, 0 if there is none. Owners written in Go reject them as unknown; this member then uses
+// Besides Olric's commands, a Member implements the following ones, which cluster::Store needs. The
+// version of an entry is its timestamp, or 0 if the entry does not exist. If the owner of a
+// partition is a Go node, it rejects these commands as unknown, and this member falls back to
 // Olric's commands, which are not atomic.
 //
 //   goaktd.write MAP KEY VERSION VALUE [PX milliseconds]   if the entry has this version; keeps its

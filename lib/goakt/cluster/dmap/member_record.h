@@ -9,11 +9,12 @@
 
 namespace goakt::dmap {
 
-// Identifies a member of the distributed map. Gossip distributes the record as the member's
-// metadata, so it must not exceed 512 bytes.
+// Identifies a member of the distributed map. Gossip distributes this record as the member's
+// metadata, so its encoding must not exceed 512 bytes.
 //
-// The oldest member is the coordinator. A member with an invalid record must therefore be ignored:
-// Olric would assume the birthdate 0 and take it for the oldest.
+// A member whose record is invalid must be ignored. Olric, the Go implementation of the map, would
+// give it the birthdate 0, and would therefore make it the coordinator, which is always the oldest
+// member.
 struct GOAKT_INTERNAL_API MemberRecord {
   // HOST:PORT on which its distributed map listens.
   std::string name;

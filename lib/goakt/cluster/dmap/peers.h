@@ -9,7 +9,8 @@
 
 namespace goakt::dmap {
 
-// The connections of a member to others. Sockets and the simulator implement it.
+// The interface through which a member of the distributed map sends requests to other members. One
+// implementation uses sockets, and another one the simulated network of the tests.
 class Peers {
  public:
   using Done = std::function<void(Result<Reply>)>;

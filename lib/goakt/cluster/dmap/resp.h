@@ -28,7 +28,8 @@ GOAKT_INTERNAL_API Result<std::size_t> parse_request(std::string_view bytes, Arg
 GOAKT_INTERNAL_API void append_request(std::string& out, const Arguments& arguments);
 GOAKT_INTERNAL_API std::string encode_request(std::initializer_list<std::string_view> arguments);
 
-// A reply. Plain value.
+// A reply in the Redis protocol (RESP), which the members of the distributed map speak. Plain
+// value.
 struct GOAKT_INTERNAL_API Reply {
   enum class Kind : std::uint8_t { simple, error, integer, bulk, null, array };
 

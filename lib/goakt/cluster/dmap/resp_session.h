@@ -14,10 +14,11 @@
 
 namespace goakt::dmap {
 
-// A connection of a client or another member: parses requests, sends replies in their order, and
-// has subscriptions. Works without sockets. Not thread-safe.
+// The server side of one connection to the distributed map, from a client or another member. It
+// parses the requests, sends the replies in the order of the requests, and keeps the connection's
+// publish/subscribe subscriptions. It does no socket I/O itself. Not thread-safe.
 //
-// After its first subscription, a connection only accepts commands that concern subscriptions.
+// After its first subscription, a connection accepts only commands that concern subscriptions.
 class GOAKT_INTERNAL_API Session {
  public:
   // Open requests of one connection. Further ones wait unread.
@@ -47,7 +48,7 @@ class GOAKT_INTERNAL_API Session {
   bool is_finished() const noexcept { return is_finished_; }
 
  private:
-  // A request that the member will answer later.
+  // A request on this connection that the Member could not answer at once, and will answer later.
   struct Open {
     // Null before execute() has returned, and after the session has ended.
     Session* session = nullptr;

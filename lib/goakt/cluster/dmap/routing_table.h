@@ -26,7 +26,8 @@ struct Route {
   bool operator==(const Route&) const = default;
 };
 
-// Which member has which partition. The coordinator computes it and sends it to all members.
+// The assignment of the partitions of the distributed map to members. The oldest member (the
+// coordinator) computes it and sends it to all members.
 struct GOAKT_INTERNAL_API RoutingTable {
   // By partition.
   std::vector<Route> routes;
@@ -45,7 +46,8 @@ struct GOAKT_INTERNAL_API RoutingTable {
   bool operator==(const RoutingTable&) const = default;
 };
 
-// The response to a routing table: the partitions of which the member has entries.
+// A member's response when it receives a routing table. It lists the partitions of which that
+// member still holds entries.
 struct GOAKT_INTERNAL_API LeftOverReport {
   // In ascending order.
   std::vector<std::uint64_t> primaries;

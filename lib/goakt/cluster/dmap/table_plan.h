@@ -12,8 +12,8 @@
 
 namespace goakt::dmap {
 
-// A member that should not have a copy of a partition any more. It remains in the routing table for
-// as long as it has entries of it.
+// A member that holds a copy of a partition which is no longer assigned to it. The routing table
+// keeps listing the member for as long as it has entries of that partition.
 struct FormerHolder {
   std::size_t partition = 0;
   CopyKind kind = CopyKind::primary;

@@ -25,10 +25,12 @@ namespace goakt::cluster {
 
 class CurrentView;
 
-// Tells the other goaktd members which of the grains that they watch have committed events on this
-// node (docs/design/048-live-clients.md). Each member has at most one announcement in flight, and
-// the grains that commit meanwhile share the next one. Nothing is sent twice: the polls of the
-// readers make up for what is lost. Thread-safe.
+// Notifies other goaktd members when a durable grain that they watch has committed events on this
+// node (docs/design/048-live-clients.md).
+//
+// At most one notification per member is in flight. Grains that commit in the meantime are batched
+// into the next one. A lost notification is not resent, because the readers of events also poll the
+// database. Thread-safe.
 class GOAKT_INTERNAL_API EventRelay final : public storage::EventWatchers::Relay,
                                             public std::enable_shared_from_this<EventRelay> {
  public:
@@ -53,8 +55,8 @@ class GOAKT_INTERNAL_API EventRelay final : public storage::EventWatchers::Relay
   void forget_filter_of(std::string_view node) override;
 
  private:
-  // The state of the announcements to one member. It is kept while an announcement is in progress,
-  // and until the member's filter has expired.
+  // The state of the notifications to one member. It is kept while a notification is in progress,
+  // and until the member's filter, which says what grains it watches, has expired.
   struct Receiver {
     bool wants(const std::string& id, TimePoint now) const;
 

@@ -17,18 +17,22 @@
 
 namespace goakt::cluster {
 
-// The actors and grains of GoAkt (Go) nodes that have left or failed.
+// Prepares the failover of the actors and grains of GoAkt (Go) nodes that have left or failed.
 //
-// These nodes have no sessions, and one that is shut down removes the records of its actors after
-// it has sent them to other members. This class finds the records that must be written so that
-// Relocation treats the actors like those of a goaktd: they get a session that has ended. The
-// record of an eager grain is marked for activate_eager_grains(), and that of another grain is
-// removed, so that its next message activates it.
+// Relocation restarts the actors whose registry records belong to a session that has ended. That
+// does not cover Go nodes: they have no sessions, and a Go node that shuts down sends its actors'
+// records to other members and then removes them from the registry. This class therefore computes
+// the following changes to the registry:
+// - The record of an actor is written with a session that has ended, so that Relocation treats it
+//   like an actor of a goaktd node.
+// - The record of an eager grain, which must be reactivated without waiting for a message, is
+//   marked for activate_eager_grains().
+// - The record of any other grain is removed, so that the grain's next message activates it.
 //
 // Thread-safe.
 class GOAKT_INTERNAL_API DepartedGoNodes {
  public:
-  // A change of an entry in the store.
+  // A conditional write or removal of one entry in the actor registry.
   struct Change {
     std::string key;
     std::string value = {};  // empty: remove the entry

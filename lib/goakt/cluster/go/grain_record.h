@@ -7,7 +7,8 @@
 
 namespace goakt::cluster {
 
-// What goaktd reads of GoAkt's message internalpb.Grain. Plain value.
+// The registry record of a grain that runs on a GoAkt (Go) node. It has only those fields of
+// GoAkt's message internalpb.Grain that goaktd needs. Plain value.
 struct GrainRecord {
   // KIND/NAME.
   std::string id;

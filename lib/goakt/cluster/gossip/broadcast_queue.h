@@ -57,8 +57,8 @@ class GOAKT_INTERNAL_API BroadcastQueue {
   void clear();
 
  private:
-  // Search key: the first message of a priority with `sent` transmissions that has at most `size`
-  // bytes.
+  // A key for searching the BroadcastQueue. It finds the first message that has the given priority,
+  // has been transmitted `sent` times, and has at most `size` bytes.
   struct Budget {
     Priority priority;
     unsigned sent;

@@ -13,7 +13,7 @@
 
 namespace goakt::gossip {
 
-// Totals since the start.
+// The statistics of one Memberlist, as totals since it was started.
 struct Counters {
   std::uint64_t packets_in = 0;
   std::uint64_t packets_out = 0;

@@ -14,13 +14,14 @@
 
 namespace goakt::gossip {
 
-// Declares members dead whose process has ended, without the timeouts of a suspicion. memberlist
-// has no counterpart.
+// Quickly declares a member dead when its process has ended, without waiting for gossip's suspicion
+// timeout. HashiCorp's memberlist has no counterpart.
 //
-// A host refuses connections to a port on which no process listens, whereas a paused process, a
-// lost host or a lost network causes no refusal. A member whose connection is refused asks other
-// members to connect too. Each one that is also refused declares the member dead, so two members
-// have observed the crash. If there are no other members, one observation is enough.
+// The evidence is a refused connection: a host refuses connections to a port on which no process
+// listens, whereas a paused process, a lost host or a lost network causes no refusal. When this
+// node's connection to a member is refused, it asks other members to try as well. Each of them that
+// is also refused declares the member dead, so two members have always observed the crash. If there
+// is no other member to ask, one observation is enough.
 class GOAKT_INTERNAL_API CrashDetector {
  public:
   CrashDetector(Context& context, Membership& membership, PacketSender& packets,

@@ -8,9 +8,9 @@
 
 namespace goakt::gossip {
 
-// Hooks through which an application takes part in the protocol, as memberlist's delegates do. They
-// are called while the Memberlist handles an input, and must neither block nor call it. GoAkt's
-// nodes use none of them.
+// Callbacks through which an application takes part in the gossip protocol, like the delegates of
+// HashiCorp's memberlist. The Memberlist calls them while it handles an input, so they must neither
+// block nor call back into it. GoAkt (Go) nodes use none of these callbacks.
 class Delegate {
  public:
   Delegate() = default;

@@ -45,7 +45,7 @@ struct Versions {
 
 inline constexpr Versions kUnknownVersions{0, 0, 0, 0, 0, 0};
 
-// Public information about a member.
+// The information about a member that the gossip protocol exposes to its users.
 struct MemberInfo {
   // The fields that are read for every message come first and share a cache line: in large clusters
   // each access to a member is a cache miss.
@@ -62,7 +62,8 @@ struct MemberInfo {
   bool is_gone() const { return !is_present(); }
 };
 
-// An entry of the member table.
+// An entry of the MemberTable: a MemberInfo together with state that is private to the gossip
+// protocol.
 struct Member : MemberInfo {
   // When the state changed last.
   TimePoint changed{};

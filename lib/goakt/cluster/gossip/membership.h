@@ -13,9 +13,10 @@
 
 namespace goakt::gossip {
 
-// The state transitions of the member table (memberlist's state.go). The message with the highest
-// incarnation wins, and only a member itself increments its incarnation. Each accepted message is
-// queued once for broadcast.
+// Applies gossip's alive, suspect and dead messages to the MemberTable, like state.go in
+// HashiCorp's memberlist. Each message carries an incarnation number of the member that it
+// concerns. The message with the highest incarnation wins, and only that member itself may
+// increment the number. Each accepted message is queued once for broadcast.
 class GOAKT_INTERNAL_API Membership {
  public:
   explicit Membership(Context& context) : context_(context) {}

@@ -34,7 +34,8 @@ enum class Kind : std::uint8_t {
   label = 244,
 };
 
-// Go's []byte. Nil and empty slices are encoded differently, but compare equal.
+// A field of a gossip message that has the type []byte in Go. A nil slice and an empty slice are
+// encoded differently, but compare equal.
 struct Blob {
   Blob() = default;
 
@@ -78,13 +79,14 @@ struct Ack {
   Blob payload;
 };
 
-// Response to an IndirectPing: the member has not responded in time.
+// The negative response to an IndirectPing. It says that the member to be pinged has not responded
+// in time.
 struct Nack {
   static constexpr Kind kind = Kind::nack;
   std::uint32_t seq = 0;
 };
 
-// Member `from` suspects that `node` has failed.
+// A gossip message that says that the member `from` suspects the member `node` of having failed.
 struct Suspect {
   static constexpr Kind kind = Kind::suspect;
   std::uint32_t incarnation = 0;
@@ -94,7 +96,8 @@ struct Suspect {
   bool refused = false;
 };
 
-// Member `from` declares `node` dead. If both are the same, the member leaves.
+// A gossip message in which the member `from` declares the member `node` dead. If both names are
+// the same, that member is leaving voluntarily.
 struct Dead {
   static constexpr Kind kind = Kind::dead;
   std::uint32_t incarnation = 0;
@@ -102,7 +105,8 @@ struct Dead {
   std::string from;
 };
 
-// A member joins, changes its metadata, or refutes a suspicion.
+// A gossip message that says that a member is alive. A member sends it when it joins, changes its
+// metadata, or refutes a suspicion.
 struct Alive {
   static constexpr Kind kind = Kind::alive;
   std::uint32_t incarnation = 0;
@@ -114,7 +118,8 @@ struct Alive {
   Blob versions;
 };
 
-// Response to a stream that cannot be read.
+// The response that a member sends on a gossip stream (a TCP connection) whose data it cannot
+// decode.
 struct ErrorMessage {
   static constexpr Kind kind = Kind::error;
   std::string text;
@@ -128,7 +133,8 @@ struct Compressed {
   Blob bytes;
 };
 
-// Start of a push/pull, followed by `nodes` entries and the application's state.
+// The header of a push/pull, in which two members exchange their complete member tables over TCP.
+// It is followed by `nodes` entries of the type PushPullNode, and by the application's state.
 struct PushPullHeader {
   static constexpr Kind kind = Kind::push_pull;
   std::int64_t nodes = 0;
@@ -136,7 +142,8 @@ struct PushPullHeader {
   bool join = false;
 };
 
-// One entry of the sender's member table.
+// One entry of a member table, as it is transmitted in a push/pull (an exchange of complete
+// tables).
 struct PushPullNode {
   std::string name;
   Blob ip;
@@ -148,20 +155,22 @@ struct PushPullNode {
   Blob versions;
 };
 
-// Start of a user message on a stream, followed by `length` bytes.
+// The header of an application's message on a gossip stream. It is followed by `length` bytes of
+// payload.
 struct UserHeader {
   static constexpr Kind kind = Kind::user;
   std::int64_t length = 0;
 };
 
-// A complete push/pull: the sender's member table and its application's state.
+// A decoded push/pull message, with which two members exchange their full state. It has the
+// sender's member table and the state of the sender's application.
 struct PushPull {
   bool join = false;
   std::vector<PushPullNode> nodes;
   std::string user_state;
 };
 
-// A complete user message on a stream.
+// An application's message that has been read completely from a gossip stream.
 struct UserMessage {
   std::string bytes;
 };

@@ -33,12 +33,14 @@ struct WriteStream {
   std::string bytes;
 };
 
-// Closes the stream after all written bytes were sent. The Memberlist ignores later inputs for it.
+// An output of the Memberlist that asks its caller to close a stream after all written bytes have
+// been sent. The Memberlist ignores later inputs for that stream.
 struct CloseStream {
   StreamId stream = 0;
 };
 
-// A change of the member list. The local member's own join is the first event.
+// An output of the Memberlist that reports a change of the member list. The first such event is
+// always the join of the local member.
 struct MemberEvent {
   enum class Kind : std::uint8_t { join, update, leave, conflict };
 
@@ -48,30 +50,34 @@ struct MemberEvent {
   MemberInfo other = {};
 };
 
-// A message that another member's application sent.
+// An output of the Memberlist that delivers a message from the application on another member.
 struct UserData {
   std::string bytes;
 };
 
-// A message of Memberlist::ask. Its stream stays open for Memberlist::respond.
+// An output of the Memberlist that delivers a request which another member has sent with
+// Memberlist::ask. The stream stays open, so that the application can answer with
+// Memberlist::respond.
 struct UserRequest {
   StreamId stream = 0;
   std::string bytes;
 };
 
-// The application state that another member sent in a push/pull (Delegate::local_state).
+// An output of the Memberlist that delivers the application state of another member (see
+// Delegate::local_state). The state arrives when the two members exchange their member tables.
 struct RemoteState {
   std::string bytes;
   bool join = false;
 };
 
-// The stream of another node was closed because its data was not understood or had another label.
+// An output of the Memberlist that reports that it has closed a stream from another node, because
+// the data was invalid or carried the label of another cluster.
 struct StreamRejected {
   Endpoint from;
   std::string reason;
 };
 
-// A probed member has acknowledged a direct ping.
+// An output of the Memberlist that reports that a member has acknowledged a direct ping.
 struct PingCompleted {
   std::string name;
   Duration round_trip{};

@@ -76,8 +76,8 @@ GOAKT_INTERNAL_API std::string compress_message(std::string_view message);
 GOAKT_INTERNAL_API std::string encode_packet(const WireOptions& wire, std::string message,
                                              bool with_crc);
 
-// Decodes a packet and returns its messages one by one, in order. The returned views are valid as
-// long as the reader and the datagram.
+// Decodes a gossip packet and returns its messages one by one, in order. The returned views stay
+// valid for as long as both the reader and the datagram exist.
 class GOAKT_INTERNAL_API PacketReader {
  public:
   PacketReader(const WireOptions& wire, std::string_view datagram);

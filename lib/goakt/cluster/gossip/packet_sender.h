@@ -9,7 +9,8 @@
 
 namespace goakt::gossip {
 
-// Encodes and sends packets, and piggybacks queued broadcasts on them where there is room.
+// Encodes and sends gossip packets. If a packet has space left, queued broadcast messages are
+// piggybacked on it.
 class PacketSender {
  public:
   PacketSender(Context& context, Membership& membership)

@@ -35,9 +35,10 @@ class GOAKT_INTERNAL_API StreamReader {
  public:
   enum class Side { acceptor, initiator };
 
-  // Why a stream is invalid. Like memberlist, the acceptor sends the error to the initiator if it
-  // occurs before the message type is known (`send_to_peer`), and only closes the stream after
-  // that.
+  // Describes why the data on a gossip stream is invalid. If the error occurs before the message
+  // type is known, `send_to_peer` is set, and the accepting side sends the error to the connecting
+  // side. After a later error, it just closes the stream. HashiCorp's memberlist behaves in the
+  // same way.
   struct Failure {
     std::string text;
     bool send_to_peer = false;

@@ -22,8 +22,9 @@ inline constexpr std::string_view kClosedByPeer = "EOF";
 // The connection could be opened, but this member is muted.
 inline constexpr std::string_view kMuted = "this node has isolated itself";
 
-// All open streams of a Memberlist, inbound and outbound: push/pulls, pings over TCP and user
-// messages. Each stream is closed at its deadline, whatever its state.
+// Manages all open TCP streams of a Memberlist, inbound and outbound. A stream carries an exchange
+// of member tables (push/pull), a ping, or an application's message. Each stream has a deadline, at
+// which it is closed whatever its state.
 class StreamSessions {
  public:
   // Called once when an outbound session ends. `error` is empty on success.

@@ -11,8 +11,9 @@
 
 namespace goakt::gossip {
 
-// The suspicion about one member: the more members confirm it, the sooner the member is declared
-// dead. The timeouts depend on the cluster size at its start.
+// The timer that runs while gossip suspects a member of having failed. When it expires, the member
+// is declared dead. The more other members confirm the suspicion, the sooner it expires. Its limits
+// depend on the size of the cluster when the suspicion began.
 class Suspicion {
  public:
   Suspicion(TimePoint start, const SuspicionTimes& times, std::string from)

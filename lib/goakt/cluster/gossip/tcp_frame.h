@@ -20,7 +20,8 @@ inline constexpr char kTcpPacket = 1;
 inline constexpr char kTcpStream = 2;
 inline constexpr char kTcpDelimited = 3;
 
-// A decoded packet frame. The views point into the decoded bytes.
+// A gossip packet that was received over TCP, with the address of its sender. Both views point into
+// the buffer from which the frame was decoded.
 struct TcpPacket {
   std::string_view from;
   std::string_view packet;

@@ -16,8 +16,9 @@ GOAKT_INTERNAL_API unsigned retransmit_limit(unsigned multiplier, std::size_t n)
 // the whole member table.
 GOAKT_INTERNAL_API Duration push_pull_interval(Duration base, std::size_t n);
 
-// The timeout of a suspicion: `max` without confirmations by other members, decreasing to `min`
-// with `expected_confirmations`.
+// The time for which gossip suspects a member before declaring it dead. It is `max` if no other
+// member confirms the suspicion, and decreases to `min` as the confirmations reach
+// `expected_confirmations`.
 struct SuspicionTimes {
   Duration min{};
   Duration max{};

@@ -9,12 +9,13 @@
 
 namespace goakt::cluster {
 
-// Detects that a standby datacenter is connected to a detached copy of the state database. That is
-// the case if the owning datacenter reports that it renews the store lease, but the renewals do not
-// appear in the database that this node reads.
+// Detects that a node in a standby datacenter is connected to a detached copy of the state
+// database. That is the case if the datacenter that owns the store reports that it renews the store
+// lease, but the renewals do not appear in the database that this node reads.
 //
-// Silence from the owner does not disprove that. The result therefore stands until this node sees
-// new renewals, which means that it has reached another server. Not thread-safe.
+// The result does not change if the owning datacenter later stops reporting, because that says
+// nothing about the database. It is cleared only when this node sees new renewals, which means that
+// the node has reached another server. Not thread-safe.
 class GOAKT_INTERNAL_API CopyDetector {
  public:
   // A member's confirmation may be as old as `max_age`.

@@ -13,8 +13,9 @@ namespace goakt::cluster {
 // another primary therefore never seems to have the later one.
 inline constexpr std::int64_t kPromotionStep = 1'000'000;
 
-// A transfer of the store to another datacenter. A node of `from` hands the store over, or a node
-// of `to` takes it once the lease has expired. It has no effect unless `from` is the current owner.
+// A request to transfer the ownership of the PostgreSQL store from the datacenter `from` to the
+// datacenter `to`. Either a node of `from` hands the store over, or a node of `to` takes it once
+// the store lease has expired. The request has no effect unless `from` is the current owner.
 struct StoreTransfer {
   std::string from;
   std::string to;
@@ -22,7 +23,8 @@ struct StoreTransfer {
   bool operator==(const StoreTransfer&) const = default;
 };
 
-// A datacenter's announcement in the control plane that it serves the store.
+// A datacenter's announcement in the control plane that it currently runs the durable grains of a
+// PostgreSQL store.
 struct StoreClaim {
   std::string datacenter = {};
   std::int64_t epoch = 0;

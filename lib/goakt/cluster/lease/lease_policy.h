@@ -19,12 +19,14 @@
 
 namespace goakt::cluster {
 
-// Decides how a node changes the record of the store lease: when it enters or takes the store, whom
-// it removes, when it becomes the arbiter of a split, and how the store changes its datacenter.
+// Decides which changes this node makes to the store lease, the record in PostgreSQL of the cluster
+// and the nodes that may use a store. It decides when the node adds itself to the record, when it
+// takes the store over for its cluster, which other nodes it removes, when it becomes the arbiter
+// that decides a network partition, and when the store passes to another datacenter.
 //
-// Each change follows from the last record and the node's ClusterReport, and none is remembered. So
-// a change whose response was lost needs no treatment: the next record shows what is left to do.
-// Not thread-safe.
+// Each change is computed from the latest record and the node's ClusterReport, without any memory
+// of earlier changes. A change whose response was lost therefore needs no special handling: the
+// next record shows what is left to do. Not thread-safe.
 class LeasePolicy {
  public:
   // StoreLeaseOptions describes the arguments.

@@ -7,7 +7,8 @@
 
 namespace goakt::cluster {
 
-// The times of the store lease. The comments give them for the resolver's default timeout of 4 s.
+// The timeouts and intervals of the store lease, all derived from the timeout of the split-brain
+// resolver. The values in the comments below are for its default of 4 s.
 struct LeaseTimes {
   static LeaseTimes of(Duration timeout) { return {timeout * 3 / 2}; }
 

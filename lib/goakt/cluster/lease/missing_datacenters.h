@@ -13,9 +13,11 @@ namespace goakt::cluster {
 // Tracks the datacenters that were recorded in the store lease when this node started, but have not
 // appeared in the control plane since.
 //
-// A datacenter that returns after an outage may find its former primary database, and a control
-// plane that has lost the record of the datacenter that took over. So before it serves the store,
-// it gives the other datacenters time to write their records again. Not thread-safe.
+// This protects a datacenter that restarts after an outage, during which another datacenter may
+// have taken over. The restarted datacenter may be connected to its former primary database, and
+// the control plane may have lost the record of the other datacenter, so neither shows the
+// takeover. The node therefore waits for a limited time before it runs durable grains, so that the
+// missing datacenters can write their records again. Not thread-safe.
 class GOAKT_INTERNAL_API MissingDatacenters {
  public:
   explicit MissingDatacenters(Duration max_wait) : max_wait_(max_wait) {}

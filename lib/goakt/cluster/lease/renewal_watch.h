@@ -9,9 +9,9 @@
 
 namespace goakt::cluster {
 
-// Measures for how long each process in the store lease has failed to renew it. Time counts only
-// while this node can reach the database and reads the row of that process, so an outage of the
-// database is not mistaken for the failure of a process. Not thread-safe.
+// Measures how long each process that is listed in the store lease has gone without renewing its
+// entry. Time counts only while this node can reach the database and read the row of that process,
+// so an outage of the database is not mistaken for the failure of a process. Not thread-safe.
 class RenewalWatch {
  public:
   // Takes the next view. The database has worked for `elapsed` since the previous one.

@@ -17,10 +17,10 @@ namespace goakt::cluster {
 // Ensures that all members of a cluster write to the same PostgreSQL server
 // (docs/design/069-one-server.md).
 //
-// Another node is known to use this node's server if it reports the same server, or if this node
-// sees updates of its row in the table of nodes. If two nodes report different servers, at most one
-// of them gives way: it rejects its current server, and tries the other hosts of its database URL.
-// Not thread-safe.
+// This node knows that a peer uses the same server if the peer reports that server, or if this node
+// sees the peer's lease renewals in the database. If two nodes report different servers, at most
+// one of them switches: it stops using its current server, and tries the other hosts in its
+// database URL. Not thread-safe.
 class GOAKT_INTERNAL_API ServerAgreement {
  public:
   // Takes the outcome of each exchange of the store lease.
@@ -43,7 +43,8 @@ class GOAKT_INTERNAL_API ServerAgreement {
   Duration silence_of(TimePoint now, ProcessKey process) const;
 
  private:
-  // A running node that may use another database server, so that this node must not join it.
+  // A record of a running peer that may use a different database server than this node. This node
+  // must not join such a peer.
   struct Conflict {
     PeerServer peer;
     TimePoint since;

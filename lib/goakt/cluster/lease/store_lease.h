@@ -38,15 +38,16 @@ struct StoreLeaseOptions {
   std::function<void(const LeaseStatus&)> on_status = [](const LeaseStatus&) {};
 };
 
-// Keeps a node listed in the lease of its store for as long as it belongs to the one cluster that
-// serves that store (docs/design/063-the-store-lease.md).
+// Keeps this node listed in the store lease, for as long as the node belongs to the one cluster
+// that may use the PostgreSQL store (docs/design/063-the-store-lease.md).
 //
-// It makes one exchange with the database a second, and a further one whenever LeasePolicy wants to
-// change the record. The functions that it was given must not block. Thread-safe.
+// It renews the node's entry and reads the lease once a second. It makes an additional request
+// whenever LeasePolicy wants to change the lease. The callbacks that are passed to it must not
+// block. Thread-safe.
 class GOAKT_INTERNAL_API StoreLease {
  public:
-  // The members that have a session in the registry. This is for clusters without a split-brain
-  // resolver, which use etcd or the strategy "off".
+  // Lists the members that have a session in the actor registry. StoreLease needs this in clusters
+  // without a split-brain resolver, which are those that use etcd or the strategy "off".
   struct Sessions {
     // This node has a valid session in the registry.
     bool has_own = false;

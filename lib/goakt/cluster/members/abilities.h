@@ -2,9 +2,10 @@
 
 namespace goakt::cluster {
 
-// What a member can do besides running actors and exchanging messages. The defaults describe a
-// goaktd of this release. Code outside this folder asks for the ability that it needs, and never
-// for the member's implementation; see go/adapter.h. Plain value.
+// The optional features that a member supports, besides running actors and exchanging messages. The
+// defaults describe a goaktd of this release; a GoAkt (Go) node has fewer. Code outside this folder
+// must test for the feature that it needs, and never for whether a member is written in Go or C++
+// (see go/adapter.h). Plain value.
 struct Abilities {
   // It exchanges a MemberStatus, and reports its loads of grains.
   bool reports_status = true;

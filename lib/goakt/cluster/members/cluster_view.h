@@ -13,11 +13,11 @@
 
 namespace goakt::cluster {
 
-// The members of the cluster at one moment, as this node sees them. It is immutable and cheap to
-// copy. CurrentView has the latest one.
+// A snapshot of the members of the cluster, as this node sees them. It is immutable and cheap to
+// copy. CurrentView holds the latest snapshot.
 //
-// References to members are valid for as long as a copy of the view exists, so a temporary view
-// gives none.
+// A reference to a member is valid for as long as a copy of the view exists. The accessors that
+// return such references therefore cannot be called on a temporary.
 class GOAKT_INTERNAL_API ClusterView {
  public:
   // `members` begin with the oldest.

@@ -17,8 +17,9 @@
 
 namespace goakt::cluster {
 
-// Holds the latest ClusterView of a node. Placement, routes, operations, findings and the admin API
-// know the members only from here. Thread-safe, and no function waits for gossip or the network.
+// Holds the latest ClusterView of a node. It is the only source of membership information for
+// placement, routing, cluster operations, findings and the admin API. It is thread-safe, and no
+// function waits for gossip or the network.
 class GOAKT_INTERNAL_API CurrentView {
  public:
   // Until the first publish(), `self` is the only member.

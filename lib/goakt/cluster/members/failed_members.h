@@ -19,7 +19,8 @@ namespace goakt::cluster {
 
 struct Member;
 
-// The state of a member's process that gossip has declared failed. Plain value.
+// An entry of FailedMembers. It describes one process that gossip has declared failed, and what has
+// become of it since. Plain value.
 struct FailureRecord {
   // Within one round, a later state overrides an earlier one. `left` overrides all rounds.
   enum class State : std::uint8_t {
@@ -45,12 +46,13 @@ struct FailureRecord {
   bool operator==(const FailureRecord&) const = default;
 };
 
-// The members that have failed and that operators should still see
-// (docs/design/012-membership.md). An entry ends when its member returns, is replaced or is
-// forgotten, and after kRetention. Not thread-safe.
+// The list of failed members that is shown to operators (docs/design/012-membership.md). An entry
+// ends when its member returns, when a new member replaces it, when an operator dismisses it, or
+// after kRetention.
 //
-// Each member has a copy, and copies that are merged in any order become equal. An entry that has
-// ended is kept in another state, so that an older copy does not bring it back.
+// Each member has a copy of the list, and the copies converge in whatever order they are merged. An
+// entry that has ended is kept as a tombstone, so that merging an older copy does not bring it
+// back. Not thread-safe.
 class GOAKT_INTERNAL_API FailedMembers {
  public:
   static constexpr Duration kRetention = std::chrono::hours(24);
@@ -75,7 +77,7 @@ class GOAKT_INTERNAL_API FailedMembers {
   // The id and the birthdate.
   using Process = std::pair<std::string, std::int64_t>;
 
-  // The state of a process in the most recent cluster views.
+  // What FailedMembers remembers about a member's process from the most recent cluster views.
   struct Seen {
     Liveness liveness = Liveness::alive;
     // These are from the last one in which it was not suspect: a member that has joined afterwards

@@ -8,14 +8,15 @@
 
 namespace goakt::cluster {
 
-// Decides when a node that starts has searched long enough for other members. Until then it must
-// not start its map or its registry, with which it would begin a cluster of its own.
+// Decides when a starting node has searched long enough for other members. Until then, the node
+// must not start its distributed map or its actor registry, because it would thereby create a
+// separate cluster.
 //
-// The search is over when all seeds have been tried, when a running cluster has responded, or
-// kSeedGrace after other nodes have been found. Not thread-safe.
+// The search ends when all seeds have been tried, when a running cluster has responded, or when
+// kSeedGrace has elapsed since other nodes were found. Not thread-safe.
 class GOAKT_INTERNAL_API FirstSearch {
  public:
-  // What the node has found so far.
+  // The results that a starting node's search for other members has had so far.
   struct Findings {
     bool has_peers = false;
     // It can neither join these nor begin a cluster, because links are broken.

@@ -48,11 +48,12 @@ GOAKT_INTERNAL_API std::string_view to_string(ResolverState state);
 // Whether a node has an actor of some name.
 enum class NameUse : std::uint8_t { none, claiming, held };
 
-// The message that split-brain resolvers exchange, as a request and as its response. It travels as
-// application data of gossip.
+// The message that the split-brain resolvers of two members exchange. Requests and responses both
+// have this form, and are sent as application messages of the gossip protocol.
 struct Heartbeat {
-  // Tells a process that it has been fenced: other nodes may take over the names of its actors. It
-  // must stop those actors, and continue with a higher term.
+  // A notice in a Heartbeat that a process has been fenced, which means that other nodes may take
+  // over the names of its actors. The process must stop those actors, and may then continue with a
+  // higher `term`.
   struct Fence {
     ProcessKey process = 0;
     std::uint64_t term = 0;

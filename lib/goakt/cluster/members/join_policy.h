@@ -14,18 +14,19 @@
 
 namespace goakt::cluster {
 
-// Decides which addresses a member contacts to join others, and when.
+// Decides which addresses a node contacts in order to join other members, and when.
 //
-// It contacts each seed at which no member is present: kQuickAttempts times at intervals of a
-// second, as Olric does, then less and less often up to every 12 seconds, but for ever. The number
-// of members that are present does not matter. So a seed that starts last is joined, and the halves
-// of a cluster merge after a partition of any length. Members that have failed are contacted in the
-// same way for a day, because the other half may contain no seed. If nothing is absent, there is
-// nothing to do.
+// The node contacts each seed at whose address no member is present. It makes kQuickAttempts
+// attempts one second apart, as the Go library Olric does, and then backs off to one attempt every
+// 12 seconds. It never gives up, however many members are present. A seed that starts late is
+// therefore joined, and the two sides of a network partition merge however long the partition
+// lasted. Failed members are contacted in the same way for a day, because the other side of a
+// partition may contain no seed.
 //
-// Anybody may have invented the seeds, so only kMaxSeedAttempts of them are contacted at a time,
-// and in any second. If more are due, half of the attempts go to those that were listed last and
-// have not been tried, and the others to random ones. Members that have failed do not wait.
+// The list of seeds is untrusted and may be very long. At most kMaxSeedAttempts attempts are
+// therefore in progress at a time, and at most that many begin per second. If more are due, half of
+// the attempts go to the most recently listed seeds that have not been tried yet, and the rest to
+// random seeds. These limits do not apply to failed members.
 //
 // Addresses are compared as text, so the caller must write equal addresses in the same way. Not
 // thread-safe.

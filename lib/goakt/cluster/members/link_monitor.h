@@ -19,7 +19,7 @@
 
 namespace goakt::cluster {
 
-// What the link monitor needs to know about its node and the cluster.
+// The information about the local node and the cluster that a LinkMonitor needs as its input.
 struct LinkView {
   // The other goaktd that gossip reports as present.
   std::vector<LinkNode> members = {};
@@ -57,27 +57,32 @@ struct LinkMonitorOptions {
   ServerCheck* servers = nullptr;
 };
 
-// Detects broken network links between members, and isolates a node to resolve them. The
-// distributed map needs links between all members, whereas gossip and the split-brain resolver
-// tolerate broken ones. The monitor therefore turns a partial failure into the complete failure of
-// one node, which they can handle (docs/design/012-membership.md):
+// Detects broken network links between members, and resolves them by isolating a node
+// (docs/design/012-membership.md).
 //
-// - A node joins another only after both have connected to all ports of each other, and likewise
-//   with the members of that node. The ports of a node behind NAT must also prove to be its own.
-// - Members probe each other's ports, unless these have recent traffic, and pass on what they find.
-//   The Authority judges that evidence. If it decides for several rounds that this node must go,
-//   the monitor mutes its gossip and its heartbeats, until it passes the check of a join again.
+// The distributed map needs working links between all pairs of members. Gossip and the split-brain
+// resolver tolerate a broken link, so they would not react to one. The monitor therefore turns such
+// a partial failure into the complete failure of one node, which they do handle. It has two duties:
 //
-// It does neither beside GoAkt (Go) members. Its messages also tell which server of PostgreSQL a
-// node uses, and nodes join each other only if the ServerCheck agrees. Thread-safe; only
-// isolated_nodes(), broken_links() and close() may block.
+// - It checks joins. A node may join a cluster only after it and each member have connected to all
+//   of each other's ports. For a node behind NAT, the monitor also verifies that the right node
+//   answers at each port.
+// - It probes the ports of the other members, except those with recent traffic, and shares the
+//   results with those members. The Authority evaluates the results. If it decides in several
+//   successive rounds that this node must leave, the monitor silences this node's gossip and
+//   heartbeats until the node passes the join check again.
+//
+// Both duties are suspended while the cluster has GoAkt (Go) members. The monitor's messages also
+// say which PostgreSQL server a node uses, and two nodes join only if ServerCheck accepts their
+// servers. Thread-safe; only isolated_nodes(), broken_links() and close() may block.
 class GOAKT_INTERNAL_API LinkMonitor {
  public:
   using Done = std::function<void(Status)>;
   // Nothing: a node has closed the connection without a response, as those of GoAkt do.
   using Response = std::optional<std::string>;
 
-  // The network operations of the monitor. Addresses are gossip addresses. No function may block.
+  // The network operations that a LinkMonitor needs. Nodes are addressed by their gossip addresses.
+  // No function may block.
   class Transport {
    public:
     virtual ~Transport() = default;
@@ -118,7 +123,7 @@ class GOAKT_INTERNAL_API LinkMonitor {
   void close();
 
  private:
-  // The latest report that the monitor has received from another node.
+  // The latest report of broken links that the LinkMonitor has received from another node.
   struct Heard {
     TimePoint at;
     LinkNode node;

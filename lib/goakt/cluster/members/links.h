@@ -14,7 +14,8 @@
 // The values that link monitors exchange (link_monitor.h).
 namespace goakt::cluster {
 
-// A node, and the three ports at which each other member must reach it.
+// A node whose network links are checked, with the three ports (gossip, distributed map and
+// remoting) at which every other member must be able to reach it.
 struct LinkNode {
   std::string id = {};
   // When the process started, in nanoseconds since 1970.
@@ -30,7 +31,8 @@ struct LinkNode {
   GOAKT_INTERNAL_API std::string gossip_address() const;
 };
 
-// One node cannot connect to a port of another. Both are given by their ids.
+// A record that the node `from` cannot connect to a port of the node `to`. Both fields are member
+// ids.
 struct BrokenLink {
   std::string from = {};
   std::string to = {};
@@ -52,7 +54,8 @@ GOAKT_INTERNAL_API std::vector<std::string> choose_isolated(
     const std::vector<LinkNode>& nodes, const BrokenLinks& links,
     const std::set<std::string>& arbiters = {});
 
-// What the link monitor of a node knows after a round of probes.
+// The state of the network links between members, as the LinkMonitor of one node knows it after a
+// round of probes. The Authority uses it to decide whether a node must be isolated.
 struct LinkEvidence {
   // The id of that node.
   std::string self;
@@ -64,7 +67,8 @@ struct LinkEvidence {
   std::set<std::string> arbiters;
 };
 
-// What a member has found in its latest round of probes.
+// The broken network links that one member has found in its latest round of probes. Members
+// exchange these reports.
 struct LinkReport {
   LinkNode node = {};
   // Counts the rounds of that process.
@@ -76,7 +80,7 @@ struct LinkReport {
   bool is_arbiter = false;
 };
 
-// A request, or its response.
+// A message between the LinkMonitors of two nodes. Requests and responses both have this form.
 struct LinkMessage {
   enum class Kind : std::uint8_t {
     // Members exchange their `reports`.

@@ -28,10 +28,10 @@ enum class Standing : std::uint8_t {
   gone
 };
 
-// All that this node knows about a member without asking it. The defaults describe a goaktd that
-// works. Plain value.
+// A member of the cluster, with everything that this node knows about it without sending it a
+// request. The defaults describe a healthy goaktd. Plain value.
 struct Member {
-  // The member's entry in gossip, for operators.
+  // The state of a member in the gossip protocol, as it is shown to operators.
   struct Gossip {
     Liveness liveness = Liveness::alive;
     // When that began, according to the clock of this process.

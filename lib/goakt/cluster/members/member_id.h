@@ -8,9 +8,10 @@
 
 namespace goakt::cluster {
 
-// Identifies a member: HOST:PORT of its peers port, which is also its name in gossip. A node keeps
-// its id when it restarts. Code compares ids and prints names (NodeNames), and calls a member at
-// its NodeAddress. Plain value; the text is not checked.
+// Identifies a member. The id is the HOST:PORT of the member's peers port, and is also its name in
+// the gossip protocol. A node keeps its id when it restarts. Use the id to compare members,
+// NodeNames to print them, and NodeAddress to send them requests. Plain value; the text is not
+// validated.
 class MemberId {
  public:
   MemberId() = default;

@@ -22,8 +22,8 @@ enum class NodeState : std::uint8_t { active, cordoned, draining, drained, leavi
 // Returns the name of the enumerator.
 GOAKT_INTERNAL_API std::string_view to_string(NodeState state);
 
-// What a goaktd reports to the others about itself. The defaults describe a member that has
-// reported nothing, such as a GoAkt (Go) node. Plain value.
+// The status that a goaktd member reports about itself to the other members. The defaults describe
+// a member that has reported nothing, such as a GoAkt (Go) node. Plain value.
 struct GOAKT_INTERNAL_API MemberStatus {
   static constexpr int kMaxWeight = 1'000;
   // Beyond this many, a kind claims to take all messages, so that the status stays small.

@@ -11,11 +11,12 @@
 
 namespace goakt::cluster {
 
-// What other nodes learn about a node, in GoAkt's JSON format. It is part of the node's record in
-// the distributed map (dmap::MemberRecord), which gossip distributes as metadata. Only `store`
-// changes while the process runs.
+// The metadata that a node announces to the other nodes, in GoAkt's JSON format. It is embedded in
+// the node's dmap::MemberRecord, which gossip distributes. Only the field `store` changes while the
+// process runs.
 struct GOAKT_INTERNAL_API NodeMeta {
-  // Marks a goaktd. GoAkt's nodes ignore this additional field.
+  // An additional field of NodeMeta whose presence shows that the node is a goaktd. GoAkt (Go)
+  // nodes ignore it.
   struct Mark {
     // Release 3.0 has 1. It accepts all later values.
     std::uint16_t version = 2;

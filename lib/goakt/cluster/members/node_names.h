@@ -14,9 +14,10 @@
 
 namespace goakt::cluster {
 
-// Decides what people see of a node in tables, logs, events and errors: its name (node.name), or
-// its id if it has none or another present member has the same. So the result always identifies one
-// node, and the admin API accepts it. Code compares ids and prints names. Thread-safe.
+// Chooses the label under which a node appears in tables, logs, events and errors. The label is the
+// node's configured name (node.name). If the node has no name, or another present member has the
+// same name, the label is the node's id. A label therefore always identifies one node, and the
+// admin API accepts it. Use labels only for output, and compare nodes by id. Thread-safe.
 class GOAKT_INTERNAL_API NodeNames {
  public:
   // Logs and operations refer to a member long after it has gone.

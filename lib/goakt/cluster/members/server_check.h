@@ -11,8 +11,9 @@
 // What the link monitor and the store lease (cluster/lease/server_agreement.h) tell each other.
 namespace goakt::cluster {
 
-// The server of PostgreSQL that a node has last reached. The numbers are those of
-// storage::ServerIdentity, and 0 means none.
+// Identifies the PostgreSQL server that a node has last reached. Nodes exchange these reports to
+// check that they use the same server. The numbers come from storage::ServerIdentity, and 0 means
+// none.
 struct ServerReport {
   std::uint64_t store = 0;
   std::uint64_t server = 0;
@@ -27,7 +28,8 @@ struct ServerReport {
   bool is_current = false;
 };
 
-// Another node, as its message describes it.
+// Another node and the PostgreSQL server that it says it uses. This is the input of
+// ServerCheck::compare.
 struct PeerServer {
   MemberProcess process = {};
   std::string name = {};
@@ -37,8 +39,8 @@ struct PeerServer {
   std::optional<ServerReport> report = {};
 };
 
-// Keeps nodes that commit to different servers from forming a cluster. The functions are
-// thread-safe, and do not block.
+// An interface that keeps nodes from forming a cluster if they write to different PostgreSQL
+// servers. Its functions are thread-safe, and do not block.
 class ServerCheck {
  public:
   virtual ~ServerCheck() = default;

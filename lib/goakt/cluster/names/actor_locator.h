@@ -18,15 +18,16 @@
 
 namespace goakt::cluster {
 
-// Finds the node to which a forwarder may send the messages of an actor that has moved
-// (docs/design/010-live-moves.md).
+// Finds the node that now runs an actor which has moved away, so that its former node can forward
+// messages to it (docs/design/010-live-moves.md).
 //
-// After a failure, the record of the actor can be outdated or missing. So a node counts only if it
-// has confirmed that it has the actor, and the actor has ended only if it has no record and every
-// member denies having it. While neither is known, the search continues. An actor that this cluster
-// does not have may have been evacuated, so other datacenters are searched last.
+// After a failure, the actor's record in the registry can be outdated or missing. The locator
+// therefore returns a node only if that node confirms that it has the actor. It concludes that the
+// actor has ended only if there is no record and every member denies having the actor. Until one of
+// these is true, it keeps searching. Other datacenters are searched last, because the actor may
+// have been evacuated to one of them.
 //
-// Has no threads and timers of its own, and does not block. Thread-safe.
+// It has no threads or timers of its own, and does not block. Thread-safe.
 class GOAKT_INTERNAL_API ActorLocator {
  public:
   // Callbacks that list the nodes on which an actor may run. They must not block.
@@ -38,7 +39,8 @@ class GOAKT_INTERNAL_API ActorLocator {
     std::function<bool()> are_complete = [] { return true; };
   };
 
-  // What the locators and the mover of a node share.
+  // The dependencies of an ActorLocator. All locators of a node, and the node's Mover, share one
+  // instance.
   struct Environment {
     std::shared_ptr<Registry> registry;
     Clock& clock;

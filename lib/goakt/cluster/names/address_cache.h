@@ -14,12 +14,14 @@
 
 namespace goakt::cluster {
 
-// The addresses and routes of the names that this node has resolved. Lookup fills it, and senders
-// read it. Thread-safe; senders to different names rarely share a lock.
+// A cache from actor names to their addresses and routes. Lookup fills it when it has resolved a
+// name, and the threads that send messages read it. Thread-safe; threads that send to different
+// names rarely contend for a lock.
 class GOAKT_INTERNAL_API AddressCache {
  public:
-  // The session of the node that owns some cached names. All its entries share this object, so they
-  // can be invalidated together without a scan of the cache.
+  // Represents the session of a node on which some of the cached actors run. The cache entries of
+  // all those actors share this object, so they can be invalidated together without a scan of the
+  // cache.
   struct Owner {
     // Until then, its entries are found although they are not confirmed.
     std::atomic<TimePoint> trusted_until{TimePoint::min()};

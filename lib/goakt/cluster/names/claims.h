@@ -22,8 +22,8 @@
 
 namespace goakt::cluster {
 
-// The name of an actor that moves to another node. The first node that replaces this version of its
-// record has the name.
+// The registry record of an actor that is moving to another node. The node that first replaces this
+// version of the record becomes the owner of the actor's name.
 struct MovingName {
   ActorRecord record;
   // The identity of the store to which the version belongs.
@@ -33,14 +33,16 @@ struct MovingName {
   std::string encoded = {};
 };
 
-// The names that this node owns (docs/design/017-sessions-claims-and-lookups.md).
+// Manages the actor names that this node owns in the registry
+// (docs/design/017-sessions-claims-and-lookups.md). Each name is in one of these states:
 //
 //   acquiring ──> held ──> releasing
 //                 ↑  ↓
 //             registering ──> (lost)
 //
-// A name that is not `held` belongs to exactly one coroutine, and only that one changes its state
-// or erases it. A held name has no coroutine and causes no request.
+// In every state except `held`, exactly one coroutine works on the name, and only that coroutine
+// may change its state or erase it. A name in the state `held` has no coroutine, and causes no
+// requests to the store.
 class GOAKT_INTERNAL_API Claims {
  public:
   // The longest name of an actor in a cluster: keys have at most 255 bytes, as in GoAkt.
@@ -175,8 +177,9 @@ class GOAKT_INTERNAL_API Claims {
     RecordChecksums::Share share = {};
   };
 
-  // A name whose registration is in doubt: the store may have, or may still receive, a record that
-  // names this node although no such actor runs here.
+  // The cleanup state of a name for which the outcome of a registry write is unknown. The registry
+  // may have, or may still receive, a record that says that the actor runs on this node, although
+  // it does not.
   struct InDoubt {
     // The number of reads that have found no such record.
     int reads = 0;

@@ -12,22 +12,24 @@
 
 namespace goakt::cluster {
 
-// The entry of the store that proves that a session of this node lasts. It expires unless it is
-// renewed, and only its absence allows other nodes to take over names.
+// Maintains this node's lease: an entry in the registry's store that proves that the node's session
+// is alive. The entry expires unless it is renewed, and other nodes may take over this node's actor
+// names only when it is gone.
 //
 //   starting ──> held ──> confirmed        (any state) ──> ended
 //                ↑  ↓        │
 //               lapsed <─────┘
 //
-// The lease lapses shortly before the entry can expire, or when the entry is missing. It is held
-// again after a successful request: by the same session if the entry exists, else by a new one.
-// That begins a new term. Actors run only in a term that the Session has confirmed.
+// The lease lapses if no renewal has succeeded shortly before the entry could expire, or if the
+// entry is found to be missing. After the next successful request, the lease is held again: by the
+// same session if the entry still exists, and otherwise by a new session. Either case begins a new
+// Term. Actors run only after the class Session has confirmed the current term.
 //
-// The lease has a strand of its own on the control executor, so that it never waits for claims or
-// lookups. Thread-safe.
+// The lease has its own strand on the control executor, so a renewal never waits behind
+// registrations or lookups of names. Thread-safe.
 class Lease {
  public:
-  // The time for which the lease is held without a lapse.
+  // One uninterrupted period during which this node holds its lease.
   struct Term {
     std::uint64_t number = 0;
     NodeSession session = {};
@@ -35,8 +37,8 @@ class Lease {
     Version version = 0;
   };
 
-  // The callbacks for changes of the lease. They and the completion callbacks of its functions are
-  // called in order, and must not block.
+  // The callbacks through which a Lease reports changes of its state. These callbacks, and the
+  // completion callbacks of the Lease's functions, are called in order and must not block.
   struct Events {
     std::function<void(Term)> on_held = {};
     // No other node can have taken over a name before `safe_until`.

@@ -20,13 +20,15 @@
 
 namespace goakt::cluster {
 
-// Finds the address of a name: among the claims of this node, in the cache, or in the store.
-// Concurrent lookups of a name share their requests.
+// Resolves an actor name to an address. It looks among the names that this node owns, then in the
+// AddressCache, and then in the registry's store. Concurrent lookups of the same name share their
+// requests.
 //
-// A name stays in the cache until its node denies having it, the store reports the removal of its
-// record, or its owner's session ends. An address that has not been confirmed for cache_time() is
-// returned only after its node has confirmed it again, which needs no store. The names of a node
-// that has departed are not resolved while its session is being ended.
+// A name stays cached until the actor's node denies having it, the store reports that its record
+// was removed, or the session of the actor's node ends. If a cached address was last confirmed more
+// than cache_time() ago, the actor's node is asked to confirm it before it is returned; this does
+// not involve the store. The names of a departed node are not resolved while that node's session is
+// being ended.
 class GOAKT_INTERNAL_API Lookup {
  public:
   // The part of RegistryOptions that concerns lookups. The members are documented there.
@@ -74,7 +76,8 @@ class GOAKT_INTERNAL_API Lookup {
     bool is_outdated = false;
   };
 
-  // The address and the owner of a name as read from its record, and the time of that read.
+  // The result of reading an actor's registry record: the actor's address, the session of its node,
+  // and the time of the read.
   struct Found {
     Address address;
     NodeSession owner;

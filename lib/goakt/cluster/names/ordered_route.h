@@ -22,19 +22,22 @@
 
 namespace goakt::cluster {
 
-// Keeps the order of the messages to one name, which go to the actor that has the name when they
-// are sent (docs/design/010-live-moves.md).
+// Sends messages to whichever actor currently has a given name, and keeps them in order even if
+// that actor moves to another node (docs/design/010-live-moves.md). A route alternates between two
+// modes:
 //
 //   direct ──> holding ──> direct
 //
-// A direct route passes each message on in the thread of its sender. It begins to hold them if the
-// name is not cached, or if they could overtake those that went to the actor's former node. One
-// coroutine then finds the receiver. The route of a forwarder has messages that were accepted
-// already, so it asks an ActorLocator instead, which does not give up so soon.
+// In direct mode, each message is passed on by the thread that sends it. The route switches to
+// holding if the name's address is not cached, or if new messages could overtake those that were
+// sent to the actor's former node. It then queues the messages while one coroutine looks for the
+// actor. A route that forwards messages for an actor that has left this node searches with an
+// ActorLocator, which is more persistent than a lookup, because those messages have already been
+// accepted.
 //
-// A subclass connects it to the actors and the network: NamedRoute, or the simulator. A Receiver is
-// an actor on any node, or none; it converts to bool, can be compared, and has is_local().
-// Thread-safe.
+// A subclass connects the route to actors and the network: NamedRoute does so in a node, and
+// another subclass in the simulator. The type Receiver is a possibly empty reference to an actor on
+// any node; it must convert to bool, be comparable, and have is_local(). Thread-safe.
 template <class Message, class Receiver>
 class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, Receiver>> {
  public:

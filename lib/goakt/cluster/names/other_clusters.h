@@ -10,8 +10,9 @@
 
 namespace goakt::cluster {
 
-// Finds actors in the clusters of other datacenters. A name is NAME or NAME@DATACENTER. Implemented
-// by datacenter/. No call blocks. Thread-safe.
+// The interface through which name lookups find actors in the clusters of other datacenters. A name
+// has the form NAME or NAME@DATACENTER. The implementation is in the folder datacenter/. No call
+// blocks. Thread-safe.
 class OtherClusters {
  public:
   OtherClusters() = default;

@@ -34,9 +34,10 @@ inline bool needs_successor(OwnerState state) {
   return state == OwnerState::cut_off || state == OwnerState::gone;
 }
 
-// Determines the OwnerState of the node that owns a registry record, from the sessions and the
-// current members. Background work uses it to decide when it may act on a record, which is never
-// before the owner's session has ended. Not thread-safe.
+// Determines whether the node that owns a registry record is still alive (its OwnerState), by
+// comparing the record with the live sessions and the current members. Background tasks, such as
+// relocation, use the result to decide when they may act on a record. They never may before the
+// owner's session has ended. Not thread-safe.
 class Owners {
  public:
   // `sessions` must have been read after the records whose owners are judged. `present` has the

@@ -11,14 +11,17 @@
 
 namespace goakt::cluster {
 
-// Finds the partitions in which the records of this node may be wrong, without reading a record. It
-// keeps the checksum that each partition should have, and compares it with that of the store
-// (docs/design/045-checksums.md). In a store without partitions, all records are always suspect.
+// Detects lost or wrong registry records of this node's actors without reading the records
+// (docs/design/045-checksums.md). For each partition of the registry's store, it keeps the checksum
+// that this node's records should have, and compares it with the checksum that the store reports.
+// If the store has no partitions, no comparison is possible, and all records count as possibly
+// wrong.
 //
-// Runs inside the strand of the registry.
+// It runs in the strand of the Registry.
 class RecordChecksums {
  public:
-  // The contribution of one name to the checksum of its partition. The default contributes nothing.
+  // The amount that the registry record of one actor contributes to the checksum of its partition.
+  // A default-constructed Share contributes nothing.
   struct Share {
     std::uint64_t checksum = 0;
     std::uint32_t partition = 0;

@@ -84,17 +84,19 @@ struct RegistryOptions {
   std::function<void(const StoreEntry& record)> on_singleton = [](const StoreEntry&) {};
 };
 
-// The names of the actors of a cluster. Each name belongs to at most one actor, wherever it runs.
-// The name of a grain is its GrainId::path().
-// This connects Session, Claims and Lookup, and lets any thread into the Strand on which they run.
+// This node's interface to the actor registry, which ensures that each name belongs to at most one
+// actor in the cluster. The name of a grain is its GrainId::path(). The work is done by Session,
+// Claims and Lookup, which run on one Strand; this class connects them and makes them callable from
+// any thread.
 //
-// The node that runs an actor claims its name before the actor starts and releases it after the
-// actor has stopped. A claim is an entry of the store that names the node's session. Other nodes
-// replace the entry only if that session has ended, or if the actor moves to them.
+// A node claims a name before it starts the actor, and releases the name after the actor has
+// stopped. A claim is an entry in the Store that identifies the node's session. Another node
+// replaces the entry only if that session has ended, or if the actor moves to that node.
 //
-// Every call returns at once, and `done` is called exactly once, on any thread, possibly before the
-// call returns. `done` shares a queue with all claims and lookups, so it has ThreadRole::control:
-// it only wakes a thread or posts the result. Call close() before the store is destroyed.
+// Every call returns at once. Its callback `done` is called exactly once, on any thread, possibly
+// before the call returns. A slow callback would delay all claims and lookups, so `done` must obey
+// ThreadRole::control: it may only wake a thread or post the result. Call close() before the Store
+// is destroyed.
 class GOAKT_INTERNAL_API Registry {
  public:
   // The lease runs on `control`. Everything else runs on `bulk`, or on the thread that brings a

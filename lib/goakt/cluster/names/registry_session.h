@@ -17,19 +17,23 @@
 
 namespace goakt::cluster {
 
-// Decides whether this node may run actors, and whether the session of another node has ended
+// Manages this node's session in the actor registry. It decides whether this node may run actors,
+// and whether the session of another node has ended
 // (docs/design/017-sessions-claims-and-lookups.md).
 //
 //   starting ──> active <──> paused
 //
-// The node is active while it holds its lease and all of its names are registered for the current
-// session. Each new session also finds out which store it is in:
+// The node is active while it holds its lease and all of its actor names are registered for the
+// current session.
+//
+// Each new session also checks the identity of the registry's Store, to detect a loss of data:
 //
 //   unknown ──> open
 //      └──> founding ──> open
 //
-// A store without an identity is new or has lost its data. It is founded when every node has had
-// the time to register its names. Until then, no name can be claimed or declared missing.
+// A Store without an identity is new or has lost its data, so it may lack the names of running
+// actors. It then stays in the state `founding` until every node has had time to register its names
+// again. In that state, no new name can be claimed, and no name is reported as missing.
 class GOAKT_INTERNAL_API Session {
  public:
   struct Hooks {

@@ -8,8 +8,9 @@
 
 namespace goakt::cluster {
 
-// The entry in the store that elects the sender of one run of a schedule: the node that creates the
-// entry sends the message. Each run has its own entry. GoAkt's nodes use the same entries.
+// Describes an entry in the cluster's Store that decides which node sends the message for one run
+// of a cluster-wide schedule. The node that succeeds in creating the entry sends the message. Each
+// run has its own entry, and GoAkt (Go) nodes use the same entries.
 struct GOAKT_INTERNAL_API RunClaim {
   // `due`: the time of the run. `interval`: until the next one.
   RunClaim(const std::string& reference, std::chrono::sys_seconds due, Duration interval);

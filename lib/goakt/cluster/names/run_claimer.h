@@ -18,9 +18,9 @@
 
 namespace goakt::cluster {
 
-// Claims the runs of shared schedules in the store, oldest first. This is background work: however
-// many runs are due, only a few claims are in flight, so other requests to the store wait for those
-// at most. Thread-safe.
+// Tries to create a RunClaim in the cluster's Store for each due run of a cluster-wide schedule,
+// oldest run first. Only a limited number of these requests is in flight at a time, so many due
+// runs cannot hold up other requests to the Store for long. Thread-safe.
 class GOAKT_INTERNAL_API RunClaimer {
  public:
   // Together they fit into one request to etcd.

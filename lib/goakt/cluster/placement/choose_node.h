@@ -14,7 +14,8 @@
 
 namespace goakt::cluster {
 
-// A top-level actor or a grain, and its place.
+// Describes a top-level actor or a grain for placement decisions, including the member on which it
+// currently runs.
 struct PlacedActor {
   std::string name = {};  // of a grain: its GrainId::text() or path()
   std::string kind = {};
@@ -61,7 +62,7 @@ struct ChoiceOptions {
   std::optional<std::uint64_t> zone_turn = {};
 };
 
-// What choose_node() has found out about one host.
+// The rating that choose_node() gives to one member as a place for an actor, with the reason.
 struct Verdict {
   enum class Rank {
     preferred,   // the strategy chooses among these
@@ -133,7 +134,8 @@ inline constexpr const char* kWhileMixed = "while a member runs GoAkt (Go) or re
 // Returns the node to which the actor is pinned, or an empty text.
 GOAKT_INTERNAL_API std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules);
 
-// The rule against which an actor would run on a member.
+// Says which placement preference would be violated if an actor ran on a certain member. It
+// converts to false if none would be.
 struct BrokenPreference {
   // If several are broken, the first of these is reported.
   enum class Rule { none, pin, weight, policy, zone };

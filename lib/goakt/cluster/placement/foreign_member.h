@@ -10,9 +10,9 @@
 
 namespace goakt::cluster {
 
-// A member of another datacenter as the target of a move. Its id() takes the place of a member's id
-// in plans and requests, and contains all that the source needs, so that a move does not depend on
-// the control plane. Plain value.
+// A member of another datacenter to which actors are moved. In plans and requests, its id() is used
+// where a MemberId would be. That id contains everything that the source node needs to reach the
+// member, so a move does not depend on the control plane. Plain value.
 struct ForeignMember {
   std::string datacenter;
   std::string system;  // the name of its actor system

@@ -10,7 +10,7 @@
 
 namespace goakt::cluster {
 
-// The operation to which a MoveJournal belongs.
+// Describes the operation, such as a drain, whose progress a MoveJournal records.
 struct JournalHeader {
   MemberId owner = {};  // the member that runs it
   std::string type = {};
@@ -19,7 +19,8 @@ struct JournalHeader {
   std::string request_id = {};
 };
 
-// A part of a MoveJournal, as it is stored. Plain value.
+// One entry of a MoveJournal, as it is kept in the cluster's Store. It lists actors that are to
+// move or have moved. Plain value.
 struct GOAKT_INTERNAL_API JournalEntry {
   JournalHeader header = {};
   // `to` is set if the actor has moved. `reason` and `problem` are not stored.

@@ -14,10 +14,12 @@
 
 namespace goakt::cluster {
 
-// The records of the singletons of the cluster, kept outside the distributed map so that they
-// survive the loss of their partitions. Each member reports those that it runs to all others
-// (SingletonReporter). The last report of a member remains when it has left, until other members
-// report the same names. Thread-safe.
+// A local copy of the registry records of all singletons in the cluster. It is kept outside the
+// distributed map, so that the records can be restored if the map loses a partition.
+//
+// Each member reports the singletons that it runs to all other members (see SingletonReporter).
+// When a member leaves, its last report is kept until other members report the same singletons.
+// Thread-safe.
 class GOAKT_INTERNAL_API KnownSingletons {
  public:
   struct Report {

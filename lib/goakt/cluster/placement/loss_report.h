@@ -13,7 +13,9 @@
 
 namespace goakt::cluster {
 
-// What a plan would lose, or an operation has lost, by kind. Its size is bounded. Plain value.
+// A summary of what is lost when actors move, such as their state, children or queued messages,
+// grouped by the type of loss. It serves both as the forecast for a plan and as the result of an
+// operation. Its size is bounded. Plain value.
 class GOAKT_INTERNAL_API LossReport {
  public:
   enum class Kind : std::uint8_t {

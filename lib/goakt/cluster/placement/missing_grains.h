@@ -15,14 +15,18 @@
 
 namespace goakt::cluster {
 
-// Lists the eager grains that have lost their node, until the Relocator has seen each of them
-// respond or has found its record removed (docs/design/040-spreading-grains.md).
+// The list of eager grains that have lost their node and must be activated again
+// (docs/design/040-spreading-grains.md). An eager grain is one that is reactivated without waiting
+// for its next message. A grain stays in the list until the Relocator has seen it respond, or has
+// found that its registry record was removed.
 //
-// A node lists the grains that it has given up itself, and the coordinator adds those whose owners
-// are gone. The list need not survive a crash: the record of a grain stays in the registry until a
-// claim replaces it, so the coordinator finds it again. Several nodes may list the same grain.
+// Each node lists the grains that it has had to deactivate itself. The member that coordinates
+// relocation also lists the grains of nodes that are gone. Several nodes may list the same grain.
+// The list need not survive a crash, because the grain's record stays in the registry until a new
+// activation replaces it, so the coordinating member finds the grain again.
 //
-// Thread-safe. It has a mutex of its own, because workers must not wait for the relocator's tasks.
+// Thread-safe. It has its own mutex, because worker threads must not wait for the Relocator's
+// tasks.
 class GOAKT_INTERNAL_API MissingGrains {
  public:
   // Why a grain has no node.

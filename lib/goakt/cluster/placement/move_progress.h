@@ -21,8 +21,8 @@
 
 namespace goakt::cluster {
 
-// Actors that move at the same time, between two members. Either all names
-// are those of grains (GrainId::text()), or none is.
+// A group of actors that move together from one member to another. Either all of the names are
+// those of grains (GrainId::text()), or none is.
 struct MoveBatch {
   MemberId from;
   MemberId to;
@@ -32,7 +32,7 @@ struct MoveBatch {
   std::set<std::string> may_lose_children = {};
 };
 
-// What has become of an actor.
+// The final result of a planned move for one actor.
 struct MoveOutcome {
   enum class Kind : std::uint8_t {
     // Its node has failed, and no member runs it.
@@ -62,9 +62,10 @@ GOAKT_INTERNAL_API std::string_view to_string(MoveOutcome::Kind kind);
 GOAKT_INTERNAL_API Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit,
                                       const std::function<std::string(const MemberId&)>& name_of);
 
-// The retry policy of execute(): divides plans into batches, and remembers the attempts of each
-// actor. Repeated plans always come to an end, because attempts and rounds are limited. Pure, and
-// not thread-safe.
+// Tracks the progress of execute(), which carries out planned actor moves, and implements its retry
+// policy. It divides each plan into batches, and counts the attempts for each actor. Both the
+// attempts and the rounds of planning are limited, so an execution always ends. It does no I/O, and
+// is not thread-safe.
 class GOAKT_INTERNAL_API MoveProgress {
  public:
   // For each actor. Attempt n + 1 follows attempt n after n times kMoveRetryDelay.

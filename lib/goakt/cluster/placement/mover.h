@@ -39,8 +39,9 @@ struct MoveOptions {
   std::set<std::string> may_lose_children = {};
 };
 
-// A top-level actor of this node, for the duration of one move. actor/ports/move.h describes the
-// steps. No function blocks, and callbacks may come on any thread.
+// The interface through which the Mover controls a top-level actor of this node during one move.
+// actor/ports/move.h describes the steps of a move. No function blocks, and callbacks may be called
+// on any thread.
 class MovableActor {
  public:
   using Snapshot = std::optional<std::string>;
@@ -65,10 +66,12 @@ class MovableActor {
   virtual void forward(const Address& address, Callback<void> done) = 0;
 };
 
-// Moves running actors of this node to other members, with their trees and snapshots and without
-// losing a message (docs/design/010-live-moves.md). Each actor has a coroutine, move_actor(), which
-// shows the whole protocol. Call move() only in a task of `executor`; the functions of Node are
-// called there too.
+// Moves running actors from this node to other members without losing a message
+// (docs/design/010-live-moves.md). An actor moves together with its descendants and with snapshots
+// of their state. The whole protocol for one actor is in the coroutine move_actor().
+//
+// Call move() only in a task of the executor that was passed to the constructor. The callbacks in
+// Mover::Node are called there too.
 class Mover {
  public:
   struct Node {

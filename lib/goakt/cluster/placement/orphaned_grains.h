@@ -16,15 +16,17 @@
 
 namespace goakt::cluster {
 
-// Removes the records that grains of failed nodes have left, and reports the eager ones. Other
-// grains need neither, because their next message replaces the record, but it may never come. The
-// grains of GoAkt (Go) nodes are left to DepartedGoNodes while one of these is present.
+// Cleans up the registry records of grains whose nodes have failed. It removes the records of
+// ordinary grains: a new message would replace such a record, but may never come. It reports eager
+// grains, which must be reactivated without waiting for a message. While the cluster has a GoAkt
+// (Go) member, DepartedGoNodes handles the grains of Go nodes instead.
 //
-// A sweep reads the records page by page, and asks the store to omit those of live sessions. One
-// begins after each failure. Further ones find the records that were written late or were being
-// moved; the more records of living nodes a sweep had to read, the later the next one begins.
+// The cleanup is done in sweeps. A sweep reads the grain records page by page, and asks the Store
+// to omit those of live sessions. One sweep begins after each node failure. Later sweeps find the
+// records that were written late, or that were being moved at the time. The more records of
+// live nodes a sweep had to read, the longer the next sweep is delayed.
 //
-// Runs inside the strand of the relocator, on the coordinator.
+// It runs in the strand of the Relocator, on the member that coordinates relocation.
 class OrphanedGrains {
  public:
   OrphanedGrains(Store& store, std::function<void(const GrainId&)> activate);
@@ -43,7 +45,7 @@ class OrphanedGrains {
  private:
   using Removals = std::vector<DepartedGoNodes::Change>;
 
-  // What one sweep has found so far.
+  // The working state of one scan of the registry for the grain records of failed nodes.
   struct Sweep {
     // Sorted.
     std::vector<OwnerLabel> live;

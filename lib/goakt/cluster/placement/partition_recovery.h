@@ -15,11 +15,12 @@
 namespace goakt::cluster {
 
 // Finds the partitions of the distributed map that have lost all their copies, and restores the
-// records of singletons in them (docs/design/019-lost-partitions.md). Runs on the leader, inside
-// the strand of `store`.
+// registry records of the singletons that were in them (docs/design/019-lost-partitions.md). It
+// runs on the leader, in the strand that uses `store`.
 //
-// Each partition has one entry that is never removed, its marker. A missing marker means that the
-// partition has lost its entries, whatever the cause and whichever member was the leader then.
+// To detect a loss, each partition holds a marker entry that is never removed. If the marker is
+// missing, the partition has lost its entries. This works whatever caused the loss, and even if
+// another member was the leader at the time.
 class PartitionRecovery {
  public:
   // `on_lost` gets the number of partitions, once for each loss.

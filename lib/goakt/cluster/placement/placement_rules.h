@@ -29,8 +29,8 @@ enum class Strategy : std::uint8_t {
 GOAKT_INTERNAL_API std::string_view to_string(Strategy strategy);
 GOAKT_INTERNAL_API std::optional<Strategy> parse_strategy(std::string_view word);
 
-// What a policy says about NodeMeta::zone. The members without a zone form one zone, which no list
-// names.
+// The part of a PlacementPolicy that concerns availability zones (NodeMeta::zone). All members
+// without a zone count as one additional zone, which cannot be named in `prefer` or `exclude`.
 struct ZoneRules {
   // Members of other zones are chosen only if none of these can be.
   std::vector<std::string> prefer = {};
@@ -42,7 +42,7 @@ struct ZoneRules {
   bool operator==(const ZoneRules&) const = default;
 };
 
-// Where the actors or grains of a kind run.
+// An operator's rules for choosing the members on which the actors or grains of one kind run.
 struct PlacementPolicy {
   // For spawns that name no placement, and for all grains.
   Strategy strategy = Strategy::unset;
@@ -57,7 +57,8 @@ struct PlacementPolicy {
   bool operator==(const PlacementPolicy&) const = default;
 };
 
-// Keeps new work away from a node, also after it has restarted.
+// A placement rule that keeps new actors away from a node. It stays in effect when the node
+// restarts.
 struct Cordon {
   std::string reason = {};
   std::string by = {};
@@ -114,7 +115,8 @@ struct RebalanceClaim {
   bool operator==(const RebalanceClaim&) const = default;
 };
 
-// Identifies the change that has set a rule.
+// Identifies the change that last set a placement rule, by its time and its writer. It is used to
+// merge copies of the PlacementRules.
 struct RuleStamp {
   // In milliseconds since 1970, but later than all changes that its writer knew.
   std::uint64_t time = 0;
@@ -128,7 +130,8 @@ struct RuleStamp {
   bool operator==(const RuleStamp&) const = default;
 };
 
-// One entry of the version vector of the placement rules: how current this copy is for one writer.
+// One entry of the version vector of PlacementRules. It says up to which time a copy of the rules
+// includes the changes that one process has made.
 struct RuleWriter {
   // The copy reflects the changes of the writer up to this time.
   std::uint64_t changed = 0;
@@ -138,15 +141,15 @@ struct RuleWriter {
   bool operator==(const RuleWriter&) const = default;
 };
 
-// What operators have decided: policies, pins, weights, cordons and schedules. It is one entry of
-// the cluster's store. Plain value.
+// The placement settings that operators have made for the cluster: policies, pins, weights, cordons
+// and schedules. They are stored together as one entry of the cluster's Store. Plain value.
 //
-// Rules refer to a node by its name, so that they outlast its address, or by its id if it has no
-// name of its own. Compare them with is_named().
+// A rule refers to a node by the node's name, so that it still applies if the address changes. If
+// the node has no name, the rule uses its id. Use is_named() to match a rule with a node.
 //
-// Copies can be merged: the rules are an observed-remove map, whose version vector is `writers`. A
-// copy that lacks a rule although it knows the change that has set it has removed that rule, so
-// removals leave nothing behind.
+// Two copies can be merged, because the rules form an observed-remove map (a CRDT) whose version
+// vector is `writers`. If a copy lacks a rule although its version vector covers the change that
+// set the rule, then the rule was removed. Removals therefore need no tombstones.
 struct GOAKT_INTERNAL_API PlacementRules {
   // A rule that was removed can return from a copy that has missed the changes of so many writers.
   static constexpr std::size_t kMaxIdleWriters = 256;

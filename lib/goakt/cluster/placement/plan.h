@@ -11,7 +11,8 @@
 
 namespace goakt::cluster {
 
-// An actor or a grain that is planned for by its name.
+// One step of a Plan that concerns a single named actor or grain, with its current member and its
+// target member.
 struct PlannedMove {
   std::string name;
   // Empty if the actor does not run.
@@ -28,8 +29,8 @@ struct PlannedMove {
   std::vector<LossReport::Item> unreported = {};
 };
 
-// A number of grains of one kind that go to another member. Their source chooses which, unless
-// the request names a single one.
+// A step of a Plan that moves a number of grains of one kind from one member to another. The source
+// member chooses which grains move, unless the request names a single grain.
 struct GrainTransfer {
   MemberStatus from;
   // Its `keep` is the source's share, so a request that is outdated or sent twice does no harm.
@@ -38,7 +39,8 @@ struct GrainTransfer {
   std::string reason = {};
 };
 
-// All grains of one kind on this node. They need no target, because their next message finds one.
+// A step of a Plan that deactivates all grains of one kind on this node. It has no target member,
+// because the next message to each grain causes a new placement.
 struct Deactivation {
   std::string kind;
   std::uint64_t count = 0;
@@ -46,7 +48,8 @@ struct Deactivation {
   bool is_durable = true;
 };
 
-// The result of plan(). Plain value.
+// The steps that the planner, plan(), has computed to reach its goals: which actors and grains to
+// start, deactivate and move. Plain value.
 struct Plan {
   // -- The steps, in the order in which they are taken.
   std::vector<PlannedMove> starts = {};

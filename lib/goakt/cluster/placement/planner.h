@@ -42,9 +42,10 @@ struct Vacate {
   bool operator==(const Vacate&) const = default;
 };
 
-// A goal for the planner: with the fewest moves, make the actors and grains of the Inventory obey
-// the placement rules, and spread each kind according to the weights of the members. Only active
-// members take part, and nothing moves to an older version unless it is pinned there.
+// A goal for the planner: balance the cluster with as few moves as possible. Afterwards, the actors
+// and grains in the Inventory obey the placement rules, and each kind is spread according to the
+// weights of the members. Only active members take part. Nothing moves to a member with an older
+// version of the application, unless it is pinned to that member.
 struct Balance {
   RebalanceOptions options = {};
   // Fewer grains move only if some run against a preference.
@@ -53,9 +54,9 @@ struct Balance {
   bool operator==(const Balance&) const = default;
 };
 
-// A goal for the planner: move the busiest work from saturated members to members with less load.
-// The load figures in the Inventory are some seconds old and would not reflect the moves, so this
-// goal is planned only once.
+// A goal for the planner: move the busiest actors and grains from overloaded members to members
+// with less load. Unlike other goals, it is not planned again after its moves, because the load
+// figures in the Inventory are some seconds old and would not yet reflect them.
 struct Shed {
   // An operator has asked for it, so spawned actors move too, and these options apply.
   std::optional<RebalanceOptions> options = {};
@@ -75,9 +76,9 @@ struct Wishes {
   bool operator==(const Wishes&) const = default;
 };
 
-// The planner's input: the members, and the actors and grains on them that the goals concern.
-// Grains are only counted, unless they are pinned or are sent to named targets; then they are
-// listed in `actors`.
+// The input of the planner: the members, and those of their actors and grains that the goals
+// concern. Grains are normally only counted. A grain is listed individually in `actors` only if it
+// is pinned, or is to be moved to a specified member.
 struct Inventory {
   // They begin with the oldest, and include the sources.
   std::vector<Host> hosts = {};

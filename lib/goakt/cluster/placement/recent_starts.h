@@ -15,7 +15,8 @@ namespace goakt::cluster {
 // loads and choose the same member. Thread-safe.
 class RecentStarts {
  public:
-  // One spawn, from before it asks for the loads until its actor has started.
+  // A scope guard that registers one spawn with RecentStarts. It must exist from before the
+  // members' loads are queried until the actor has started.
   class Spawn {
    public:
     explicit Spawn(RecentStarts& starts) : starts_(starts) {

@@ -21,22 +21,25 @@
 
 namespace goakt::cluster {
 
-// Decides which actors must be started on other nodes because their own has left or has failed, and
-// where.
+// Plans the relocation of actors: it decides which actors must be restarted because their node has
+// left or failed, and on which members.
 //
-// It needs no state that would have to survive: an actor is missing while its record names a
-// session that has ended, and whoever starts it replaces the record. So any member can begin or
-// continue at any time, and an actor that was started twice keeps running once. What this class
-// remembers are open requests and failed attempts.
+// An actor needs relocation while its registry record refers to a session that has ended, and the
+// member that restarts the actor replaces that record. All lasting state is thus in the registry,
+// so any member can begin or continue a relocation at any time. If two members start the same
+// actor, only one instance keeps running. This class remembers only its open requests and its
+// failed attempts.
 //
-// A start that fails keeps the record. The actor is tried again, on another member if possible,
-// when update() has found that record again; so the caller's intervals between reads are the
-// back-off, and an actor whose name has been used meanwhile does not return.
+// If a start fails, the record stays. The actor is tried again, on another member if possible,
+// after the caller has read that record again and passed it to update(). The interval between the
+// caller's reads thus serves as the back-off, and an actor is not restarted if a new actor has
+// taken its name meanwhile.
 //
-// An actor that must not start after a crash is missing, and is reported like one that no member
-// can start.
+// An actor that may not be started because it has caused a crash is reported in the same way as one
+// that no member can start.
 //
-// Pure: the caller reads the store, asks the members and sends the requests. Not thread-safe.
+// This class does no I/O: the caller reads the registry, queries the members and sends the
+// requests. Not thread-safe.
 class GOAKT_INTERNAL_API Relocation {
  public:
   // Maximum number of actors in one request.
@@ -46,7 +49,7 @@ class GOAKT_INTERNAL_API Relocation {
   // So many requests are made to a member at the same time.
   static constexpr std::size_t kParallelBatches = 4;
 
-  // A request to a member: start these actors.
+  // A request that asks one member to start some of the actors of a departed node.
   struct Batch {
     std::uint64_t id = 0;
     NodeAddress target;
@@ -57,7 +60,8 @@ class GOAKT_INTERNAL_API Relocation {
 
   using Failure = wire::NotRelocated;
 
-  // The actors of one node that has left, when all of them have been started or have failed.
+  // The result of relocating the actors of one departed node. It is reported once each of those
+  // actors has been started or has failed to start.
   struct Summary {
     NodeAddress departed;
     std::size_t relocated = 0;
@@ -123,7 +127,7 @@ class GOAKT_INTERNAL_API Relocation {
   void clear();
 
  private:
-  // An actor that must be started.
+  // An actor whose node has departed, and which has yet to be started on another member.
   struct Missing {
     NodeAddress departed;
     PlacedActor placed = {};
@@ -141,13 +145,13 @@ class GOAKT_INTERNAL_API Relocation {
     bool has_just_failed = false;
   };
 
-  // A batch that has been sent.
+  // A Batch that has been sent to a member and awaits its response.
   struct Request {
     NodeAddress target;
     TimePoint sent_at;
   };
 
-  // The relocation of one node's actors.
+  // The progress of the relocation of one departed node's actors.
   struct Progress {
     Summary summary = {};
     std::vector<Failure> new_failures = {};

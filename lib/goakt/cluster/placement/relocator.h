@@ -26,7 +26,8 @@
 
 namespace goakt::cluster {
 
-// What holds up the relocation. Members other than the coordinator report only their own grains.
+// Tells operators which actors are still waiting to be relocated, and why. Only the member that
+// coordinates relocation has the full picture; every other member reports only its own grains.
 struct RelocatorStatus {
   // The number of actors and eager grains without a node, and some of them, each with the reason.
   std::size_t waiting = 0;
@@ -75,24 +76,28 @@ struct RelocatorOptions {
 };
 
 // Restarts relocatable actors, singletons and eager grains on other members when their node has
-// left or failed.
+// left or failed. It also frees the other names that a failed node held in the registry.
 //
-// It acts while this node is the coordinator (see standby_delay) and the quorum is present, and
-// also frees the names that failed nodes have held. If the leader of the cluster is a GoAkt (Go)
-// node, that node relocates the actors of other Go nodes, and this class takes over what remains
-// after a minute. It also does what Go nodes omit: it registers an actor again whose name a goaktd
-// has taken during a partition.
+// Every node has a Relocator, but normally only one member, the coordinator, relocates actors, and
+// only while the cluster has its quorum. If the leader is a GoAkt (Go) node, that node relocates
+// the actors of other Go nodes, and this class takes over whatever is left after a minute. This
+// class also registers an actor again if a goaktd has taken its name during a network
+// partition, because Go nodes do not do that.
 //
-// The coordinator may be unable to start an actor without any other member knowing it, because
-// only some of its links work. With etcd, the other members therefore stand by: each looks at the
-// store once per standby_delay(), and starts the missing actors if two reads in a row have found
-// the same ones. It reports only what it has started. With the map, such a member isolates itself.
+// If only some of the coordinator's network links work, it may be unable to start an actor without
+// any other member noticing. With etcd as the registry, the other members therefore act as a
+// fallback. Each reads the registry once per standby_delay(), and starts the missing actors if two
+// successive reads have found the same ones. Such a member reports only the actors that it has
+// started. With the distributed map, no fallback is needed, because a member with broken links
+// isolates itself.
 //
-// On every node, it also activates the MissingGrains, and reports the singletons to the others.
+// On every node, this class also activates the grains in MissingGrains, and reports the node's
+// singletons to the other members.
 //
-// One coroutine reads the store and lets Relocation plan. Each request has another one, so a slow
-// start delays no other. They run as tasks of `executor`, which take long if there are many
-// records. The member functions are thread-safe.
+// One coroutine reads the registry and passes the records to Relocation, which plans the requests.
+// Each request has its own coroutine, so a slow start does not delay the others. The coroutines run
+// as tasks of `executor`, and these tasks can take long if there are many records. The member
+// functions are thread-safe.
 class Relocator {
  public:
   // `store` and `peers` must exist until close().

@@ -14,8 +14,9 @@
 
 namespace goakt::cluster {
 
-// Reports the singletons of this node to each peer that supports such reports, and retries until
-// the peer has the current list. An idle cluster sends nothing. Use it inside its strand.
+// Sends the list of this node's singletons to each peer that supports such reports (see
+// KnownSingletons), and retries until the peer has the current list. Nothing is sent while the list
+// and the members stay the same. Use it only in the strand that was passed to the constructor.
 class SingletonReporter {
  public:
   SingletonReporter(coro::Strand& strand, wire::RpcClient& peers, const KnownSingletons& singletons,

@@ -29,8 +29,8 @@ struct NewActor : PlacedActor {
   int max_retries = 0;
 };
 
-// The dependencies of spawn_actor(). The functions that take a callback run outside the strand, and
-// may block.
+// The dependencies of the coroutine spawn_actor(). Those of its functions that take a callback are
+// run outside the coroutine's strand, and may block.
 struct SpawnEnvironment {
   // Has the round-robin counters. May be null unless the actor is a singleton.
   Store* store;

@@ -17,8 +17,9 @@
 
 namespace goakt::cluster {
 
-// A period in which a node was alive without interruption. Once it has ended it never comes back:
-// a node that was declared dead, or was restarted, continues with another one.
+// Identifies a session, which is a period during which a node has held its lease without
+// interruption. A session that has ended is never resumed: a node that was declared dead or has
+// restarted continues with a new session.
 struct NodeSession {
   NodeAddress node;
   // When the process started, in nanoseconds since 1970. 0 for the nodes of GoAkt.
@@ -53,11 +54,12 @@ struct Takeovers {
   WallTime last = {};
 };
 
-// What the cluster stores about an actor: GoAkt's message internalpb.Actor. Additional fields,
-// which GoAkt ignores, name the session of the node that runs the actor.
+// The record of an actor in the actor registry. Its encoding is GoAkt's protobuf message
+// internalpb.Actor, with additional fields that identify the session of the actor's node. GoAkt
+// ignores those fields.
 //
-// For a grain, the message is internalpb.Grain, and the address is that of
-// remote/wire/grain_message.h. It has no options, and is not relocatable.
+// The record of a grain is encoded as internalpb.Grain, and its address has the form that
+// remote/wire/grain_message.h defines. Such a record has no spawn options, and is not relocatable.
 struct ActorRecord {
   // With the incarnation of the actor.
   Address address;

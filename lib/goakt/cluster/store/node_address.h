@@ -11,8 +11,9 @@
 
 namespace goakt::cluster {
 
-// HOST:PORT of a node's remoting, as in the addresses of its actors. A MemberId is a HOST:PORT
-// too, but with another port. Plain value; the text is not checked.
+// The HOST:PORT on which a node accepts remoting connections, as it appears in the addresses of the
+// node's actors. It is a separate type from MemberId, which is also a HOST:PORT but has a different
+// port. Plain value; the text is not validated.
 class NodeAddress {
  public:
   NodeAddress() = default;

@@ -30,7 +30,8 @@ struct StoreEntry {
   bool operator==(const StoreEntry&) const = default;
 };
 
-// The condition of a write.
+// The precondition of a conditional write to a Store: the version, and optionally the value, that
+// the entry must have.
 struct Expected {
   // Implicit, because a version usually suffices.
   Expected(Version of_entry, std::string known_value = {})  // NOLINT(google-explicit-constructor)
@@ -63,7 +64,8 @@ struct StoreWrite {
   Guard guard = Guard::unchecked;
 };
 
-// How a store that can lose some of its entries divides them. Plain value.
+// Describes how a Store divides its keys into partitions. It applies to a Store that can lose
+// individual partitions, such as the distributed map. Plain value.
 struct Partitioning {
   // 0 for other stores.
   std::size_t count = 0;
@@ -77,7 +79,7 @@ struct Partitioning {
 // A hash of the session that a record of an actor or grain names (owner_label.h).
 using OwnerLabel = std::uint64_t;
 
-// A request for some of the entries of one partition.
+// A request to list the entries of one partition of a Store whose keys have a given prefix.
 struct StoreScan {
   std::string prefix = {};
   // The caller does not need the records of these sessions, so an engine omits them if that saves
@@ -114,8 +116,8 @@ struct StoreChange {
 // Which changes a StoreWatch reports besides `reset`. Removals alone cost much less.
 enum class WatchedChanges : std::uint8_t { all, removals };
 
-// A subscription to the changes of a Store, which ends when it is destroyed. The destructor waits
-// for a running call of the watch's function.
+// A subscription to the changes of a Store. The destructor ends the subscription, and waits for a
+// running call of the subscriber's callback to return.
 class StoreWatch {
  public:
   StoreWatch() = default;
@@ -124,18 +126,20 @@ class StoreWatch {
   virtual ~StoreWatch() = default;
 };
 
-// The data that all nodes of a cluster share: names of actors, counters, locks. Reads return the
-// latest write of any node (linearizability) if the engine guarantees it; conditional writes are
-// atomic per key.
+// The interface of the key-value store that all nodes of a cluster share. It holds the actor
+// registry, counters and locks. The implementations are EtcdStore and MapStore. Conditional writes
+// are atomic per key. Whether reads are linearizable depends on the implementation.
 //
 // Every call returns immediately. It calls `done` exactly once, on any thread, possibly before it
 // returns, so the caller must hold no mutex that `done` needs. `done` must not block. The
 // destructor completes all open calls with an error.
 //
-// Errors: `unreachable` (nothing was changed), `request_timeout` (a write may have been applied, or
-// may still be), `invalid_argument` (the engine rejects the request). A write is repeated after a
-// lost connection. If a repeated write finds exactly the value that it should write, it counts as
-// applied; therefore values that decide which node owns something must be unique to their writer.
+// The errors are `unreachable` (nothing was changed), `request_timeout` (a write may have been
+// applied, or may still be), and `invalid_argument` (the implementation rejects the request).
+//
+// A write is retried after a lost connection. If the retry finds exactly the value that it was to
+// write, the write counts as applied. A value that decides which node owns something must therefore
+// be unique to its writer.
 //
 // Thread-safe.
 class GOAKT_INTERNAL_API Store {

@@ -27,8 +27,9 @@ class TopicMessage;
 
 namespace goakt::cluster {
 
-// Publishes messages to the other members of the cluster in GoAkt's way: the topic actor of the
-// publisher's node sends each message to the topic actors of all others, C++ or Go. Thread-safe.
+// Forwards publish/subscribe messages to the other members of the cluster. It uses GoAkt's
+// protocol, so it reaches both C++ and Go members: each node has a system actor for topics, and
+// each message is sent to that actor on every other member. Thread-safe.
 class GOAKT_INTERNAL_API RemoteTopics final : public TopicRelay {
  public:
   // If `serializers` is null, only protobuf messages reach other nodes.

@@ -83,7 +83,8 @@ struct RunTraits<R (A::*)(const M&, ActivityContext&) const>
 template <class A>
 struct ActivityTraits : RunTraits<decltype(&A::run)> {};
 
-// A kind of activity, without the static type of its class.
+// The type-erased description of one kind of activity: its name, its options, and a function that
+// runs one attempt.
 struct ActivityFactory {
   std::string kind;
   ActivityOptions options;

@@ -21,16 +21,19 @@ namespace goakt::internal {
 
 class System;
 
-// Limits the concurrency of one kind of activity on one node, and isolates it from other kinds. It
-// has the slots for attempts, a queue of the activities that wait for a slot, a circuit breaker and
-// threads. The queue is only an optimization, because every activity in it is also stored in the
-// database. Thread-safe. Outlives its slots and tickets.
+// Limits how many activities of one kind run concurrently on this node, and isolates them from
+// other kinds. It has a fixed number of slots, of which each attempt needs one, a queue of the
+// activities that wait for a slot, a circuit breaker, and threads for blocking activities.
+//
+// The queue is only an optimization, because every activity in it is also stored in the database.
+// This object must outlive its Slot and Ticket objects. Thread-safe.
 class ActivityKind {
  public:
   // Of the line. Each activity counts with its request and 4 KiB.
   static constexpr std::size_t kMaxWaitingBytes = std::size_t{64} << 20;
 
-  // The permission to make one attempt. The destructor returns it to the ActivityKind.
+  // A permit to run one attempt of an activity, which counts against the concurrency limit of its
+  // kind. The destructor returns the permit to the ActivityKind.
   class Slot {
    public:
     Slot(ActivityKind& kind, std::optional<CircuitBreaker::Permit> permit)
@@ -50,7 +53,8 @@ class ActivityKind {
     std::optional<CircuitBreaker::Permit> permit_;
   };
 
-  // A place in the queue for slots. The destructor gives it up.
+  // An activity's place in the queue of those that wait for a Slot. The destructor removes the
+  // activity from the queue.
   class Ticket {
    public:
     Ticket(ActivityKind& kind, std::uint64_t number, Quota::Share share)
@@ -94,7 +98,8 @@ class ActivityKind {
   ActivityMetric metric() const;
 
  private:
-  // The current series of failed attempts, which began after the last response from the service.
+  // The current series of failed attempts of this kind of activity. The series began after the last
+  // response from the external service that the activity calls.
   struct Failures {
     TimePoint first;
     TimePoint last = {};

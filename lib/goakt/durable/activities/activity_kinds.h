@@ -17,7 +17,8 @@ namespace goakt::internal {
 
 class System;
 
-// The kinds of activity of one actor system. None is ever removed. Thread-safe.
+// The registry of all kinds of activity in one actor system. A kind is never removed once it has
+// been added. Thread-safe.
 class ActivityKinds final : public ActivityHooks {
  public:
   static ActivityKinds& of(const System& system);

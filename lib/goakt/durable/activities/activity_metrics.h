@@ -31,7 +31,7 @@ enum class AttemptEnd : std::uint8_t {
 inline constexpr std::array<std::string_view, 7> kAttemptEndNames = {
     "succeeded", "failed", "refused", "timed_out", "canceled", "postponed", "accepted"};
 
-// What one node has observed of one kind of activity.
+// The metrics of one kind of activity on one node.
 struct ActivityMetric {
   std::string kind;
   std::uint64_t running = 0;  // slots in use

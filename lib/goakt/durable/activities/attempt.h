@@ -23,13 +23,14 @@ namespace goakt::internal {
 
 class System;
 
-// One attempt of an activity. A coroutine runs as the only handler of a short-lived actor, so it
-// waits, is cancelled and is simulated like any other. A blocking function runs on a thread of its
-// kind.
+// Runs one attempt of an activity. If the activity's `run` function is a coroutine, it is executed
+// as the only handler of a short-lived actor, so that waiting, cancellation and simulation work as
+// they do for any handler. If `run` is a blocking function, it is executed on a thread of the
+// ActivityKind.
 //
-// The first of three events ends the attempt: the result of `run`, the timeout, or cancel(). The
-// slot returns only when `run` has ended too, so code that ignores a cancellation cannot exceed the
-// concurrency.
+// The attempt ends when `run` returns, when the timeout elapses, or when cancel() is called,
+// whichever comes first. Its concurrency slot is released only when `run` has actually returned, so
+// code that ignores a cancellation cannot exceed the concurrency limit.
 class Attempt : public std::enable_shared_from_this<Attempt> {
  public:
   // `done` is called on any thread, unless the attempt is cancelled or its system stops. The value

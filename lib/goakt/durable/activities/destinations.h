@@ -14,7 +14,8 @@ namespace goakt::internal {
 // The servers that one kind of activity may call; see ActivityOptions::destinations. Immutable.
 class GOAKT_INTERNAL_API Destinations {
  public:
-  // One address of the server in a URL.
+  // A server that an activity wants to connect to: the host in its URL, one IP address of that
+  // host, and the port.
   struct Target {
     std::string_view host;  // as in the URL
     IpAddress address;

@@ -24,7 +24,8 @@ ActivityAccepted acceptance_in(const Error& error);
 // Returns the delay of retry_after(), or zero.
 Duration retry_after_in(const Error& error);
 
-// What an operator needs to know of a failed HTTP request, but no error message may show.
+// The details of an activity's failed HTTP request. They are meant for operators, and are kept
+// separate because they must not appear in error messages.
 struct HttpDetails {
   std::string request;  // "POST https://pay.example:443/charges"
   int status = 0;       // 0 without a response

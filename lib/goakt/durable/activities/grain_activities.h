@@ -27,8 +27,9 @@ struct Cell;
 // Returns the message of the row of a new activity, whose id follows from the nonce.
 storage::Value new_activity(std::string_view kind, std::string_view nonce, storage::Value request);
 
-// The outcome of an activity that is passed to its handler without being stored first. Until the
-// handler commits, the database still shows a running attempt.
+// The result or final failure of an activity that is passed directly to the grain's handler,
+// without first being stored in the database. Until that handler commits, the database still shows
+// the activity as running.
 struct UnstoredOutcome {
   storage::DueMessage row;  // that it would become, except for the number
 
@@ -36,31 +37,34 @@ struct UnstoredOutcome {
   void settle(bool is_refused, std::vector<storage::Effect>& effects) const;
 };
 
-// The activities that one durable grain is working on (docs/design/050-activities.md).
+// Runs the activities of one durable grain (docs/design/050-activities.md).
 //
-// The row of an activity always says when to look at it again, so whatever this object holds may be
-// lost at any time. Each arrow is a step of the grain that replaces the row:
+// Each activity has a row in the database, with a due time at which the grain must look at the
+// activity again. The in-memory state of this object may therefore be lost at any time. In this
+// diagram, each arrow is a transaction of the grain that replaces the row:
 //
 //   started or due ---> waiting ---> running ---> outcome
 //        ^    |                       ^   |
 //        |    `------ a free slot ----'   | failure
 //        `-------- after a back-off ------'
 //
-// The due time of a waiting or running activity is a lease. If the row becomes due, this object
-// renews it; if the object has been lost, the next activation continues the activity.
+// While an activity waits for a concurrency slot or runs, its due time acts as a lease. When that
+// time comes, this object extends it. If this object no longer exists, the grain's next activation
+// continues the activity.
 //
-// An outcome usually goes straight to its handler, whose step removes the row. If anything is in
-// the way, it replaces the row as an ordinary reminder.
+// The outcome of an activity usually goes straight to the grain's handler, whose transaction
+// removes the row. If the handler cannot run at once, the outcome is stored in place of the row, as
+// an ordinary reminder.
 //
-// Invariant: each entry, and an unstored outcome, stands for the row of its name, as of the last
-// step. So it ends with a step that removes that row, and with each doubt about what the database
-// has.
+// Invariant: each activity or outcome that this object holds corresponds to the row with the same
+// name, as of the grain's latest transaction. It is dropped when a transaction removes that row,
+// and whenever it is uncertain what the database contains.
 //
-// For the thread that runs the grain's turn.
+// Only the thread that is running the grain may use this object.
 class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
  public:
-  // The interface to the transactions of the grain. All functions except is_served() require an
-  // activation.
+  // The interface through which GrainActivities adds changes to the transactions of its grain. All
+  // functions except is_served() may be called only while the grain is active.
   class Host {
    public:
     // Returns false if further steps should wait for a commit.
@@ -79,7 +83,8 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
     ~Host() = default;
   };
 
-  // The interface to the due messages of the grain. Both functions require an activation.
+  // The interface through which GrainActivities coordinates with its grain's queue of due durable
+  // messages and reminders. Both functions may be called only while the grain is active.
   class Queue {
    public:
     // Returns true if a handler can run now, and no stored message is known to be ahead of it.

@@ -14,9 +14,9 @@ namespace goakt::internal {
 
 class Attempt;
 
-// Marks an HTTP request of an activity as in progress. If the attempt that `handler` runs times out
-// while this object exists, the error includes the details of the request. `describe` is called on
-// any thread.
+// A scope guard that marks an HTTP request of an activity as in progress. If the activity's attempt
+// times out while the guard exists, the timeout error gets the details of the request, which the
+// function `describe` supplies. That function may be called on any thread.
 class GOAKT_INTERNAL_API OpenHttpRequest {
  public:
   OpenHttpRequest(ReceiveContext& handler, std::function<HttpDetails()> describe);

@@ -14,7 +14,7 @@ class Descriptor;
 
 namespace goakt::storage {
 
-// A field of a message, or a value of an enum.
+// A field of a protobuf message, or a value of a protobuf enum, as the TypeCatalog records it.
 struct StoredField {
   int number = 0;
   std::string name = {};

@@ -22,20 +22,24 @@
 
 namespace goakt::internal {
 
-// An event that a handler of a projection gets.
+// Identifies the event that a handler of a projection is currently handling.
 struct FollowedEvent {
   std::string id;  // Unlike its position in the feed, this survives a restore.
 };
 
-// Supplies one activation of a projection with events, and keeps its position
-// (docs/design/052-projections.md). For the thread that runs the actor's turn.
+// Reads the feed page by page for one activation of a projection, passes the events to the
+// projection's handlers, and tracks the projection's position in the feed
+// (docs/design/052-projections.md). It has three states:
 //
 //   reading --a page arrives--> handling --the page ends--> reading
 //      |                           |
 //      +--the cursor is refused----+--an event fails--> stopped --the reminder is due--> reading
 //
-// A step that moves the position removes the stored one. The save that covers the step then stores
-// the position again, once for all its steps.
+// One save to the database can cover several handlers. A handler that advances the position only
+// removes the stored position, and the save then writes the new position once for all of its
+// handlers.
+//
+// Only the thread that is running the projection may use this object.
 class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
  public:
   // Enough to spread the cost of a read, and few enough not to delay other readers.
@@ -43,7 +47,7 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   // At the end of the feed. Events get their positions in the polls of the nodes.
   static constexpr Duration kReadInterval = storage::Client::kPollInterval / 2;
 
-  // What the follower needs from its grain.
+  // The components and functions of a projection's grain that its FeedFollower uses.
   struct Host {
     Cell& cell;
     storage::Client& client;

@@ -26,13 +26,17 @@ namespace goakt::internal {
 
 class System;
 
-// Writes the index entries of the stored states of one kind that were saved with other indexes
-// than its class has (docs/design/051-indexes.md).
+// Builds the missing index entries for the stored states of one kind of durable grain
+// (docs/design/051-indexes.md). Entries are missing if a state was saved by a version of the class
+// that declared different indexes. The row of such a state is called stale.
 //
-// It keeps no progress of its own: the stamps of the rows say what is left, so any node continues
-// where another has stopped. Results of queries never depend on it, only their availability.
+// The backfill stores no progress of its own. Each row records which indexes it has entries for, so
+// any node can continue where another one has stopped. A query is refused while an index that it
+// needs is incomplete, so the backfill affects only the availability of queries and never their
+// results.
 //
-// Its coroutines run in turns of the kind's system actor. The public functions are thread-safe.
+// Its coroutines run inside a system actor that belongs to the kind. The public functions are
+// thread-safe.
 class Backfill {
  public:
   static constexpr auto kCheckInterval = std::chrono::seconds(2);
@@ -62,7 +66,8 @@ class Backfill {
     clean,  // No row has another one.
   };
 
-  // One backfill: passes over the stale rows, until one of them writes nothing.
+  // The state of a backfill in progress. A backfill makes repeated passes over the rows whose index
+  // entries are outdated, and ends after a pass that writes nothing.
   struct Run {
     Goal goal;
     std::unique_ptr<BackfillOperation> operation = {};  // null until there is something to report
@@ -74,8 +79,9 @@ class Backfill {
     bool is_abandoned = false;
   };
 
-  // Detects a backfill that makes no progress. It holds the values that successive checks have
-  // found unchanged, and the time since which this node has been responsible and has seen them.
+  // The data with which a Backfill detects that it makes no progress. It holds the first row that
+  // still lacks index entries and the number of rows written, and the time since which this node
+  // has seen them unchanged while it was responsible for the backfill.
   struct Standstill {
     std::string id;  // of the first stale row
     std::int64_t version;

@@ -14,7 +14,8 @@ namespace goakt {
 
 class ActorSystem;
 
-// What a backfill is about to do.
+// Describes a backfill that is about to begin. A backfill brings the index entries of stored states
+// in line with the indexes that their class declares.
 struct BackfillPlan {
   std::string kind;     // in lower case
   std::string indexes;  // all that the kind has, separated by commas
@@ -22,8 +23,9 @@ struct BackfillPlan {
   bool is_cleanup = false;
 };
 
-// Shows one backfill to operators. If it is destroyed before finish(), the backfill was abandoned.
-// No function may block.
+// The interface through which a Backfill reports the progress of one run to operators. If the
+// object is destroyed before finish() has been called, the run counts as abandoned. No function may
+// block.
 class BackfillOperation {
  public:
   virtual ~BackfillOperation() = default;
@@ -42,9 +44,10 @@ class BackfillOperation {
   virtual void finish(const Status& /*outcome*/) {}
 };
 
-// Decides whether this node builds the indexes of a kind, and shows that work to operators. The
-// defaults suit an actor system that is alone with its database. The functions are called on
-// workers, and must not block.
+// The interface through which a Backfill asks whether this node is responsible for building the
+// indexes of a kind, and announces that work to operators. The default implementations suit an
+// actor system that is the only user of its database. The functions are called on worker threads,
+// and must not block.
 class BackfillHost {
  public:
   virtual ~BackfillHost() = default;
@@ -61,7 +64,8 @@ class BackfillHost {
 // Call it before a durable kind is registered.
 GOAKT_INTERNAL_API void set_backfill_host(ActorSystem& system, std::shared_ptr<BackfillHost> host);
 
-// The indexes of one kind, as this node has seen them a few seconds ago.
+// Says whether the indexes of one kind of durable grain are complete, and if not, why. It reflects
+// this node's last check, which may be a few seconds old.
 struct IndexStatus {
   std::string kind;
   bool is_complete = true;

@@ -28,7 +28,8 @@ struct FieldIndex {
   std::string stored_name = {};
 };
 
-// The indexes of a durable class, which may be none. Computes the entries of its states. Immutable.
+// The set of indexes that a durable grain class declares, which may be empty. It computes the index
+// entries for a state of that class. Immutable.
 class IndexSet {
  public:
   // The maximum number of distinct values of a repeated field, which bounds a transaction.

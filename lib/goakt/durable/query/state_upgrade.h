@@ -10,7 +10,8 @@ namespace goakt::internal {
 
 class System;
 
-// Converts stored states to the type of their class, without an activation.
+// Converts a stored state of an older protobuf type to the type that its durable grain class now
+// uses, without activating the grain.
 struct StateUpgrade {
   // Calls Durable::upgrade on a new object that never starts, and returns the encoded result. That
   // is code of the application, so it must run on a worker, and a crash is blamed on the grain

@@ -17,7 +17,8 @@
 
 namespace goakt::storage {
 
-// What one message has changed. It is stored entirely or not at all.
+// The changes that the handler of one message has made to a durable grain. They are stored
+// atomically.
 struct Transaction {
   std::optional<Value> state = {};  // no value: the state is unchanged
   std::vector<Effect> effects = {};
@@ -29,12 +30,13 @@ struct Transaction {
   std::size_t size() const { return size_of(state, effects); }
 };
 
-// The state machine through which one activation of a durable grain loads and saves its row. It
-// does no I/O.
+// The state machine through which one activation of a durable grain loads and saves its row in the
+// database. It does no I/O: it produces requests, and its user passes the responses back.
 //
-// The actor works in steps: a handler runs until it ends or waits. The output of a step may leave
-// when the step is confirmed, that is, when a request that was sent after it has succeeded. One
-// request is in flight at a time, and covers all steps since the previous one.
+// The grain's work is divided into steps. A step is the execution of a handler up to its end or its
+// next co_await. The messages and replies that a step sends are held back until the step is
+// confirmed, which means that a database request that was sent after the step has succeeded. Only
+// one request is in flight at a time, and it covers all steps since the previous request.
 class Activation {
  public:
   // Steps are numbered from 1.

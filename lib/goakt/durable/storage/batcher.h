@@ -73,7 +73,8 @@ struct Call {
 
 using CallPtr = std::shared_ptr<Call>;
 
-// Calls that share one round trip and one commit. Their actor ids are distinct and ascending.
+// A group of database requests (Call objects) that are sent in one round trip and committed
+// together. They belong to different actors, and are sorted by actor id.
 struct Batch {
   // Sends the requests, and returns the value for `results`. Blocks.
   Result<std::vector<Verdict>> execute(Connection& connection) const;
@@ -94,26 +95,35 @@ struct Batch {
   TimePoint not_before = TimePoint::min();
 };
 
-// A summary of the calls that are stuck: they have failed, and have had no result for longer than
-// the timeout.
+// A summary of the database requests that are stuck. A request is stuck if it has failed at least
+// once, and has been without a result for longer than the timeout.
 struct Blockage {
   std::size_t calls = 0;
   std::string id = {};     // of the oldest one
   std::string error = {};  // of its last attempt
 };
 
-// Group commit, without I/O: a connection that becomes free takes the requests that have arrived
-// meanwhile. Retries requests until they have a result; only loads expire. Not thread-safe.
+// Implements group commit for the database requests of durable grains. Whenever a connection
+// becomes free, the Batcher combines the requests that have arrived meanwhile into one batch. A
+// failed request is retried until it has a result; only loads time out. It does no I/O, and is not
+// thread-safe.
 //
-// Requests of different types share a batch until they have failed, because a database that refuses
-// writes may still serve reads.
+// Requests of different types, such as loads and saves, normally share a batch. Once they have
+// failed, they are batched by type, because a database that refuses writes may still serve reads.
 //
-// Requests that could hold up others are sent apart, on at most half of the connections: large
-// saves, the calls that have met a lock, which share a batch, and the parts of a batch whose
-// failure one of its calls may have caused. The types of requests and those that are apart take
-// turns. So any number of them delays a later batch by at most one lock timeout or one transaction.
+// Three sorts of requests could hold up others, so they are sent in separate batches, which may use
+// at most half of the connections:
+// - large saves;
+// - requests that have run into a lock, which share one batch;
+// - the parts into which a failed batch is split if one of its requests may have caused the
+//   failure.
 //
-// A batch may also fail because of its size, so one that was split is not formed again.
+// Free connections go in rotation to each type of ordinary request and to these separate batches.
+// However many problematic requests there are, they therefore delay a later batch by at most one
+// lock timeout or one transaction.
+//
+// The parts of a split batch are never combined again, because its size may have caused the
+// failure.
 class Batcher {
  public:
   static constexpr std::size_t kMaxCalls = 1'000;

@@ -23,17 +23,18 @@ namespace goakt::storage {
 
 namespace work {
 
-// A message of Durable::send.
+// Marks a row of the table `messages` as a durable message, which was sent with Durable::send.
 struct Message {};
 
-// A reminder that the grain has set.
+// A reminder that a durable grain has set, as decoded from a row of the table `messages`.
 struct Reminder {
   std::string_view name;
   std::string_view schedule = {};  // an encoded Recurrence, or empty if it runs once
 };
 
-// An activity that the grain has started. Its message is a StoredActivity until it ends. An outcome
-// that is not handled at once then takes the place of that message.
+// An activity that a durable grain has started, as decoded from a row of the table `messages`.
+// While the activity is unfinished, the body of the row is a StoredActivity. If the activity ends
+// and its outcome cannot be handled at once, the outcome replaces that body.
 struct GOAKT_INTERNAL_API Activity {
   std::string_view name = {};
 
@@ -43,7 +44,8 @@ struct GOAKT_INTERNAL_API Activity {
   static bool is_unfinished(const Value& message);
 };
 
-// The end of the time to live of a state; see expiry.h. It has no message.
+// A row of the table `messages` that becomes due when the time to live of a grain's state ends (see
+// expiry.h). The row carries no message for a handler.
 struct Expiry {
   static constexpr std::chrono::milliseconds kLongestTimeToLive = std::chrono::years(100);
 
@@ -58,7 +60,8 @@ struct Expiry {
   std::optional<Delay> delay = {};           // Without one, the row is due when that time ends.
 };
 
-// How far a projection has followed the feed. It has no message.
+// A row of the table `messages` that stores how far a projection has read the feed. The row carries
+// no message for a handler.
 struct Position {
   std::string_view text = {};  // see ProjectionPosition::decode()
 };

@@ -41,7 +41,8 @@
 // ones, so the numbers of an actor only increase.
 namespace goakt::storage {
 
-// The state of an actor as it is stored.
+// A serialized protobuf message with the name of its type. The state of a durable grain is stored
+// in this form, and so are its messages and events.
 struct Value {
   std::string type;   // the protobuf full name; empty if the actor has no state
   std::string bytes;  // the protobuf encoding
@@ -102,8 +103,8 @@ inline constexpr std::size_t kMaxLoadedActivities = 10'000;
 // Has room for both, for an expiry, a position and one more row; see rest_of_load().
 inline constexpr std::size_t kMaxLoadedNames = kMaxLoadedReminders + kMaxLoadedActivities + 3;
 
-// A named row of an actor's durable work, such as a reminder, without its message. durable_work.h
-// describes the types of such rows.
+// Describes one named row that a durable grain has in the table `messages`, without the row's body.
+// Such a row is a reminder, or one of the other types of scheduled work in durable_work.h.
 struct StoredReminder {
   std::string name;             // Effect::key
   WallTime due{};               // see MessageRow::due
@@ -111,7 +112,8 @@ struct StoredReminder {
   bool is_dead_letter = false;  // see MessageRow::is_dead_letter
 };
 
-// A durable message or a reminder that is no dead letter, without its body.
+// Describes a durable message or a reminder that is waiting to be handled, without its body. Dead
+// letters do not count as waiting.
 struct WaitingMessage {
   // Of one load.
   static constexpr std::size_t kMaxLoaded = 2 * kMaxLoadedReminders;
@@ -122,8 +124,9 @@ struct WaitingMessage {
   bool has_failed = false;  // in an earlier attempt
 };
 
-// The only due message of an actor, which is returned early to save a separate fetch. It is used
-// only for a small sent message that has not failed.
+// A durable message that the database returns with the response to another request, which saves its
+// receiver a separate fetch. This is done only if it is the receiver's only due message, is small,
+// is not a reminder, and has not failed before.
 struct LoneMessage {
   static constexpr std::size_t kMaxSize = 8 << 10;  // of the body
 
@@ -131,7 +134,8 @@ struct LoneMessage {
   std::string body = {};    // likewise
 };
 
-// The result of a load. A new row has version 0 and no state.
+// The result of loading a durable grain's row from the database. If the row did not exist before,
+// it has version 0 and no state.
 struct Loaded {
   Uuid token;                // that this load has written
   std::int64_t version = 0;  // of the last save
@@ -171,9 +175,10 @@ enum class Refusal : std::uint8_t {
 
 inline constexpr std::size_t kMaxResponseBytes = 8 << 20;
 
-// A conditional write of an actor's state and effects. It is applied if the row has this fencing
-// token and the version before `version`. If the row has this token and `version` itself, the save
-// is a retry: it succeeds and changes nothing.
+// A request to write a durable grain's state and its effects, such as sent messages, in one
+// transaction. The write is applied only if the grain's row has the fencing token `token` and the
+// version `version - 1`. If the row already has that token and `version`, the request is a retry of
+// a save that was applied, so it succeeds and changes nothing.
 struct Save {
   std::string id;                    // of the actor
   Uuid token;                        // of its load
@@ -187,8 +192,9 @@ struct Save {
   std::size_t size() const { return size_of(state, effects) + indexed.size(); }
 };
 
-// The due message of a receiver, which the sender has read right after its own save. It is sent
-// along with the wake-up, so that the receiver need not fetch it.
+// A durable message that its sender has read back from the database right after committing it. The
+// sender attaches it to the notification that wakes the receiving grain, so that the receiver need
+// not fetch the message.
 struct Prefetch {
   std::string receiver;  // KIND/NAME
   Uuid token;            // of the receiver's row at that moment; none if it had no row
@@ -201,8 +207,9 @@ using Saved = tl::expected<std::vector<Prefetch>, Refusal>;
 // A fetch ends after the message with which the bodies reach this size.
 inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
 
-// A read that checks that an activation has not been fenced, meaning that its row still has this
-// token and version, and fetches due messages. These wait in three queues, so that a backlog in one
+// A read request with two purposes. It checks that the activation of a durable grain has not been
+// fenced, meaning that the grain's row still has this token and version. It also fetches the
+// grain's due messages. These are taken from three separate queues, so that a backlog in one queue
 // does not delay the others:
 //
 //   1. reminders that have not failed, in the order of their due times;
@@ -236,14 +243,17 @@ inline bool forgets(const Effect& effect, const DueMessage& message) {
 // The result of a Verify: the messages of one queue after the other.
 using Verified = tl::expected<std::vector<DueMessage>, Refusal>;
 
-// Reads the reply that is stored under an idempotency key. It needs no token: a stored reply is
-// committed, and if an activation that is fenced finds none, its save is refused.
+// A request to read the reply that a durable grain has stored under an idempotency key.
+//
+// Unlike other requests, it needs no fencing token. A reply that it finds has been committed, and
+// is valid for any activation. If it finds none, a fenced activation may handle the message, but
+// the database then refuses its save.
 struct Lookup {
   std::string id;   // of the actor
   std::string key;  // of the message
 };
 
-// The lookups that one actor makes together.
+// A request to read the stored replies for several idempotency keys of one durable grain.
 struct Lookups {
   static constexpr std::size_t kMaxKeys = 256;
 
@@ -254,8 +264,9 @@ struct Lookups {
 // The result of a Lookup: the body, or no value if the key is unknown or has expired.
 using Found = std::optional<std::string>;
 
-// The requests of a batch. Only lookups may share an id. The ids of each type ascend, so that
-// concurrent batches lock rows in the same order.
+// The database requests of one batch, grouped by type. A grain's id may appear only once, except in
+// `lookups`. Within each type, the requests are sorted by id, so that concurrent batches lock rows
+// in the same order.
 struct Requests {
   // Each gives its row a new random token, creating it if necessary, and then reads it.
   std::span<const std::string_view> loads = {};
@@ -270,7 +281,8 @@ struct Requests {
   bool writes() const { return !loads.empty() || !saves.empty(); }
 };
 
-// The results of Requests, in their order.
+// The database's responses to one batch of Requests. Each vector is in the order of the
+// corresponding requests.
 struct Responses {
   std::vector<Saved> saved = {};
   std::vector<Loaded> loaded = {};
@@ -279,11 +291,13 @@ struct Responses {
   std::vector<Found> found = {};
 };
 
-// A request that claims the wake-ups that are due, so that this node activates their actors.
+// A periodic database request that finds durable grains with due messages or reminders, and claims
+// them, so that this node activates them and other nodes skip them.
 //
-// The kinds share the limit evenly, and earlier ones get the remainder. Half of a kind's share goes
-// to the actors whose reminders have become due last, so that a backlog does not delay them, and
-// the rest to those that have waited longest.
+// At most `limit` grains are returned. The limit is divided evenly among `kinds`, and any remainder
+// goes to the first kinds. Half of a kind's share goes to the grains whose reminders have become
+// due most recently, so that a backlog does not delay new reminders. The other half goes to the
+// grains that have waited longest.
 struct Poll {
   std::vector<std::string> kinds = {};  // in any case; others are neither read nor written
   std::size_t limit = 0;                // of actors; may be 0
@@ -291,7 +305,7 @@ struct Poll {
   std::vector<std::string> projections = {};
 };
 
-// An actor that has a due message.
+// A durable grain that must be woken because it has a due message or reminder.
 struct DueActor {
   std::string id;  // KIND/NAME
   // A poll or a sender has taken its wake-up before, and it has had due messages ever since.
@@ -299,15 +313,16 @@ struct DueActor {
   std::string prefetch = {};  // encoded; a poll has none
 };
 
-// Statistics of the durable messages and reminders that are delayed or failing, and of the losses
-// that an operator has yet to deal with.
+// Statistics about the work in a store that needs attention: durable messages and reminders that
+// are delayed or failing, and losses of data that an operator has not yet dealt with.
 struct Backlog {
   // These bound the cost of reading it. Beyond them, the values can be too low.
   static constexpr std::int64_t kMaxRows = 10'000;   // that are counted
   static constexpr std::int64_t kMaxKinds = 1'000;   // with waiting messages
   static constexpr std::int64_t kMaxActors = 1'000;  // of each kind, whose delay is read
 
-  // A kind of grain with due wake-ups that no poll has claimed yet.
+  // A kind of durable grain that has due messages which no node has claimed yet, with the longest
+  // delay among them.
   struct Kind {
     std::string first_id;  // of the actor with the oldest one
     Duration delay{};      // how long that has been due
@@ -322,7 +337,7 @@ struct Backlog {
   Duration event_retention{};     // that of the EngineOptions
 };
 
-// The identity and the contents of a store.
+// The identity of a state database, and counts of what it contains.
 struct StoreStatus {
   Uuid store;                   // random; made with the tables
   std::string version;          // of the database, for example "SQLite 3.40.1"
@@ -337,7 +352,7 @@ struct StoreStatus {
   bool is_estimate = false;     // A table is too large to be counted.
 };
 
-// The row of an actor that has a state.
+// The database row of a durable grain that has a stored state, as it is returned for inspection.
 struct ActorRow {
   std::string id;            // KIND/NAME
   std::int64_t version = 0;  // of the last save
@@ -357,8 +372,9 @@ struct MessageRow {
   bool ends_scan = false;
 };
 
-// Selects messages, in the order of id and number. With `only_reminders`, the order is that of id
-// and name instead, because a reminder can get a new number when it is set again.
+// A query for stored durable messages and reminders. The results are ordered by grain id and
+// message number. With `only_reminders`, they are ordered by grain id and reminder name instead,
+// because a reminder can get a new number when it is set again.
 struct MessageQuery {
   std::string id = {};               // empty: of all actors
   std::string reminder = {};         // with `only_reminders`, only the one of that name
@@ -404,7 +420,9 @@ struct EventRow {
   std::uint32_t tag = 0;      // see EventCursor
 };
 
-// Selects consecutive events. They end after the one with which the bodies reach kMaxFetchedBytes.
+// A query for consecutive events, either from the feed or from the history of one grain. The result
+// has at most `limit` events, and ends early once the total size of their bodies reaches
+// kMaxFetchedBytes.
 struct EventRange {
   std::string id = {};        // of the actor whose history is read; empty for the feed
   std::int64_t after = 0;     // a number in that history, or a position in the feed
@@ -584,8 +602,12 @@ class SharedLeasePass;
 // Does what Engine::connect() does. Thread-safe.
 using Connector = std::function<std::unique_ptr<Connection>(std::string_view system)>;
 
-// A database. All its connections refuse, with state_unavailable, a store with another id than the
-// first one that any of them has seen. Thread-safe.
+// The interface of a database backend for durable grains (PostgreSQL or SQLite), which creates the
+// connections to one store.
+//
+// Each store has a random id, and the Engine remembers the first id that one of its connections
+// sees. If a connection later finds a store with a different id, it fails with state_unavailable.
+// Thread-safe.
 class Engine {
  public:
   Engine() = default;

@@ -11,7 +11,7 @@ namespace goakt::storage {
 // open_sqlite() or open_memory(), and passes it to its actor system in SystemOptions::state.
 class Engine;
 
-// What all engines can be configured with.
+// The options that all database backends (see Engine) have in common.
 struct EngineOptions {
   // How long a call of a connection waits for the database.
   Timespan timeout = std::chrono::seconds(5);

@@ -17,9 +17,10 @@
 
 namespace goakt::storage {
 
-// Tells readers on this node that a grain has committed events, so that they need not wait for
-// their next poll (docs/design/048-live-clients.md). A notification has no content: it can be lost
-// or repeated, and the reader gets the events from the database. Thread-safe.
+// Notifies the readers of events on this node when a grain that they watch has committed events, so
+// that they need not wait until they next poll the database (docs/design/048-live-clients.md). A
+// notification does not contain the events; the reader fetches them from the database.
+// Notifications may be lost or repeated. Thread-safe.
 class GOAKT_INTERNAL_API EventWatchers {
  public:
   // The stored ids of grains, KIND/NAME.
@@ -29,8 +30,9 @@ class GOAKT_INTERNAL_API EventWatchers {
   // The hash_of() each watched grain. Other nodes need not announce the commits of further grains.
   using Filter = std::vector<std::uint32_t>;
 
-  // Connects this object with those of other nodes, which are named by their remoting addresses.
-  // Its functions are called on any thread, and must not block.
+  // The interface through which EventWatchers exchanges notifications with its counterparts on
+  // other nodes. Nodes are identified by their remoting addresses. The functions are called on any
+  // thread, and must not block.
   class Relay {
    public:
     virtual ~Relay() = default;

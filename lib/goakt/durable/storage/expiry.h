@@ -17,15 +17,16 @@
 
 namespace goakt::storage {
 
-// The time to live of one actor's state, without I/O.
+// Implements the time to live of one durable grain's state. It does no I/O.
 //
-// The expiry is stored like a reminder (work::Expiry) that each change of the state sets again, and
-// that reaches no handler. A state expires only when it is loaded, by the clock of the database; an
-// actor that is running at that time reloads its state. So the result does not depend on whether
-// the actor was active.
+// The expiry time is stored like a reminder (work::Expiry), but is never delivered to a handler.
+// Each change of the state sets it again. Whether a state has expired is decided only when the
+// state is loaded, by the clock of the database. A grain that is active at its expiry time
+// therefore reloads its state, so active and inactive grains behave alike.
 //
-// An expiry is postponed, for kLongestDelay at most, while work is outstanding ("owed"):
-// activities, and messages and reminders that were due before the expiry or wait for a retry.
+// The expiry is postponed, by at most kLongestDelay, while the grain has outstanding work, which
+// the code calls "owed". Such work is an unfinished activity, or a message or reminder that was due
+// before the expiry or is waiting for a retry.
 class Expiry {
  public:
   // It counts from the first load that finds owed work, so an outage before does not use it up. No

@@ -15,7 +15,8 @@
 // How all readers read events, from the feed or from the history of one actor.
 namespace goakt::storage {
 
-// What a reader wants next. It follows the events by replacing `after` with EventPage::next.
+// A request for the next page of events, either from the feed or from the history of one grain. To
+// continue reading, set `after` to the EventPage::next of the previous page.
 struct EventQuery {
   std::string id = {};                  // of the actor whose history is read; empty for the feed
   std::vector<std::string> kinds = {};  // of the actors, in any case; empty for all

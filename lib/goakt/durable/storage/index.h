@@ -65,7 +65,8 @@ GOAKT_INTERNAL_API std::string first_missing(std::string_view stamp,
 // fewer.
 inline constexpr std::int64_t kFirstQuerySteps = 1'024;
 
-// A place in the order of a query.
+// A position in the sort order of an index query, which sorts by an indexed value and then by grain
+// id.
 struct IndexPosition {
   std::string value = {};  // of IndexRange::field; empty without one
   std::string id = {};     // of an actor
@@ -84,7 +85,8 @@ struct IndexRange {
   bool is_repeated = false;
 };
 
-// Selects actors that have a state. It sees one moment of the database, and all earlier commits.
+// A query that finds durable grains of one kind by the indexed fields of their stored states. It
+// reads one consistent snapshot of the database, which includes all earlier commits.
 struct GOAKT_INTERNAL_API IndexQuery {
   // What a query returns.
   enum class Output : std::uint8_t {
@@ -109,7 +111,7 @@ struct GOAKT_INTERNAL_API IndexQuery {
   IndexPosition upper_bound() const;  // see lower_bound()
 };
 
-// An actor that a query has found.
+// One durable grain in the result of an IndexQuery.
 struct IndexRow {
   IndexPosition position;    // its id, and the value by which it is ordered
   std::int64_t version = 0;  // This and the following are set only for Output::states.
@@ -126,8 +128,10 @@ struct IndexPage {
   std::int64_t count = 0;           // for Output::count
 };
 
-// Selects the rows that are stale for any of the fields, in the order of their ids. They end after
-// the one with which the states reach kMaxFetchedBytes, so only an empty result shows the end.
+// A query for the grains of one kind whose index entries are outdated ("stale") for any of
+// `fields`. The rows are returned in the order of their ids. A result is cut short once the total
+// size of its states reaches kMaxFetchedBytes, so only an empty result proves that there are no
+// more rows.
 struct StaleQuery {
   std::string kind;                 // see IndexQuery::kind
   std::vector<std::string> fields;  // usually all that the kind has
@@ -139,7 +143,7 @@ struct StaleQuery {
   GOAKT_INTERNAL_API bool selects(std::string_view stamp) const;
 };
 
-// The row of an actor whose entries have to be written.
+// One result of a StaleQuery: the stored state of a grain whose index entries must be rewritten.
 struct StaleRow {
   std::string id;            // KIND/NAME
   std::int64_t created = 0;  // see Loaded::created
@@ -148,7 +152,8 @@ struct StaleRow {
   std::string state = {};    // see Value::bytes
 };
 
-// Replaces the stamp and the entries of a StaleRow, unless its state has been saved since.
+// A request to replace the index entries of a StaleRow, together with the row's list of current
+// indexes (its "stamp"). It has no effect if the grain has saved its state since the row was read.
 struct Reindex {
   std::string id;            // of the row
   std::int64_t created = 0;  // of the row

@@ -17,12 +17,15 @@
 
 namespace goakt::storage {
 
-// Sends the requests for indexes on connections that actors do not use, because a query can take
-// seconds. Thread-safe.
+// Executes index queries and index maintenance on dedicated database connections. A query can take
+// seconds, so it must not occupy a connection that grains need for their loads and saves.
+// Thread-safe.
 //
-// The waiting pages of a kind share a round trip and a short slice of time, and the kinds take
-// turns. A page that needs more than a whole slice starts again as a slow request. These, counts
-// and the backfill use one connection at a time, so quick pages always have another.
+// A query for one page of results is first treated as quick. The waiting quick queries of one grain
+// kind are sent in one round trip with a short time limit (kSlice), and the kinds are served round
+// robin. A query that needs more than that whole limit is restarted as a slow request. Slow
+// requests, counts and index backfills together use at most one connection, so another connection
+// is always available for quick queries.
 class IndexRequests {
  public:
   static constexpr std::size_t kConnections = 2;

@@ -28,9 +28,11 @@ class KeyFilter {
   std::size_t keys_in_last_ = 0;
 };
 
-// The idempotency keys that an actor may have stored, so that a new key rarely costs a request. A
-// key is remembered for at least the retention. Whole generations are dropped, so there is no time
-// for each key.
+// An approximate in-memory set of the idempotency keys that one durable grain has stored. It can
+// tell that most new keys are new, which saves a database lookup.
+//
+// A key is remembered for at least the retention period. To avoid a timestamp per key, the keys are
+// kept in two generations of Bloom filters, and the older generation is dropped as a whole.
 class KnownKeys {
  public:
   KnownKeys() = default;

@@ -12,7 +12,8 @@
 
 namespace goakt::storage {
 
-// The contents of a durable message or a reminder.
+// The decoded body of a stored durable message or reminder: the application's message and its
+// metadata.
 struct MessageBody {
   Value message;
   std::string sender = {};                                       // the id of the actor

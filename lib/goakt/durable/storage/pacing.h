@@ -10,12 +10,13 @@
 
 namespace goakt::storage {
 
-// Decides whether calls take a free connection, or wait for a batch that is under way and then
-// share the next one. Not thread-safe.
+// Decides whether waiting database requests are sent at once on a free connection, or wait until a
+// running batch has finished so that they form a larger batch. Not thread-safe.
 //
-// The decision depends on the recent durations of batches. If they are close to the fastest one,
-// batches mostly wait for the network or the disk, and more of them can run in parallel. If most
-// take far longer, the database is busy, and further small batches would only add to its load.
+// The decision depends on how long recent batches have taken. If their durations are close to the
+// shortest one, the time goes mostly to network or disk latency, and more batches can run in
+// parallel. If most take far longer, the database is busy, and more small batches would only add to
+// its load.
 class Pacing {
  public:
   // No batch holds back calls for longer, so one that is stuck delays only its own.
@@ -35,7 +36,8 @@ class Pacing {
   void on_return(TimePoint departure);
 
  private:
-  // The recent durations of one sort of batches.
+  // Tracks the recent durations of one category of database batches, and judges from them whether
+  // the database is busy.
   class Gauge {
    public:
     void record(Duration duration, TimePoint now);

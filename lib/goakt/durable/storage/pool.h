@@ -9,7 +9,8 @@
 
 namespace goakt::storage {
 
-// Runs requests on the connections of an engine. Thread-safe.
+// The interface of a connection pool, which runs requests on the database connections of an Engine.
+// Thread-safe.
 class Pool {
  public:
   Pool() = default;

@@ -13,12 +13,14 @@
 
 namespace goakt::storage {
 
-// How far a projection has followed the feed. Plain value.
+// Records how far a projection has read the feed. Plain value.
 //
-// It is stored as a work::Position, which a load reads and a save replaces, and which no handler
-// gets. That row becomes due only if the projection has stopped, and begins the retry.
+// It is stored like a reminder of the projection's grain (see work::Position), but is never
+// delivered to a handler. It is read when the grain is loaded, and replaced when the grain saves.
+// The row becomes due only if the projection has stopped after a failure, and then triggers the
+// retry.
 struct GOAKT_INTERNAL_API ProjectionPosition {
-  // Why the projection cannot get past next().
+  // Describes why a projection has stopped and cannot process its next event.
   struct Failure {
     std::string event_type;  // empty if the feed does not continue there
     std::string error;

@@ -21,7 +21,8 @@
 // where a projection runs, or whether it can.
 namespace goakt::storage {
 
-// What the database says about a projection.
+// The status of one projection as read from the database: its position in the feed, and how far it
+// lags behind.
 struct GOAKT_INTERNAL_API ProjectionStatus {
   std::string id;                                   // of its grain
   std::optional<ProjectionPosition> position = {};  // no value: it has not stored one yet
@@ -57,13 +58,13 @@ GOAKT_INTERNAL_API Result<ProjectionStatus> read_projection(Connection& database
 // Moves a projection that has stopped behind end_of_skip(), if it is still at that place.
 GOAKT_INTERNAL_API Repair skip_failure(const ProjectionStatus& stopped);
 
-// Keeps the projections of a node's kinds active somewhere in the cluster, and observes them.
-// Thread-safe.
+// Makes sure that each projection that is registered on this node is active somewhere in the
+// cluster, and tracks its progress through the feed. Thread-safe.
 class GOAKT_INTERNAL_API ProjectionMonitor {
  public:
   using Statuses = std::vector<ProjectionStatus>;
 
-  // What the monitor needs from the client of the database.
+  // The services that a ProjectionMonitor needs from the storage::Client that owns it.
   struct Host {
     const Clock& clock;
     std::function<void(const std::string& id)> wake;
@@ -71,7 +72,8 @@ class GOAKT_INTERNAL_API ProjectionMonitor {
     std::function<void(std::function<Result<Statuses>(Connection&)>, Callback<Statuses>)> send;
   };
 
-  // A projection at its last reading.
+  // The most recently read status of one projection, and for how long the projection has made no
+  // progress.
   struct GOAKT_INTERNAL_API Observed {
     ProjectionStatus status;
     TimePoint moved_at;     // when it was last seen to have advanced, or to have no lag

@@ -12,9 +12,10 @@
 
 namespace goakt::storage {
 
-// The rule of a recurring reminder, and the time of one of its runs. Each time follows from the
-// previous one, not from when that run took place, so the runs do not drift. All times are by the
-// clock of the database. DueMessage::schedule has the encoded form.
+// The schedule of a recurring reminder (an interval or a cron expression), together with the
+// planned time of one run. Each run is planned from the planned time of the previous run, not from
+// its actual time, so the runs do not drift. All times are by the clock of the database.
+// DueMessage::schedule holds the encoded form.
 struct GOAKT_INTERNAL_API Recurrence {
   using Time = std::chrono::sys_time<std::chrono::milliseconds>;
 

@@ -16,8 +16,9 @@
 
 namespace goakt::storage {
 
-// A change that an operator makes to the rows of one actor. It is a load and a save like those of
-// an activation, so it fences the actor, which cannot overwrite the change with what it remembers.
+// A change that an operator makes to the stored data of one durable grain. It is executed as a load
+// followed by a save, just as an activation would do it. The load fences any running activation of
+// the grain, which therefore cannot overwrite the change with its in-memory state.
 struct Repair {
   std::string id;
   // Returns true if the rows are as the change expects them. Reads only.
@@ -67,16 +68,17 @@ GOAKT_INTERNAL_API Result<std::optional<std::int64_t>> apply_repair(Connection& 
 GOAKT_INTERNAL_API Result<std::int64_t> remove_empty_rows(Connection& database,
                                                           std::span<const EmptyRow> rows);
 
-// Erases all that the database has of one actor, in steps of bounded size. An erasure that was
-// interrupted is completed by another one.
+// Erases all data of one durable grain from the database, in transactions of bounded size. If an
+// erasure is interrupted, running a new one completes it.
 //
-// Messages go first, because their handlers would write again. The last of them are removed in one
-// transaction with the state, which leaves nothing that could activate the actor.
+// The grain's stored messages are erased first, because handling them would write new data. The
+// last messages are removed in the same transaction as the state, so nothing remains that could
+// activate the grain.
 class GOAKT_INTERNAL_API Erasure {
  public:
   static constexpr std::size_t kRowsPerStep = 250;
 
-  // What has been erased so far.
+  // The numbers of rows that an Erasure has removed so far.
   struct Counts {
     std::int64_t states = 0;    // with their index entries
     std::int64_t messages = 0;  // including reminders, activities and dead letters

@@ -33,7 +33,7 @@
 
 namespace goakt::storage {
 
-// What a Client has observed since its start.
+// The metrics of a node's database Client, accumulated since the Client was started.
 struct ClientMetrics {
   Histogram request_ns;           // the duration of each batch
   Histogram batch_size;           // the saves in each batch that has any
@@ -50,19 +50,20 @@ struct ClientMetrics {
   std::vector<std::string> retaining_projections;
 };
 
-// Sends the requests of all durable actors of a node in batches, and polls for due messages.
-// Thread-safe.
+// A node's client of the state database. It sends the requests of all of the node's durable grains
+// in batches, and polls the database for due messages. Thread-safe.
 //
-// The database is down if no request succeeds. The poll and the reading of the backlog, which are
-// background requests, use other tables and privileges than the actors and can fail alone. So if no
-// request succeeds for a moment, a Probe finds out.
+// It also decides whether the database is down, which is the case if no request succeeds. The
+// failure of a background request, such as a poll, does not prove that, because background requests
+// use other tables and privileges than grains do. When no request has succeeded for a moment, the
+// Client therefore sends a Probe to find out.
 class GOAKT_INTERNAL_API Client {
  public:
   static constexpr auto kPollInterval = DueMessagePoller::kPollInterval;
   static constexpr std::size_t kMaxPendingBytes = 64 << 20;
   static constexpr std::size_t kOperatorSessions = 2;
 
-  // What the client needs from its actor system.
+  // The services that a Client needs from its actor system.
   struct Host {
     const Clock& clock;
     Logger logger;
@@ -154,7 +155,8 @@ class GOAKT_INTERNAL_API Client {
   ClientMetrics metrics() const;
 
  private:
-  // A background request, and its current series of failures.
+  // Tracks the current series of failures of one periodic background request, such as the poll for
+  // due messages.
   struct BackgroundRequest {
     const char* const consequence;  // of a lasting failure
     TimePoint began = {};           // its last attempt that has ended

@@ -4,8 +4,9 @@
 
 namespace goakt::storage {
 
-// What a transaction writes. Its duration grows with both numbers, and other actors may have to
-// wait for its end. Plain value.
+// The size of a database transaction, measured in bytes and in effects (see Effect). Both are
+// limited, because a larger transaction takes longer, and other grains may have to wait for it.
+// Plain value.
 struct TransactionSize {
   // Neither the messages of one actor nor the saves of several are combined beyond these.
   static constexpr std::size_t kMaxBytes = 4 << 20;

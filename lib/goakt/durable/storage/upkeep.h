@@ -19,8 +19,8 @@ struct TableSize {
   std::int64_t bytes = 0;  // with its indexes
 };
 
-// A snapshot for which PostgreSQL keeps dead rows. A session, a standby, a replication slot or a
-// prepared transaction holds it.
+// An MVCC snapshot that keeps PostgreSQL from vacuuming dead rows. It is held by a session, a
+// standby server, a replication slot or a prepared transaction.
 struct Snapshot {
   std::string holder;        // for example "the replication slot reports"
   std::int64_t horizon = 0;  // the id of the oldest transaction that it does not see
@@ -49,7 +49,7 @@ struct Replication {
   std::vector<Replica> replicas = {};  // in the order of their names
 };
 
-// The database of a PostgreSQL server whose vacuum is furthest behind.
+// The transaction id age of the database on a PostgreSQL server that is closest to wraparound.
 struct TransactionIdAge {
   std::string database = {};
   std::int64_t age = 0;  // of its oldest transaction id that is not frozen, in transactions
@@ -69,7 +69,8 @@ struct Vitals {
   std::string problem = {};
 };
 
-// The row of an actor that has no state.
+// The database row of a durable grain that has no state. Such a row exists because loading a grain
+// creates its row, even if the grain never saves a state.
 struct EmptyRow {
   std::string id;            // KIND/NAME
   Uuid token;                // of its last load
@@ -81,7 +82,8 @@ struct EmptyRow {
 // See Connection::list_last_replies. A reply that is still deferred is always smaller.
 inline constexpr std::size_t kMaxListedReplyBytes = 256;
 
-// One page of the stored replies of an actor.
+// The result of erasing one page of the replies that a durable grain has stored under idempotency
+// keys.
 struct ErasedReplies {
   std::int64_t count = 0;     // of those that were not erased before
   std::string last_key = {};  // The next page begins after it. It is empty at the end.

@@ -12,11 +12,13 @@ namespace goakt::storage {
 class Connection;
 struct Batch;
 
-// Finds out whether a database that responds also accepts this node's writes. It may not, if its
-// disk is full or the node has lost a privilege. Does no I/O itself, and is not thread-safe.
+// Finds out whether a database that responds also accepts this node's writes. It may refuse them,
+// for example because its disk is full or the node has lost a privilege. The caller performs the
+// I/O. Not thread-safe.
 //
-// The failures of actors only raise a suspicion, and a trial write decides. One actor therefore
-// cannot take its node out of service, and a node that has given its actors away still recovers.
+// Failed requests of grains only trigger a trial write to a dedicated row, and the result of that
+// trial decides. A single failing grain therefore cannot take its node out of service. A node whose
+// grains have all moved away can also still detect that writes work again.
 class WriteCheck {
  public:
   // All nodes use this row, so interrupted trials leave at most one.

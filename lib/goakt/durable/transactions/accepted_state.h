@@ -13,10 +13,13 @@
 
 namespace goakt::internal {
 
-// The encoded state of a durable grain after the last message that it has accepted. A rollback
-// restores the live state from it, and an audit compares the two to find a stray change: a write
-// through a reference that was kept from change(). Only a comparison of the whole state can find
-// that, so the audits of a large state are rationed. For the thread that runs the actor's turn.
+// A serialized copy of a durable grain's state, as it was after the last message that was not
+// rolled back. The copy has two uses. A rollback restores the live state from it. An audit compares
+// it with the live state, to detect a write through a reference that the application has wrongly
+// kept from an earlier call of change().
+//
+// An audit must compare the whole state, so a large state is audited less often. Only the thread
+// that is running the grain may use this object.
 class AcceptedState {
  public:
   // A state up to this size is compared after each message. For a larger one, this is the average

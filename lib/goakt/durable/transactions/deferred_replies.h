@@ -17,9 +17,9 @@
 
 namespace goakt::internal {
 
-// A call whose reply a handler has deferred. It contains everything that is needed to store the
-// reply, so completing the call reads nothing from the database. Each retry of the call produces an
-// equal value.
+// Describes an ask whose reply a handler has deferred with Durable::defer_reply. It contains
+// everything that is needed to store the reply later, so completing the ask requires no read from
+// the database. If the caller retries the ask, the retry produces an equal DeferredCall.
 struct DeferredCall {
   WallTime deadline;     // for the reply, by the database's clock
   std::uint64_t digest;  // of the message; random if the call has no key
@@ -36,10 +36,15 @@ struct DeferredCall {
   auto operator<=>(const DeferredCall&) const = default;
 };
 
-// The deferred replies of a durable grain (docs/design/023-durable-state.md). The deferring
-// transaction stores a pending reply under the key of the message, and the completing one
-// overwrites it. The asks that wait meanwhile are only in memory: the database knows the calls, and
-// a retry waits again. For the thread that runs the actor's turn.
+// Manages the asks to one durable grain whose replies have been deferred to a later handler
+// (docs/design/023-durable-state.md).
+//
+// The transaction that defers a reply stores a placeholder under the idempotency key of the ask,
+// and the transaction that completes the reply overwrites the placeholder. The callers that wait in
+// the meantime are known only in memory. If they are lost, a caller that retries finds the
+// placeholder in the database, and waits again.
+//
+// Only the thread that is running the grain may use this object.
 class DeferredReplies {
  public:
   // Of one call. The bound of open asks limits the number of calls.

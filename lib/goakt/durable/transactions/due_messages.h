@@ -20,10 +20,12 @@ namespace goakt::internal {
 // Where a message comes from if not from the mailbox: a fetched row, an activity, or the feed.
 using DueSource = std::variant<storage::DueMessage, UnstoredOutcome, FollowedEvent>;
 
-// Dispatches the due work of one grain, such as durable messages, reminders and activities, to the
-// class that implements its type, and passes the handler's result back to that class
-// (docs/design/073-typed-durable-work.md). The Host owns the transaction. Only the thread that runs
-// the grain's turn may use it.
+// Processes the stored work of one durable grain as it becomes due: durable messages, reminders,
+// activities and the like (docs/design/073-typed-durable-work.md). Each type of work is implemented
+// by its own class. DueMessages dispatches each item to that class, and passes the result of the
+// grain's handler back to it. The transaction itself is managed through the Host interface.
+//
+// Only the thread that is running the grain may use this object.
 class DueMessages final : private GrainActivities::Queue {
  public:
   class Host : public GrainActivities::Host {
@@ -35,7 +37,8 @@ class DueMessages final : private GrainActivities::Queue {
     ~Host() = default;
   };
 
-  // References to the components of the grain. All of them outlive the DueMessages.
+  // References to the components of a durable grain that DueMessages uses. All of them outlive the
+  // DueMessages.
   struct Grain {
     Host& host;
     Cell& cell;
@@ -45,8 +48,9 @@ class DueMessages final : private GrainActivities::Queue {
     std::optional<storage::Activation>& activation;
   };
 
-  // The next piece of due work. It is either a message for a handler, after which settle() must be
-  // called, or changes to commit without a handler, which may be empty.
+  // The next item of stored work that a durable grain must process. It is either a message to pass
+  // to a handler, after which the caller must call settle(), or a possibly empty set of changes to
+  // commit without running a handler.
   struct Next {
     Message message = {};
     std::optional<DueSource> source = {};

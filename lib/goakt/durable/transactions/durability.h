@@ -29,11 +29,14 @@
 
 namespace goakt::internal {
 
-// Connects a durable actor to the store: runs the requests of its storage::Activation, turns each
-// message into a transaction, and opens its OutputGate. It lasts as long as the grain's cell,
-// and has a new activation after each restart. Idempotency keys, deferred replies, due work and the
-// budgets of users have classes of their own, which add to its transactions. For the thread that
-// runs the actor's turn.
+// The runtime component that makes a grain durable. It turns the handling of each message into a
+// transaction, sends the database requests that the grain's storage::Activation produces, and
+// releases the grain's outgoing messages from the OutputGate after each commit. Idempotency keys,
+// deferred replies, due messages and the write budgets of users are implemented by separate
+// classes, which add their changes to these transactions.
+//
+// It lives as long as the grain's control block (Cell), and creates a new storage::Activation each
+// time the grain restarts. Only the thread that is running the grain may use it.
 class Durability final : public Transactions, public Gate, private DueMessages::Host {
  public:
   // `kind` must outlive this object.
@@ -126,7 +129,8 @@ class Durability final : public Transactions, public Gate, private DueMessages::
     std::map<std::string, int> uses = {};  // of each nonce, because equal sends must differ
   };
 
-  // What a handler has done so far.
+  // The state of the handler that is currently running: the origin of its message, and the changes
+  // that it has made so far.
   struct Handling {
     ContextRef context = {};
     std::optional<DueSource> due = {};  // if the message is a durable one

@@ -18,8 +18,9 @@ namespace goakt::internal {
 
 class System;
 
-// What the durable grains of one actor system share: the client of their database. In a seeded
-// system, its requests run as turns.
+// The state that all durable grains of one actor system share, mainly the client of their database.
+// In a deterministic test system (one with a seed), database requests are run by the actor
+// scheduler instead of on their own threads.
 class DurableGrains final : public DurabilityHooks {
  public:
   explicit DurableGrains(System& system) : system_(system) {}
@@ -27,7 +28,8 @@ class DurableGrains final : public DurabilityHooks {
   // Null before the start, and if SystemOptions::state has no engine.
   storage::Client* client() const { return client_.get(); }
 
-  // The last state that neither this node nor a newer member could read.
+  // Records the most recent case of a stored grain state that could be read neither by this node
+  // nor by a member with a newer version of the application.
   struct Unreadable {
     TimePoint time = TimePoint::min();
     std::string id = {};

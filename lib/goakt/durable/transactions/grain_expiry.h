@@ -12,8 +12,9 @@
 
 namespace goakt::internal {
 
-// Applies the time to live of a state to its running grain. It extends storage::Expiry with the
-// restart and the early deactivation of the grain.
+// Enforces the time to live of a durable grain's state while the grain is active. storage::Expiry
+// decides when the state expires, and this subclass restarts the grain or deactivates it early when
+// that is necessary.
 class GrainExpiry : public storage::Expiry {
  public:
   using Expiry::Expiry;

@@ -16,7 +16,8 @@
 
 namespace goakt::internal {
 
-// What a grain knows of the idempotency key of a message that has arrived.
+// The idempotency key of an incoming message, and what the receiving grain knows about earlier uses
+// of that key.
 struct KeyUse {
   std::string key;  // see stored_key_of()
   RequestDigest digest;
@@ -24,10 +25,13 @@ struct KeyUse {
   storage::Found stored = {};  // the result of an earlier message with that key
 };
 
-// The idempotency keys of a durable grain. The result of a message is stored under its key, in the
-// transaction of its handler, and a retry gets that result instead of a handler. Most new keys are
-// recognized in memory. With any other, the message waits for a lookup, and is then checked again.
-// For the thread that runs the actor's turn.
+// Deduplicates the messages to one durable grain by their idempotency keys. The result of a message
+// is stored under its key, in the same transaction as the handler's changes. A retry with that key
+// gets the stored result, and no handler runs.
+//
+// An in-memory filter recognizes most new keys as new. If the filter cannot tell, the message waits
+// for a lookup in the database, and is then checked again. Only the thread that is running the
+// grain may use this object.
 class IdempotencyKeys {
  public:
   struct Key {

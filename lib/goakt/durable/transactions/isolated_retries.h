@@ -21,18 +21,21 @@ namespace goakt::internal {
 
 class System;
 
-// Retries the wake-ups of grains whose earlier wake-up had no result, as after the failure of a
-// machine. Such a grain may have killed its process without a signal, so the retries are isolated
-// to keep it from killing every node in turn (docs/design/020-crashing-actors.md). Other wake-ups
-// are not delayed.
+// Cautiously retries the activation of durable grains that have due messages, if an earlier attempt
+// to wake them ended without a result, as after the failure of a machine
+// (docs/design/020-crashing-actors.md). Such a grain may itself have killed its process without
+// leaving a trace. If it were simply retried, it could kill every node in turn. Other grains are
+// woken without delay.
 //
-// It works in attempts, each of which is noted in the crash log before its grains start:
+// The retries are made in two sorts of attempts. Each attempt is noted in the node's crash log
+// before its grains start:
 //
-//   together   All waiting grains resume in parallel, while no other node makes such an attempt.
-//              If the process ends meanwhile, they become suspects.
-//   alone      One suspect resumes. If the process ends meanwhile, that counts as its crash.
+//   together   All waiting grains start in parallel, while no other node makes such an attempt.
+//              If the process dies meanwhile, all of these grains become suspects.
+//   alone      One suspect starts. If the process dies meanwhile, the crash is blamed on it.
 //
-// Its state belongs to the tasks of `workers`, which also call wake().
+// The state of this object is accessed only by tasks of the executor `workers`, and wake() must be
+// called from such a task.
 class IsolatedRetries {
  public:
   // `workers` must not run tasks after the end of this object.
@@ -43,7 +46,8 @@ class IsolatedRetries {
   void wake(const storage::DueActor& wake_up, Callback<void> done);
 
  private:
-  // The progress of the current attempt.
+  // The progress of the attempt that IsolatedRetries is currently making: which of its grains have
+  // yet to start, are starting, or are handling their messages.
   struct Progress {
     TimePoint began;
     bool is_alone;

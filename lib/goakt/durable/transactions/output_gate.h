@@ -20,11 +20,13 @@
 
 namespace goakt::internal {
 
-// Holds the output of a durable actor until the state that it may reveal is committed, and then
-// lets it leave in order. For the thread that runs the actor's turn.
+// Holds back the replies and outgoing messages of a durable grain until the changes that preceded
+// them have been committed, and then releases them in order. No other actor can thus observe a
+// state that might still be lost. Only the thread that is running the grain may use this object.
 class OutputGate {
  public:
-  // A tell that the actor has handled. It becomes a dead letter if it was rejected or is discarded.
+  // An incoming tell that the grain has handled, and that is kept until the commit. It becomes a
+  // dead letter if the handler has rejected it, or if the transaction is not committed.
   struct Handled {
     Message message;
     std::optional<std::string> rejection;

@@ -7,7 +7,8 @@
 
 namespace goakt::internal {
 
-// A request to the database, for a coroutine handler that awaits its response.
+// An awaitable that sends one request to the state database, and resumes the awaiting coroutine
+// handler with the response.
 class PendingRequest : public PendingReply {
  public:
   PendingRequest(ReceiveContext& ctx, storage::Client& client, storage::Request request);

@@ -23,7 +23,8 @@ namespace goakt::internal {
 // How often a node prunes by itself, and how old the rows must be that it then considers.
 inline constexpr auto kPruneInterval = std::chrono::minutes(10);
 
-// The outcome for one page of empty rows.
+// The result of pruning one page of the database rows of grains that have no state: how many rows
+// were removed, and how many were kept.
 struct PrunedPage {
   std::int64_t removed = 0;
   std::int64_t kept = 0;

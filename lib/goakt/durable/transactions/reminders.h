@@ -15,9 +15,9 @@
 
 namespace goakt::internal {
 
-// The in-memory copy of a grain's reminders: those that the activation has loaded, updated by its
-// own transactions. The copy cannot become stale, because any other writer would fence the
-// activation.
+// The in-memory copy of a durable grain's reminders. It is loaded when the grain is activated, and
+// updated by the grain's own transactions. The copy cannot become stale, because any other writer
+// would first have to fence this activation.
 class Reminders {
  public:
   Reminders() = default;

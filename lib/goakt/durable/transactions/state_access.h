@@ -24,7 +24,8 @@ GOAKT_INTERNAL_API storage::Client* state_client(const ActorSystem& system);
 // Makes the grain with the id KIND/NAME fetch its due messages, and activates it if necessary.
 GOAKT_INTERNAL_API void wake_durable(ActorSystem& system, std::string_view id);
 
-// A grain that has not started because no member can read its state.
+// Describes a durable grain that could not be activated because no member can read its stored
+// state.
 struct UnreadableState {
   std::string id;      // KIND/NAME
   std::string reason;  // begins with the id

@@ -14,8 +14,9 @@
 // What a durable actor stores under an idempotency key: a digest of the request, and its result.
 namespace goakt::internal {
 
-// Two hashes that identify the request under an idempotency key. A stored result belongs to the
-// request if it matches either of them.
+// Two hashes of a request message, which detect the reuse of an idempotency key for a different
+// request. A result that is stored under the key belongs to this request if its stored hash equals
+// either of them.
 struct RequestDigest {
   std::uint64_t canonical;  // the same for equal messages, on all nodes
   // With the content of each Any as it was sent. Release 2.0 has stored this one.

@@ -10,15 +10,17 @@
 
 namespace goakt::internal {
 
-// Shares the time of a durable actor between its mailbox and its due messages, which are the
-// durable messages and reminders that it has fetched. Each round has three phases:
+// Divides the processing time of a durable grain between its mailbox and its due messages, which
+// are the durable messages and reminders that it has fetched from the database. The grain cycles
+// through three phases:
 //
-//   mailbox   lasts until the mailbox is empty, or for kMailboxSlice
-//   replies   lasts until the steps so far are confirmed; the mailbox continues meanwhile
-//   due       lasts for kDueSlice, and for at least one message
+//   mailbox   handles the mailbox until it is empty, or for kMailboxSlice
+//   replies   waits until the work so far is committed, and handles only the mailbox meanwhile
+//   due       handles due messages for kDueSlice, and at least one of them
 //
-// An actor sees the responses of the database only between its handlers. Without the second phase,
-// a reply would wait for one more slow message with each request that it needs.
+// The second phase keeps slow due messages from delaying replies. A grain processes responses from
+// the database only between two handlers. Without that phase, each database round trip that a reply
+// needs could be held up by another slow handler.
 class TimeSlicer {
  public:
   static constexpr auto kMailboxSlice = std::chrono::milliseconds(100);

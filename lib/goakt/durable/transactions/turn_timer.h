@@ -20,8 +20,9 @@ void call_in_turn(Cell& grain, TimePoint time, F function) {
   });
 }
 
-// A timer that calls a function in a turn of its grain, through call_in_turn(). At most one call is
-// pending at a time.
+// A one-shot timer whose callback runs as part of a grain's own execution (through call_in_turn()),
+// and therefore never concurrently with the grain's handlers. At most one call is pending at a
+// time.
 class TurnTimer {
  public:
   bool is_pending() const { return is_pending_; }

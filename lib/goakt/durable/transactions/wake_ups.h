@@ -12,9 +12,12 @@
 
 namespace goakt::internal {
 
-// Tracks the wake-ups that one grain has received (docs/design/038-wake-ups.md). Each is
-// acknowledged when its messages have been fetched. Polls then skip the grain for some time, so the
-// grain is responsible for these messages until a save has recorded their results.
+// Tracks the wake-ups that one durable grain has received (docs/design/038-wake-ups.md). A wake-up
+// is a notification that the grain has due messages in the database.
+//
+// The grain acknowledges a wake-up once it has fetched those messages. The nodes that poll the
+// database for due messages skip the grain for some time afterwards, so the grain is responsible
+// for the fetched messages until it has committed their results.
 class WakeUps {
  public:
   // Returns true if the activation has to fetch. There is none during a load.

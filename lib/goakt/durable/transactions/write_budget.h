@@ -11,9 +11,11 @@
 
 namespace goakt::internal {
 
-// Charges end users for the bytes that one grain stores on their behalf; other callers have no
-// budget. A state replaces the previous one, so only its growth counts. Nothing is refunded,
-// because a user could otherwise gain by removing the data of others.
+// Charges the bytes that one durable grain writes to the write budget of the end user on whose
+// behalf it writes them. Callers that are not end users have no budget.
+//
+// A new state replaces the previous one, so only the growth of the state is charged. Shrinking it
+// earns no refund, because a user could otherwise gain budget by removing the data of other users.
 class WriteBudget {
  public:
   // `budgets` is storage::Client::user_budgets(). Each row of the grain repeats its `id`.

@@ -34,7 +34,7 @@ namespace goakt::crdt::core {
 
 inline constexpr std::string_view kTopic = "goakt.crdt.deltas";
 
-// Another member that runs a replicator.
+// Another cluster member that runs a Replicator, with which this node exchanges replicated data.
 struct Peer {
   // Of the replicator: goakt://SYSTEM@HOST:PORT/GoAktReplicator.
   std::string address;
@@ -60,7 +60,8 @@ struct ReplicatorOptions {
   std::size_t part_size = std::size_t{1} << 20;
 };
 
-// A message to send. Send those for one address in their order.
+// A protobuf message that the Replicator wants its caller to send. The caller must send messages
+// for the same address in the order in which it has received them.
 struct Output {
   enum class Kind : std::uint8_t { publish, tell, ask };
 
@@ -82,10 +83,12 @@ struct SyncResult {
   bool is_complete() const { return confirmed >= needed; }
 };
 
-// Decides which changes of replicated data this node sends to which peers, and merges those that it
-// receives. It is a state machine without I/O, which reads the time from the clock of the store.
-// After each input, and after StoreOptions::on_changed, call advance() and take the outputs and
-// results. Not thread-safe.
+// The replication protocol for replicated data (CRDTs). It decides which local changes this node
+// sends to which peers, and merges the changes of peers into the local Store.
+//
+// It is a state machine without I/O, and reads the time from the clock of the Store. After each
+// input, and after StoreOptions::on_changed has been called, the caller must call advance() and
+// take the outputs and results. Not thread-safe.
 class Replicator {
  public:
   using Message = google::protobuf::Message;
@@ -140,7 +143,8 @@ class Replicator {
     std::uint64_t answered = 0;
   };
 
-  // The pending work for one key, which is done when the pause between its transmissions ends.
+  // The replication work that is pending for one key. The Replicator pauses between two
+  // transmissions of the same key, and does this work when the pause ends.
   struct Work {
     bool must_publish = false;
     // The Go nodes from which to read the whole value.

@@ -49,7 +49,8 @@ struct Tombstone {
   Duration age{};
 };
 
-// What a key holds: a value, a tombstone or neither.
+// The content of one key of replicated data: a value, a tombstone that marks the key as deleted, or
+// neither.
 struct Content {
   std::optional<Value> value = {};
   std::optional<Tombstone> tombstone = {};
@@ -61,8 +62,9 @@ struct Content {
 
 struct StoreState;
 
-// This node's copy of one key of replicated data. It stays the same object across deletions for as
-// long as it is held. Thread-safe.
+// This node's copy of one key of replicated data. While anybody holds a pointer to an Entry, the
+// Store keeps using that same object for the key, even if the key is deleted and written again.
+// Thread-safe.
 class Entry {
  public:
   using Watcher = std::function<void()>;
@@ -116,8 +118,8 @@ class Entry {
   std::vector<std::weak_ptr<const Watcher>> watchers_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// Keeps this node's copy of all replicated data, by key. Thread-safe. Entries may outlive the
-// store, but not the clock.
+// Keeps this node's copy of all replicated data, as one Entry per key. An Entry may outlive the
+// Store, but not the clock that was passed to the constructor. Thread-safe.
 class Store {
  public:
   Store(const Clock& clock, StoreOptions options);

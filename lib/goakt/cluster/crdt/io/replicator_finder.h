@@ -10,10 +10,13 @@
 
 namespace goakt::crdt::internal {
 
-// Discovers the replicator actors of nodes that do not announce them: members that run GoAkt (Go),
-// and the nodes of other datacenters. Such a node is asked for the list of its system actors,
-// because GoAkt logs an error for each lookup or message that finds no actor. The caller sends the
-// requests. Not thread-safe.
+// Finds out which remote nodes run a replicator, the system actor that exchanges replicated data.
+// This is needed for nodes that do not announce their replicator: members that run GoAkt (Go), and
+// the nodes of other datacenters.
+//
+// GoAkt logs an error for each lookup or message that finds no actor, so such a node is asked for
+// the list of its system actors instead. This class does no I/O: its caller sends the requests. Not
+// thread-safe.
 class ReplicatorFinder {
  public:
   struct Node {

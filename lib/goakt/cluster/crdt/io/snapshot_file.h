@@ -16,9 +16,9 @@ namespace internal {
 class Replica;
 }
 
-// Keeps the replicated data of a system in a file, which a thread of its own replaces atomically in
-// each interval. Errors are reported as problems of the replica, and stop nothing. The
-// system must outlive it.
+// Periodically saves the replicated data of an actor system to a file. A dedicated thread replaces
+// the file atomically once per interval. An error is reported as a problem of the system's Replica,
+// and does not stop the node. The actor system must outlive this object.
 class SnapshotFile {
  public:
   // Merges the file into the data. A file that cannot be restored in full is renamed to

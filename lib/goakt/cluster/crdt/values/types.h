@@ -61,7 +61,8 @@ class GOAKT_API AnyType {
   Value value_;
 
  private:
-  // Lends a stored value and its writer to a typed object for the duration of an update.
+  // A scope guard for one update of replicated data. It lends a stored Value and a Writer to a
+  // typed object, such as a Counter, so that the update can change the value without copying it.
   class Loan {
    public:
     Loan(AnyType& borrower, Value& home, Writer& writer) : borrower_(borrower), home_(home) {
@@ -85,7 +86,8 @@ class GOAKT_API AnyType {
   Writer own_;
 };
 
-// The common base of the replicated data types. `Self` is the derived class.
+// The CRTP base of the replicated data types, which ties each class to its Type. `Self` is the
+// derived class.
 template <class Self, Type type>
 class Typed : public AnyType {
  public:
@@ -148,8 +150,8 @@ class Flag : public Typed<Flag, Type::flag> {
   bool value() const { return value_.is_enabled(); }
 };
 
-// A single value. Of concurrent writes, the one with the later wall-clock time wins. GoAkt calls it
-// LWWRegister.
+// A replicated register, which holds a single value. Of concurrent writes, the one with the later
+// wall-clock time wins. GoAkt calls it LWWRegister.
 template <class T>
 class Register : public Typed<Register<T>, Type::register_> {
  public:
@@ -165,7 +167,8 @@ class Register : public Typed<Register<T>, Type::register_> {
   }
 };
 
-// A register that keeps all concurrent writes until the next one. GoAkt calls it MVRegister.
+// A replicated register that keeps the values of all concurrent writes, until a later write
+// replaces them. GoAkt calls it MVRegister.
 template <class T>
 class MultiRegister : public Typed<MultiRegister<T>, Type::multi_register> {
  public:
@@ -204,8 +207,9 @@ class Set : public Typed<Set<T>, Type::set> {
   bool empty() const { return size() == 0; }
 };
 
-// A map whose values have one of the seven types. Concurrent updates of a key are merged. An update
-// wins over a concurrent removal, and keeps the whole value that it has seen. GoAkt calls it ORMap.
+// A replicated map whose values are themselves replicated data types, such as Counter or Set.
+// Concurrent updates of a key are merged. If one node updates a key while another one removes it,
+// the key stays, with the whole value that the updating node had. GoAkt calls it ORMap.
 //
 //   scores.update("ada", [](Counter& score) { score.increment(3); });
 template <class K, class V>

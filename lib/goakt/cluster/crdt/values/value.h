@@ -37,7 +37,7 @@ enum class Type : std::uint8_t {
 // Returns the name of the enumerator, and "register" for Type::register_.
 GOAKT_API std::string_view to_string(Type type);
 
-// The author of one update.
+// Identifies the replica that makes an update of a CRDT, and the time of that update.
 struct Writer {
   // Identifies the copy that is changed. No other copy of the value may be changed under this id,
   // not even after a restart.

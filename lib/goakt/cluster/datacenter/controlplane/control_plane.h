@@ -14,7 +14,7 @@
 
 namespace goakt::controlplane {
 
-// A change that ControlPlane::watch reports.
+// A change of the datacenter records in the control plane, as ControlPlane::watch reports it.
 struct Event {
   // Whether a record was written or removed, or the watch has restarted.
   enum class Kind : std::uint8_t {
@@ -29,15 +29,16 @@ struct Event {
   Record record = {};       // the record that has changed
 };
 
-// A warning that the records are replicated to too few of the control plane's servers to survive
-// the loss of one.
+// A warning that the control plane keeps too few copies of the datacenter records to survive the
+// loss of one of its servers.
 struct MissingReplicas {
   std::string subject;  // what the servers keep the records in, such as the name of a bucket
   std::string detail;   // a sentence for operators
 };
 
-// A subscription to the changes of the control plane. It ends when it is destroyed, after a running
-// call of the listener.
+// A subscription to changes of the records in the control plane, as returned by
+// ControlPlane::watch. The destructor ends the subscription, and waits for a running call of the
+// listener to return.
 class Watch {
  public:
   Watch() = default;
@@ -46,13 +47,15 @@ class Watch {
   virtual ~Watch() = default;
 };
 
-// A server that keeps one record for each datacenter, for as long as its lease is renewed. The
-// operations are the same for all servers; an adapter implements the virtual functions.
+// The client interface of a control plane: a service (etcd or NATS) that keeps one Record per
+// datacenter for as long as that datacenter renews the record's lease. A subclass implements the
+// virtual functions for one kind of service.
 //
-// A write names the version that it replaces, and returns the record as it was stored. Errors:
-// datacenter_record_conflict (the record has another version), datacenter_record_not_found,
-// invalid_argument, and those of the server's client, after which it is unknown whether a write was
-// applied. Calls block until the server responds or their timeout has elapsed. Thread-safe.
+// Writes are conditional: the caller passes the version that it wants to replace, and gets back the
+// record as it was stored. The errors are datacenter_record_conflict (the record has another
+// version), datacenter_record_not_found, invalid_argument, and the errors of the etcd or NATS
+// client. After an error of that client, it is unknown whether a write was applied. Calls block
+// until the server responds or their timeout has elapsed. Thread-safe.
 class GOAKT_INTERNAL_API ControlPlane {
  public:
   // Receives the changes of a watch, on the thread of that watch.

@@ -28,7 +28,7 @@ struct ControllerOptions {
   double jitter = 0.1;
 };
 
-// The cluster of this datacenter, as one of its nodes sees it.
+// The members of the local datacenter, as this node sees them. This is an input of the Controller.
 struct Members {
   // HOST:PORT of the remoting of those that are present, this node first.
   std::vector<std::string> endpoints = {};
@@ -58,9 +58,10 @@ struct Snapshot {
   std::string conflict = {};
 };
 
-// Decides what a node reads from the control plane and writes to it. Every node keeps a View. The
-// leader also makes the record of its datacenter match the members, and renews it. The rules are
-// explained in docs/design/013-datacenters.md.
+// Decides what a node reads from the control plane and writes to it. On every node, the Controller
+// maintains a View, which is a local copy of the records of all datacenters. On the leader, it also
+// keeps the record of the local datacenter up to date with the current members, and renews the
+// record's lease. The rules are explained in docs/design/013-datacenters.md.
 //
 // It does no I/O: the caller executes its requests, one at a time. Not thread-safe.
 class Controller {

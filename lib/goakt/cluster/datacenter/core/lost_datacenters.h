@@ -12,15 +12,15 @@
 
 namespace goakt::datacenter {
 
-// Remembers the other datacenters that have failed, meaning that their records have expired without
-// an orderly stop. The control plane forgets a record when its lease expires. Therefore each leader
-// publishes this list in the labels of its own record, where nodes that start later can read it.
-// Not thread-safe.
+// Remembers which other datacenters have failed, meaning that their records in the control plane
+// have expired without an orderly stop. The control plane itself forgets an expired record. The
+// leader of each datacenter therefore publishes this list in the labels of its own record, where
+// nodes that start later can read it.
 //
-// A datacenter counts as failed if its record is still missing a whole lease period after its last
-// write, and the control plane has been available for a whole period: a live datacenter would have
-// written the record again by then. Any new record with that id clears the failure, so an operator
-// dismisses it by writing an inactive record.
+// A datacenter counts as failed if its record is still missing a whole lease period after it was
+// last written, and the control plane has been available for a whole lease period. A live
+// datacenter would have written its record again by then. Any new record with the same id clears
+// the failure, so an operator can dismiss a failure by writing an inactive record. Not thread-safe.
 class LostDatacenters {
  public:
   // These limit the size of the labels. The oldest losses are dropped first.

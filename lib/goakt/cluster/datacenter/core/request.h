@@ -9,7 +9,8 @@
 
 namespace goakt::datacenter {
 
-// A call of the control plane, as a value.
+// Describes one call of the ControlPlane interface. The Controller returns these descriptions, and
+// its caller makes the calls.
 struct Request {
   enum class Kind : std::uint8_t {
     list,

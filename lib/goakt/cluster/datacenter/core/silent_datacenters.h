@@ -10,9 +10,10 @@
 
 namespace goakt::datacenter {
 
-// The datacenters in which a lookup has recently timed out. Their records may be valid for a long
-// time, for example if only the link to them is cut, and each lookup of a missing name would wait
-// for them. Not thread-safe.
+// Remembers the datacenters in which the lookup of an actor has recently timed out, so that further
+// lookups do not wait for them. A datacenter can be unreachable while its record in the control
+// plane stays valid, for example if only the link from here to it is cut. Without this class, each
+// lookup of an unknown name would then last until its timeout. Not thread-safe.
 class SilentDatacenters {
  public:
   // For this time after a timeout, lookups do not wait for the datacenter.

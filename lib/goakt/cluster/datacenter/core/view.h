@@ -14,8 +14,9 @@ namespace goakt::datacenter {
 using controlplane::Record;
 using controlplane::State;
 
-// One node's copy of the records in the control plane. Events keep it current; refreshes, which
-// read all records, correct it for events that were lost or never sent. Not thread-safe.
+// One node's copy of the datacenter records in the control plane. Change events from the control
+// plane keep it current. Since events can be lost, the node also reads all records periodically (a
+// "refresh") and corrects the copy. Not thread-safe.
 class View {
  public:
   struct Entry {

@@ -14,10 +14,12 @@
 namespace goakt::dmap::internal {
 
 // Moves the entries of the distributed map to the members to which the routing table assigns them.
-// It repeats that until no entry is misplaced, and then reports completion to the coordinator.
+// It repeats this until no entry is misplaced, and then reports completion to the coordinator, the
+// member that computes the routing table.
 //
-// Between members written in C++, an entry travels once to each member that lacks it: the owner
-// collects a partition and passes it on to its backups, and each step compares the copies first.
+// Between C++ members, an entry is sent only once to each member that lacks it. The owner of a
+// partition first collects the partition's entries, and then passes them on to the backup members.
+// Both steps compare the copies before they transfer anything.
 class Balancer {
  public:
   // `on_balanced` is called with the signature of each routing table for which there is nothing
@@ -36,7 +38,7 @@ class Balancer {
   Task<> hand_over(TimePoint limit);
 
  private:
-  // Which copy of a partition to send where.
+  // A planned transfer of this member's primary or backup copy of one partition to other members.
   struct Transfer {
     std::size_t partition = 0;
     CopyKind from = CopyKind::primary;

@@ -32,9 +32,9 @@ enum class Purpose : std::uint8_t {
   give_away,
 };
 
-// Fetches the entries of this member's partitions from the other members that still hold them.
-// After a change of the routing table, a new owner may lack entries or have outdated versions until
-// it has collected them all.
+// Fetches the entries of the partitions that this member of the distributed map owns from other
+// members that still hold them. This is needed after a change of the routing table: until a new
+// owner has collected a partition, it may lack entries or have outdated versions.
 class Collector {
  public:
   explicit Collector(Core& core) : core_(core) {}

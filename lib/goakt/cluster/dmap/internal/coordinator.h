@@ -16,14 +16,17 @@
 
 namespace goakt::dmap::internal {
 
-// Computes the routing table and sends it to all members, while this member is the oldest one.
+// Computes the routing table of the distributed map, which assigns partitions to members, and sends
+// it to all members. It is active only while this member is the oldest one.
 //
-// Before that, all members report what they own or have. So the table lists each member that may
-// still accept writes for a partition, and the next owner can wait until it does not any more.
+// Before the Coordinator computes a table, each member reports which partitions it owns or has
+// entries of. The table can therefore list every member that may still accept writes for a
+// partition, and a new owner can wait until those members have stopped accepting them.
 //
-// An epoch begins with each new table. It ends when all members have reported that their entries
-// are in their places. GoAkt's nodes announce a member that has joined or left only then, so the
-// coordinator repeats an epoch that another one has interrupted.
+// Each new table begins a rebalancing "epoch", which ends when all members have reported that they
+// have moved their entries to the right members. GoAkt (Go) nodes announce that a member has joined
+// or left only at the end of the corresponding epoch. The Coordinator therefore repeats an epoch
+// that a later one has interrupted.
 class Coordinator {
  public:
   // `install` replaces the own routing table. `publish` sends an event to all members.
@@ -53,7 +56,7 @@ class Coordinator {
   const std::string& payload() const noexcept { return payload_; }
 
  private:
-  // Why a table is distributed.
+  // The reason for which the Coordinator distributes a routing table.
   struct Cause {
     TableReason reason = TableReason::periodic;
     std::string node = {};

@@ -29,7 +29,8 @@ using coro::Pending;
 using coro::Scope;
 using coro::Task;
 
-// The entries of one partition on this member.
+// The entries that this member holds of one partition of the distributed map, separated into a
+// primary copy and a backup copy.
 struct Partition {
   // By the name of the map.
   using Maps = std::map<std::string, Fragment, std::less<>>;

@@ -13,7 +13,7 @@
 // The commands that read or change one entry, apart from where the entry is.
 namespace goakt::dmap::internal {
 
-// When an entry expires.
+// The expiry time that a command requests for an entry: unchanged, relative to now, or absolute.
 struct Expiry {
   enum class Kind : std::uint8_t { keep, after, at };
 
@@ -26,7 +26,8 @@ struct Expiry {
 // reject it with the error NOTOWNER instead of passing it on.
 inline constexpr std::string_view kOwnerPrefix = "goaktd.owner.";
 
-// A parsed and validated command for one key. It holds views into the arguments of the request.
+// A parsed and validated command that reads or changes one key of the distributed map. It holds
+// views into the arguments of the request from which it was parsed.
 struct KeyCommand {
   enum class Kind : std::uint8_t {
     get,
@@ -71,7 +72,8 @@ struct KeyCommand {
 // text of the reply.
 std::optional<Result<KeyCommand>> parse_key_command(const Arguments& arguments);
 
-// What a command does to its entry.
+// The effect of a KeyCommand on the entry with its key: nothing, storing a new entry, or erasing
+// the entry.
 struct Change {
   enum class Kind : std::uint8_t { none, store, erase };
 

@@ -13,11 +13,13 @@
 
 namespace goakt::dmap::internal {
 
-// Executes the commands that read or change one entry. The owner of the key's partition does it;
-// other members pass the command on to it.
+// Executes the commands that read or change one entry of the distributed map. Only the member that
+// owns the key's partition executes such a command; on other members, this class forwards it to the
+// owner.
 //
-// Under the lock of the key, the owner makes sure that it has the latest version, decides what the
-// command does, writes to the backups, and then changes its own copy.
+// The owner locks the key, makes sure that it has the latest version of the entry, and computes the
+// effect of the command. It writes the result to the backup members first, and then to its own
+// copy.
 class KeyService {
  public:
   KeyService(Core& core, Collector& collector) : core_(core), collector_(collector) {}

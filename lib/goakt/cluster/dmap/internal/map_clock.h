@@ -11,10 +11,12 @@
 
 namespace goakt::dmap::internal {
 
-// The wall clock for the expiry times and timestamps of entries. Both are absolute, so an entry
-// would expire early if it moved to a member whose clock is ahead. Therefore members whose clocks
-// differ adopt the time of the member with the longest uptime. Start times cannot identify that
-// member, because they come from the same skewed clocks.
+// The wall clock that the distributed map uses for the expiry times and timestamps of entries.
+//
+// These times are absolute, so an entry would expire early if it moved to a member whose system
+// clock is ahead. To prevent this, members whose clocks differ adopt the time of the member that
+// has been running longest. That member is identified by its uptime, because start times would be
+// read from the very clocks that disagree.
 class MapClock {
  public:
   explicit MapClock(const Clock& clock) : clock_(clock), start_(clock.now()) {}

@@ -28,7 +28,8 @@ struct MapServiceOptions {
   std::size_t max_connections = 4096;
 };
 
-// Runs a Member on real sockets, on a thread of its own. Thread-safe.
+// Runs this node's Member of the distributed map with real sockets, on a dedicated thread.
+// Thread-safe.
 class GOAKT_INTERNAL_API MapService {
  public:
   // Listens, and holds up all requests until start(). Errors: address_in_use, invalid_argument and

@@ -20,11 +20,13 @@ class SplitBrainResolver;
 class StoreLease;
 struct RegistryOptions;
 
-// Decides which members may run actors, and publishes that as the view of this node
-// (docs/design/012-membership.md). Gossip and the other failure detectors only give it evidence.
+// The interface that decides which members may run actors, and publishes the result as this node's
+// ClusterView (docs/design/012-membership.md). Gossip and the other failure detectors do not decide
+// this themselves; they only report their observations to the Authority.
 //
-// With EtcdAuthority, the sessions in etcd decide. With MapAuthority, a majority of the members or
-// the database does. Other code asks only this interface. Thread-safe.
+// There are two implementations. With EtcdAuthority, a member may run actors while it has a session
+// in etcd. With MapAuthority, a majority of the members or the database decides. All other code
+// uses only this interface. Thread-safe.
 class GOAKT_INTERNAL_API Authority {
  public:
   virtual ~Authority() = default;

@@ -15,11 +15,12 @@ namespace goakt::cluster {
 
 class CurrentView;
 
-// The members as the application sees them: ActorSystem::cluster_state and kClusterTopic.
+// Provides the cluster's membership to the application: it backs ActorSystem::cluster_state and the
+// state changes that are published on kClusterTopic.
 //
-// Invariant: if read() has returned a state that differs from the last published one, another
-// publication follows. So a subscriber that has also read the state ends with the current one, even
-// if a change was undone between two publications. Thread-safe.
+// If read() has returned a state that differs from the last published one, another publication is
+// guaranteed to follow. A subscriber that also calls read() therefore always ends up with the
+// current state, even if a change was undone between two publications. Thread-safe.
 class ClusterWatch {
  public:
   // Until follow(), the state is that of this view.

@@ -11,11 +11,12 @@
 
 namespace goakt::cluster {
 
-// The Authority of a cluster whose registry is etcd. A node may run actors for as long as it has a
-// session there, so members need not agree on anything. Each one announces its session through
-// gossip, which only tells the others whom to give work.
+// The Authority of a cluster whose actor registry is etcd. A node may run actors for as long as it
+// has a session in etcd, so the members need not agree on anything among themselves. Each member
+// announces its session through gossip, but only so that the others know where they can place
+// actors.
 //
-// It also serves a cluster without a registry, in which all members may run actors.
+// This class is also used in a cluster without a registry, where all members may run actors.
 class GOAKT_INTERNAL_API EtcdAuthority final : public Authority {
  public:
   // See Membership::announce_store.

@@ -13,9 +13,10 @@
 
 namespace goakt::cluster {
 
-// The Authority of a cluster whose registry is the distributed map. The map works on each side of a
-// split, so the members must agree on the side that continues. The SplitBrainResolver does that,
-// and its Arbiter is either a majority of the members or the database.
+// The Authority of a cluster whose actor registry is the distributed map. During a network
+// partition, the map keeps working on each side, so the members must agree on which side continues.
+// This class leaves that decision to a SplitBrainResolver, which bases it either on a majority of
+// the members or on the database.
 class GOAKT_INTERNAL_API MapAuthority final : public Authority {
  public:
   MapAuthority(std::shared_ptr<CurrentView> view, std::size_t quorum,
@@ -41,7 +42,7 @@ class GOAKT_INTERNAL_API MapAuthority final : public Authority {
   std::vector<MemberId> down_unreachable() override;
 
  private:
-  // What the resolver has last concluded.
+  // The latest decision that the SplitBrainResolver has reported to the MapAuthority.
   struct Verdict {
     std::vector<std::string> split_off;
     bool is_settled;

@@ -19,9 +19,11 @@ class Client;
 
 namespace goakt::cluster {
 
-// Keeps the status of this node, and exchanges it with the other members. All statuses appear in
-// the view, where other code reads them. Two members exchange theirs when they meet and after each
-// change, so a cluster at rest sends nothing. The list of failed members travels with them.
+// Keeps the MemberStatus of this node, and exchanges it with the other members. The statuses of all
+// members are published in the ClusterView, where other code reads them.
+//
+// Two members exchange their statuses when they first meet and after each change, so a cluster in
+// which nothing changes sends nothing. The same messages also carry the list of failed members.
 // Thread-safe.
 class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<MemberStates> {
  public:
@@ -49,7 +51,8 @@ class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<Memb
       remote::Client& client, const std::function<void()>& done = [] {});
 
  private:
-  // The progress of the exchange of statuses with one process of another member.
+  // The progress of the status exchange with one other member. It applies to one process of that
+  // member, which `birthdate` identifies.
   struct Exchange {
     std::int64_t birthdate = 0;
     // The sequence numbers of its status that this node has, and of this node's that it has.

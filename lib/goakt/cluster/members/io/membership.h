@@ -100,11 +100,12 @@ inline constexpr std::size_t kStoreIdLength = 8;
 // invalid_argument.
 [[nodiscard]] GOAKT_INTERNAL_API Status check_node(const NodeMeta& node);
 
-// Runs gossip and the link monitor for this node, and reports the members to its Authority. Other
-// code reads them from the view.
+// Maintains this node's membership in the cluster. It runs the gossip protocol and the LinkMonitor,
+// and reports the members that they find to the node's Authority. Other code reads the members from
+// CurrentView, not from this class.
 //
-// For as long as it runs, it contacts the seeds at which no member is present, and members that
-// have failed (JoinPolicy). Thread-safe.
+// For as long as it runs, it also tries to contact failed members, and seeds at whose address no
+// member is present (see JoinPolicy). Thread-safe.
 class GOAKT_INTERNAL_API Membership {
  public:
   // Starts gossip: other members can join this one, which contacts the seeds. Call join() next.

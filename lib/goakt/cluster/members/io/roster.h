@@ -15,8 +15,9 @@ namespace goakt::cluster {
 
 class MemberStates;
 
-// The members as operators see them: unlike in the view, one that has failed remains until it is
-// dealt with (FailedMembers). Placement, the quorum and routing do not use it. Thread-safe.
+// The list of members that is shown to operators. Unlike a ClusterView, it keeps a failed member
+// until that member returns, is replaced or is dismissed (see FailedMembers). Placement, the quorum
+// and routing do not use this list. Thread-safe.
 class GOAKT_INTERNAL_API Roster {
  public:
   // `view`, `client` and `clock` must outlive it.

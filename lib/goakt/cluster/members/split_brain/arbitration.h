@@ -7,9 +7,10 @@
 
 namespace goakt::cluster {
 
-// The strategy-specific rules of the SplitBrainResolver. This base class implements the strategies
-// that only count members, such as "keep-majority". Its two subclasses let a lease decide a split,
-// and call the holder of that lease the arbiter. All of them run in the resolver's strand.
+// The rules of the SplitBrainResolver that depend on the configured strategy. This base class
+// implements the strategies that only count members, such as "keep-majority". Its two subclasses
+// implement the strategies in which the side of the node that holds a lease wins; that node is
+// called the arbiter. All functions run in the resolver's strand.
 class GOAKT_INTERNAL_API Arbitration {
  public:
   explicit Arbitration(const ResolverNode& node) : node_(node) {}

@@ -9,7 +9,8 @@
 // What the store lease (cluster/lease/store_lease.h) and the membership of a node tell each other.
 namespace goakt::cluster {
 
-// What a node has last read in the store lease. Times are those of its own clock.
+// The contents of the store lease as this node has last read them, in the form that the split-brain
+// resolver needs. All times are by this node's clock.
 struct LeaseFacts {
   std::set<ProcessKey> listed = {};
   // The processes from which the serving cluster has taken the store.
@@ -24,7 +25,8 @@ struct LeaseFacts {
   TimePoint removed_at = TimePoint::min();
 };
 
-// What a node knows about its own cluster. The sets do not contain the node itself.
+// A node's description of its own cluster, from which LeasePolicy decides how to change the store
+// lease. The sets of processes do not contain the node itself.
 struct ClusterReport {
   enum class Role : std::uint8_t {
     // It has lost a split or its session, so it must not keep another cluster from the store.

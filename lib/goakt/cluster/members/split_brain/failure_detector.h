@@ -7,12 +7,14 @@
 
 namespace goakt::cluster {
 
-// Exchanges heartbeats with the other members, and enters what they and gossip show into the
-// VoterTable. It fences no member, and never changes the state of this node. It runs in the strand
-// of the SplitBrainResolver.
+// The part of the SplitBrainResolver that finds out which members are reachable. It exchanges
+// heartbeats with the other members, and records the results and gossip's reports in the
+// VoterTable. It makes no decisions: it neither fences a member nor changes the state of this node.
+// It runs in the resolver's strand.
 class FailureDetector {
  public:
-  // The network operations of the failure detector. Addresses are gossip addresses.
+  // The network operations that the FailureDetector needs. Nodes are addressed by their gossip
+  // addresses.
   struct Transport {
     std::function<void(const std::string& address, std::string bytes)> send_packet;
     // Uses a connection. Calls `on_refused` if the member's machine says that its process has

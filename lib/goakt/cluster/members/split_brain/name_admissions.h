@@ -19,13 +19,16 @@
 
 namespace goakt::cluster {
 
-// Delays the registration of actor names while the distributed map may be incomplete, as after a
-// partition. A registration proceeds when all members have confirmed that they do not use the name.
-// The SplitBrainResolver owns this object, runs it in its strand, and carries its queries in its
-// heartbeats.
+// Delays the registration of actor names while the distributed map may lack entries, for example
+// after a network partition. A registration proceeds once all members have confirmed that they do
+// not use the name.
+//
+// The SplitBrainResolver owns this object and runs it in its strand. The questions to the other
+// members are sent in the resolver's heartbeats.
 class NameAdmissions {
  public:
-  // The arguments of SplitBrainResolver::admit().
+  // A request to register an actor name. The fields are the arguments of
+  // SplitBrainResolver::admit().
   struct Claim {
     std::string name;
     std::uint64_t version = 0;

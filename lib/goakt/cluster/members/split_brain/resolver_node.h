@@ -11,9 +11,9 @@ inline bool has_actors(ResolverState state) {
   return state == ResolverState::active || state == ResolverState::paused;
 }
 
-// The state that the components of the SplitBrainResolver share: that of this node, and its
-// knowledge of the other members as of the input being processed. Only the atomic fields may be
-// read outside the resolver's strand.
+// The state that the components of the SplitBrainResolver share. It consists of the state of this
+// node, and of what this node knows about the other members. Only the atomic fields may be read
+// outside the resolver's strand.
 struct ResolverNode {
   // The distributed map has merged after this multiple of the timeout.
   static constexpr int kMergeTimeouts = 2;

@@ -7,7 +7,8 @@
 
 namespace goakt::cluster {
 
-// Tells the rest of the node what the SplitBrainResolver has concluded, if that has changed.
+// Holds the callbacks that observe the SplitBrainResolver, and calls them when one of the
+// resolver's decisions has changed.
 class ResolverObservers {
  public:
   using OnVerdict = std::function<void(const std::vector<std::string>& inactive, bool is_settled)>;

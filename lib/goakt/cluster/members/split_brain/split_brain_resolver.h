@@ -30,24 +30,30 @@ struct SplitBrainOptions {
   std::uint64_t digest() const;
 };
 
-// Lets at most one side of a split cluster run actors (docs/design/012-membership.md).
+// Ensures that at most one side of a network partition runs actors (docs/design/012-membership.md).
 //
-// A node is active while all members, or a side that wins, respond to its heartbeats. Otherwise it
-// pauses, and continues only when all members respond again. A member that gossip has lost is
-// fenced when a side that wins has not responded to it for longer than the timeout: it has paused
-// then, and stops its actors when it learns of the fence. The fence frees its names. A member
-// that has left, or whose machine refuses connections, needs no fence.
+// Members exchange heartbeats. A node is active while it gets responses from all members, or from a
+// group of members that wins under the configured strategy. Otherwise it pauses its actors, and
+// resumes them only when all members respond again.
 //
-// A firewall can refuse connections too, and both sides continue then. When they meet again, only a
-// side that would have won the split tells the other one to stop. The other side stops by itself.
+// The winning side fences a member that gossip has lost, once that side has sent the member no
+// response for longer than the timeout. By then the member must have paused. Fencing lets other
+// nodes take over the names of its actors, and the member stops those actors when it learns that it
+// was fenced. No fence is needed for a member that has left, or whose machine refuses connections,
+// because its process has ended.
+//
+// A firewall can also refuse connections, in which case both sides wrongly continue. When they meet
+// again, the side that would have won tells the other side to stop. The losing side gives no such
+// order, and also stops by itself.
+//
+// The states of a node are:
 //
 //   joining -> active <-> paused -> down -> active; a fence also leads from active to down
 //
-// The FailureDetector collects evidence in the ResolverNode, and the Arbitration has the rules that
-// depend on the strategy. This class draws the conclusions.
-//
-// It is a state machine on a strand, without threads and timers. It calls the functions that it was
-// given on any thread; they must not block. Thread-safe.
+// The FailureDetector collects the observations, the Arbitration has the rules that depend on the
+// strategy, and this class makes the decisions. It is a state machine on a strand, without threads
+// or timers of its own. It may invoke its callbacks on any thread, and they must not block.
+// Thread-safe.
 class GOAKT_INTERNAL_API SplitBrainResolver {
  public:
   using Done = std::function<void(Status)>;

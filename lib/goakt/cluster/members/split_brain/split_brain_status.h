@@ -12,7 +12,8 @@
 
 namespace goakt::cluster {
 
-// What the split-brain resolver has decided about this node, and knows about the others.
+// The status of the split-brain resolver: the state of this node, and which other members are
+// unreachable or may not run actors.
 struct SplitBrainStatus {
   ResolverState state = ResolverState::joining;
   // The ids of the members that do not respond and may still run actors.
@@ -32,7 +33,8 @@ struct SplitBrainStatus {
   GOAKT_INTERNAL_API std::string describe(const NameOf& name_of) const;
 };
 
-// The actors of a node, which the Authority pauses, stops and resumes.
+// The callbacks through which the Authority controls the actors of its node, in order to pause,
+// stop and resume them.
 struct ControlledActors {
   // Called one at a time, in order.
   std::function<void(const SplitBrainStatus&)> on_state = [](const SplitBrainStatus&) {};

@@ -9,7 +9,8 @@
 
 namespace goakt::cluster {
 
-// One side of a split cluster.
+// Describes one side of a network partition, so that a SplitBrainStrategy can decide whether that
+// side continues.
 struct Side {
   std::size_t members = 0;
   // The number of members on all sides.
@@ -19,8 +20,8 @@ struct Side {
   bool has_lease = false;
 };
 
-// Decides which side of a split cluster continues. Of two sides without a common member, at most
-// one wins.
+// The rule that decides which side of a network partition continues to run actors. Of two sides
+// that have no member in common, at most one wins.
 struct GOAKT_INTERNAL_API SplitBrainStrategy {
   enum class Kind : std::uint8_t {
     // More than half of the members, or half of them with the oldest one.

@@ -81,8 +81,9 @@ struct Voter {
 
 // The members among which the split-brain resolver counts votes. Not thread-safe.
 //
-// Members learn of changes at different times. So a side must win twice, as in Raft's joint
-// consensus: among the members on which all have last agreed, and among the current ones.
+// Members learn of joins and departures at different times. As in Raft's joint consensus, a side of
+// a partition must therefore win in two sets: the last set of members on which all members agreed,
+// and the current set.
 class GOAKT_INTERNAL_API VoterTable {
  public:
   using Filter = std::function<bool(const Voter&)>;

@@ -29,11 +29,12 @@ class Client;
 
 namespace goakt::cluster {
 
-// Connects the runtime to the cluster's registry: claims the names of this node's top-level actors,
-// and gives actors handles to those of other nodes.
+// Connects the actor system to the cluster's actor registry. It registers the names of this node's
+// top-level actors, and provides handles to the actors of other nodes.
 //
-// It is an option of the actor system, so it exists before the node has joined the cluster. Until
-// open() and after close(), claims and lookups fail with cluster_quorum. Thread-safe.
+// It is passed to the actor system as an option, so it exists before the node has joined the
+// cluster. Before open() and after close(), registrations and lookups fail with cluster_quorum.
+// Thread-safe.
 class GOAKT_INTERNAL_API ActorDirectory final : public Directory {
  public:
   ActorDirectory();
@@ -100,8 +101,9 @@ class GOAKT_INTERNAL_API ActorDirectory final : public Directory {
  private:
   class Names;
 
-  // One copy of the pointer to the names. Each shard has its own, so that senders to different
-  // names contend neither for a mutex nor for a reference count.
+  // A copy of the pointer to the directory's shared state (Names), with its own mutex. There are
+  // several copies, so that threads that send to different names contend neither for a mutex nor
+  // for a reference count.
   struct alignas(64) Shard {
     mutable Mutex mutex;
     std::shared_ptr<Names> names GOAKT_GUARDED_BY(mutex);

@@ -27,7 +27,8 @@ namespace goakt::cluster {
 // respond, which is not clear from a timeout alone.
 Error explain_store_error(Error error);
 
-// An actor on any node, or none. Unlike a Pid, a remote one occupies no entry of a HandleTable.
+// A reference to a local or remote actor, which may be empty. Unlike a Pid, it refers to a remote
+// actor without occupying an entry of a HandleTable.
 struct Receiver {
   Pid local = {};
   std::shared_ptr<const RemoteActor> remote = {};
@@ -42,8 +43,9 @@ struct Receiver {
   }
 };
 
-// Finds actors by name: first on this node, then in the registry. Waits for a while if an actor is
-// being started on another node because its own has left. Thread-safe.
+// Finds an actor by its name, first on this node and then in the cluster's registry. If the actor's
+// node has left and the actor is being restarted on another node, the search waits for a limited
+// time. Thread-safe.
 class NameResolver {
  public:
   // Runs on any strand. The resolver must outlive it.

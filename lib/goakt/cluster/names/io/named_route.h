@@ -16,8 +16,9 @@
 
 namespace goakt::cluster {
 
-// The OrderedRoute of a name, connected to the actors of this node and to remoting. An ask that
-// finds no actor at a cached address is sent once more, to the current one.
+// Delivers the messages for one actor name in order. It is the implementation of OrderedRoute that
+// uses the real actors of this node and remoting. If an ask finds no actor at a cached address, it
+// is sent once more, to the actor's current address.
 class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiver> {
  public:
   // Error: invalid_argument if no actor can have that name.

@@ -14,8 +14,9 @@
 
 namespace goakt::cluster {
 
-// The routes of the names to which this node sends messages. A route exists only while it has an
-// order to keep: it is created by a message, and evicted when it is idle. Thread-safe.
+// The table of the NamedRoute objects of this node, with one for each actor name to which the node
+// is sending messages. A route is needed only to keep messages in order, so it is created by the
+// first message and evicted when it is idle. Thread-safe.
 class Routes : public std::enable_shared_from_this<Routes> {
  public:
   explicit Routes(std::shared_ptr<NameResolver> resolver);
@@ -29,8 +30,8 @@ class Routes : public std::enable_shared_from_this<Routes> {
   bool is_in_use(const std::string& name);
 
  private:
-  // An independently locked part of the routes, so that senders to different names rarely contend.
-  // While a shard has routes, a sweep for idle ones is scheduled.
+  // An independently locked part of the table of routes, so that threads that send to different
+  // names rarely contend. While a shard contains routes, a periodic sweep evicts the idle ones.
   struct alignas(64) Shard {
     Mutex mutex;
     std::unordered_map<std::string, std::shared_ptr<NamedRoute>> routes GOAKT_GUARDED_BY(mutex);

@@ -18,7 +18,8 @@ class ActorSystem;
 
 namespace goakt::cluster {
 
-// Connects the Mover of a node to its actors and the network. Thread-safe.
+// Moves running actors of this node to other members. The protocol is implemented by Mover; this
+// class connects it to the actor system and to remoting. Thread-safe.
 class GOAKT_INTERNAL_API ActorMover {
  public:
   // `system` and the executor `bulk` must outlive it. The directory must be open.

@@ -21,7 +21,8 @@ class ActorSystem;
 
 namespace goakt::cluster {
 
-// Runs spawn_actor() on the thread of the caller, with remoting and the runtime. Thread-safe.
+// The Placer that spawns an actor on a suitable member of the local cluster. It runs spawn_actor()
+// on the calling thread, and connects that function to remoting and the actor system. Thread-safe.
 class GOAKT_INTERNAL_API ActorPlacer final : public Placer {
  public:
   // Spawns a top-level actor on this node. Error: actor_already_exists if the name is taken.

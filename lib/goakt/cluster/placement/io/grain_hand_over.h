@@ -22,11 +22,11 @@
 
 namespace goakt::cluster {
 
-// Hands active grains of this node over to other members, for drains, rebalances and a node that
-// has lost its database (docs/design/040-spreading-grains.md).
+// Moves active grains from this node to other members (docs/design/040-spreading-grains.md). This
+// is done for a drain or a rebalance, and when this node has lost its connection to the database.
 //
-// A grain is handed over by an ordinary deactivation. Its messages return to its queue, and
-// GrainPlacer finds their next node. Thread-safe, and no function blocks.
+// A grain is moved by an ordinary deactivation. Its unhandled messages are queued again, and
+// GrainPlacer then finds the node on which they activate it. Thread-safe; no function blocks.
 class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<GrainHandOver> {
  public:
   // Gets the number of grains that were activated on another member.

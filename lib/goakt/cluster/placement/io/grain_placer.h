@@ -14,11 +14,11 @@ namespace goakt::cluster {
 
 class AddressCache;
 
-// Finds grains in the Registry, and places those that are not active as spawn_actor() places an
-// actor (docs/design/024-grains.md).
+// Finds the node of an active grain in the Registry, and chooses a node for a grain that is not
+// active, by the same rules as spawn_actor() (docs/design/024-grains.md).
 //
-// It is a port of the actor system, so it exists before the node has joined the cluster. Until
-// open() and after close(), its calls fail with cluster_quorum. Thread-safe.
+// The actor system is constructed with this object, so it exists before the node has joined the
+// cluster. Before open() and after close(), its calls fail with cluster_quorum. Thread-safe.
 class GOAKT_INTERNAL_API GrainPlacer final : public GrainDirectory {
  public:
   GrainPlacer();

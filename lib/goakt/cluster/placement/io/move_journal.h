@@ -15,12 +15,12 @@ namespace goakt::cluster {
 
 class PlacementService;
 
-// Records in the store which actors an operation has planned for, and which of them have moved, so
-// that another member can report the result if this one fails. The entries are numbered from 0, and
-// expire after a day.
+// A log of the progress of an operation that moves actors, such as a drain. It records in the
+// cluster's Store which actors are to move and which have moved, so that another member can report
+// the result if this one fails. The entries are numbered from 0, and expire after a day.
 //
-// A failure of the store does not fail the operation: the next call writes what is missing. It
-// belongs to one coroutine.
+// A failed write does not fail the operation, because the next call writes whatever is missing.
+// Only one coroutine may use a journal.
 class GOAKT_INTERNAL_API MoveJournal {
  public:
   struct Contents {

@@ -29,8 +29,9 @@ class Registry;
 class SharedRules;
 class Store;
 
-// What the placers, the mover and the relocator of a member work with. In a cluster without a
-// registry, only the first two are set.
+// The cluster components on which a member's placement classes depend, such as ActorPlacer,
+// GrainPlacer, ActorMover and RelocationService. In a cluster without a registry, only `view` and
+// `client` are set.
 struct PlacementDependencies {
   std::shared_ptr<const CurrentView> view;
   std::shared_ptr<remote::Client> client;

@@ -36,15 +36,16 @@ struct PlacementDependencies;
 class SharedRules;
 class Store;
 
-// Connects the planner and the executor to the cluster: collects their inputs, sends their
-// batches, and answers other members that do the same.
+// Connects the planning and execution of actor moves, as in a drain or a rebalance, to the cluster.
+// It collects from the members the data that a plan needs, sends them the planned batches of moves,
+// and answers the same requests from other members.
 //
-// Remoting needs it before the node has joined. Until open() and after close(), there are no
-// members, and calls fail with system_shutting_down. Thread-safe, and the coroutines run on any
-// strand.
+// Remoting needs this object before the node has joined the cluster. Before open() and after
+// close(), it reports no members, and calls fail with system_shutting_down. It is thread-safe, and
+// its coroutines may run on any strand.
 class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandler {
  public:
-  // The cluster components that the service uses. All of them must exist until close().
+  // The cluster components that PlacementService uses. All of them must exist until close().
   struct Cluster {
     const CurrentView& view;
     remote::Client& client;

@@ -35,8 +35,8 @@ struct MoveLimits {
   bool requires_lossless = false;
 };
 
-// The parameters of one execution of moves. They contain everything in which a drain, a rebalance
-// and a manual move differ.
+// The parameters of one job that plans and executes actor moves. Drains, rebalances and manual
+// moves all use the same code, and differ only in these parameters.
 struct MoveJob {
   Wishes wishes;
   // For a Vacate, it lists only the MoveProgress::remaining() actors. After an error, it is called
@@ -77,8 +77,9 @@ class PlanObserver {
   virtual void on_offered(const GrainTransfer&, const std::optional<MemberId>& /*arrival*/) {}
 };
 
-// The result of a GrainTransfer. If some grains have not moved, the transfer's reason says why. If
-// a named grain has arrived on another member than planned, the transfer's target is that member.
+// The result of executing a GrainTransfer. If some grains have not moved, `transfer.reason` says
+// why. If the transfer was for one named grain, and that grain has arrived on another member than
+// planned, `transfer` has the actual member as its target.
 struct TransferOutcome {
   GrainTransfer transfer;
   std::uint64_t moved = 0;

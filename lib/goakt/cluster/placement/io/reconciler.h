@@ -22,15 +22,17 @@ class ActorSystem;
 
 namespace goakt::cluster {
 
-// The control loop for automatic placement. It derives goals (Wishes) from the state of the
-// cluster, without an operator, and has them planned and executed (docs/design/011-one-planner.md):
+// The control loop that moves grains automatically, without an operator
+// (docs/design/011-one-planner.md). It derives goals (Wishes) from the state of the cluster, and
+// has the necessary moves planned and executed. The goals are these:
 //
-//   - Grains that belong to another datacenter leave this node.
-//   - Durable grains and outboxes leave it if it has lost the database and another member has not.
-//   - When the members have changed, and then stayed the same for a while, the coordinator spreads
-//     the grains of the whole cluster.
-//   - After that, it moves busy grains from members that stay saturated to members that have less
-//     work (docs/design/071-balancing-work.md).
+// - Grains that belong to another datacenter leave this node.
+// - Durable grains and outboxes leave this node if it cannot reach the database but another member
+//   can.
+// - When the set of members has changed and then been stable for a while, one coordinating member
+//   spreads the grains of the whole cluster.
+// - After that, the coordinating member moves busy grains from members that stay overloaded to
+//   members that have less work (docs/design/071-balancing-work.md).
 //
 // Thread-safe.
 class Reconciler {
@@ -55,8 +57,8 @@ class Reconciler {
   void close() { strand_->close(); }
 
  private:
-  // The execution in progress for one of the goals. Each goal has its own, so that none waits for
-  // another.
+  // The moves that are in progress for one goal of the Reconciler. Each goal has its own Run, so
+  // that no goal waits for another.
   struct Run {
     std::optional<Wishes> wishes;  // set while it is running
     std::stop_source stop;

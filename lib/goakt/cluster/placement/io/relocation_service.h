@@ -24,7 +24,8 @@ namespace goakt::cluster {
 class Relocator;
 struct RelocatorOptions;
 
-// Runs the Relocator of a node, and publishes what it does. Thread-safe.
+// Runs this node's Relocator, which restarts the actors of lost nodes, and publishes its progress.
+// Thread-safe.
 class GOAKT_INTERNAL_API RelocationService {
  public:
   // `system` must outlive it. `bulk` runs the relocator.

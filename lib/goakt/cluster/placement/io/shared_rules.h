@@ -26,13 +26,13 @@ PlacementRules stored_rules(std::string_view text);
 using RulesBackup =
     std::function<void(std::shared_ptr<const PlacementRules>, Callback<PlacementRules>)>;
 
-// The placement rules in the store of the cluster, and a copy for spawns, which must not wait for
-// the store. Thread-safe.
+// Reads and writes the cluster's PlacementRules, which are one entry in the cluster's Store. It
+// also keeps a local copy, because spawning an actor must not wait for the Store. Thread-safe.
 //
-// The store can replace or lose the entry: the map keeps only the later one when two clusters
-// merge, and etcd can be restored. So each member merges what it reads into its copy, and writes
-// back what the store lacks. It does the same with the backup, so saving and restoring are one
-// step.
+// The Store can lose changes of this entry: when two clusters merge, the distributed map keeps only
+// the later version, and etcd can be restored from a backup. Each member therefore merges what it
+// reads into its copy, and writes back whatever the Store lacks. It merges with the RulesBackup in
+// the same way, so a single operation both saves and restores the rules.
 class GOAKT_INTERNAL_API SharedRules {
  public:
   using Change = std::function<bool(PlacementRules&)>;

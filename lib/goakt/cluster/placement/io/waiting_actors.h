@@ -12,16 +12,17 @@
 
 namespace goakt::cluster {
 
-// An actor that is registered but runs on no node: it waits for its relocation, which a
-// quarantine may prevent.
+// An actor that has a record in the registry but runs on no node. It is waiting to be relocated,
+// which will not happen while it is in quarantine.
 struct WaitingActor {
   ActorRecord record;
   StoreEntry entry;
 };
 
-// Lets operators find and remove actors that are registered but run on no node. No node owns their
-// records, so any member can do that in the store, where the relocator finds the result. All calls
-// block, and fail with cluster_quorum if the store does not respond. Thread-safe.
+// Lets operators find and remove actors that have a record in the registry but run on no node.
+// Since no live node owns these records, any member can remove them directly from the Store, and
+// the Relocator notices that when it next reads the Store. All calls block, and fail with
+// cluster_quorum if the Store does not respond. Thread-safe.
 class GOAKT_INTERNAL_API WaitingActors {
  public:
   explicit WaitingActors(std::shared_ptr<Store> store) : store_(std::move(store)) {}

@@ -18,8 +18,8 @@
 
 namespace goakt::cluster {
 
-// A Store in etcd. Reads are linearizable, also while the network is partitioned. A ttl is a lease
-// of etcd.
+// The implementation of Store that keeps its entries in etcd. Reads are linearizable, even during a
+// network partition. The time to live of an entry is implemented with an etcd lease.
 class GOAKT_INTERNAL_API EtcdStore : public Store {
  public:
   // All keys begin with `prefix`, which separates the clusters that share an etcd. Does not connect

@@ -49,12 +49,13 @@ struct MapStoreOptions {
   GoaktVersion goakt_version = GoaktVersion::v4_4;
 };
 
-// A Store in the distributed map that the members of the cluster have in their memory. The version
-// of an entry is its timestamp.
+// The implementation of Store that keeps its entries in the distributed map, in the memory of the
+// cluster's members. The version of an entry is its timestamp. Watches are not supported.
 //
-// The member that owns a partition decides about its entries, so reads return the latest write and
-// conditional writes are atomic, as long as all members agree about the owners. They do not while
-// the network is partitioned; entries can then be lost, or have two values. It cannot watch.
+// All operations on an entry are executed by the member that owns its partition. Reads therefore
+// return the latest write, and conditional writes are atomic, as long as all members agree on the
+// owners. During a network partition they do not agree, so an entry can be lost or can have a
+// different value on each side.
 class GOAKT_INTERNAL_API MapStore final : public Store {
  public:
   // Sends an encoded request to the own member, as dmap::MapService::call does.

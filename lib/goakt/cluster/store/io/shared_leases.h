@@ -11,9 +11,9 @@
 
 namespace goakt::cluster {
 
-// The leases of etcd for entries that are never renewed. A grant is a request and a write to disk
-// of its own, on the connection that also renews the session, so entries with a similar ttl share
-// one lease. Thread-safe.
+// Provides etcd leases for entries that expire and are never renewed. Entries with a similar time
+// to live share one lease. A lease per entry would be expensive: each one costs a request and a
+// disk write in etcd, and uses the same connection that renews the node's session. Thread-safe.
 class SharedLeases {
  public:
   // The client must complete its calls before this object is destroyed.

@@ -22,7 +22,8 @@ inline constexpr std::chrono::seconds kFailureRetention = std::chrono::hours(7 *
 // The maximum number of failures that one call of Connection::expire_failures removes.
 inline constexpr std::int64_t kMaxExpiredFailures = 1'000;
 
-// One occurrence of a failure. A member that does not apply is empty or 0.
+// Describes one failure of a grain, such as an exception in a handler or a failed attempt of an
+// activity. Fields that do not apply are empty or 0.
 struct GOAKT_INTERNAL_API Failure {
   // What has failed. The numbers are stored.
   enum class Kind : std::uint8_t {
@@ -61,7 +62,8 @@ struct GOAKT_INTERNAL_API Failure {
   std::int64_t digest() const;
 };
 
-// A failure of a grain with its repetitions.
+// A stored failure of a grain, with the number of times that it has occurred and the times of its
+// first and last occurrence.
 struct FailureRow {
   std::string id;          // KIND/NAME
   Failure failure;         // the last occurrence

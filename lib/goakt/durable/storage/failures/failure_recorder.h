@@ -20,9 +20,12 @@
 
 namespace goakt::storage {
 
-// Logs and stores the failures of a node's grains, at a cost that does not depend on how often they
-// fail. It has at most one request in flight, and pauses after each. Meanwhile, repetitions only
-// increase a count. Grains are served in the order in which they have failed. Thread-safe.
+// Logs the failures of this node's grains and stores them in the database, at a cost that does not
+// depend on how often the grains fail.
+//
+// It has at most one database request in flight, and pauses after each one. If the same failure
+// recurs in the meantime, only its count increases. Waiting failures are written in the order in
+// which their grains failed. Thread-safe.
 class GOAKT_INTERNAL_API FailureRecorder {
  public:
   static constexpr auto kPause = std::chrono::milliseconds(250);
@@ -31,7 +34,7 @@ class GOAKT_INTERNAL_API FailureRecorder {
   static constexpr std::size_t kMaxWaiting = 4'096;
   static constexpr std::size_t kMaxWaitingOfGrain = 16;
 
-  // What the recorder needs from the Client.
+  // The services that a FailureRecorder needs from the storage::Client that owns it.
   struct Host {
     Logger logger;
     Executor timers;

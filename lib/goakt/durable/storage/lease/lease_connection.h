@@ -16,9 +16,11 @@ namespace goakt::storage {
 // The row of a process that the record does not list is removed after this much silence.
 inline constexpr auto kLeaseRowRetention = std::chrono::seconds(60);
 
-// A compare-and-set of the record. It is applied only if all its conditions hold.
+// A compare-and-set operation on the record of the store lease (LeaseRecord). It is applied only if
+// all of its conditions hold.
 struct LeaseChange {
-  // The number of renewals that a process is expected to have. It is 0 if the process has no row.
+  // A condition of a LeaseChange: the given process must have renewed its lease exactly `renewals`
+  // times. The count is 0 for a process that has no row in the table of nodes.
   struct Counter {
     std::uint64_t process = 0;
     std::int64_t renewals = 0;
@@ -31,8 +33,9 @@ struct LeaseChange {
   std::vector<Counter> unrenewed = {};
 };
 
-// Restricts a lease request to reading some rows of the table of nodes and removing none. The
-// restriction is ignored unless the store is still as described here.
+// An option that makes a LeaseRequest cheaper: the request reads only the rows of the given
+// processes from the table of nodes, and removes no rows. The option is ignored unless the epoch,
+// the server and the number of rows in the database still match the values given here.
 struct LeaseSample {
   Epoch epoch = {};
   std::uint64_t server = 0;                   // see LeaseView
@@ -40,8 +43,9 @@ struct LeaseSample {
   std::vector<std::uint64_t> processes = {};  // whose rows are read; others than the sender
 };
 
-// The request that each process sends to the store lease once a second. It writes the row of the
-// process, and can renew the lease or change its record.
+// The request that each node sends to the database once a second to maintain the store lease. It
+// writes the node's row in the table of nodes. It can also renew the node's lease, and change the
+// LeaseRecord.
 struct LeaseRequest {
   LeaseNode node = {};  // is inserted or replaced
   bool renews = false;  // increments the counter of the row
@@ -51,7 +55,8 @@ struct LeaseRequest {
   std::optional<LeaseSample> sample = {};  // only if the request neither changes nor leaves
 };
 
-// The lease after a request, which is committed.
+// The response to a LeaseRequest: the state of the store lease after that request has been
+// committed.
 struct LeaseView {
   LeaseRecord record = {};          // has the epoch of the change if that was applied
   std::vector<LeaseRow> rows = {};  // in the order of their processes
@@ -63,8 +68,9 @@ struct LeaseView {
   bool is_sample = false;
 };
 
-// A connection for the store lease. It shares no session with other requests, so it works when
-// those are congested. Use it from one thread at a time.
+// A database connection that is used only for the store lease. It shares no database session with
+// other requests, so the lease can be renewed even when those are congested. Use it from one thread
+// at a time.
 class LeaseConnection {
  public:
   LeaseConnection() = default;

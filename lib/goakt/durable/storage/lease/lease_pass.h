@@ -9,9 +9,10 @@
 
 namespace goakt::storage {
 
-// The fencing credentials that a member of a cluster presents with each database request. The store
-// refuses a ticket that its lease record does not list. It also refuses an epoch above its own,
-// which shows that the database has been rewound.
+// The fencing credentials that a member of a cluster sends with each database request. The database
+// refuses the request if the record of the store lease does not list the member's `ticket`. It also
+// refuses the request if `epoch` is higher than the epoch of that record, because the database must
+// then have been rewound to an earlier state.
 struct LeasePass {
   Ticket ticket = 0;
   std::int64_t epoch = 0;  // the highest number that the node has seen
@@ -29,7 +30,8 @@ struct LeasePass {
   LeasePass as_of(TimePoint now) const { return now < expires ? *this : LeasePass{.epoch = epoch}; }
 };
 
-// Hands the current pass of a node to its connections; see Engine::for_member. Thread-safe.
+// A thread-safe holder of a node's current LeasePass, from which all of the node's database
+// connections read it (see Engine::for_member).
 class SharedLeasePass : public Guarded<LeasePass> {
  public:
   SharedLeasePass() : Guarded(LeasePass()) {}

@@ -15,7 +15,8 @@ namespace goakt::storage {
 // A random number that admits the requests of a process for as long as the record lists it.
 using Ticket = std::uint64_t;
 
-// The version of the lease record. A new store has the default value.
+// The version of the record of the store lease (LeaseRecord). In a new store, it has the default
+// value.
 struct Epoch {
   std::int64_t number = 0;  // increases with each change
   std::uint64_t token = 0;  // random, because a restore can make a number occur again
@@ -23,7 +24,8 @@ struct Epoch {
   bool operator==(const Epoch&) const = default;
 };
 
-// A process that may use the store.
+// An entry of a LeaseRecord: a process that may use the store, and the ticket that it must send
+// with its requests.
 struct LeaseMember {
   std::uint64_t process = 0;
   Ticket ticket = 0;
@@ -61,7 +63,8 @@ struct LeaseRecord {
   }
 };
 
-// What a process says about itself in the table of nodes, whether or not the record lists it.
+// The description of itself that a process writes into the database's table of nodes. A process has
+// a row in that table even if the store lease does not permit it to use the store.
 struct LeaseNode {
   std::uint64_t process = 0;
   std::string name = {};
@@ -72,7 +75,8 @@ struct LeaseNode {
   bool operator==(const LeaseNode&) const = default;
 };
 
-// A row of the table of nodes.
+// A row of the table of nodes, in which each process that contacts the store lease describes itself
+// and counts its renewals.
 struct LeaseRow {
   LeaseNode node = {};
   std::int64_t renewals = 0;

@@ -17,9 +17,12 @@
 
 namespace goakt::storage {
 
-// Migrates a store on a thread of its own, and reports the progress. A migration can thus take as
-// long as it needs, while each request keeps to its timeout and the node can stop at any time.
-// Declare it after the members that a migration uses. Thread-safe.
+// Runs the schema migration of a store on a dedicated thread, and reports its progress. The
+// migration can thus take as long as it needs, while database requests still keep to their timeouts
+// and the node can stop at any time.
+//
+// The destructor interrupts the migration. A class that has a Migrator as a data member must
+// therefore declare it after the data members that the migration uses. Thread-safe.
 class Migrator {
  public:
   // One transaction that migrates the store, unless another node has done so.

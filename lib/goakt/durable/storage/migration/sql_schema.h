@@ -17,13 +17,15 @@ inline constexpr std::int64_t kSchemaVersion = 7;
 // may raise it.
 inline constexpr std::int64_t kOldestSchemaVersion = 6;
 
-// A statement that follows a line such as "-- name: fence(id, token)" in an SQL file.
+// An SQL statement from an embedded SQL file, with the names of its parameters. In the file, each
+// statement is introduced by a comment such as "-- name: fence(id, token)".
 struct NamedStatement {
   std::vector<std::string> parameters;
   std::string_view sql;
 };
 
-// The SQL that a release has for one engine. Tests make up that of a later release.
+// The embedded SQL files of one database backend, and the schema versions that they support. Tests
+// construct their own SqlSchema to imitate a later release.
 struct SqlSchema {
   EmbeddedFiles files;  // of the engine's folder sql/
   std::int64_t version = kSchemaVersion;

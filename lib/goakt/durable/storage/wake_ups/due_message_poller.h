@@ -25,23 +25,25 @@
 
 namespace goakt::storage {
 
-// What a DueMessagePoller has observed.
+// The metrics of a DueMessagePoller.
 struct PollerMetrics {
   std::uint64_t polled = 0;             // the wake-ups that polls have taken since the start
   std::set<std::string> missing_kinds;  // Messages wait for them, and no member can run them.
 };
 
-// Polls the database for due messages and wakes their receivers, at the rate at which the node can
-// activate them (docs/design/038-wake-ups.md).
+// Polls the database for grains that have due messages or reminders, and wakes those grains, no
+// faster than this node can activate them (docs/design/038-wake-ups.md). A "wake-up" is a
+// notification that makes a grain fetch its due messages, and activates the grain if necessary.
 //
-// Wake-ups have two sources. Each has its own limit on wake-ups in flight (WakeWindow), so that
-// neither starves the other:
+// Wake-ups have two sources. Each source has its own limit on wake-ups in flight (a WakeWindow), so
+// that neither starves the other:
 //
-//   polled   They are taken from the database when their window has room. All others stay
-//            there, for this node or another one.
-//   direct   They spare the receivers of a commit the wait for a poll, and repeat what has failed.
+//   polled   A poll claims only as many due grains as the limit allows. The others stay in the
+//            database, for a later poll of this node or another one.
+//   direct   When a grain commits durable messages, their receivers are woken without waiting for
+//            a poll. Retries of failed wake-ups also count as direct.
 //
-// Thread-safe. Its state belongs to the tasks of Host::workers.
+// Thread-safe. Its state is accessed only by tasks that run on Host::workers.
 class GOAKT_INTERNAL_API DueMessagePoller {
  public:
   static constexpr auto kPollInterval = std::chrono::milliseconds(250);
@@ -50,7 +52,7 @@ class GOAKT_INTERNAL_API DueMessagePoller {
   // Of direct wake-ups. A poll makes up for those that are dropped.
   static constexpr std::size_t kMaxQueued = 16'384;
 
-  // What the poller needs from its actor system.
+  // The services that a DueMessagePoller needs from its actor system.
   struct Host {
     const Clock& clock;
     Logger logger;
@@ -96,14 +98,15 @@ class GOAKT_INTERNAL_API DueMessagePoller {
   PollerMetrics metrics() const;
 
  private:
-  // A direct wake-up that waits for room.
+  // A grain that is to be woken without a poll, but must wait because the limit on wake-ups in
+  // flight has been reached.
   struct Queued {
     std::string id;
     unsigned failures = 0;
     bool is_repeated = false;  // see DueActor
   };
 
-  // A wake-up that has no result yet. An actor has at most one.
+  // An attempt to wake a grain that is still in flight. There is at most one per grain.
   struct Open {
     WakeWindow* window;
     TimePoint began;

@@ -18,8 +18,9 @@ namespace goakt::storage {
 // Returns the kind under which the wake-up of an actor is stored. It is in lower case.
 GOAKT_INTERNAL_API std::string wake_up_kind(std::string_view id);
 
-// The row that schedules the wake-up of an actor with waiting messages. A poll returns the actor
-// once that time has come.
+// A row of the table of wake-ups. It says when a durable grain with stored messages or reminders
+// must next be woken. Nodes periodically query this table (see Poll), and activate the grains whose
+// time has come.
 struct StoredWakeUp {
   WallTime at{};             // from when a poll returns the actor
   bool is_reminder = false;  // A reminder becomes due at that time.
@@ -47,8 +48,9 @@ struct Outlook {
 GOAKT_INTERNAL_API std::optional<StoredWakeUp> next_wake_up(const Outlook& outlook,
                                                             const StoredWakeUp& for_due);
 
-// Selects the actors that a poll wakes, within one transaction. An engine derives from it to
-// provide access to its table of wake-ups.
+// The backend-independent algorithm that answers a Poll: it selects the durable grains to wake
+// because they have due messages. A database backend derives from this class to provide access to
+// its table of wake-ups, and uses one object for one transaction.
 class GOAKT_INTERNAL_API DueWakeUps {
  public:
   enum class Order : std::uint8_t { newest_reminders, oldest };

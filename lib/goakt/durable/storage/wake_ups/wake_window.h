@@ -10,12 +10,13 @@
 
 namespace goakt::storage {
 
-// An adaptive limit on the wake-ups in flight: the number that have succeeded within the last
-// `horizon`, plus a few. Not thread-safe.
+// An adaptive limit on how many grains may be in the process of being woken for due messages. The
+// limit is the number of wake-ups that have succeeded within a recent period, `horizon`, plus a
+// small constant. Not thread-safe.
 //
-// By Little's law, a wake-up then takes about one horizon, however fast the node is. An activation
-// for a caller passes through the same queues (the workers, the registry and the database), so
-// background work delays it by no more than that.
+// By Little's law, a wake-up then takes about one `horizon`, however fast or slow the node is. A
+// grain that is activated by a caller's message waits in the same queues (for the workers, the
+// registry and the database), so wake-ups delay it by no more than that period.
 class WakeWindow {
  public:
   // The share of background work that no load takes away.

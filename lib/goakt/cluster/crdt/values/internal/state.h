@@ -16,7 +16,8 @@
 // bound, and returns true if that differs from the object.
 namespace goakt::crdt::internal {
 
-// Maps each writer to a number that only increases, as in a version vector. Zeros are not stored.
+// A map from the id of a writer (a replica that changes a CRDT) to a number that only increases, as
+// in a version vector. Zeros are not stored.
 class Tally {
  public:
   using Slots = std::map<std::string, std::uint64_t, std::less<>>;
@@ -34,7 +35,8 @@ class Tally {
   std::size_t slot_bytes_ = 0;
 };
 
-// The state of both counter types: the increments and the decrements of each writer.
+// The state of a GrowOnlyCounter or a Counter: the sums of the increments and of the decrements
+// that each writer has made.
 struct Counts {
   Tally up;
   Tally down;
@@ -71,15 +73,18 @@ struct LastWrite {
   bool operator==(const LastWrite&) const = default;
 };
 
-// The state of a set, a map or a multi-value register, with observed-remove semantics.
+// The state of a replicated set, map or multi-value register, with observed-remove semantics: a
+// removal affects only the writes that the removing replica has seen.
 //
-// Each write has a dot: its writer and a number that the writer uses once. An entry holds the dots
-// of the writes that nothing has replaced or removed. The clock covers all dots that this copy has
-// seen, so a dot that is covered but missing was removed.
+// Each write is identified by a "dot", which is the id of its writer and a sequence number of that
+// writer. Each entry holds the dots of its writes that have not been replaced or removed. A version
+// vector (the "clock") covers all dots that this replica has seen. If the clock covers a dot that
+// no entry holds, that write has been removed.
 //
-// In a map, each dot has the value that its write left, and readers see their merge. With one value
-// for each key, as in GoAkt, the result of a removal would depend on the order of merges. A
-// multi-value register has one entry, under the empty element, whose values are registers.
+// In a map, each dot carries the value that its write produced, and readers see the merge of these
+// values. GoAkt keeps only one value per key, which would make the result of a removal depend on
+// the order of merges. A multi-value register is stored as a map with a single entry, whose key is
+// the empty Element and whose values are registers.
 class Dotted {
  public:
   struct Dot {

@@ -19,10 +19,12 @@
 
 namespace goakt::dmap {
 
-// A connection to another member. Sends requests without waiting for the replies to earlier ones,
-// which arrive in the order of the requests. After a timeout it takes no further calls, because
-// they would wait behind the late reply, and closes when the remaining calls have ended. Call on
-// the loop's thread only.
+// A pipelined connection to another member of the distributed map. It sends requests without
+// waiting for earlier replies, and the replies arrive in the order of the requests.
+//
+// Once a request has timed out, the connection accepts no new requests, because they would have to
+// wait behind the late reply. It closes when the outstanding requests have ended. Use it only on
+// the thread of its event loop.
 class ClientConnection final : public net::LinkConnection,
                                public std::enable_shared_from_this<ClientConnection> {
  public:

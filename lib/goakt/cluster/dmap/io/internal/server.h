@@ -15,14 +15,15 @@
 
 namespace goakt::dmap {
 
-// Accepts connections of other members and clients, and passes their requests to the member.
+// The TCP server of the distributed map. It accepts connections from other members and from
+// clients, and passes their requests to the local Member.
 //
-// Clients that never finish their requests cannot keep others out: if the limit of connections is
-// reached, a new one replaces the one that has been silent longest, and if incomplete requests need
-// too much memory, the connection with the largest one is closed.
+// Two rules prevent clients that never finish their requests from locking others out. At the
+// connection limit, a new connection replaces the one that has been silent longest. If incomplete
+// requests take too much memory, the connection with the largest one is closed.
 //
-// Call on the loop's thread only, except for open(). The loop must stop before the server or the
-// member is destroyed.
+// Except for open(), use it only on the thread of its event loop. The loop must stop before the
+// Server or the Member is destroyed.
 class Server {
  public:
   Server(const net::Loop& loop, std::size_t max_connections)

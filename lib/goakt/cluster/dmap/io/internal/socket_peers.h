@@ -15,7 +15,8 @@
 
 namespace goakt::dmap {
 
-// The links to other members, one for each group of requests. Call on the loop's thread only.
+// Implements Peers, the connections to the other members of the distributed map, with real sockets.
+// Use it only on the thread of its event loop.
 class SocketPeers final : public Peers {
  public:
   // `tls` is null for unencrypted connections. Stop the loop before this object is destroyed.

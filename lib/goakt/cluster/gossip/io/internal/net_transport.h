@@ -24,8 +24,9 @@ struct MemberlistServiceOptions;
 // The sockets of one Memberlist: UDP for packets and TCP for streams, both on the same port. In
 // clusters with TLS, packets use TCP connections as well (tcp_frame.h).
 //
-// It executes the outputs that concern the network, and passes what it receives to the Memberlist.
-// Call on the loop's thread only. The loop must stop before the object is destroyed.
+// The Memberlist does no I/O itself. This class performs the network operations that the Memberlist
+// requests, and passes received data to it. Use it only on the thread of its event loop. The loop
+// must stop before this object is destroyed.
 class NetTransport {
  public:
   // `on_input` is called after each input to the Memberlist, which may have new outputs then.

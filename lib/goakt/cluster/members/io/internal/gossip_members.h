@@ -19,7 +19,7 @@ class ResolverLink;
 // the IPv4 address that members advertise.
 std::string address_text(const gossip::Endpoint& address);
 
-// An entry of gossip whose metadata is decoded.
+// A member as the gossip protocol reports it, with its metadata decoded.
 struct GossipEntry {
   explicit GossipEntry(const gossip::MemberInfo& info);
 
@@ -30,8 +30,9 @@ struct GossipEntry {
   Member member;
 };
 
-// Turns what gossip reports into members, for the resolver, the map and the authority, and into
-// membership events. Only the gossip thread may use it.
+// Converts the member information of the gossip protocol into the member lists that the split-brain
+// resolver, the distributed map and the Authority need, and into membership events. Only the gossip
+// thread may use it.
 class GossipMembers {
  public:
   struct Change {

@@ -11,7 +11,8 @@
 
 namespace goakt::cluster {
 
-// Runs a link monitor on gossip. The service must outlive it.
+// Runs a LinkMonitor, and carries its messages over the gossip protocol. The MemberlistService that
+// is passed to the constructor must outlive this object.
 class LinkService final : private LinkMonitor::Transport {
  public:
   // `control` runs the monitor and `on_status`. It must have stopped before stop().

@@ -12,7 +12,8 @@
 
 namespace goakt::cluster {
 
-// Runs a split-brain resolver on gossip. Thread-safe.
+// Connects a SplitBrainResolver to the network: it exchanges the resolver's heartbeats with other
+// members over the gossip protocol. Thread-safe.
 class ResolverLink {
  public:
   ResolverLink(std::shared_ptr<SplitBrainResolver> resolver, MemberProcess self, bool has_tls);

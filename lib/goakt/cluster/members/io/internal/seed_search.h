@@ -14,9 +14,12 @@
 
 namespace goakt::cluster {
 
-// Contacts seeds and failed members on a thread of its own, when JoinPolicy says so, and reports
-// the end of the FirstSearch. Thread-safe. It holds no lock while it calls its owner, so the owner
-// may call it with its own lock held.
+// Tries to join seeds and to reconnect to failed members, on a dedicated thread and at the times
+// that JoinPolicy chooses. It also reports when a starting node has searched long enough (see
+// FirstSearch).
+//
+// It is thread-safe. It holds no lock while it invokes its callbacks, so its owner may call it
+// while holding the owner's lock.
 class SeedSearch {
  public:
   // The current state of the membership, as far as it concerns the search for seeds.

@@ -11,8 +11,9 @@
 
 namespace goakt::storage::postgres {
 
-// Turns the requests of a node into calls of the functions in sql/functions. In each statement, $1
-// is the caller.
+// The PostgreSQL implementation of Connection. It translates each request into calls of the stored
+// functions in sql/functions. In each statement, the parameter $1 identifies the calling actor
+// system (see Caller).
 class ServerConnection final : public Connection {
  public:
   ServerConnection(std::shared_ptr<Store> store, std::shared_ptr<SessionPool> sessions,

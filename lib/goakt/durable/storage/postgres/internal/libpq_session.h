@@ -27,7 +27,7 @@ namespace goakt::storage::postgres {
 // it waits for the standby becomes visible, and reports success.
 enum class Access : std::uint8_t { read, write };
 
-// One of several statements that share a round trip.
+// An SQL statement with its parameters. A Session sends several of them in one round trip.
 struct Statement {
   Access access;
   std::string sql;
@@ -43,8 +43,10 @@ Result<std::vector<Target>> find_targets(const std::string& url, TimePoint deadl
 // libpq checks the certificate and searches the password file. Error: state_unavailable.
 Result<std::vector<Target>> resolve_target(const Target& host, TimePoint deadline);
 
-// One connection of libpq, on which nothing waits beyond a deadline. Unless it is known to have
-// a server process of its own, it keeps no state there, so a pooler may change that at any time.
+// A wrapper around one libpq connection, in which every wait has a deadline.
+//
+// A connection pooler may switch the server process behind the connection at any time. The Session
+// therefore keeps no state in the server, unless it knows that it has a dedicated server process.
 class Session {
  public:
   // `while_silent`, if set, replaces `limit` until the server has sent something. Error:

@@ -10,8 +10,9 @@
 
 namespace goakt::storage::postgres {
 
-// Calls exchange_lease() of sql/functions/lease.sql on a session of its own. That has a pool, so
-// that exchanges which have timed out do not pile up in the server.
+// The PostgreSQL implementation of LeaseConnection. It calls the stored function exchange_lease()
+// of sql/functions/lease.sql on a dedicated session. The session comes from a SessionPool of size
+// one, so that calls which have timed out do not pile up in the server.
 class ServerLease final : public LeaseConnection {
  public:
   ServerLease(std::shared_ptr<Store> store, Caller caller, Duration timeout)

@@ -15,13 +15,14 @@
 
 namespace goakt::storage::postgres {
 
-// Limits the sessions that a group of connections occupies in the server. Thread-safe.
+// Limits the number of PostgreSQL sessions that a group of Connection objects occupies in the
+// server. Thread-safe.
 //
-// PostgreSQL does not notice that a client has left while it runs a statement, so a session whose
-// statement has timed out still counts against the limit. It stops counting when its response
-// arrives, or when an inspection shows that the current primary is not running the statement, as
-// after a lost connection or a failover. If no session is free for the inspection, an additional
-// one is opened for it.
+// While PostgreSQL runs a statement, it does not notice that the client has disconnected. A session
+// whose statement has timed out therefore still counts against the limit. It stops counting when
+// its response arrives, or when the pool finds by a query that the current primary server is not
+// running the statement, as after a lost connection or a failover. If no session is free for that
+// query, the pool opens an additional one.
 class SessionPool {
  public:
   SessionPool(std::shared_ptr<Store> store, std::size_t capacity)

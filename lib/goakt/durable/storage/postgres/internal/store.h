@@ -36,8 +36,9 @@ struct Caller {
   }
 };
 
-// Finds the server that has the store and accepts writes. The first store that it finds or creates
-// is the only one that it uses. Thread-safe.
+// Opens sessions to the PostgreSQL store. Among the hosts in the database URL, it looks for the
+// server that has the store's tables and accepts writes. It remembers the id of the first store
+// that it finds or creates, and refuses any other store afterwards. Thread-safe.
 class Store {
  public:
   // What a session is opened for. Either creates the store if there is none.

@@ -45,7 +45,8 @@ Parameter uuid(Uuid value);
 // Rounds up.
 Parameter in_milliseconds(Duration duration);
 
-// Builds an array of one dimension. All elements must have its type.
+// Builds a one-dimensional PostgreSQL array for use as a statement parameter. All elements must
+// have the type that was passed to the constructor.
 class Array {
  public:
   explicit Array(Type element);
@@ -64,7 +65,8 @@ class Array {
   std::string bytes_;
 };
 
-// Builds a value of a composite type, with the fields in the order of its declaration.
+// Builds a value of a PostgreSQL composite type for use as a statement parameter. The fields must
+// be added in the order in which the type declares them.
 class Record {
  public:
   Record& add(const Parameter& field) { return add_bytes(field.type, field.bytes); }

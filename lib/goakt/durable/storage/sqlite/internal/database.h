@@ -25,7 +25,7 @@ namespace goakt::storage::sqlite {
 // Returns the files of the folder sql/.
 EmbeddedFiles sql_files();
 
-// A parameter that is stored as a BLOB.
+// A wrapper that makes a statement parameter bind as an SQLite BLOB instead of as text.
 struct Blob {
   std::string_view bytes;
 };
@@ -36,15 +36,17 @@ inline std::int64_t row_limit(std::size_t limit) {
       std::min<std::size_t>(limit, std::numeric_limits<std::int64_t>::max()));
 }
 
-// One connection of the SQLite library. After a statement has failed, the following ones do nothing
-// and return no rows, so a transaction needs only one check, at its end.
+// A wrapper around one SQLite connection. Errors are sticky: after a statement has failed, later
+// statements do nothing and return no rows, so a transaction needs only one check, at its end.
 //
-// A statement is named as "FILE.NAME" of sql/statements, and takes its parameters in the order that
-// is declared there. A command without parameters, such as "COMMIT", stands for itself. Either must
-// be a literal, because its address identifies the prepared statement.
+// Statements are passed by name. "FILE.NAME" refers to a statement in the folder sql/statements,
+// and takes its parameters in the order that is declared there. A command without parameters, such
+// as "COMMIT", is passed as it is. In both cases the argument must be a string literal, because its
+// address is the key of the cache of prepared statements.
 class Database {
  public:
-  // The result of a query. Its parameters must outlive it.
+  // A cursor over the rows that an SQLite query returns. The parameters of the query must outlive
+  // it.
   class Rows {
    public:
     Rows(Database& database, sqlite3_stmt* statement)

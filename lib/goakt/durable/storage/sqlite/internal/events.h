@@ -8,7 +8,9 @@
 
 namespace goakt::storage::sqlite {
 
-// The tables `events` and `horizons` within one transaction. Times are as they are stored.
+// Reads and writes the events of durable grains within one SQLite transaction. It uses the table
+// `events`, and the table `horizons`, which records up to where events have expired. Times are in
+// nanoseconds since 1970, as they are stored.
 class Events {
  public:
   explicit Events(Database& db) : db_(db) {}

@@ -15,7 +15,9 @@
 
 namespace goakt::storage::sqlite {
 
-// The tables `messages` and `wake_ups` during one transaction, which has one time of day.
+// Reads and writes durable messages and reminders within one SQLite transaction. It uses the table
+// `messages`, and the table `wake_ups`, which says when each grain must next be woken. The clock is
+// read once, so all operations of the transaction see the same time.
 class Messages final : public DueWakeUps {
  public:
   explicit Messages(Database& db) : db_(db), now_(SystemClock::instance().wall()) {}

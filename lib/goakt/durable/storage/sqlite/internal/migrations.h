@@ -13,7 +13,8 @@
 // The tables of a store, their migrations, and the row that says whose store it is.
 namespace goakt::storage::sqlite {
 
-// The row of the table `meta`.
+// The single row of the SQLite table `meta`, which holds the id and the schema version of the
+// store.
 struct Meta {
   Uuid store;
   std::int64_t schema_version = 0;

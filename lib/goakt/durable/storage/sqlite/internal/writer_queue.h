@@ -7,11 +7,13 @@
 
 namespace goakt::storage::sqlite {
 
-// Lets the connections of one process write in the order of their arrival. SQLite has no queue: a
-// writer that finds the file locked sleeps and tries again. Thread-safe.
+// A FIFO queue that lets the SQLite connections of one process write in the order of their arrival.
+// SQLite itself is not fair: a writer that finds the file locked sleeps and tries again.
+// Thread-safe.
 class WriterQueue {
  public:
-  // A place in the queue, which is given up at destruction.
+  // One connection's place in the WriterQueue. The constructor joins the queue, and the destructor
+  // leaves it.
   class Place {
    public:
     explicit Place(WriterQueue& queue) : queue_(queue) {
