@@ -41,7 +41,7 @@ MERGING = {
     "ls": "--columns NAME,NODE", "tree": "--jq [..|.node?|strings]|unique", "top": "--once --interval 100ms --jq [.items[].node]|unique",
     "events": "--jq [.items[].node]|unique", "logs": "--limit 10000 --jq [.items[].node]|unique", "health": "", "version": "",
     "data list": "", "schedule list": "", "deadletter list": "", "deadletter stats": "--jq .nodes", "topic list": "", "op list": "",
-    "config reload": "", "debug bundle": "--no-logs --quiet --jq .nodes", "cluster partitions": "--jq [.items[].owner]|unique"}
+    "config reload": "", "debug bundle": "--no-logs -f bundle.tar.zst --yes --quiet --jq .nodes", "cluster partitions": "--jq [.items[].owner]|unique"}
 
 
 def check_shown(cluster, first):
