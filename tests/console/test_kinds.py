@@ -61,7 +61,7 @@ def test_a_viewer_opens_kinds_on_a_standalone_node(folder, page, port, flags):
         shows_cell(page, f"{MEMBERS}//tbody/tr", "Active", "1")
         page.shows("None", "//section[@aria-label='Failed durable messages']")
         page.shows("has failed", FAILURES)
-        page.shows("needs a cluster", RULES)
+        page.shows("not a member of a cluster", RULES)
         assert not page.has("//main//*[@role='alert']")
 
         for name, word in (('<img src="x" onerror="alert(1)">', """'<img src="x" onerror="alert(1)">'"""), ("..", ".."),

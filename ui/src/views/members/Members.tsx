@@ -36,8 +36,15 @@ const columns = (members: Member[]): Column<Member>[] => [
   { title: "Grains", kind: "number", cell: (member) => count(member.grains) },
   ...WORK_COLUMNS,
   ...appVersionColumns(members),
-  { title: "goaktd", cell: (member) => member.version ?? UNKNOWN },
-  { title: "Uptime", cell: (member) => duration(member.uptimeSeconds) },
+  {
+    title: "goaktd",
+    cell: ({ version, uptimeSeconds }) => (
+      <div>
+        {version ?? UNKNOWN}
+        {uptimeSeconds !== undefined && <small>up {duration(uptimeSeconds)}</small>}
+      </div>
+    ),
+  },
   {
     title: "Actions",
     kind: "buttons",

@@ -30,13 +30,13 @@ function Totals({ members }: { members?: Member[] }) {
       </Stat>
       <AppVersionStat members={members} />
       <Stat title="Actors" value={sum(members, (member) => member.actors)}>
-        without system actors
+        running now
       </Stat>
       <Stat title="Grains" value={sum(members, (member) => member.grains)}>
         active now
       </Stat>
       <Stat title="Messages" value={sum(members, (member) => member.mailbox)}>
-        waiting in mailboxes
+        in mailboxes
       </Stat>
       <Stat title="Dead letters" value={sum(letters.data?.items, (stats) => stats.total)}>
         since the start
