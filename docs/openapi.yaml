@@ -885,6 +885,7 @@ components:
         actorKind: {type: string}
         crashedAt: {type: string, format: date-time, description: the time of the last crash}
         crashedOn: {type: string, description: the remoting address of the node whose log has the stack}
+        crashedOnName: {type: string, description: "the name of that node, or its address if no member is known to have it"}
         cause: {type: string, examples: [SIGSEGV while handling shop.AddItem]}
     QuarantinedActorList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/QuarantinedActor"}}}}
     DiscoveryProvider:
@@ -1390,7 +1391,8 @@ components:
         httpBody: {type: string, description: the beginning of the response; for operators and admins only}
         requestId: {type: string}
         traceId: {type: string}
-        node: {type: string}
+        node: {type: string, description: the remoting address of the node on which it has occurred}
+        nodeName: {type: string, description: "the name of that node, or its address if no member is known to have it"}
     TimelineEntry:
       type: object
       required: [kind, id, status, time, subject]
@@ -1464,5 +1466,5 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}
         failuresTruncated: {type: integer, minimum: 0}
         problem: {$ref: "#/components/schemas/ShortProblem"}
-        result: {type: object, description: "If a drain, leave, move, rebalance or evacuation has lost something, `losses` is an array of Loss. The result of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, or a rebalance has found them uneven, `grains` is the number of those that have left their node; the rebalance also has `grainMoves`, each with kind, from, to, planned, moved and reason, and by work with the name of the grain. If a drain has waited for tells, `waitingTells` is the number of those that still depend on the node. A drain or leave of a node has up to 1,000 `schedules` that end with it, each with ref, target and reason; `schedulesTruncated` counts the others. The `detail` of its plan has the same two members. A dc.evacuate has `actors`, `remaining` and `grains` as a drain does, `successor`, and `store` once the successor serves it. A dc.promote has `store`, `formerOwner` and, if the datacenter was drained, `activated`. Both have `warnings`, as the `detail` of their plans does"}
+        result: {type: object, description: "If a drain, leave, move, rebalance or evacuation has lost something, `losses` is an array of Loss. The result of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, or a rebalance has moved grains or found them uneven, `grains` is the number of those that have left their node; the rebalance also has `grainMoves`, each with kind, from, to, planned, moved and reason, and by work with the name of the grain. If a drain has waited for tells, `waitingTells` is the number of those that still depend on the node. A drain or leave of a node has up to 1,000 `schedules` that end with it, each with ref, target and reason; `schedulesTruncated` counts the others. The `detail` of its plan has the same two members. A dc.evacuate has `actors`, `remaining` and `grains` as a drain does, `successor`, and `store` once the successor serves it. A dc.promote has `store`, `formerOwner` and, if the datacenter was drained, `activated`. Both have `warnings`, as the `detail` of their plans does"}
     OperationList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Operation"}}}}

@@ -116,7 +116,8 @@ int SendOptions::send(Session& session, const std::string& target) const {
   for (; accepted < count; ++accepted) {
     if (count > 1 && !session.quiet() && !session.settings().on("dry-run"))
       set_exit_message("\n" + std::to_string(accepted) +
-                       " messages were accepted, one more may have been\n");
+                       (accepted == 1 ? " message was" : " messages were") +
+                       " accepted, one more may have been\n");
     if (rate > 0)
       std::this_thread::sleep_until(begin +
                                     std::chrono::nanoseconds(accepted * 1'000'000'000 / rate));

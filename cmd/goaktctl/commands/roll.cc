@@ -9,6 +9,7 @@
 #include "goakt/base/hash.h"
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
+#include "goakt/server/admin/counted.h"
 #include "interrupt.h"
 #include "output/losses.h"
 #include "output/terminal.h"
@@ -542,8 +543,7 @@ class Roll {
                         {"dryRun", true},
                         {"action", "cluster.roll"},
                         {"target", "cluster"},
-                        {"summary", "would restart " + std::to_string(steps.size()) +
-                                        (steps.size() == 1 ? " node" : " nodes")},
+                        {"summary", "would restart " + goakt::admin::counted(steps.size(), "node")},
                         {"detail", {{"nodes", steps}}}});
     return Exit::ok;
   }

@@ -149,9 +149,10 @@ class SendProgress {
 
   void finish() {
     if (is_live_) std::fputs("\r\033[K", stderr);
-    session_.info(with_thousands(total()) + " lines in " + short_duration(seconds()) + " (" +
-                  with_thousands(rate()) + "/s): " + with_thousands(accepted) + " accepted, " +
-                  with_thousands(answered) + " answered, " + with_thousands(failed) + " failed");
+    session_.info(with_thousands(total()) + (total() == 1 ? " line in " : " lines in ") +
+                  short_duration(seconds()) + " (" + with_thousands(rate()) +
+                  "/s): " + with_thousands(accepted) + " accepted, " + with_thousands(answered) +
+                  " answered, " + with_thousands(failed) + " failed");
   }
 
   std::uint64_t total() const { return accepted + answered + failed; }

@@ -46,7 +46,9 @@ std::string failure_details(const Json& entry) {
   std::string text = "\n" + cell_at(entry, "subject") + " " + cell_at(entry, "status") + " at " +
                      cell_at(entry, "time") + "\n";
   for (const auto& [label, path] : kLabels) {
-    const std::string value = entry.text(path);
+    std::string value = entry.text(path);
+    // A node of version 3.0 sends only the address.
+    if (path == "failure.node") value = entry.text("failure.nodeName", value);
     std::string margin = "  " + std::string(label) + ":";
     for (std::string_view rest = value; !rest.empty(); margin.clear()) {
       const std::string_view line = rest.substr(0, rest.find('\n'));

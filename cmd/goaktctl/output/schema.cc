@@ -180,7 +180,8 @@ std::string cell_at(const Json& thing, std::string_view path, std::string_view m
 }
 
 std::string cell_of(const Field& field, const Json& thing, Now now) {
-  const Json* value = thing.find(field.path);
+  const Json* value = field.preferred_path.empty() ? nullptr : thing.find(field.preferred_path);
+  if (!value) value = thing.find(field.path);
   if (!value || value->is_null()) return "-";
   const auto number = value->number();
   switch (field.type) {

@@ -45,6 +45,8 @@ struct Field {
   bool only_wide = false;
   // With `only_wide`: other tables have the column, too, if one of their rows has a value.
   bool appears_when_set = false;
+  // A member that the cell shows instead, if the object has it. Older nodes may not send it.
+  std::string preferred_path = {};
 };
 
 // Describes one type of JSON object of the admin API: its columns and its identifying field.

@@ -79,8 +79,9 @@ goakt::http::Receiver split_objects(ReceiveObject receive) {
 std::string gap_text(const Json& gap) {
   const std::string missed = gap.text("missed");
   // A node that has restarted does not know how many events its previous run had.
-  return missed.empty() ? "-- the node has restarted; events may have been lost --"
-                        : "-- " + printable(missed) + " events lost --";
+  return missed.empty()
+             ? "-- the node has restarted; events may have been lost --"
+             : "-- " + printable(missed) + (missed == "1" ? " event" : " events") + " lost --";
 }
 
 int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const ReceiveObject& receive) {

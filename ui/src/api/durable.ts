@@ -59,6 +59,7 @@ export interface StoredFailure {
   requestId?: string;
   traceId?: string;
   node?: string;
+  nodeName?: string;
 }
 
 export interface TimelineEntry {

@@ -176,6 +176,7 @@ export interface QuarantinedActor {
   actorKind: string;
   crashedAt: string;
   crashedOn: string;
+  crashedOnName?: string;
   cause: string;
 }
 

@@ -162,10 +162,18 @@ void report_outcomes(Operation& operation, const cluster::PlacementService& plac
   operation.set_phase("");
 }
 
+// A grain that a rule names, such as a pinned one, moves like an actor and not in a transfer.
+std::uint64_t count_moved_grains(const std::vector<MoveOutcome>& outcomes) {
+  return static_cast<std::uint64_t>(std::ranges::count_if(outcomes, [](const MoveOutcome& one) {
+    return one.kind == MoveOutcome::Kind::moved && GrainId::from_text(one.move.name).has_value();
+  }));
+}
+
 void report_transfers(Operation& operation, const cluster::PlacementService& placement,
-                      const std::vector<cluster::TransferOutcome>& outcomes) {
-  if (outcomes.empty()) return;
-  std::uint64_t all_moved = 0;
+                      const std::vector<cluster::TransferOutcome>& outcomes,
+                      std::uint64_t moved_by_name) {
+  if (outcomes.empty() && moved_by_name == 0) return;
+  std::uint64_t all_moved = moved_by_name;
   Json transfers = Json::array();
   for (const auto& [transfer, moved, failure] : outcomes) {
     const auto& [from, request, reason] = transfer;
@@ -246,8 +254,11 @@ coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& pl
         !survivors.contains(outcome.move.from))
       orphans.push_back(&outcome);
   if (ended) ended = co_await await_relocation(operation, placement, std::move(orphans), survivors);
+  // A drain counts its grains itself, and the result of a move has no such count.
+  const std::uint64_t moved_by_name =
+      status.type == "placement.rebalance" ? count_moved_grains(outcomes) : 0;
   report_outcomes(operation, placement, std::move(outcomes));
-  report_transfers(operation, placement, execution.grains);
+  report_transfers(operation, placement, execution.grains, moved_by_name);
   if (ended && ending.finish && operation.status().failed == 0) ended = co_await ending.finish();
   co_await journal.remove();
   co_return std::move(ended);

@@ -180,7 +180,7 @@ TEST_CASE(
   CHECK(status_of(client, of("POST", "/v1/schedules/held/pause?dryRun=1")) == 409);
   const auto lines =
       call(client, post("/v1/messages?dryRun=true", samples().at("POST /v1/messages").body));
-  CHECK(contains(lines.body, "would send 1 messages"));
+  CHECK(contains(lines.body, "would send 1 message\""));
   CHECK(contains(lines.body, "{\"line\":2,\"problem\":"));
 }
 

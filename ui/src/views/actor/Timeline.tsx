@@ -25,7 +25,7 @@ function Failure({ failure }: { failure: StoredFailure }) {
       <Facts
         facts={{
           "First at": <Time at={failure.firstTime} />,
-          Node: failure.node,
+          Node: failure.nodeName ?? failure.node,
           Message: failure.messageType,
           Attempt: failure.attempt,
           Error: failure.error,

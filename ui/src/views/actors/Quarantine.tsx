@@ -14,7 +14,7 @@ export const QUARANTINE_COLUMNS: Column<QuarantinedActor>[] = [
   { title: "Name", kind: "prose", cell: (actor) => <span class="name">{actor.name}</span> },
   { title: "Kind", cell: (actor) => <KindLink name={actor.actorKind} /> },
   { title: "Last crash", cell: (actor) => <Time at={actor.crashedAt} /> },
-  { title: "On", cell: (actor) => actor.crashedOn },
+  { title: "On", cell: (actor) => actor.crashedOnName ?? actor.crashedOn },
   { title: "Cause", kind: "prose", cell: (actor) => actor.cause },
   {
     title: "Actions",

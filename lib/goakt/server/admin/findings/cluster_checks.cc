@@ -1,3 +1,4 @@
+#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/member_directory.h"
@@ -18,6 +19,7 @@
 #include "goakt/remote/admin_request.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/findings/inspection.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/actor_json.h"
@@ -50,8 +52,7 @@ constexpr std::size_t kMembersProbedInTurn = 4;
 std::string describe_redundancy(const MemberInspection& in) {
   const std::size_t failures = in.node.cluster()->authority.tolerated_failures();
   if (failures == 0) return "the cluster survives no further failure";
-  return "the cluster survives " + std::to_string(failures) +
-         (failures == 1 ? " further failure" : " further failures");
+  return "the cluster survives " + counted(failures, "further failure");
 }
 
 void inspect_members(MemberInspection& in) {
@@ -273,6 +274,35 @@ std::string names_by_reason(const std::vector<wire::NotRelocated>& actors) {
   return text;
 }
 
+// No member would start a quarantined actor, so it has a finding of its own, with that cause alone.
+void inspect_waiting(MemberInspection& in, const cluster::RelocatorStatus& status) {
+  const std::vector<goakt::Verdict> verdicts = quarantine_of(in.node.system()).verdicts();
+  std::size_t count = status.waiting;
+  std::vector<wire::NotRelocated> examples;
+  for (const wire::NotRelocated& actor : status.examples) {
+    const auto bans_actor = [&actor](const goakt::Verdict& verdict) {
+      return verdict.name == actor.name && !verdict.until;
+    };
+    if (std::ranges::none_of(verdicts, bans_actor)) {
+      examples.push_back(actor);
+      continue;
+    }
+    --count;
+    in.add(FindingKind::waiting, actor.name, actor.name + " has no node")
+        .with_error(actor.reason)
+        .caused_by(FindingKind::quarantine, actor.name);
+  }
+  if (count == 0) return;
+  in.add(FindingKind::waiting, {},
+         std::to_string(count) + (count == 1 ? " actor has" : " actors have") + " no node")
+      .with_error(names_by_reason(examples) +
+                  (count > examples.size() && !examples.empty() ? "; and others" : ""))
+      .caused_by_member()
+      .caused_by(FindingKind::quorum)
+      .caused_by(FindingKind::store)
+      .caused_by(FindingKind::cordoned);
+}
+
 void inspect_relocation(MemberInspection& in, const operations::Registry& registry) {
   const cluster::RelocatorStatus status = registry.relocator.status(kNamedActors);
   if (!status.error.empty())
@@ -293,16 +323,7 @@ void inspect_relocation(MemberInspection& in, const operations::Registry& regist
            "partitions of the map have lost all copies at " + time_text(lost_at) +
                ", so actors of failed nodes may be missing")
         .caused_by_member();
-  if (status.waiting == 0) return;
-  in.add(FindingKind::waiting, {},
-         std::to_string(status.waiting) + (status.waiting == 1 ? " actor has" : " actors have") +
-             " no node")
-      .with_error(names_by_reason(status.examples) +
-                  (status.waiting > status.examples.size() ? "; and others" : ""))
-      .caused_by_member()
-      .caused_by(FindingKind::quorum)
-      .caused_by(FindingKind::store)
-      .caused_by(FindingKind::cordoned);
+  inspect_waiting(in, status);
 }
 
 void inspect_placement_rules(MemberInspection& in, const operations::Registry& registry) {

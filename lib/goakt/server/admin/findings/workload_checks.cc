@@ -210,8 +210,11 @@ void inspect_capacity(Inspection& in) {
 }
 
 void inspect_quarantine(Inspection& in) {
-  const std::vector<Verdict> verdicts = quarantine_of(in.node.system()).verdicts();
+  std::vector<Verdict> verdicts = quarantine_of(in.node.system()).verdicts();
   for (std::size_t i = 0; i < std::min(verdicts.size(), kNamedActors); ++i) {
+    // The sentence shows the name of the node instead of its address.
+    std::string& crashed_on = verdicts[i].note.process.node;
+    crashed_on = in.node.name_of(std::string_view(crashed_on));
     Finding& finding = in.add(FindingKind::quarantine, verdicts[i].name, verdicts[i].describe());
     // In the other scopes, the failure of the member is the effect.
     if (verdicts[i].scope == Verdict::Scope::takeovers) finding.caused_by_member();

@@ -10,6 +10,7 @@
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/forwarding/peer_actor.h"
 #include "goakt/server/admin/resources/cursor.h"
@@ -181,8 +182,7 @@ Prepared ping(const Request& request, const operations::LocalNode& node) {
   const auto count = ping_count(request);
   if (!count) return problem(count.error());
   return PlannedChange{
-      "node.ping", node.name_of(request.target_node),
-      "would ping " + std::to_string(*count) + " times",
+      "node.ping", node.name_of(request.target_node), "would ping " + counted(*count, "time"),
       [&request, &node, count = *count]() -> HandlerResult {
         const Peer peer = peer_of(request, node);
         Json times = Json::array();

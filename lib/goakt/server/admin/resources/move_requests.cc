@@ -3,6 +3,7 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/operation_json.h"
@@ -19,10 +20,6 @@ namespace {
 
 // The plan must fit into a response that another member forwards.
 constexpr std::size_t kMaxPlannedActors = 10'000;
-
-std::string grains_text(std::uint64_t count) {
-  return std::to_string(count) + (count == 1 ? " grain" : " grains");
-}
 
 // Grains that stay have no target, so the transfers of one kind from one source are one entry.
 std::vector<cluster::GrainTransfer> merge_targets(const std::vector<cluster::GrainTransfer>& all) {
@@ -81,20 +78,18 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
   const auto named_grains = static_cast<std::size_t>(std::ranges::count_if(plan.moves, is_grain));
   const std::size_t moving = plan.moves.size() - named_grains;
   const std::uint64_t moving_grains = named_grains + count_grains(plan.transfers);
-  change.summary = "would move " + std::to_string(moving) + (moving == 1 ? " actor" : " actors");
-  if (plan.descendants != 0)
-    change.summary += " with " + std::to_string(plan.descendants) +
-                      (plan.descendants == 1 ? " descendant" : " descendants");
-  if (moving_grains != 0) change.summary += " and " + grains_text(moving_grains);
+  change.summary = "would move " + counted(moving, "actor");
+  if (plan.descendants != 0) change.summary += " with " + counted(plan.descendants, "descendant");
+  if (moving_grains != 0) change.summary += " and " + counted(moving_grains, "grain");
   if (!plan.blocked.empty())
     change.summary += "; " + std::to_string(plan.blocked.size()) + " cannot move";
   if (!plan.staying.empty())
     change.summary += "; " + std::to_string(plan.staying.size()) + " would stay";
   const std::uint64_t staying = count_grains(plan.staying_grains);
-  if (staying != 0) change.summary += "; " + grains_text(staying) + " would stay";
+  if (staying != 0) change.summary += "; " + counted(staying, "grain") + " would stay";
   std::uint64_t deactivated = 0;
   for (const cluster::Deactivation& kind : plan.deactivations) deactivated += kind.count;
-  if (deactivated != 0) change.summary += "; would deactivate " + grains_text(deactivated);
+  if (deactivated != 0) change.summary += "; would deactivate " + counted(deactivated, "grain");
 
   const cluster::PlacementService& placement = node.registry()->maintenance.placement();
   Json actors = Json::array();
@@ -118,7 +113,7 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
                                 : std::string(GrainId::kTextPrefix) + request.kind + "/*");
       some.set("from", node.name_of(from.id));
       if (list == &plan.transfers) some.set("to", node.name_of(request.target));
-      some.set("reason", is_named ? reason : grains_text(request.count) + ": " + reason);
+      some.set("reason", is_named ? reason : counted(request.count, "grain") + ": " + reason);
       actors.push_back(std::move(some.set("count", request.count)));
     }
   }

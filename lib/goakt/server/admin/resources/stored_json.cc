@@ -2,6 +2,7 @@
 
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/admin/resources/activity_json.h"
 #include "goakt/server/admin/resources/actor_json.h"
@@ -80,7 +81,7 @@ std::vector<Json> recorded_events_json(std::span<const storage::EventRow> rows, 
   return items;
 }
 
-Json stored_failure_json(const storage::FailureRow& row, Role role) {
+Json stored_failure_json(const storage::FailureRow& row, Role role, const StateStore& store) {
   const storage::Failure& failure = row.failure;
   Json json;
   const auto add = [&json](std::string_view member, std::string_view text) {
@@ -97,6 +98,7 @@ Json stored_failure_json(const storage::FailureRow& row, Role role) {
   add("requestId", failure.request_id);
   add("traceId", failure.trace_id);
   add("node", failure.node);
+  if (!failure.node.empty()) add("nodeName", store.node.name_of(std::string_view(failure.node)));
   if (!may_read_payloads(role)) return json;
   // The path of a URL often has the data of a user.
   add("httpRequest", failure.http_request);

@@ -19,6 +19,6 @@ std::vector<Json> stored_messages_json(std::span<const storage::MessageRow> rows
 std::vector<Json> recorded_events_json(std::span<const storage::EventRow> rows, Role role,
                                        const StateStore& store);
 // Returns a StoredFailure.
-Json stored_failure_json(const storage::FailureRow& row, Role role);
+Json stored_failure_json(const storage::FailureRow& row, Role role, const StateStore& store);
 
 }  // namespace goakt::admin

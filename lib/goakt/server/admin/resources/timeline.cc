@@ -143,7 +143,7 @@ Status add_events(Timeline& timeline, const std::string& id, std::int64_t wanted
 Status add_failures(Timeline& timeline, const std::string& id, Role role, const StateStore& store) {
   GOAKT_TRY(const std::vector<storage::FailureRow> rows, store.database->list_failures(id));
   for (const storage::FailureRow& row : rows) {
-    const Json json = stored_failure_json(row, role);
+    const Json json = stored_failure_json(row, role, store);
     // Nobody must take it for work that is still to be done.
     const bool is_accepted = row.failure.error_type == storage::Failure::kAcceptedErrorType;
     timeline.past.push_back(

@@ -57,10 +57,10 @@ tl::expected<Findings, ProblemDetails> check_conditions(const Request& request,
   }
   const cluster::ClusterView view = node.view();
   if (const std::size_t size = view.size(); std::cmp_less(size, *min_members))
-    findings.push_back(Finding{
-        FindingKind::members,
-        {},
-        std::to_string(size) + " members are present, fewer than " + std::to_string(*min_members)}
+    findings.push_back(Finding{FindingKind::members,
+                               {},
+                               std::to_string(size) + (size == 1 ? " member is" : " members are") +
+                                   " present, fewer than " + std::to_string(*min_members)}
                            .caused_by_member());
   if (node.cluster() == nullptr) return findings;
   for (const cluster::Member& member : view.members()) {

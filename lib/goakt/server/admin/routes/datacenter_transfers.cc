@@ -2,6 +2,7 @@
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/node/operations/datacenter_evacuation.h"
 #include "goakt/node/operations/datacenter_promotion.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/operation_json.h"
@@ -66,8 +67,7 @@ Prepared prepare_evacuation(const operations::LocalNode& node, operations::Opera
   const std::string& successor = plan->successor.datacenter.name;
   change.summary = "would evacuate " + datacenters.self().name + " to " + successor +
                    (plan->hands_over ? "; would hand over the store " + plan->store : "") +
-                   "; would deactivate " + std::to_string(plan->grains) +
-                   (plan->grains == 1 ? " grain; " : " grains; ") + change.summary;
+                   "; would deactivate " + counted(plan->grains, "grain") + "; " + change.summary;
   change.detail->set("successor", successor).set("grains", plan->grains);
   change.detail->set("warnings", plan->warnings);
   if (plan->hands_over) change.detail->set("store", plan->store);

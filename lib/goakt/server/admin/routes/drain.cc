@@ -1,6 +1,7 @@
 #include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/resources/needs.h"
@@ -65,8 +66,7 @@ Prepared prepare_drain(const char* action, operations::DrainRequest drain,
                        }};
   describe_plan(*plan, node, change);
   if (const auto ending = operations::describe_ending_schedules(node.system(), *change.detail))
-    change.summary += "; " + std::to_string(ending) + (ending == 1 ? " schedule" : " schedules") +
-                      " would end with the node";
+    change.summary += "; " + counted(ending, "schedule") + " would end with the node";
   if (drain.leaves && (drain.is_forced || plan->blocked.empty()))
     change.summary += "; then " + node.name() + " would stop";
   return change;

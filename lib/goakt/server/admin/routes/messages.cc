@@ -7,6 +7,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/query_values.h"
@@ -422,7 +423,7 @@ Prepared send_lines(const Request& request, const operations::LocalNode& node,
     Batch batch(node, types, *first, *key, timeout);
     std::size_t good = 0;
     for_each_line(text, [&](std::string_view line) { good += batch.take(line, false) ? 1 : 0; });
-    change.summary = "would send " + std::to_string(good) + " messages";
+    change.summary = "would send " + counted(good, "message");
     Json refused = Json::array();
     for_each_line(batch.finish(), [&](std::string_view line) {
       refused.push_back(Json::parse(line).value_or(line));

@@ -11,6 +11,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/event_log.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 #include "goakt/server/admin/resources/actor_json.h"
@@ -238,7 +239,7 @@ Prepared ping_node(const Request& request, const operations::LocalNode& node) {
   if (!request.target_node.empty()) return remoting_adapter::ping(request, node);
   const auto count = ping_count(request);
   if (!count) return problem(count.error());
-  return PlannedChange{"node.ping", node.name(), "would ping " + std::to_string(*count) + " times",
+  return PlannedChange{"node.ping", node.name(), "would ping " + counted(*count, "time"),
                        [count = *count, &node]() -> HandlerResult {
                          Json times = Json::array();
                          for (std::int64_t i = 0; i < count; ++i) {

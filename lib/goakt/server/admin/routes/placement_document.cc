@@ -2,6 +2,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/event_log.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/rules_document.h"
@@ -32,7 +33,7 @@ Json rule_differences_json(const RuleDifferences& changes) {
 }
 
 std::string rule_count_text(const RuleDifferences& changes) {
-  return std::to_string(changes.size()) + (changes.size() == 1 ? " rule" : " rules");
+  return counted(changes.size(), "rule");
 }
 
 tl::unexpected<ProblemDetails> stale_document(std::uint64_t given, std::uint64_t current) {

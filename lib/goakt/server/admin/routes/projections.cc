@@ -7,6 +7,7 @@
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -150,7 +151,7 @@ std::string describe_skip(const ProjectionStatus& status) {
   if (const std::string& type = status.failure()->event_type; !type.empty())
     return "skip event " + status.next_cursor() + " (" + type + ")";
   if (const std::int64_t lost = status.end_of_skip() - status.next() + 1; lost > 0)
-    return "skip " + std::to_string(lost) + (lost == 1 ? " lost event" : " lost events");
+    return "skip " + counted(lost, "lost event");
   return "continue after " + storage::EventCursor{status.end_of_skip()}.text();
 }
 

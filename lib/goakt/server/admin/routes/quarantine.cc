@@ -17,7 +17,7 @@ namespace goakt::admin {
 
 namespace {
 
-Json verdict_json(const Verdict& verdict) {
+Json verdict_json(const Verdict& verdict, const operations::LocalNode& node) {
   const CrashNote& note = verdict.note;
   const bool has_blame = verdict.scope != Verdict::Scope::takeovers;
   Json json;
@@ -26,6 +26,7 @@ Json verdict_json(const Verdict& verdict) {
   if (verdict.until) json.set("until", time_text(*verdict.until));
   json.set("actorKind", has_blame ? note.blame->kind : "");
   json.set("crashedAt", time_text(note.time)).set("crashedOn", note.process.node);
+  json.set("crashedOnName", node.name_of(std::string_view(note.process.node)));
   json.set("cause",
            has_blame ? note.blame->cause : "the process ended just after taking over actors");
   return json;
@@ -36,7 +37,7 @@ HandlerResult list_quarantined(const operations::LocalNode& node) {
   std::string previous;
   for (const Verdict& verdict : quarantine_of(node.system()).verdicts())
     if (std::exchange(previous, verdict.name) != verdict.name)
-      items.push_back(verdict_json(verdict));
+      items.push_back(verdict_json(verdict, node));
   return json_response(list_json(std::move(items)));
 }
 
@@ -52,7 +53,7 @@ Prepared release_quarantined(const Request& request, const operations::LocalNode
   return PlannedChange{"quarantine.release", name, "would release " + name,
                        [&node, verdict = *found]() -> HandlerResult {
                          release_from_quarantine(node, verdict.name);
-                         return json_response(verdict_json(verdict));
+                         return json_response(verdict_json(verdict, node));
                        }};
 }
 

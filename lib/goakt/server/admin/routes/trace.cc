@@ -2,6 +2,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/schema/message_json.h"
+#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/forwarding/stream_relay.h"
 #include "goakt/server/admin/resources/actor_json.h"
@@ -127,7 +128,7 @@ Prepared trace(const Request& request, const operations::LocalNode& node,
   // The request outlives the change, which refers to it.
   return PlannedChange{
       "trace", wanted.actor,
-      "would show up to " + std::to_string(wanted.most) + " messages of " + wanted.actor,
+      "would show up to " + counted(wanted.most, "message") + " of " + wanted.actor,
       [wanted, grain, pid = found.value_or(Pid()), &request, &node, &types,
        &pump]() -> HandlerResult {
         // A durable grain does not count as running while it loads its state.
