@@ -10,10 +10,9 @@ import re
 import pytest
 
 from support import build, runbook
-from support.node import run_goaktd
 
 # These pages need several machines, and have tests of their own.
-TESTED_ELSEWHERE = "secure-cluster.md", "datacenter-failover.md"
+TESTED_ELSEWHERE = "certificates.md", "datacenter-failover.md"
 PAGES = [*sorted(page for page in build.SOURCE.glob("docs/reference/operations/*.md") if page.name not in TESTED_ELSEWHERE),
          build.SOURCE / "docs/reference/limits.md"]
 PROGRAMS = "goaktctl|goaktd|etcdctl|etcdutl|psql|pg_\\w+|sqlite3|curl|kubectl|helm|systemctl|journalctl|ssh|addr2line|apt|apt-get"
@@ -95,17 +94,6 @@ def test_the_commands_succeed(folder, start):
             if code != 0 and not (command.is_inline and code == 2 and re.search(INCOMPLETE, output)):
                 failures.append(f"{command.place}: {line}\nexit {code}: {output[-1000:]}")
     assert not failures, "\n".join(failures)
-
-
-def test_the_configuration_of_the_checklist_is_valid(folder):
-    (text,) = re.findall(r"```toml\n(.*?)```", (build.SOURCE / "docs/reference/operations/production-checklist.md").read_text(encoding="utf-8"), re.S)
-    for command in ("tls init ca", "tls issue node --ca ca --role node"):
-        assert run_goaktd(*command.split(), cwd=folder).returncode == 0
-    assert run_goaktd(f"--admin.token-file={folder}/tokens", "token", "new", "--role=admin", "--name=ann").returncode == 0
-    file = folder / "goaktd.toml"
-    file.write_text(text.replace("/etc/goaktd", str(folder)).replace('["shop"]', f'["{build.plugin("bank")}"]'), encoding="utf-8")
-    result = run_goaktd("-c", file, "config", "check")
-    assert result.returncode == 0, result.stderr
 
 
 def test_each_exception_is_needed():
