@@ -14,6 +14,8 @@ from pygments.lexers import find_lexer_class_for_filename
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 INDEX = "docs/README.md"
+# These pages list those for contributors, which are part of the site, but not of its navigation.
+INTERNAL_INDEXES = ("docs/architecture.md", "docs/design/README.md")
 MEDIA = (".svg", ".png", ".css")
 # Code is matched too, so that links within it are skipped.
 LINK = re.compile(r"^ *(?P<fence>```+).*?^ *(?P=fence)|`[^`\n]*`|\]\((?P<path>[^)#:\s]+)(?=[)#])", re.S | re.M)
@@ -76,9 +78,12 @@ def navigation():
                                 if first.endswith("/README.md") and page.startswith(first.removesuffix("README.md")))
                 section += [{title: [first, *below] if below else first}, *pages[1:]]
         sections.append({heading: section})
+    for index in INTERNAL_INDEXES:
+        seen.update([index, *targets(index, source(index))])
     for path in sorted(ROOT.glob("docs/**/*.md")):
         if path.relative_to(ROOT).as_posix() not in seen:
-            log.warning("%s is not in the navigation; link to it in %s", path.relative_to(ROOT), INDEX)
+            log.warning("%s is not in the navigation; link to it in %s, or in %s if it is for contributors",
+                        path.relative_to(ROOT), INDEX, INTERNAL_INDEXES[0])
     return sections
 
 

@@ -39,7 +39,7 @@ def test_nodes_are_drained_and_updated_without_losing_a_call(site):
             chapter.run("goaktctl wait cluster")
             assert [each["state"] for each in members(site).values()] == ["active"] * 4
             chapter.run("drain n4", **GRAINS)
-            site.run("goaktctl wait cluster --for settled --for members=3")
+            site.run("goaktctl wait cluster --for settled --for members.active=3")
             assert versions(chapter.run("cluster roll", **GRAINS)) == ["1.1.0"] * 3
             assert "stopped at n1" in chapter.run("cluster roll", **GRAINS)
             chapter.run("--take-over", **GRAINS)
