@@ -89,8 +89,8 @@ def test_place(site):
     # Which node an account starts on varies.
     moves = r"^grain/bank.account/"
     with Chapter(site, "5-place") as chapter:
-        site.run("goaktctl move bank.account/account-7 --to n2; goaktctl move bank.account/account-0 --to n1")
-        assert re.search(r"^n3 +no +preferred", chapter.run("placement explain"), re.M)
+        site.run("goaktctl move bank.account/account-7 --to n3; goaktctl move bank.account/account-0 --to n1")
+        assert re.search(r"^n3 +yes +preferred", chapter.run("placement explain"), re.M)
         chapter.run("rebalance --kind bank.account --dry-run", ignore=moves)
         chapter.run("rebalance --kind bank.account --yes", varies=r"op-\S+")
         accounts = nodes_of(site, "bank.account")
@@ -106,9 +106,9 @@ def test_place(site):
         with site.running(load):
             def utilization():
                 return {member["name"]: member["work"]["utilization"] for member in items(site, "members")}
-            eventually("n1 is saturated", lambda: utilization()["n1"] > 0.95)
+            eventually("the finding", lambda: "saturated" in site.try_run("goaktctl cluster check")[1], deadline=180)
+            assert utilization()["n1"] >= 0.8 > utilization()["n2"]
             chapter.run("goaktctl top", varies=r"busy/\w")
-            eventually("the finding", lambda: "saturated" in site.try_run("sleep 2; goaktctl cluster check")[1], deadline=180)
             chapter.run("cluster check", varies=r"busy/\w", retry=True)
             chapter.run("placement unset")
             eventually("the work is divided", lambda: len(set(nodes_of(site, "grains.busy").values())) == 3 and utilization()["n1"] < 0.8,
