@@ -71,6 +71,12 @@ def nodes_of(site, kind):
     return {grain["id"]: grain["node"] for grain in items(site, f"ls --grains --kind {kind}")}
 
 
+def place(site, grain, node):
+    site.run(f"goaktctl activate {grain}")
+    if nodes_of(site, "bank.account")[grain] != node:
+        site.run(f"goaktctl move {grain} --to {node}")
+
+
 def add_slow_kind(site):
     """Restarts the nodes with one worker each, and with the kind grains.busy, whose handler sleeps instead of using a processor."""
     shutil.copy(build.plugin("grain_plugin"), site.alice.path("grains.so"))
@@ -89,7 +95,8 @@ def test_place(site):
     # Which node an account starts on varies.
     moves = r"^grain/bank.account/"
     with Chapter(site, "5-place") as chapter:
-        site.run("goaktctl move bank.account/account-7 --to n3; goaktctl move bank.account/account-0 --to n1")
+        place(site, "bank.account/account-7", "n3")
+        place(site, "bank.account/account-0", "n1")
         assert re.search(r"^n3 +yes +preferred", chapter.run("placement explain"), re.M)
         chapter.run("rebalance --kind bank.account --dry-run", ignore=moves)
         chapter.run("rebalance --kind bank.account --yes", varies=r"op-\S+")
@@ -100,22 +107,23 @@ def test_place(site):
 
         add_slow_kind(site)
         site.run("goaktctl placement set --kind grains.busy --exclude n2 --exclude n3")
+        # Each grain wants 22% of a worker, so the six overload one node, but three of them do not.
         load = """for name in a b c d e f; do
-                    while :; do goaktctl ask grains.busy/$name --json '{"ms": 200}' --type grains.Work; sleep 0.4; done &
+                    while :; do goaktctl ask grains.busy/$name --json '{"ms": 200}' --type grains.Work & sleep 0.9; wait; done &
                   done; wait"""
         with site.running(load):
             def utilization():
                 return {member["name"]: member["work"]["utilization"] for member in items(site, "members")}
+            eventually("n1 is saturated", lambda: utilization()["n1"] >= 0.8)
             eventually("the finding", lambda: "saturated" in site.try_run("goaktctl cluster check")[1], deadline=180)
-            assert utilization()["n1"] >= 0.8 > utilization()["n2"]
             chapter.run("goaktctl top", varies=r"busy/\w")
             chapter.run("cluster check", varies=r"busy/\w", retry=True)
             chapter.run("placement unset")
-            eventually("the work is divided", lambda: len(set(nodes_of(site, "grains.busy").values())) == 3 and utilization()["n1"] < 0.8,
+            eventually("the work is divided", lambda: max(utilization().values()) < 0.8 and utilization()["n2"] + utilization()["n3"] > 0.5,
                        deadline=180)
             chapter.run("goaktctl events", varies=r"busy/\w| \(the target was \w+\)")
             chapter.run("goaktctl members")
-        site.run("goaktctl activate bank.account/account-7; goaktctl move bank.account/account-7 --to n1")
+        place(site, "bank.account/account-7", "n1")
         chapter.run("goaktctl move", varies=r"op-\S+")
         assert nodes_of(site, "bank.account")["bank.account/account-7"] == "n2"
 
