@@ -44,12 +44,14 @@ def test_look_inside_and_send(site):
             eventually("the reader runs", lambda: items(site, "top --once")[0]["name"].endswith("/account-7"))
             assert "account-7" in chapter.run("goaktctl top").splitlines()[1]
     assert "actor suspended" in site.run("goaktctl logs --node all --level warn")
+    assert site.try_run("goaktctl get bank.account/nobody")[0] == 3
     browser = "curl -fsS --cacert alice/ca.crt --cert-type P12 --cert alice.p12:change-me https://n1:4258"
     assert "<html" in site.run(f"{browser}/ui/") and "mailer" in site.run(f"{browser}/v1/actors/mailer")
 
     with Chapter(site, "3-send") as chapter:
         chapter.run_until("goaktctl trace")
         assert balance(site, "ann") == 70
+        assert "idempotency-mismatch" in site.try_run("goaktctl ask bank.account/ann --type bank.Credit --idempotency-key ticket-812")[1]
         with reader_of(site, "ann"):
             chapter.run("goaktctl trace")
         chapter.run("send shop")
@@ -92,7 +94,7 @@ def add_slow_kind(site):
 def test_place(site):
     site.run(OPEN_BANK)
     wait_for_accounts(site)
-    # Which node an account starts on varies.
+    # The plans depend on the nodes on which the accounts have started.
     moves = r"^grain/bank.account/"
     with Chapter(site, "5-place") as chapter:
         place(site, "bank.account/account-7", "n3")
@@ -143,6 +145,8 @@ def test_watch(site):
             becomes(lambda: query("up").count("=> 1 "), 3)
             chapter.run("promtool")
             assert "GoaktNodeDown" in site.run("curl -fsS http://localhost:9090/api/v1/rules")
+    assert site.run("curl -s --cacert alice/ca.crt -w '%{http_code}' -o /dev/null https://n1:4258/metrics") == "401"
+    assert site.try_run("goaktctl --tls prometheus state get bank.account/ann")[0] == 5
     exported = site.run("goaktctl metrics --prometheus")
     named = set(re.findall(r"`(goakt_\w+)`", chapter.page.read_text(encoding="utf-8")))
     assert named and [name for name in named if f"# TYPE {name} " not in exported] == []
