@@ -5,6 +5,7 @@ import ssl
 
 import pytest
 
+from docs import run as sessions
 from support import build
 from support.handbook import NODES, Chapter, differences
 from support.waiting import DEADLINE
@@ -39,6 +40,7 @@ def test_the_chapter_sets_up_a_secure_cluster(machines):
     with Chapter(machines, "1-install") as chapter:
         # The packages start a node with the default configuration.
         machines.run("for host in n1 n2 n3; do ssh $host systemctl start goaktd; done")
+        chapter.run("goaktctl cluster check", retry=True)
         assert chapter.run("goaktctl ask") + chapter.run("goaktctl state get") == '"42"\n42\n'
         chapter.run("tls issue bob")
         machines.run(f"{AS_BOB} members")
@@ -113,6 +115,13 @@ def test_the_authorities_are_rotated_while_the_cluster_runs(site):
     assert code == 5 and "rejected the client certificate" in refusal, refusal
     assert "renewed node/tls.crt" in site.run("goaktd tls issue node --ca ca --role node")
     site.run("goaktctl cluster check --min-members 3")
+
+
+@pytest.mark.slow
+def test_the_commands_in_the_text_of_the_handbook_exist():
+    spelling = sessions.Spelling(build.goaktd().parent)
+    commands = [command for page in build.SOURCE.glob("docs/handbook/*.md") for _, command in sessions.parse(page)[1]]
+    assert commands and {command: error for command in commands if (error := spelling.error_in(command))} == {}
 
 
 def test_only_what_varies_between_runs_may_differ_from_a_page():

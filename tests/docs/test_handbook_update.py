@@ -35,7 +35,7 @@ def test_nodes_are_drained_and_updated_without_losing_a_call(site):
                 goaktctl ask bank.office/main --type bank.Audit --json {} --ask-timeout 1m""")
     with site.running(LOAD) as load:
         with Chapter(site, "4-drain-and-update") as chapter:
-            assert re.search(r"^n2 +drained ", chapter.run("goaktctl members"), re.M)
+            assert re.search(r"^n2 +drained ", chapter.run("goaktctl members", retry=True), re.M)
             chapter.run("goaktctl wait cluster")
             assert [each["state"] for each in members(site).values()] == ["active"] * 4
             chapter.run("drain n4", **GRAINS)
