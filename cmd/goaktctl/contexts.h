@@ -17,7 +17,7 @@ struct Context {
   std::string text(const std::string& key) const;
 };
 
-// The content of the contexts file (TOML).
+// The content of the TOML file in which goaktctl keeps its contexts (named connection settings).
 struct ContextFile {
   std::string path;
   std::string text;  // as read; empty if the file does not exist

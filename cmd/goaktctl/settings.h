@@ -15,7 +15,8 @@ struct Context;
 
 enum class SettingKind : std::uint8_t { text, list, duration, number, toggle, count };
 
-// A global flag, with the environment variable and the context key that set the same value.
+// Describes one global setting of goaktctl. It names the three ways to set it: a flag, an
+// environment variable, and a key in a context.
 struct SettingRow {
   const char* flags;     // "-o,--output"
   const char* key;       // "output"
@@ -49,7 +50,8 @@ struct Setting {
 using GivenFlags = std::map<std::string, std::vector<std::string>>;
 using Environment = std::function<std::optional<std::string>(const char*)>;
 
-// The effective global settings.
+// The values of goaktctl's global settings for one run, merged from flags, environment variables,
+// the selected context and the defaults.
 class Settings {
  public:
   // Takes each value from the source with the highest precedence: flag, environment variable,

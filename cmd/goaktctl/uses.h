@@ -15,8 +15,9 @@ enum class Prints : std::uint8_t {
   table,     // also in columns that the user chooses
 };
 
-// The capabilities that a command uses with given arguments, such as sending requests or asking for
-// confirmation. They determine which global flags the command accepts.
+// Describes what a command does when it runs with certain arguments, for example whether it sends
+// requests or asks for confirmation. goaktctl derives from this which global flags the command
+// accepts.
 struct Uses {
   Prints prints = Prints::text;
   bool sends_requests = false;

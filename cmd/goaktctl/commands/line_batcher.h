@@ -8,7 +8,7 @@
 
 namespace goaktctl {
 
-// Consecutive lines of the input.
+// A batch of consecutive input lines, as a LineBatcher returns it.
 struct Batch {
   std::string text;              // each line ends with a line feed
   std::uint64_t first_line = 1;  // number of the first line in the input

@@ -19,9 +19,9 @@ tl::unexpected<goakt::admin::CallFailure> roll_failure(int exit, std::string_vie
                                                        std::string_view detail,
                                                        std::string_view hint = {});
 
-// The progress of a rolling restart, which is given by the node that is being restarted. Nodes are
-// restarted from the youngest process to the oldest, so all processes that are older than this
-// node's have yet to be restarted.
+// Records how far a rolling restart has come, by naming the node that is being restarted. That is
+// enough, because nodes are restarted in a fixed order, from the youngest process to the oldest.
+// Every process that is older than the process of this node still has to be restarted.
 struct RollPosition {
   // The only node that the roll may have taken out of service.
   std::string node;
@@ -40,11 +40,11 @@ struct RollPosition {
 };
 
 // Loads and stores the RollPosition of an unfinished rolling restart in the cluster. Every change
-// is a compare-and-set, so two runs of goaktctl cannot both advance it.
+// is a compare-and-set, so two runs of goaktctl cannot both advance the position.
 //
-// The position is stored in the placement rules, encoded as the cordon of a node with an impossible
-// name. This keeps it compatible with nodes of release 3.0, which preserve such a cordon but would
-// refuse a new section in the rules.
+// The position is stored in the cluster's placement rules, disguised as a cordon for a node name
+// that cannot exist. The reason is compatibility: nodes of release 3.0 preserve such a cordon, but
+// they would refuse a new section in the rules.
 class RollRecord {
  public:
   explicit RollRecord(Session& session) : session_(session) {}

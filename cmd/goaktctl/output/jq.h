@@ -7,7 +7,8 @@
 
 namespace goaktctl {
 
-// A compiled jq program. Compiling takes 20 ms, so it is only done if a program was given.
+// A compiled jq program, with which goaktctl filters its JSON output. Compiling takes 20 ms, so
+// goaktctl creates this object only if the user has given a program.
 class Jq {
  public:
   using Sink = std::function<void(std::string_view)>;

@@ -36,7 +36,8 @@ enum class FieldType : std::uint8_t {
   busiest,
 };
 
-// A table column: the path of its value in the JSON and its appearance.
+// Describes one column of a table that goaktctl prints: its header, the JSON field that it shows,
+// and the format of the value.
 struct Field {
   std::string header;
   std::string path;  // dotted: "metrics.mailbox"

@@ -8,7 +8,8 @@
 
 namespace goaktctl {
 
-// A command that changes several objects, with one request for each of them.
+// Describes a goaktctl command that changes several objects, such as actors, and sends one request
+// for each object.
 struct EachTarget {
   const char* objects;   // what the targets are, in messages: "actors"
   const Schema& schema;  // of the printed objects

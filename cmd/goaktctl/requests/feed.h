@@ -10,7 +10,8 @@
 
 namespace goaktctl {
 
-// A request to list or follow events or log lines, with the options for printing them.
+// Describes how a goaktctl command lists or follows the events or log lines of nodes: the query to
+// send, and the options for printing the results.
 struct Feed {
   const Schema& schema;
   Query query;             // without the parameters limit and after

@@ -31,7 +31,7 @@ struct RequestPart {
   const char* completes = "";  // as Flag::completes
 };
 
-// A command that sends a single request and prints the response.
+// Describes a goaktctl command that only sends a single request and prints the response.
 struct SimpleCommand {
   const char* noun;
   const char* verb = "";  // as Command::verb

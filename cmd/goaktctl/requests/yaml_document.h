@@ -10,8 +10,8 @@
 
 namespace goaktctl {
 
-// A file in YAML or JSON as the body of a request. It remembers its lines, so that the errors of
-// the node can refer to them.
+// A parsed YAML or JSON file that goaktctl sends as the body of a request. It keeps the line number
+// of each value. If the node reports an invalid field, goaktctl can thus show the line in the file.
 struct YamlDocument {
   goakt::Json value;
   // By JSON pointer, from 1.

@@ -22,52 +22,55 @@
 
 namespace goakt {
 
-// An actor has completed its pre_start and handles messages.
+// The event that is published when an actor has completed its pre_start and is ready for messages.
 struct ActorStarted {
   std::string actor_path;  // The actor's address, as in Pid::path().
   WallTime started_at;     // The system's wall clock at the event.
 };
 
-// An actor has stopped.
+// The event that is published when an actor has stopped.
 struct ActorStopped {
   std::string actor_path;  // The actor's address, as in Pid::path().
   WallTime stopped_at;     // The system's wall clock at the event.
 };
 
-// An actor has been stopped by its passivation strategy (passivation.h).
+// The event that is published when an actor has been stopped by its passivation strategy
+// (passivation.h).
 struct ActorPassivated {
   std::string actor_path;  // The actor's address, as in Pid::path().
   WallTime passivated_at;  // The system's wall clock at the event.
 };
 
-// An actor has completed a restart and handles messages again.
+// The event that is published when an actor has completed a restart and handles messages again.
 struct ActorRestarted {
   std::string actor_path;  // The actor's address, as in Pid::path().
   WallTime restarted_at;   // The system's wall clock at the event.
 };
 
-// A suspended actor handles messages again, with the state that it had.
+// The event that is published when a suspended actor is reinstated. The actor then handles messages
+// again, and keeps its state.
 struct ActorReinstated {
   std::string actor_path;  // The actor's address, as in Pid::path().
   WallTime reinstated_at;  // The system's wall clock at the event.
 };
 
-// An actor has spawned a child.
+// The event that is published when an actor has spawned a child.
 struct ActorChildCreated {
   std::string actor_path;  // The child's address, as in Pid::path().
   std::string parent;      // The parent's address.
   WallTime created_at;     // The system's wall clock at the event.
 };
 
-// An actor has failed and handles no messages until supervision or an operator intervenes.
+// The event that is published when an actor has failed and is suspended. The actor handles no
+// messages until its supervisor or an operator intervenes.
 struct ActorSuspended {
   std::string actor_path;  // The actor's address, as in Pid::path().
   WallTime suspended_at;   // The system's wall clock at the event.
   std::string reason;      // The text of the failure.
 };
 
-// A message that could not be delivered, or for which its receiver had no handler. All subscribers
-// to this event share one copy of the message.
+// The event that is published when a message could not be delivered, or when its receiver had no
+// handler for it. All subscribers to this event share one copy of the message.
 struct DeadLetter {
   std::string sender;                      // The address of the actor that sent the message.
   std::string receiver;                    // The address that the message was sent to.
@@ -77,7 +80,8 @@ struct DeadLetter {
   std::string reason;                      // Why the message was not handled.
 };
 
-// Selects dead letters. All conditions must hold; an empty string matches everything.
+// A filter for listing dead letters. A dead letter must match all fields of the filter. An empty
+// string matches everything.
 struct DeadLetterQuery {
   std::string receiver = {};  // path or exact name: "a", "parent/a"
   std::string sender = {};    // path or exact name
@@ -86,44 +90,48 @@ struct DeadLetterQuery {
   std::size_t limit = 1'000;  // maximum number; the newest are selected
 };
 
-// A condition that needs attention: a mailbox above the soft limit, a turn that takes too long, a
-// failure in post_stop, or a late reply.
+// The event that is published when an actor needs the attention of an operator. The causes are a
+// mailbox above its soft limit, an actor that occupies a thread for too long, a failure in
+// post_stop, and a late reply.
 struct ActorWarning {
   std::string actor_path;  // The actor's address, as in Pid::path().
   WallTime at;             // The system's wall clock at the event.
   std::string reason;      // A description of the condition, for operators.
 };
 
-// A node has become a member of the cluster.
+// The event that is published when a node has become a member of the cluster.
 struct NodeJoined {
   std::string address;    // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;     // The system's wall clock at the event.
   std::string name = {};  // The member's node.name, or else its id.
 };
 
-// A node has left the cluster because it was shut down.
+// The event that is published when a node has left the cluster because it was shut down.
 struct NodeLeft {
   std::string address;    // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;     // The system's wall clock at the event.
   std::string name = {};  // The member's node.name, or else its id.
 };
 
-// A node has not responded for too long, and is no longer a member. Either it has crashed, or the
-// network is interrupted. GoAkt (Go) has no such event, and publishes NodeLeft instead.
+// The event that is published when a node is removed from the cluster because it has not responded
+// for too long. Either the node has crashed, or the network is interrupted. GoAkt (Go) has no such
+// event, and publishes NodeLeft instead.
 struct NodeFailed {
   std::string address;    // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;     // The system's wall clock at the event.
   std::string name = {};  // The member's node.name, or else its id.
 };
 
-// The cluster has another leader. The address is empty if there is no leader.
+// The event that is published when the leader of the cluster has changed. `address` is empty if the
+// cluster now has no leader.
 struct LeaderChanged {
   std::string address;    // The id of the new leader, HOST:PEERS-PORT.
   WallTime timestamp;     // The system's wall clock at the event.
   std::string name = {};  // The member's node.name, or else its id.
 };
 
-// The actors of a node that has left are being started on other nodes.
+// The event that is published when the cluster begins to relocate the actors of a departed node to
+// other nodes.
 struct RelocationStarted {
   std::string address;       // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;        // The system's wall clock at the event.
@@ -133,7 +141,8 @@ struct RelocationStarted {
   std::string name = {};     // The member's node.name, or else its id.
 };
 
-// Some actors of a node that has left could not be started on other nodes.
+// The event that is published when some actors of a departed node could not be started on other
+// nodes.
 struct RelocationFailed {
   std::string address;       // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;        // The system's wall clock at the event.

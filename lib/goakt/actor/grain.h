@@ -79,8 +79,9 @@ struct GrainOptions {
   SpawnOptions actor = {};
 };
 
-// A message that only activates a grain; no handler gets it. As an ask, it is answered with Ack
-// when the grain has started. A PoisonPill deactivates a grain.
+// A message that activates a grain and has no other effect. It is not passed to any handler. If it
+// is sent as an ask, the reply is Ack, and arrives when the grain has started. To deactivate a
+// grain, send a PoisonPill.
 struct ActivateGrain {};
 
 }  // namespace goakt

@@ -202,7 +202,7 @@ struct Behaviour {
   // Calls one function of `list` with the message `value`, and sends its result as the reply.
   using Handler = void (*)(Actor&, ReceiveContext&, const void* value, const void* list);
 
-  // The handler of one message type.
+  // One row of a Behaviour: a message type, its handler, and the type of the reply.
   struct Entry {
     const MessageType* type;   // the type that selects this entry
     Handler handler;           // called with each message of that type

@@ -11,10 +11,12 @@ namespace goakt {
 
 class ReceiveContext;
 
-// Keeps a message beyond the end of its handler, so that an ask can be answered later, from any
-// thread. It is meant for handlers that return void; a coroutine handler keeps its message anyway.
-// If this object is destroyed without a reply, the ask fails with `no_reply`. In a durable grain,
-// the constructor throws an Error.
+// Holds a received message after its handler has returned, so that the actor can answer an ask
+// later, from any thread. Use it in handlers that return void. A coroutine handler does not need
+// it, because its message stays valid until the coroutine ends.
+//
+// If this object is destroyed without a reply, the ask fails with `no_reply`. Durable grains cannot
+// hold messages: there the constructor throws an Error.
 class GOAKT_API HeldMessage {
  public:
   // Takes the message out of the context. The handler must use neither of the two afterwards.

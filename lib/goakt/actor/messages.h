@@ -14,16 +14,18 @@ namespace goakt {
 // The public messages of the runtime (GoAkt's actor/messages.go). Those with kControl overtake all
 // user messages in a mailbox.
 
-// The first message of an actor after every successful start.
+// A message that the runtime sends to an actor after each successful start. It is the first message
+// that the actor then gets.
 struct PostStart {};
 
-// Stops its receiver before the messages that are already queued.
+// A message that stops the actor that receives it. It overtakes the messages that are already in
+// the mailbox.
 struct PoisonPill {
   static constexpr bool kControl = true;  // Overtakes user messages.
 };
 
-// Notifies an actor that an actor that it watches, or one of its own children, has stopped. It is
-// not sent for children that stop because their parent does.
+// A message that notifies an actor that one of its children, or an actor that it watches, has
+// stopped. It is not sent for children that stop because their parent stops.
 struct Terminated {
   static constexpr bool kControl = true;  // Overtakes user messages.
   // The address that the actor had, as in Pid::path().
@@ -36,8 +38,8 @@ struct Terminated {
   Ref actor = {};
 };
 
-// Notifies a parent that a child has failed and its supervisor escalates the failure. The child
-// stays suspended until it is reinstated, restarted or stopped.
+// A message that notifies a parent that a child has failed, and that the child's supervisor has
+// escalated the failure. The child stays suspended until it is reinstated, restarted or stopped.
 struct PanicSignal {
   static constexpr bool kControl = true;  // Overtakes user messages.
   Message message;  // what the child was handling; empty if it cannot be copied
@@ -47,26 +49,27 @@ struct PanicSignal {
   WallTime timestamp;
 };
 
-// Prevents the passivation of its receiver until ResumePassivation.
+// A message that turns passivation off for the receiving actor, until the actor receives
+// ResumePassivation.
 struct PausePassivation {
   static constexpr bool kControl = true;  // Overtakes user messages.
 };
 
-// Ends the effect of PausePassivation.
+// A message that turns passivation on again after PausePassivation.
 struct ResumePassivation {
   static constexpr bool kControl = true;  // Overtakes user messages.
 };
 
-// Tells a producer in reliable delivery which of its messages the consumers have confirmed. It is
-// sent only if DeliveryOptions::confirmations is set.
+// A message that tells a producer in reliable delivery which of its messages the consumers have
+// confirmed. It is sent only if DeliveryOptions::confirmations is set.
 struct Confirmed {
   static constexpr bool kControl = true;  // Overtakes user messages.
   std::vector<std::string> ids;           // as passed to ReceiveContext::produce
 };
 
-// Reports that a flow of reliable delivery has failed, because its other end has violated the
-// protocol. The producer or consumer receives this message once, and it is also published as an
-// Event. Restarting that actor repairs the flow.
+// A message that tells a producer or a consumer in reliable delivery that its flow has failed,
+// because the other side has violated the protocol. The actor receives this message once, and it is
+// also published as an Event. To repair the flow, restart the actor.
 struct FlowFailed {
   static constexpr bool kControl = true;  // Overtakes user messages.
   std::string actor_path;                 // The endpoint's address, as in Pid::path().
@@ -94,8 +97,8 @@ struct WakeUp {
   std::string prefetch = {};  // may spare the fetch; see durable/storage/wake_ups/prefetch.h
 };
 
-// An internal ask that locates the activation of a grain, in order to begin a death watch. The
-// watcher then watches the sender of the reply.
+// An internal message that an actor sends as an ask in order to watch a grain. The grain's
+// activation replies, and the asking actor then watches the sender of that reply.
 struct WatchGrain {
   static constexpr bool kControl = true;
 };

@@ -76,7 +76,8 @@ struct PowerHistogram {
   }
 };
 
-// Sums over all actors of one kind. The counters include actors that have stopped.
+// The metrics of one kind of actor, summed over all actors of that kind. The counters include
+// actors that have stopped.
 struct KindMetric {
   std::string kind;              // the registered name, or that of the C++ class
   std::uint64_t actors = 0;      // actors that exist now

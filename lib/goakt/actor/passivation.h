@@ -97,8 +97,9 @@ class GOAKT_API EvictionStrategy {
   int percentage_;
 };
 
-// How a system reacts to memory pressure. The memory in use is the resident set size, without
-// file-backed pages and without memory that the allocators keep for reuse.
+// The options that limit the memory of an actor system, and determine what it does when memory runs
+// short. Memory use is measured as the resident set size of the process. File-backed pages do not
+// count, nor does free memory that the allocators keep for reuse.
 struct MemoryLimits {
   // The bytes that the process may use. If zero, the limit of its cgroup, or else the RAM.
   std::uint64_t limit = 0;

@@ -35,7 +35,8 @@ GOAKT_API Status send(const Pid& to, Envelope* message, const Pid& from);
 GOAKT_API Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds timeout,
                               const std::stop_token* canceled = nullptr);
 
-// Recognises functions that fill a message in place: [](bank::Credit& c) { c.set_amount(5); }
+// A type trait that recognises a function that fills in a message, such as [](bank::Credit& c) {
+// c.set_amount(5); }
 template <class F>
 struct FillTraits : std::false_type {};
 

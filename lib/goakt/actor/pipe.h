@@ -21,7 +21,8 @@ class ActorSystem;
 class CircuitBreaker;  // goakt/base/circuit_breaker.h
 class ReceiveContext;
 
-// The limits of a background task whose result is piped to an actor as a message.
+// The options of a background task whose result is sent ("piped") to an actor as a message. They
+// set a timeout and a circuit breaker.
 struct PipeOptions {
   // No limit if zero or negative. The task itself is not interrupted.
   Timespan timeout{};

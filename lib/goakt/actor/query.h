@@ -54,7 +54,7 @@ enum class SortOrder : std::uint8_t {
 // implicitly. Its type is checked against the field when the query runs.
 class QueryValue {
  public:
-  // A point in time, since 1970, or a duration.
+  // A query value that is either a point in time, counted from 1970, or a duration.
   struct Time {
     bool is_duration;      // false for a point in time
     std::int64_t seconds;  // as in protobuf's Timestamp and Duration
@@ -137,7 +137,7 @@ class Query {
   // The maximum number of conditions.
   static constexpr std::size_t kMaxConditions = 16;
 
-  // One call of where().
+  // One condition of a Query, as where() adds it. It compares a field with a value.
   struct Condition {
     std::string field;      // a path as in `indexes`; each part may also be a field's JSON name
     Comparison comparison;  // of the field with the value
@@ -215,7 +215,7 @@ inline Query where(std::string_view field, QueryValue value) {
 // One page of the result of a query.
 template <class State>
 struct Page {
-  // A grain that matches.
+  // One grain in the result of a query: its name and, if requested, its state.
   struct Item {
     std::string name;          // without the kind
     std::int64_t version = 0;  // of the state; 0 without Query::with_states

@@ -68,7 +68,7 @@ class GOAKT_API PendingReply {
                  std::chrono::nanoseconds timeout);
 };
 
-// The reply to an ask, which a coroutine awaits as a value of type R.
+// An awaitable for the reply to an ask. The reply is returned as a value of type R.
 template <class R>
 class [[nodiscard]] PendingAsk : public PendingReply {
  public:
@@ -81,7 +81,8 @@ class [[nodiscard]] PendingAsk : public PendingReply {
   Result<R> await_resume() { return reply_as<R>(take()); }
 };
 
-// Resumes a coroutine after a time. Error: request_canceled if the actor stops meanwhile.
+// An awaitable that suspends a coroutine handler for a given time. Error: request_canceled if the
+// actor stops meanwhile.
 class GOAKT_API PendingSleep : public PendingReply {
  public:
   PendingSleep(ReceiveContext& ctx, std::chrono::nanoseconds duration);
@@ -124,7 +125,7 @@ class GOAKT_API PendingPage : public PendingReply {
   std::string_view kind_;
 };
 
-// A page of a query's results, which a coroutine awaits as states of type S.
+// A PendingPage that returns the states of the matching grains as values of type S.
 template <class S>
 class [[nodiscard]] PendingPageOf : public PendingPage {
  public:

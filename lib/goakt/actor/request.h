@@ -19,7 +19,7 @@ namespace goakt {
 
 class ReceiveContext;
 
-// Options of one request.
+// The options of ReceiveContext::request, which is an ask whose reply is passed to a callback.
 struct RequestOptions {
   std::optional<ReentrancyMode> mode{};  // the actor's mode by default
   Timespan timeout{};                    // none if zero or negative
@@ -29,7 +29,8 @@ namespace internal {
 
 struct RequestRecord;
 
-// The callback of a request. Stores small functions without an allocation.
+// Holds the callback that gets the reply to a ReceiveContext::request. A small function is stored
+// without an allocation.
 class RequestCallback {
  public:
   RequestCallback() = default;

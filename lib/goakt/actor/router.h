@@ -26,33 +26,37 @@ namespace goakt {
 // The strategies of routers.
 namespace routing {
 
-// Forwards each message to the next running routee, in the order of their spawns.
+// A routing strategy that forwards messages to the router's running children (routees) in turn, in
+// the order in which they were spawned.
 struct RoundRobin {};
 
-// Forwards each message to a random running routee.
+// A routing strategy that forwards each message to a randomly chosen running child (routee) of the
+// router.
 struct Random {};
 
-// Forwards each message to all routees. The first running routee answers an ask; the others receive
-// it as a tell. Messages must be copyable.
+// A routing strategy that forwards each message to all children (routees) of the router. If the
+// message is an ask, only the first running routee answers it, and the others receive it as a tell.
+// Messages must be copyable.
 struct FanOut {};
 
-// Forwards messages with the same key to the same routee, also while that routee restarts. If one
-// of n routees joins or leaves, about 1/n of the keys change their routee.
+// A routing strategy that forwards all messages with the same key to the same child (routee) of the
+// router, even while that routee restarts. If one of n routees is added or removed, about 1/n of
+// the keys move to another routee.
 struct ConsistentHash {
   // Returns the key of the message (ReceiveContext::message). Required. A message with an empty key
   // goes to a random routee. Runs in the router's turn, so an exception fails the router.
   std::function<std::string(const ReceiveContext&)> key;
 };
 
-// Asks all running routees at once, and passes on the first successful reply. Messages must be
-// copyable.
+// A routing strategy that asks all running children (routees) of the router at once, and returns
+// the first successful reply. Messages must be copyable.
 struct ScatterGather {
   // How long the router waits for a reply. Must be positive.
   Timespan within;
 };
 
-// A routing strategy that asks one routee after the other, in random order, until one has replied.
-// Otherwise it behaves like ScatterGather.
+// A routing strategy that asks the router's children (routees) one after the other, in random
+// order, until one has replied. In all other respects it behaves like ScatterGather.
 struct TailChopping {
   // How long the router waits for a reply, counted from the first ask. Must be positive.
   Timespan within;
@@ -78,17 +82,19 @@ struct RouterOptions {
   SpawnOptions routee = {};
 };
 
-// Asks a router for the list of its routees. The reply is Routees.
+// A message that asks a Router for the list of its children (routees). The reply is Routees.
 struct GetRoutees {};
 
-// Resizes the pool of a router. The reply is Routees, or the error of a routee that cannot start.
+// A message that makes a Router add or remove children (routees). The reply is Routees, or an error
+// if a new routee cannot start.
 struct AdjustRouterPoolSize {
   // The number of routees to add or, if negative, to remove. The newest are removed first, and one
   // always remains. A removed routee handles the messages in its mailbox before it stops.
   int delta = 0;
 };
 
-// The pool of a router.
+// The reply to GetRoutees and AdjustRouterPoolSize. It lists the children (routees) to which a
+// Router forwards messages.
 struct Routees {
   // In the order of their spawns. Includes routees that are restarting or suspended.
   std::vector<Pid> pids;

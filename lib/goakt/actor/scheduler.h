@@ -22,7 +22,8 @@ struct ScheduleOptions {
   std::optional<Zone> zone = {};
 };
 
-// A schedule that is active or paused.
+// Describes a schedule, which sends a message once at a later time, or repeatedly. The schedule may
+// be active or paused.
 struct ScheduleInfo {
   // Whether schedule_once, schedule or schedule_cron has created the schedule.
   enum class Kind : std::uint8_t { once, interval, cron };

@@ -23,7 +23,7 @@ class ActorSystem;
 // The role of a span in a request. The numbers are those of OTLP.
 enum class SpanKind : std::uint8_t { internal = 1, server = 2, client = 3, consumer = 5 };
 
-// A span that has ended.
+// The data of a finished tracing span, as it is passed to the Tracer.
 struct SpanRecord {
   TraceParent id;                      // the trace, and this span in it
   std::uint64_t parent_id = 0;         // zero for the first span of a trace

@@ -40,7 +40,8 @@ struct DispatcherKind {
   static constexpr const char* blocking = "blocking";  // a pool of threads that may block
 };
 
-// The settings of one end of a reliable flow. A setting that does not apply to that end is refused.
+// The settings of a producer or a consumer in reliable delivery. Some settings apply to only one of
+// the two, and setting them for the other is an error.
 struct DeliveryOptions {
   // Consumer: how many messages the producer may send ahead, from 1 to 10,000.
   int window = 50;
@@ -60,9 +61,9 @@ struct DeliveryOptions {
   std::string node = {};
 };
 
-// Makes a top-level actor an endpoint of a reliable flow. A producer calls ReceiveContext::produce.
-// A consumer gets the messages as asks, and confirms each by handling it without an error.
-// Endpoints are never passivated.
+// A spawn option that makes a top-level actor a producer or a consumer in reliable delivery. A
+// producer sends messages with ReceiveContext::produce. A consumer receives them as asks, and
+// confirms each message by handling it without an error. Such actors are never passivated.
 struct Delivery {
   // Which end it is.
   enum class Role : std::uint8_t {
@@ -155,11 +156,14 @@ struct DatacenterSelector {
   bool empty() const { return name.empty() && region.empty() && zone.empty() && labels.empty(); }
 };
 
-// Makes an actor a cluster singleton: the cluster keeps one instance running until it is stopped on
-// request. It is long-lived and relocatable. Unless placement rules choose another node, it starts
-// on the oldest active member that has its kind and its role. It moves when that node is drained or
-// stops, and starts again when it fails. The members of this struct control the retries of its
-// spawn.
+// A spawn option that makes an actor a cluster singleton. The cluster keeps one instance of it
+// running until it is explicitly stopped. A singleton is never passivated, and it is relocatable.
+//
+// It starts on the oldest active member that has its kind and its role, unless placement rules
+// choose another node. If that node is drained or stops, the singleton moves. If the node fails,
+// the singleton is started again elsewhere.
+//
+// The fields of this struct control how a failed spawn is retried.
 struct Singleton {
   // No further attempt begins after this time.
   Timespan spawn_timeout = std::chrono::seconds(30);
@@ -169,8 +173,8 @@ struct Singleton {
   int max_retries = 5;
 };
 
-// Where ActorSystem::spawn_on runs an actor. Set at most one of `placement`, `node` and
-// `singleton`.
+// The options of ActorSystem::spawn_on, which choose the node on which the new actor runs. Set at
+// most one of `placement`, `node` and `singleton`.
 struct SpawnOnOptions {
   // How the member is chosen among the eligible ones.
   Placement placement = Placement::round_robin;

@@ -14,7 +14,7 @@ class Connection;
 class Engine;
 class Pool;
 
-// Where and how an actor system keeps the state of its durable grains.
+// The options that determine where and how an actor system stores the state of its durable grains.
 struct Options {
   // If it is null, durable kinds cannot be registered.
   std::shared_ptr<Engine> engine = {};

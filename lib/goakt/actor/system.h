@@ -179,7 +179,7 @@ class GOAKT_API ActorSystem {
   // Returns all user actors of this node. To read them in pages, use scan_actors.
   std::vector<Pid> actors() const;
 
-  // A page of actors.
+  // One page of a paginated list of actors, with the cursor for the next page.
   struct Page {
     std::vector<Pid> actors;  // in the order of the hashes of their names
     std::uint64_t next = 0;   // cursor of the next page; 0 if there is none

@@ -35,7 +35,8 @@ enum class ShutdownPhase : std::uint8_t {
   after_actors_stop,
 };
 
-// What happens when a hook fails (GoAkt's recovery strategies and defaults).
+// The policy for a ShutdownHook that fails: whether it is retried, and whether the remaining hooks
+// still run. The strategies and the defaults are those of GoAkt.
 struct ShutdownRecovery {
   // Whether a failed hook is retried, and whether the following hooks still run.
   enum class Strategy : std::uint8_t {

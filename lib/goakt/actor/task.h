@@ -30,7 +30,8 @@ class Task;
 
 namespace internal {
 
-// Allocates coroutine frames from the message pool.
+// A base class for the promise type of a coroutine. It makes the coroutine allocate its frame from
+// the memory pool that messages use.
 struct PooledFrame {
   static void* operator new(std::size_t size) { return pool::allocate_block(size); }
 

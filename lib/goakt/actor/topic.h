@@ -23,7 +23,7 @@ struct TopicInfo {
   std::size_t subscribers = 0;  // on this node
 };
 
-// The result of ActorSystem::topic_stats.
+// The number of subscribers to one topic, as ActorSystem::topic_stats returns it.
 struct TopicStats {
   std::size_t subscribers = 0;  // on this node
   std::size_t nodes = 0;        // nodes that have subscribers, this one included

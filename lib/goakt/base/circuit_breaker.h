@@ -53,7 +53,8 @@ class GOAKT_API CircuitBreaker {
     [[nodiscard]] Status validate() const;
   };
 
-  // A snapshot of the rolling window. It is cleared when the breaker becomes half-open or closed.
+  // A snapshot of a circuit breaker's state, and of the results in its rolling window. The window
+  // is cleared when the breaker becomes half-open or closed.
   struct Metrics {
     State state = State::closed;           // at the time of the snapshot
     std::uint64_t successes = 0;           // within the window

@@ -53,7 +53,7 @@ GOAKT_INTERNAL_API void add(Status& all, Status one);
 
 namespace goakt {
 
-// The description of an exception that application code has thrown.
+// Describes an exception that the runtime has caught from application code.
 struct Thrown {
   // Describes the exception that is being handled. Call it within a catch block only.
   GOAKT_INTERNAL_API static Thrown current();

@@ -51,7 +51,7 @@ namespace goakt {
 // Returns the user and system CPU time of this process, in seconds.
 GOAKT_INTERNAL_API double cpu_seconds();
 
-// What the kernel knows about a thread.
+// The scheduling state and the CPU time of a thread, as the kernel reports them.
 struct ThreadActivity {
   bool is_runnable = false;  // It runs or waits for a processor.
   std::chrono::milliseconds cpu_time{};

@@ -68,7 +68,8 @@ class Function<Return(Arguments...)> {
     void (*relocate)(void* target, void* to) noexcept;
   };
 
-  // Stands in for a callable that cannot be stored inline.
+  // A wrapper that keeps a callable on the heap. Function uses it for callables that cannot be
+  // stored inline.
   template <class Target>
   struct Allocated {
     Return operator()(Arguments&&... arguments) {

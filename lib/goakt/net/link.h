@@ -168,7 +168,8 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
   // The next batch of work probably has the size of the last, for which a queue keeps room.
   static constexpr std::size_t kMaxReserved = 256;
 
-  // Satisfies the thread safety analysis in place of a MutexLock where no lock is needed.
+  // A dummy lock guard that locks nothing. It replaces MutexLock where no lock is needed, so that
+  // the compiler's thread safety analysis still accepts the code.
   class GOAKT_SCOPED_CAPABILITY NoLock {
    public:
     explicit NoLock([[maybe_unused]] Mutex& mutex) GOAKT_ACQUIRE(mutex) {}

@@ -11,8 +11,9 @@
 
 namespace goakt::net {
 
-// A server that this node is configured to connect to. On a machine with several addresses, the
-// route to such a server shows which address the node should advertise.
+// A server that this node is configured to connect to, such as a seed or the database. On a machine
+// with several IP addresses, the node looks up its route to such a server, and advertises the local
+// address of that route.
 struct RouteTarget {
   // The route to another member says more than that to a server, which may be on another network.
   enum class Role : std::uint8_t { seed, database, service };

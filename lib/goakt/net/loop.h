@@ -67,8 +67,7 @@ class GOAKT_INTERNAL_API LoopGroup {
   const std::shared_ptr<internal::LoopTable> table_;
 };
 
-// An event loop that runs on a thread of its own, because it has a Reactor to itself. The
-// destructor stops the loop.
+// An event loop with a dedicated thread, which runs no other loop. The destructor stops the loop.
 class GOAKT_INTERNAL_API LoopThread : public Loop {
  public:
   explicit LoopThread(const ReactorOptions& options = {})
@@ -84,8 +83,8 @@ class GOAKT_INTERNAL_API LoopThread : public Loop {
   const std::unique_ptr<LoopGroup> group_;
 };
 
-// Calls a function once after a delay. Call all methods on the loop. Destroying or
-// restarting the timer cancels the call.
+// A timer that calls a function once, on an event loop, after a delay. Call all its methods on that
+// loop. Destroying or restarting the timer cancels the pending call.
 class GOAKT_INTERNAL_API Timer {
  public:
   explicit Timer(const Loop& loop);

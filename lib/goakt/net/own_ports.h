@@ -15,7 +15,8 @@ namespace goakt::net {
 // A port is never forgotten, because a node listens until it ends.
 void note_own_port(const Endpoint& bound);
 
-// A listener of this process, and where other nodes reach it. The two differ behind NAT.
+// The two addresses of a listening port of this process: the address to which it is bound, and the
+// address at which other nodes reach it. They differ behind NAT.
 struct AdvertisedPort {
   Endpoint bound;
   Endpoint advertised;

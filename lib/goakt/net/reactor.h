@@ -23,10 +23,12 @@ struct ReactorOptions {
   bool lends_turns = false;
 };
 
-// Waits for the sockets and timers of any number of event loops, and runs the loops that are ready.
-// An actor system can be given the reactor's poller(). While that system is running, its worker
-// threads do this work. At other times the reactor uses a thread of its own, on which all signals
-// are blocked. Thread-safe.
+// Drives any number of event loops: it waits for the events of their sockets and timers, and runs
+// the loops that are ready.
+//
+// By default, the reactor does this on a thread of its own, on which all signals are blocked. If
+// poller() is passed to an actor system, the worker threads of that system do the work instead, for
+// as long as the system runs. Thread-safe.
 class GOAKT_INTERNAL_API Reactor {
  public:
   explicit Reactor(const ReactorOptions& options = {});

@@ -39,7 +39,7 @@ struct TlsOptions {
   bool verify = true;
 };
 
-// A certificate, key or authority that cannot be used.
+// Describes why a TLS certificate, private key or CA certificate cannot be used.
 struct TlsProblem {
   enum class Source : std::uint8_t { options, certificate, key, authorities, guest_authorities };
 
@@ -48,16 +48,19 @@ struct TlsProblem {
   std::string reason;
 };
 
-// The certificates and settings for the TLS connections of a server or a client. TLS 1.2 is the
-// minimum version. Sessions can be resumed, and a client keeps the latest sessions of 1,024 peers.
+// The certificates and settings for the TLS connections of a server or a client. Listeners and
+// connections share one context. TLS 1.2 is the minimum version. Sessions can be resumed, and a
+// client keeps the latest sessions of 1,024 peers.
 //
 // A peer's certificate is checked after every handshake, including a resumed one, and again after
-// the certificates have been reloaded. A guest, which is a client with a certificate from
-// TlsOptions::guest_authorities, is also disconnected when its certificate expires. Other nodes
-// stay connected, because they have probably renewed their certificates since the handshake, and
-// closing the connection would lose messages in flight. See Connection::peer_expiry.
+// the certificates have been reloaded.
 //
-// Listeners and connections share a context. Thread-safe.
+// A client with a certificate from TlsOptions::guest_authorities is called a guest. A guest is
+// disconnected when its certificate expires. A node is not, because it has probably renewed its
+// certificate since the handshake, and closing its connection would lose messages. See
+// Connection::peer_expiry.
+//
+// Thread-safe.
 class GOAKT_INTERNAL_API TlsContext : public std::enable_shared_from_this<TlsContext> {
  public:
   // Error: invalid_tls_configuration, with the first problem.

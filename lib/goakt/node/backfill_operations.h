@@ -15,11 +15,13 @@ class LocalNode;
 
 namespace goakt::node {
 
-// Connects the backfill of indexes, which indexes existing states, to the cluster. It shows each
-// backfill to operators as an operation, and elects the member that runs the backfills of a kind.
-// That is the member with the newest version of the application and, among equals, the latest
-// start. During a rolling update, that member already has the indexes that all members are going to
-// have.
+// Coordinates index backfills in a cluster. A backfill builds a new index for the grain states that
+// are already stored. This class shows each backfill to operators as an Operation, and chooses the
+// member that runs the backfills of each kind of grain.
+//
+// It chooses the member with the newest version of the application, because during a rolling update
+// that member already knows the new indexes. If several members have that version, it chooses the
+// one that has started last.
 class BackfillOperations final : public BackfillHost {
  public:
   // `joins_cluster`: the node is responsible for nothing until it has joined.

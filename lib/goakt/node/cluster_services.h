@@ -73,7 +73,7 @@ GOAKT_INTERNAL_API void report_peers(remote::Client& client, const cluster::Clus
 // shutdown steps to the node's Stages, which must be stopped before this object is destroyed.
 class GOAKT_INTERNAL_API ClusterServices {
  public:
-  // The dependencies that differ between a real node and a simulated one.
+  // The dependencies of ClusterServices that differ between a real node and a simulated one.
   struct Environment {
     std::shared_ptr<cluster::Authority> authority;  // publishes view()
     std::shared_ptr<remote::Client> client;

@@ -41,7 +41,8 @@ namespace goakt::node {
 class KnownStore;
 class LeaseKeeper;
 
-// The role of this node's datacenter, as the node currently sees it.
+// Says whether this node's datacenter is currently active, a standby or evacuated, and where calls
+// to grains are therefore routed. DatacenterRole computes it.
 struct RoleStatus : datacenter::GrainRouting {
   // A member of the owner has recently confirmed that it serves the store.
   bool can_forward = false;

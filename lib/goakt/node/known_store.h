@@ -11,9 +11,9 @@
 
 namespace goakt::node {
 
-// Remembers the id of the store that holds a node's data, so that a wrong database URL or path is
-// refused instead of starting the grains with empty states. The id comes from the setting
-// state.store-id, or else from a file in data.dir. Thread-safe.
+// Remembers the id of the database in which a node keeps its durable state. If the database URL or
+// path is wrong, the node can thus refuse it, and does not start its grains with empty states. The
+// id comes from the setting state.store-id, or else from a file in data.dir. Thread-safe.
 class KnownStore {
  public:
   // Reads data.dir, but writes nothing.

@@ -58,7 +58,8 @@ class Remoting;
 class StoreAdmission;
 struct SharedStore;
 
-// What a program gives its node in addition to the settings.
+// The options of a Node that do not come from the configuration, such as its logger. The program
+// that creates the node supplies them.
 struct NodeOptions {
   Logger log = {};  // the parent of all loggers of the node; the node may change its level
   std::shared_ptr<telemetry::LogRing> logs = {};  // the sink of `log`; created if null

@@ -46,9 +46,9 @@ struct PeerTls;
 // Reads the keys remoting.*. The result has no serializers.
 GOAKT_INTERNAL_API remote::ClientOptions client_options(const config::Settings& settings);
 
-// Remoting of one node: the server that answers other nodes, and the client through which this
-// node's actors reach theirs. The port is bound before the actor system exists, because the
-// addresses of all actors contain it. Thread-safe after serve().
+// Owns the two halves of a node's remoting: the server, which receives the messages of other nodes,
+// and the client, which sends messages to them. The server's port is bound before the actor system
+// is created, because the port is part of every actor's address. Thread-safe after serve().
 class GOAKT_INTERNAL_API Remoting {
  public:
   // Chooses the address and binds the port. If the default port is in use, any free one is taken

@@ -17,7 +17,8 @@ namespace goakt::node {
 // A step of a node's startup, together with the step of its shutdown that undoes it. Either may be
 // missing.
 struct Stage {
-  // A function that returns a Status, or nothing if it cannot fail.
+  // Holds the function that starts or stops a Stage. The function may return a Status, or void if
+  // it cannot fail.
   class Action {
    public:
     Action() = default;

@@ -29,18 +29,17 @@ namespace goakt::node {
 
 class KnownStore;
 
-// Keeps a node from using the wrong database. Each database has a store id, and this class admits
-// it only if that id matches the one that the node itself, etcd and the other members have
-// recorded. The store lease cannot detect a wrong database, because each database has a lease of
-// its own.
+// Keeps a node from using the wrong database. Each database contains a unique id, its store id.
+// This class admits a database only if its id matches the id that this node, etcd and the other
+// members have recorded.
 //
 // A member announces its store id to the others before it first uses the database. If members
-// announce different ids, the first announcement wins, or that of the older member if they were
-// simultaneous. A node that has lost refuses its database until it restarts, and remembers the
-// winning id. Thread-safe.
+// announce different ids, the earliest announcement wins. If announcements are simultaneous, the
+// older member wins. A node with a losing id remembers the winning id, and refuses its own database
+// until it restarts. Thread-safe.
 class StoreAdmission {
  public:
-  // Where a member learns the id of its cluster's store.
+  // The components from which a member learns which store id the rest of its cluster uses.
   struct IdSources {
     std::shared_ptr<const cluster::CurrentView> view;
     std::shared_ptr<cluster::MemberStates> states;

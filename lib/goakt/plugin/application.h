@@ -39,7 +39,7 @@ class GOAKT_INTERNAL_API Application {
     std::function<bool()> is_cancelled = {};
   };
 
-  // The state of a readiness check.
+  // The latest result of one readiness check that a plugin has registered.
   struct Readiness {
     std::string name;
     std::string failure;  // empty if it succeeds

@@ -65,7 +65,8 @@ struct DependencyType {
 // When a node calls a hook; see Plugin::on_start and the functions after it.
 enum class HookTime : std::uint8_t { start, reload, before_drain, after_actors };
 
-// A function of a plugin that the node calls.
+// A lifecycle hook that a plugin has registered: a function, and the point in the node's life at
+// which it is called.
 struct Hook {
   std::string from;                         // as in Kind
   HookTime time;                            // when it is called
@@ -93,9 +94,9 @@ struct SettingsSection {
   std::function<Result<std::function<void()>>(const config::Settings&)> read;
 };
 
-// What plugins and programs have registered with a node: kinds, dependency types, serializers,
-// settings, extensions, hooks, metrics and adapters. Fill it before the node starts; after that,
-// all threads may read it.
+// The catalog of everything that plugins and the program have registered with a node: kinds,
+// dependency types, serializers, settings, extensions, hooks, metrics and adapters. Fill it before
+// the node starts. After that, all threads may read it.
 class GOAKT_API Kinds {
  public:
   // Without adapters.

@@ -22,7 +22,8 @@
 // The settings of an application, as the members of a struct. See Plugin::settings.
 namespace goakt {
 
-// Describes one setting.
+// The options of one setting that a plugin declares, such as its help text and whether it is
+// required.
 struct SettingOptions {
   std::string doc = {};          // for --help and `config defaults`
   bool required = false;         // the value must be set, and not be empty
@@ -33,7 +34,8 @@ struct SettingOptions {
   std::string choices = {};      // the only valid strings: "fast|safe"
 };
 
-// A setting, and the member of the struct S that gets its value.
+// Declares one setting of a plugin, and binds it to a data member of the plugin's settings struct
+// S.
 template <class S>
 struct Setting {
   // The member's initial value is the default. T is std::string, bool, an integer, double, a

@@ -11,8 +11,9 @@
 
 namespace goakt::plugin {
 
-// Repeats one readiness check of an application on a thread of its own, so that a probe never
-// waits for it. Thread-safe, except for join().
+// Runs one readiness check of an application periodically on a dedicated thread, and caches the
+// result. An HTTP readiness probe reads the cached result, and so never waits for the check.
+// Thread-safe, except for join().
 class ReadinessMonitor {
  public:
   // Call join() before the destruction.

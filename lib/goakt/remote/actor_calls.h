@@ -17,9 +17,9 @@
 namespace goakt::remote {
 
 // A request to spawn an actor on another node. The response is the address of the new actor, or of
-// the actor that already runs there under that name. Go nodes have no default options per kind, so
-// there the actor is not passivated unless `options` say so. Errors: type_not_registered,
-// actor_already_exists.
+// the actor that already runs there under that name. On a GoAkt (Go) node, the actor is passivated
+// only if `options` ask for it, because such nodes have no default options per kind. Errors:
+// type_not_registered, actor_already_exists.
 struct GOAKT_INTERNAL_API RemoteSpawn {
   using Response = Address;
   std::string name = {};
@@ -37,8 +37,8 @@ struct GOAKT_INTERNAL_API RemoteSpawn {
 GOAKT_INTERNAL_API std::optional<std::string> encode_options(
     const SpawnOptions& options, const std::optional<Singleton>& singleton = {});
 
-// A request that changes the lifecycle of an actor on another node. Only a stop fails if the actor
-// does not exist, as in GoAkt.
+// A request to stop, restart or reinstate an actor on another node. If the actor does not exist, a
+// stop fails, but a restart or a reinstatement reports success. GoAkt behaves in the same way.
 struct GOAKT_INTERNAL_API CommandActor {
   enum class Verb : std::uint8_t { stop, restart, reinstate };
 

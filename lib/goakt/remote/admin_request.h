@@ -26,8 +26,8 @@ struct AdminResponse {
   bool is_declined = false;
 };
 
-// A request of the admin API that one node forwards to another through remoting. A node that does
-// not support it closes the connection.
+// A request of the admin API that one node forwards to another through remoting. If the receiving
+// node does not support forwarded requests, it closes the connection.
 struct GOAKT_INTERNAL_API AdminRequest {
   using Response = AdminResponse;
   using Map = std::map<std::string, std::string, std::less<>>;

@@ -16,7 +16,7 @@ namespace goakt::remote {
 
 class Client;
 
-// What a goakt::Client asks a node to do.
+// One call, such as a tell or an ask, that a goakt::Client sends to a node.
 struct ClientCall {
   enum class Type : std::uint8_t {
     probe,
@@ -39,7 +39,8 @@ struct ClientCall {
   std::string token = {};    // sent only with a stop, a restart and a reinstatement
 };
 
-// The result of sending a ClientCall to one node, which tells whether it is safe to try another.
+// The result of sending a ClientCall to one node. It tells the client whether it is safe to retry
+// the call on another node.
 struct ClientAttempt {
   enum class Outcome : std::uint8_t {
     completed,       // the result is that of the call

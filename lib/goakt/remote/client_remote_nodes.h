@@ -11,8 +11,8 @@ namespace goakt::remote {
 
 class Client;
 
-// The implementation of the extension RemoteNodes, on top of the node's remote::Client. Streams
-// between nodes also obtain the client from it. Thread-safe.
+// Implements the extension RemoteNodes with the node's remote::Client. The code for streams between
+// nodes also uses this class to get that Client. Thread-safe.
 class GOAKT_INTERNAL_API ClientRemoteNodes final : public RemoteNodes {
  public:
   // Returns null while the system has no remoting.

@@ -18,11 +18,12 @@
 
 namespace goakt::remote {
 
-// The server side of one connection. It splits the received bytes into requests and handles one at
-// a time, because the protocol matches responses to requests by their order alone. Until a handler
-// has responded, nothing more is read, which applies back-pressure to the peer.
+// The server side of one connection in the legacy remoting protocol. It splits the received bytes
+// into requests. It handles one request at a time, because this protocol matches responses to
+// requests only by their order. It reads nothing more until the handler has responded, which
+// applies back-pressure to the peer.
 //
-// Runs on its transport's thread; write() and abort() are thread-safe.
+// It runs on the thread of its Transport. write() and abort() are thread-safe.
 class GOAKT_INTERNAL_API Session final : public net::ConnectionHandler,
                                          public ResponseWriter,
                                          public std::enable_shared_from_this<Session> {

@@ -67,11 +67,11 @@ struct ClientStats {
   std::uint64_t endpoints = 0;  // the nodes for which it has state now
 };
 
-// Sends messages and requests to other nodes. Creates the handles (Pids) of remote actors, whose
-// messages it delivers.
+// The client side of a node's remoting, which sends messages and requests to other nodes. It also
+// creates the handles (Pids) of remote actors. A message to such a handle goes through this client.
 //
-// Thread-safe. The system must live until close() has returned. After that, the handles remain
-// valid but their sends fail.
+// Thread-safe. The actor system must live until close() has returned. After that, the handles
+// remain valid, but sending to them fails.
 class GOAKT_INTERNAL_API Client final : public wire::RpcClient {
  public:
   // Beyond this number, unused handles are evicted (HandleTable).

@@ -39,14 +39,15 @@ struct GOAKT_INTERNAL_API MoveRequest {
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-// The limits that exempt an actor from a rebalance: it stays if it is younger than the minimum age,
-// or has more waiting messages than the maximum.
+// The thresholds that exempt an actor from a rebalance. An actor is not moved if it is younger than
+// the minimum age, or if its mailbox holds more messages than the maximum.
 struct SpareLimits {
   std::uint32_t min_age_ms = 0;
   std::uint64_t max_mailbox_depth = 0;
 };
 
-// Asks a goaktd which of the given top-level actors are exempt from a rebalance under `limits`.
+// A request that asks another goaktd which of the given top-level actors are exempt from a
+// rebalance under `limits`.
 struct GOAKT_INTERNAL_API FindExempt {
   using Response = std::vector<std::string>;
 
@@ -74,7 +75,8 @@ struct GOAKT_INTERNAL_API DescribeTrees {
 // Describes an actor of this node. One that is null or has stopped has nothing to lose.
 GOAKT_INTERNAL_API wire::TreeSummary summarize_tree(const Pid& actor);
 
-// An actor that a GoAkt (Go) node wants to spawn here, but that this node cannot run.
+// Describes an actor that a GoAkt (Go) node has asked this node to spawn, but that this node cannot
+// run. The spawn is redirected to another member.
 struct RedirectedActor {
   std::string name;
   std::string kind;

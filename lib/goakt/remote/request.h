@@ -23,7 +23,8 @@ namespace goakt::remote {
 
 struct TellSource;
 
-// A request of a peer. Its views are valid until the handler returns.
+// A remoting request from another node, as it is passed to its handler. Its string views are valid
+// until the handler returns.
 struct Request {
   std::string_view body;
   wire::Metadata metadata;
@@ -35,8 +36,8 @@ struct Request {
   const TellSource* source = nullptr;
 };
 
-// Writes the response of one request to its connection. Call write() or abort(), once.
-// Thread-safe.
+// The interface through which a Responder writes the response to one request to its connection.
+// Call either write() or abort(), exactly once. Thread-safe.
 class ResponseWriter {
  public:
   ResponseWriter() = default;
@@ -52,9 +53,9 @@ class ResponseWriter {
   virtual bool is_abandoned() const { return false; }
 };
 
-// Responds to one request, at once or later, from any thread. Only the first call has an effect. If
-// it is destroyed without a response, the connection is closed, as GoAkt does when a handler
-// panics.
+// A handle through which a handler responds to one request from another node, at once or later,
+// from any thread. Only the first response has an effect. If the handle is destroyed without a
+// response, the connection is closed, as GoAkt does when a handler panics.
 class GOAKT_INTERNAL_API Responder {
  public:
   explicit Responder(std::shared_ptr<ResponseWriter> writer) : writer_(std::move(writer)) {}
@@ -79,9 +80,9 @@ class GOAKT_INTERNAL_API Responder {
 
 using Handler = std::function<void(const Request& request, Responder responder)>;
 
-// The handlers of requests, by the full protobuf name of the request's type. A request without a
-// handler closes its connection. Set all handlers before the first connection; after that, the
-// object is only read, by all connections.
+// The table of the handlers for remoting requests, keyed by the full protobuf name of the request
+// type. If a request has no handler, its connection is closed. Set all handlers before the first
+// connection is accepted, because all connections then read the table without a lock.
 class GOAKT_INTERNAL_API Handlers {
  public:
   // Replaces an earlier handler of the type. A feature replaces the handler that reports it as

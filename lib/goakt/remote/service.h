@@ -39,7 +39,8 @@ struct ChangeRecord {
   std::string_view caller = {};  // TokenHolder::name, if the request had a known token
 };
 
-// The identity and the privilege that the bearer token of a goakt::Client proves.
+// The result of verifying the bearer token of a goakt::Client: the name of the token, and whether
+// it has the rights of an operator.
 struct TokenHolder {
   std::string name = {};  // "token:NAME"; empty if the token is unknown
   bool is_operator = false;

@@ -53,7 +53,7 @@ class Transport {
   virtual bool post(net::Function<void()> task) = 0;
 };
 
-// Connects to other nodes. Thread-safe.
+// The interface through which remoting opens connections (Transports) to other nodes. Thread-safe.
 class Dialer {
  public:
   Dialer() = default;

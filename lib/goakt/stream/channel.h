@@ -222,8 +222,9 @@ class Channel : public ChannelBase {
 
 namespace internal {
 
-// The channels into which one coroutine writes. The destructor closes them with request_canceled,
-// so that their readers do not wait for ever if the coroutine is cancelled or never starts.
+// A guard that holds the channels into which one coroutine writes. Its destructor closes them with
+// request_canceled. Their readers thus do not wait for ever if the coroutine is cancelled or never
+// starts.
 struct GOAKT_API Inlets {
   Inlets() = default;
   Inlets(const Inlets&) = delete;

@@ -25,7 +25,8 @@ struct StoredEvent {
   Message message;          // an UnknownMessage if this node does not have its type
 };
 
-// Where a stream of events begins and ends. By default it begins with the oldest stored event.
+// The options that select where a stream of the events of durable grains begins and ends. By
+// default, the stream begins with the oldest stored event.
 struct EventOptions {
   // Begins after the event with this cursor, unless it is empty.
   std::string after = {};

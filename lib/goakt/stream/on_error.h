@@ -12,8 +12,9 @@ namespace goakt {
 
 class ReceiveContext;
 
-// What Stream::map and Stream::map_async do when their function returns an error. It applies
-// neither to exceptions nor to a failure of the input. Value type.
+// The policy that decides what Stream::map and Stream::map_async do when the user's function
+// returns an error, such as ending the stream or skipping the element. It does not apply to
+// exceptions, or to a failure of the input stream. Value type.
 class GOAKT_API OnError {
  public:
   // Ends the stream with the error.

@@ -13,8 +13,9 @@
 
 namespace goakt {
 
-// Controls a stream that ActorSystem::run has started. Copies refer to the same stream, which keeps
-// running when all of them are gone. Thread-safe.
+// A handle to a stream that ActorSystem::run has started, with which to wait for the stream or
+// cancel it. Copies refer to the same stream. Destroying all handles does not stop the stream.
+// Thread-safe.
 class GOAKT_API StreamHandle {
  public:
   // Blocks until the stream has ended, and returns its status. Further errors: request_timeout, and

@@ -60,7 +60,8 @@ struct IsStream<Stream<T>> : std::true_type {};
 
 template <class T>
 struct StreamPromise : StreamFrame {
-  // Holds the copy of a constant element while the reader uses it.
+  // The awaiter of `co_yield` for a constant element. It holds a copy of the element, so that the
+  // reader of the stream may modify it or move from it.
   struct Copy : HandOver {
     Copy(StreamFrame* of, const T& original) : HandOver{of}, value(original) {}
 

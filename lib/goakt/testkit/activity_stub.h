@@ -11,7 +11,7 @@
 
 namespace goakt {
 
-// How the stub of an activity behaves; see TestKit::stub.
+// The options of a stub that replaces an activity in a test; see TestKit::stub.
 struct StubOptions {
   // The time between the call of the stub and its result, as if the service were slow to respond.
   Duration delay{};

@@ -11,15 +11,15 @@
 
 namespace goakt {
 
-// The exception that the test kit throws if an expectation fails. Its message has the expected and
-// the actual value, the line of the test and the seed. Test frameworks show the text of an
-// exception.
+// The exception that the test kit throws if an expectation fails. Its message contains the expected
+// and the actual value, the line of the test, and the seed.
 class GOAKT_API TestFailure : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
 
-// A line of a test. As a default argument, current() is the line of the call.
+// A source location in a test, for failure messages. If current() is used as a default argument, it
+// gives the location of the caller.
 struct TestLine {
   const char* file = nullptr;  // null if the line is unknown
   int number = 0;              // counted from 1

@@ -26,8 +26,8 @@ class TestKit;
 // time.
 inline constexpr Duration kTestTimeout = std::chrono::seconds(10);
 
-// A message that a probe has received. If it is an ask, reply to it while this object exists;
-// without a reply, the ask then fails with `no_reply`.
+// A message that a TestProbe has received. If the message is an ask, the test can reply through
+// this object. If the object is destroyed without a reply, the ask fails with `no_reply`.
 template <class M>
 class Received {
  public:
@@ -90,7 +90,8 @@ class ExpectedMessage {
 
 namespace internal {
 
-// What a probe's actor shares with the test.
+// The state that a TestProbe shares with its actor: the messages that the actor has received, and
+// the handlers that the test has installed.
 struct ProbeState {
   struct Handler {
     const MessageType* type;

@@ -16,7 +16,9 @@
 
 namespace goakt::internal {
 
-// What all kits of one test share. A TestCluster has one kit for each start of a node.
+// The state that all TestKits of one test share: the seed, the fake clock, and the failures of
+// actors that the test has not seen yet. A test has several kits if it uses a TestCluster, which
+// creates one for each start of a node.
 struct TestRun {
   struct Failure {
     Pid actor;

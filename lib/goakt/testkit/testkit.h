@@ -51,8 +51,8 @@ struct OpenAsk {
 
 }  // namespace internal
 
-// An ask of a test whose reply is fetched later, so that the test can act in between. Created by
-// TestKit::begin_ask().
+// A handle to an ask that a test has started with TestKit::begin_ask(). The test can do other
+// things while the ask is open, and fetch the reply later.
 template <class R>
 class TestAsk {
  public:

@@ -31,9 +31,9 @@ constexpr void check_await_task() {
                 "co_await expression");
 }
 
-// An optional parameter of an awaited function. It accepts only a named variable, because g++ 12
-// destroys a temporary in a co_await expression twice. Unlike a forwarding reference, it also
-// refuses a braced initializer.
+// The type of an optional parameter in a function that is called with co_await. The argument must
+// be a named variable. A temporary does not compile, even if it is written as a braced initializer.
+// This works around a bug in g++ 12, which destroys a temporary in a co_await expression twice.
 template <class T>
 class Named {
  public:

@@ -25,7 +25,8 @@ namespace internal {
 class DurableActor;
 struct FollowedType;
 
-// What the runtime must know about a class of durable grains, in type-erased form.
+// A type-erased description of a class of durable grains, such as its name and the type of its
+// state. The runtime uses it to work with the class without knowing its C++ type.
 struct DurableKind {
   std::string_view name;
   Reads reads;

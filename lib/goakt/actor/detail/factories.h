@@ -60,7 +60,8 @@ struct ReleaseFactory {
 // Owns a factory, or refers to one that all actors of a class share.
 using ActorFactoryPtr = std::unique_ptr<const ActorFactory, ReleaseFactory>;
 
-// Creates objects of class A from copies of the arguments of a spawn.
+// The ActorFactory for the actor class A. It keeps copies of the constructor arguments that were
+// passed to spawn(), and constructs each new A from them.
 template <class A, class... Kept>
 class FactoryOf final : public ActorFactory {
  public:
@@ -167,7 +168,8 @@ ActorSpec spec_of(const SpawnOptions& options, Args&&... args) {
   return spec;
 }
 
-// Creates the activations of a kind of grain, without the static type of its class.
+// A type-erased factory for one kind of grain. The runtime uses it each time it activates a grain
+// of that kind.
 struct GrainFactory {
   std::string kind;
   GrainOptions options;
@@ -191,7 +193,7 @@ GrainFactory grain_factory_of(std::string_view kind, GrainOptions options, const
           }};
 }
 
-// What a node needs to create the actors of a registered Kind.
+// A type-erased factory with which a node creates the actors or grains of one registered Kind.
 struct KindFactory {
   const std::type_info* type = nullptr;  // the class, whose actors are all of this kind
   // Exactly one of these is set: the actors are either spawned or activated by messages.

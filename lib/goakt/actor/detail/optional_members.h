@@ -78,9 +78,10 @@ Result<std::shared_ptr<Extension>> as_extension(std::shared_ptr<A> made) {
 
 #undef GOAKT_CHECK_HOOK
 
-// A helper that detects whether a settings struct has a member named `check`, whatever its
-// signature. A test class derives from both this struct and the settings struct, and the name
-// `check` is ambiguous in it exactly if the settings struct has such a member.
+// A helper for detecting at compile time whether a settings struct S has a member named `check`,
+// with any signature. WithDefaultCheck<S> derives from both S and DefaultCheck. If S has such a
+// member, WithDefaultCheck<S> inherits two of them, and the expression in LacksCheck does not
+// compile.
 struct DefaultCheck {
   void check();
 };

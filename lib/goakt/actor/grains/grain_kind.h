@@ -16,9 +16,9 @@ namespace goakt::internal {
 class IndexSet;
 struct KindInfo;
 
-// A registered kind of grain. The options are kept here, and not in each grain, so that a grain
-// needs no more memory than a plain actor. The object exists as long as its actor system, and only
-// its members that are marked `mutable` change.
+// The runtime's record of one registered kind of grain, with its factory and its options. All
+// grains of the kind share this record, so a grain needs no more memory than a spawned actor. The
+// record exists as long as its actor system. Only its `mutable` fields ever change.
 struct GrainKind {
   GrainFactory factory;  // with the kind in lower case, and with a supervisor
   // Those of the options that a cell must have itself.

@@ -23,7 +23,7 @@ namespace goakt {
 
 class Supervisor;
 
-// State and options of an actor, for tools.
+// A snapshot of an actor's run-time status and options, for diagnostic tools.
 struct ActorInfo {
   Passivation passivation = Passivation::long_lived();
   bool passivation_paused = false;
@@ -92,7 +92,7 @@ GOAKT_INTERNAL_API void replay_dead_letters_if(
 [[nodiscard]] GOAKT_INTERNAL_API Status check_dispatcher(const ActorSystem& system,
                                                          std::string_view name);
 
-// The load of a ThreadPool.
+// Statistics of one ThreadPool, such as the number of its threads and the length of its queue.
 struct ThreadPoolStats {
   std::string name;
   std::size_t threads = 0;
@@ -100,7 +100,7 @@ struct ThreadPoolStats {
   bool is_saturated = false;  // some have done so for SystemOptions::stall_timeout
 };
 
-// The load of the threads that run actors.
+// Statistics of the worker threads that run actors, such as how many of them are busy.
 struct DispatcherStats {
   std::size_t workers = 0;
   std::size_t busy = 0;     // workers that are running actors now
@@ -116,7 +116,8 @@ GOAKT_INTERNAL_API DispatcherStats inspect_dispatcher(const ActorSystem& system)
 // Returns true if no worker can run an actor, because all are stalled.
 GOAKT_INTERNAL_API bool are_all_workers_stalled(const ActorSystem& system);
 
-// A handler that has stalled its worker, or has waited for SystemOptions::wait_warning.
+// A report of a handler that takes too long. Either the handler has stalled its worker thread, or
+// it is a coroutine that has been waiting for longer than SystemOptions::wait_warning.
 struct SlowHandler {
   std::string actor;    // as Ref::to_string() writes it
   std::string message;  // the type; empty if the actor starts or stops

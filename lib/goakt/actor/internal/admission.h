@@ -20,12 +20,12 @@
 // messages that were accepted earlier, such as those of a stash, and no sender gets a place then.
 namespace goakt::internal {
 
-// Counts the free places of a bounded mailbox. A sender takes a place before it adds a message, and
-// the thread that runs the actor frees the place when it takes the message out. PostStart and
-// stashed messages occupy no place.
+// Enforces the capacity of a bounded mailbox by counting its free places. A sender takes a place
+// before it adds a message. The thread that runs the actor frees the place when it removes the
+// message. PostStart and stashed messages do not count.
 //
 // The actor and its senders share the ownership of this object, because a sender that waits for a
-// place may outlive the actor.
+// free place may outlive the actor.
 struct Admission {
   Admission(std::size_t places, Overflow policy)
       : capacity(static_cast<std::int64_t>(places)), overflow(policy), room(capacity) {}

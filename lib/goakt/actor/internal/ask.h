@@ -37,9 +37,9 @@ Result<ReplySlot*> open_blocking_ask(System& system, Envelope& message,
 Error report_ask_timeout(System& system, RefView to, std::string_view type,
                          std::chrono::nanoseconds timeout);
 
-// The receiver of the ask for which a blocked actor is waiting. Deadlock detection follows these
-// links from actor to actor. Both members are null if the actor waits for something other than an
-// ask.
+// Records which actor or grain a blocked actor is waiting for in an ask. Deadlock detection follows
+// these records from actor to actor, and looks for a cycle. Both fields are null if the actor is
+// waiting for something other than an ask.
 struct Awaited {
   const Cell* actor = nullptr;
   // A grain that was not active on this node. It is looked up when a cycle is searched for.

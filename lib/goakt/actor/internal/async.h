@@ -52,7 +52,7 @@ struct AsyncReceive {
   StreamCounters* counters = nullptr;  // set if they belong to a named stream
 };
 
-// One reply that a coroutine awaits.
+// The state behind a PendingReply. It tracks one reply that a coroutine handler is waiting for.
 struct PendingReply::State {
   static void* operator new(std::size_t size) { return pool::allocate_block(size); }
 

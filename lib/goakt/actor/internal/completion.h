@@ -18,9 +18,10 @@ class System;
 // The outcome of a stop, a restart or another change of an actor. Null if nothing waits for it.
 using CompletionPtr = std::shared_ptr<Completion<>>;
 
-// Owns a Completion while it is on its way to an actor inside a control message. If the message is
-// dropped because the actor is gone, the destructor finishes the completion, so that nobody waits
-// for ever. The result is then the error `when_gone`, or success if that is not set.
+// Owns the Completion of an operation, such as a stop, while a control message carries that
+// operation to an actor. If the actor is gone, the message is dropped. The destructor then finishes
+// the Completion, so that the caller does not wait for ever. The result is the error `when_gone`,
+// or success if `when_gone` is not set.
 class Waiter {
  public:
   explicit Waiter(CompletionPtr completion, std::optional<ErrorCode> when_gone = {})

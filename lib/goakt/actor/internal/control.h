@@ -26,7 +26,8 @@ void close_control(Cell& cell);
 // Destroys an envelope of the control queue without running it.
 void drop_control(Envelope* envelope);
 
-// A control message that makes an actor run a function, in place of a handler.
+// A control message that carries a function. The receiving actor runs this function instead of one
+// of its handlers.
 template <class F>
 struct ControlTask {
   F function;

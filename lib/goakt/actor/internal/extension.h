@@ -60,11 +60,13 @@ struct StartTries {
   bool has_met_outage = false;  // since the last check of the activation timeout
 };
 
-// The part of the runtime's state for an actor that most actors do not need. The actor's Cell owns
-// it, and it is created by the spawn or on first use. Only the thread that is running the actor may
-// use it, except where a member says otherwise. When the actor stops, this object is emptied but
-// not destroyed, because other threads may still refer to it. It is destroyed when the cell is
-// reused.
+// Holds the rarely needed parts of an actor's runtime state, so that its control block (Cell) stays
+// small. The Cell owns this object, which is created when the actor is spawned or on first use.
+// Only the thread that is running the actor may use it, unless the comment of a field says
+// otherwise.
+//
+// When the actor stops, this object is only emptied, because other threads may still refer to it.
+// It is destroyed when the Cell is reused for another actor.
 struct CellExtension {
   // Set by the spawn and constant afterwards. Any thread may read them.
   std::shared_ptr<const Supervisor> supervisor;

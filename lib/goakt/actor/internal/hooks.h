@@ -96,8 +96,8 @@ struct TimerFired {
   Message message;
 };
 
-// The interface through which the core reaches the timers that one actor has set for itself. It is
-// stored in CellExtension::timers.
+// The interface through which the actor runtime uses the timers that one actor has set for itself.
+// It is stored in CellExtension::timers.
 class TimerHooks {
  public:
   virtual ~TimerHooks() = default;
@@ -113,7 +113,8 @@ class TimerHooks {
   virtual std::optional<std::int64_t> undisturbed_since(const Cell& cell) const = 0;
 };
 
-// Tells the scheduler that an actor has stopped, because schedules end with their receivers.
+// The interface through which the actor runtime tells the message scheduler that an actor has
+// stopped. The scheduler then removes the schedules that send to this actor.
 class ScheduleHooks : public Feature {
  public:
   // The handle no longer leads to an actor. Costs one load if there are no schedules.
@@ -136,7 +137,7 @@ enum class Refused : std::uint8_t {
 
 // -- Grains: messages to a GrainId, and cells with the flag kGrain
 
-// The interface through which the core finds grains and sends messages to them.
+// The interface through which the actor runtime finds grains and sends messages to them.
 class GrainHooks : public Feature {
  public:
   // Returns the activation if it is on this node and accepts messages, else an empty handle.
@@ -165,8 +166,9 @@ class GrainHooks : public Feature {
 
 // -- Durable actors: cells with the flag kDurable
 
-// The interface through which the core runs each message of a durable grain as a transaction. It is
-// stored in CellExtension::transactions. Only the thread that runs the actor's turn may use it.
+// The interface through which the actor runtime handles each message of a durable grain as a
+// transaction. It is stored in CellExtension::transactions. Only the thread that is running the
+// grain may use it.
 class Transactions {
  public:
   // An actor takes no messages while it has so many steps unconfirmed, or tells set aside.
@@ -212,7 +214,8 @@ class Transactions {
   virtual bool end_message(ReceiveContext& ctx) = 0;
 };
 
-// The interface through which the core reaches durable grains, which durable/ implements.
+// The interface through which the actor runtime calls the subsystem for durable grains, for example
+// when a durable kind is registered. The folder durable/ implements it.
 class DurabilityHooks : public Feature {
  public:
   // A durable class is being registered as the kind of grain `name`. Returns its indexes. Error:
@@ -225,8 +228,8 @@ class DurabilityHooks : public Feature {
   virtual std::unique_ptr<Transactions> attach(Cell& cell) = 0;
 };
 
-// The interface through which the core reaches activities, which run code of the application on
-// behalf of a grain, but outside its turns.
+// The interface through which the actor runtime calls the subsystem that runs activities. For
+// example, it asks which grain to blame if the code of an activity crashes the process.
 class ActivityHooks : public Feature {
  public:
   // If the actor runs an attempt, returns the grain that is blamed for a crash, and otherwise an
@@ -238,8 +241,9 @@ class ActivityHooks : public Feature {
 
 // -- Actors on other nodes: handles whose cells have the flag kRemote
 
-// The interface through which the core uses handles to the actors of other nodes. A handle may have
-// been evicted. It then behaves like that of an actor that has stopped.
+// The interface through which the actor runtime operates on handles to actors on other nodes. Such
+// handles are kept in a bounded cache. A handle that has been evicted from the cache behaves as if
+// its actor had stopped.
 class RemoteHooks : public Feature {
  public:
   enum class Command : std::uint8_t { stop, restart, reinstate };
@@ -273,7 +277,8 @@ enum class NameUse : std::uint8_t {
   route,    // Never blocks: messages wait, in order with those of deliver(), for the address.
 };
 
-// The interface through which the core resolves and registers the names of actors in a cluster.
+// The interface through which the actor runtime registers and resolves the names of actors in a
+// cluster.
 class NameHooks : public Feature {
  public:
   // Errors: actor_not_found, and those of the store of names.
@@ -294,7 +299,8 @@ class NameHooks : public Feature {
 
 // -- Actors that move between nodes: StopMode::move, the flag kMoved, and CellExtension::arrival
 
-// The interface through which the core hands over an actor that moves to another node.
+// The interface through which the actor runtime calls the subsystem that moves actors to other
+// nodes, for example when an actor has stopped for its move.
 class MoveHooks : public Feature {
  public:
   // post_stop has run for the move. The feature continues with leave_after_move(), begin_start() or
@@ -324,7 +330,8 @@ class MoveHooks : public Feature {
 
 // -- What must not run after crashes. Errors: quarantined, held_off.
 
-// Lets the quarantine refuse actors and messages that have crashed a process.
+// The interface through which the actor runtime asks the Quarantine whether an actor may start or a
+// message may be handled. The Quarantine refuses actors and messages that have crashed a process.
 class QuarantineHooks {
  public:
   virtual ~QuarantineHooks() = default;
@@ -337,8 +344,8 @@ class QuarantineHooks {
   virtual std::function<void()> blame_on_caller(std::function<void()> task) const = 0;
 };
 
-// The implementations of the hook interfaces above, through which the core of one actor system
-// reaches its features. It is stored in System::hooks, and does not change after its creation.
+// Holds the subsystems of one actor system, such as grains and remoting, each behind one of the
+// interfaces in this file. It is stored in System::hooks, and does not change after its creation.
 struct Hooks {
   std::unique_ptr<RemoteHooks> remote;
   std::unique_ptr<NameHooks> names;  // null without a cluster

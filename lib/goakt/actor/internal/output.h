@@ -31,7 +31,8 @@ struct Outgoing {
   Message message;
 };
 
-// An output of a handler that does not go to a single receiver, such as a publication.
+// A send operation of a handler that has no single receiver, such as publishing to a topic. It
+// consists of the message and the function that sends it.
 struct Dispatch {
   Message message;
   std::function<void(Message)> send;
@@ -40,9 +41,10 @@ struct Dispatch {
 // Output that is no message, such as the start of a task.
 using Action = std::function<void()>;
 
-// Tells a Gate that a handler has caused a side effect that cannot be delayed until the commit,
-// such as a spawn. If the transaction then fails, its caller can no longer be told that the message
-// had no effect.
+// A marker that tells a Gate that a handler of a durable grain has caused an immediate side effect,
+// such as spawning an actor. Such an effect cannot be held back until the commit. If the
+// transaction then fails, the sender of the message must not be told that the message had no
+// effect.
 struct Immediate {
   void operator()() const {}
 };

@@ -54,7 +54,7 @@ class HookExecution;
 struct Exposure;
 struct GrainKind;
 
-// The name and the counters of one kind of actor.
+// The runtime's record of one kind of actor: its name, its class and its counters.
 struct KindInfo {
   std::string name;
   const std::type_info* type = nullptr;  // the class of its actors

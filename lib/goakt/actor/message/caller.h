@@ -26,7 +26,8 @@ class Json;
 // Immutable, thread-safe and cheap to copy.
 class GOAKT_API Caller {
  public:
-  // One value of a claim. A claim that is a list has one for each item.
+  // A claim from the caller's JSON Web Token, as a name and a value. If the value in the token is a
+  // list, there is one Claim for each item.
   struct Claim {
     std::string name;   // as in the token; that of a nested claim is a path, "realm.roles"
     std::string value;  // a string, or the JSON text of a number or a boolean

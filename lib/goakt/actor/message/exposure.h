@@ -33,7 +33,8 @@ constexpr MessageList<M...> messages() {
 
 namespace internal {
 
-// The type of `handles` or `exposes` in a class that does not declare it.
+// A placeholder type. It stands in for the static member `handles` or `exposes` if an actor class
+// does not declare that member.
 struct NotDeclared {};
 
 // The access rules of an actor class for HTTP callers, in type-erased form: the values of its

@@ -37,9 +37,9 @@ inline constexpr bool kBypassPool = true;
 inline constexpr bool kBypassPool = false;
 #endif
 
-// One thread's cache of free memory blocks of one size. It holds them in batches, each of which is
-// an array of addresses. Unlike a linked list through the blocks, an array lets the thread prefetch
-// blocks that were freed on another CPU.
+// A per-thread cache of free memory blocks of one size. It keeps the addresses of the blocks in
+// arrays, called batches. An array lets the thread prefetch blocks that another CPU has freed,
+// which a linked list would not allow.
 struct Magazine {
   void** blocks = nullptr;  // The current batch.
   std::uint32_t count = 0;

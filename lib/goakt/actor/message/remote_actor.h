@@ -10,7 +10,8 @@ namespace goakt {
 
 class RemoteRoute;
 
-// An actor on another node, and the route of its messages.
+// The address of an actor on another node, together with the RemoteRoute that carries messages to
+// that node.
 struct RemoteActor {
   Address address;
   std::shared_ptr<RemoteRoute> route;

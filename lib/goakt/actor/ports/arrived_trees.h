@@ -15,11 +15,16 @@
 
 namespace goakt::internal {
 
-// Keeps the descriptions and snapshots of the descendants of actors that have moved to this node,
-// until those descendants have been started again. If code outside the parent, such as an
-// operator's command, had spawned a descendant, the runtime starts it as soon as its parent has
-// started. Any other descendant waits until its parent spawns it again. Thread-safe, but a function
-// that takes a Cell must be called in the turn of that actor.
+// Helps to restore the descendants of an actor that has moved to this node. It keeps the
+// description and the state snapshot of each descendant until that descendant has been started
+// here.
+//
+// Normally, a descendant starts when its parent spawns it again. But some descendants were spawned
+// from outside their parent, for example by an operator. The runtime starts those itself, as soon
+// as their parent has started.
+//
+// Thread-safe, but a function that takes a Cell must be called by the thread that is running that
+// actor.
 class ArrivedTrees {
  public:
   // Beyond this size of all waiting descendants, those of the oldest trees expire early.
@@ -70,7 +75,8 @@ class ArrivedTrees {
     std::optional<std::vector<Loss>> first_losses = std::vector<Loss>();
   };
 
-  // Locates an actor among the arrived trees: the id of its tree, and its path within that tree.
+  // Identifies an actor in ArrivedTrees, by the id of the tree that it belongs to and its path
+  // within that tree.
   struct Place {
     std::uint64_t tree = 0;
     std::string path;

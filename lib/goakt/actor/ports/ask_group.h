@@ -7,10 +7,10 @@
 
 namespace goakt {
 
-// A cancellation flag that a group of asks shares; see RemoteAccess::ask. Once the actor system
-// stops, timeouts no longer fire, so open asks would wait for ever. Closing the group makes them
-// fail instead. The group keeps no list of its asks, so an ask joins it without a lock. It must
-// outlive its asks. Thread-safe.
+// A cancellation flag that several asks share; see RemoteAccess::ask. Calling close() makes all of
+// these asks fail. This is needed when the actor system stops, because timeouts then no longer
+// fire, and open asks would wait for ever. The group keeps no list of its asks, so adding an ask
+// takes no lock. The group must outlive its asks. Thread-safe.
 class GOAKT_INTERNAL_API AskGroup {
  public:
   explicit AskGroup(ErrorCode why_closed) : why_closed_(why_closed) {}

@@ -10,10 +10,12 @@ namespace goakt::internal {
 
 class System;
 
-// Registers the names of a system's top-level actors in the cluster's Directory, and resolves names
-// through it. A name whose actor runs on this node is resolved without the Directory. The exception
-// is a name for which earlier messages may still be on their way, because the shortcut could
-// overtake them.
+// Registers the names of this node's top-level actors in the actor registry (Directory), and
+// resolves names to actors.
+//
+// If the actor runs on this node, its name is normally resolved locally, without the registry. That
+// shortcut is not taken while earlier messages to the same name may still be on their way, because
+// a new message could overtake them.
 class ClusterNames final : public NameHooks {
  public:
   ClusterNames(System& system, Directory& directory) : system_(system), directory_(directory) {}

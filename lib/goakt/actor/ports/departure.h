@@ -25,7 +25,8 @@
 //     cancel_move → as the second half of a restart
 namespace goakt::internal {
 
-// Tracks an actor that stops in order to move to another node, and passes on its snapshot.
+// The state of an actor that is stopping in order to move to another node. It is a Completion,
+// whose result is the snapshot of the actor's state.
 struct Departure final : Completion<ActorSnapshot>, Attachment {
   using Completion::Completion;
 
@@ -80,8 +81,8 @@ class Moves final : public MoveHooks {
 // the actor is gone. Polling keeps moves out of the path that every message takes.
 void poll_in_turn(Cell& cell, std::function<bool(Cell&)> step);
 
-// Marks the current end of a mailbox, in order to tell later whether the messages that were queued
-// at that moment have been handled.
+// Remembers the position of the last message that is currently in an actor's mailbox. It can later
+// tell whether the actor has handled all messages up to that position.
 class MailboxMark {
  public:
   explicit MailboxMark(const Cell& cell)

@@ -38,7 +38,7 @@ class Directory {
   // Releases the name of an actor that has stopped, or that could not start.
   virtual void release(std::string_view name) = 0;
 
-  // What the cluster stores about an actor.
+  // The entry of one actor in the actor registry: its address, its kind and its spawn options.
   struct Record {
     Address address;  // with the incarnation
     std::string kind;

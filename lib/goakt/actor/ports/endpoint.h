@@ -19,9 +19,9 @@ namespace goakt::internal {
 
 struct ActorSpec;
 
-// The interface through which the core reaches the producer's or consumer's endpoint of an actor
-// that uses reliable delivery (SpawnOptions::delivery). The endpoint survives restarts of the
-// actor. The core calls it in the actor's turn.
+// The interface through which the actor runtime calls the reliable-delivery logic of one producer
+// or consumer (SpawnOptions::delivery). Each such actor has one FlowEndpoint, which survives
+// restarts of the actor. The runtime calls it on the thread that is running the actor.
 class FlowEndpoint {
  public:
   enum class Phase : std::uint8_t {
@@ -50,7 +50,8 @@ class FlowEndpoint {
   }
 };
 
-// The interface through which the core reaches reliable delivery. Each actor system has one.
+// The interface through which the actor runtime calls the subsystem for reliable delivery, for
+// example when a producer or a consumer is spawned. Each actor system has one instance.
 // Thread-safe.
 class FlowHooks {
  public:

@@ -23,9 +23,10 @@ namespace internal {
 class System;
 }
 
-// Finds, describes and pauses the actors of one system, including those that ActorSystem hides: the
-// guardians, the other system actors, and actors that are starting or have moved. Thread-safe and
-// cheap to copy. It must not be used after the system has been destroyed.
+// Gives internal components access to all actors of one actor system, in order to find, describe
+// and pause them. Unlike ActorSystem, it also shows system actors, actors that are still starting,
+// and actors that have moved away. Thread-safe and cheap to copy. It must not be used after the
+// system has been destroyed.
 class GOAKT_INTERNAL_API LocalActors {
  public:
   explicit LocalActors(ActorSystem& system);

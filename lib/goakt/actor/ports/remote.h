@@ -49,7 +49,8 @@ namespace internal {
 class System;
 }
 
-// The outbound side of remoting for one peer. Implemented by remote/. Must be thread-safe.
+// The interface through which an actor system sends messages to the actors of one other node. The
+// folder remote/ implements it. Implementations must be thread-safe.
 class RemoteRoute {
  public:
   // Gets an ask that has found no actor at that address.
@@ -89,7 +90,8 @@ class RemoteRoute {
                        std::function<void(Status)> done) = 0;
 };
 
-// Receives the reply to an ask that another node has sent. Handles one ask at a time.
+// The callback interface that receives the reply to an ask that is made on behalf of another node
+// or an HTTP client. It handles one ask at a time.
 class RemoteAskHandler {
  public:
   RemoteAskHandler() = default;

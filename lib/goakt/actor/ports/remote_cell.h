@@ -17,7 +17,8 @@
 // accept no messages, so local sends pay nothing for it. All functions are thread-safe.
 namespace goakt::internal {
 
-// Keeps an actor system's handles to remote actors, and implements the core's operations on them.
+// Implements RemoteHooks for one actor system. It keeps the system's handles to actors on other
+// nodes, and carries out operations on them, such as a stop or a restart.
 class Remotes final : public RemoteHooks {
  public:
   Remotes(System& system, RemoteWatches::IsMember is_member)

@@ -10,10 +10,11 @@
 
 namespace goakt::internal {
 
-// One top-down pass over the descendants of an actor that is about to move, which lets them empty
-// their mailboxes. Each descendant first handles the messages that it has, and only then does the
-// pass continue with its children. The pass therefore also covers the messages that parents send to
-// their children meanwhile. It stops no actor. Use it in the turn of the actor that moves.
+// Visits the descendants of an actor that is about to move to another node, and lets each of them
+// empty its mailbox. It works from the top down: a descendant first handles its queued messages,
+// and its children are visited afterwards. The children therefore also handle what their parent has
+// just sent to them. No actor is stopped. Use it only on the thread that is running the moving
+// actor.
 class TreeWalk {
  public:
   enum class Mode : std::uint8_t {

@@ -8,10 +8,10 @@
 
 namespace goakt {
 
-// A scope that marks the calling thread as running code on behalf of a top-level actor, although
-// outside that actor's turns, as in its constructor or in an offloaded task. If the process
-// crashes, the crash can then be attributed to the actor. The name and the kind that are passed to
-// the constructor must outlive this object.
+// A guard that records for which top-level actor the calling thread is working. It is for code that
+// does not run as a handler, such as the actor's constructor or an offloaded task. If that code
+// crashes the process, the crash is attributed to the actor. The strings that are passed to the
+// guard's constructor must outlive the guard.
 class GOAKT_INTERNAL_API Construction {
  public:
   Construction(std::string_view its_name, std::string_view its_kind);

@@ -65,9 +65,9 @@ struct ActorFilter {
   std::size_t bit_of(std::string_view actor) const { return stable_hash(actor) % bits.size(); }
 };
 
-// The entry of one process in the CrashLog. A process records a crash here just before it dies.
-// SIGKILL leaves no time for that, so a process also records risky work before it begins it, and
-// withdraws that record if it survives.
+// The entry of one process in the CrashLog. A crashing process writes the suspected actor here just
+// before it dies. That is impossible if the process is killed by SIGKILL. A process therefore also
+// notes risky work in advance, and removes the note when it has survived that work.
 struct CrashNote {
   NodeProcess process;
   // Counts its changes, and `time` is that of the last one.

@@ -28,8 +28,9 @@ class GOAKT_INTERNAL_API Quarantine {
  public:
   using Done = std::function<void()>;
 
-  // Risky work that is recorded in the crash log before it begins, because it might get the process
-  // killed by a signal that cannot be handled. CrashNote describes the members.
+  // Describes risky work that is about to begin. The work is noted in the crash log in advance,
+  // because it might cause a SIGKILL, after which the process can record nothing. See CrashNote for
+  // the meaning of the fields.
   struct Attempt {
     std::optional<Blame> blame = {};
     ActorFilter resumed = {};

@@ -14,8 +14,8 @@ namespace goakt::internal {
 
 class System;
 
-// Connects the Quarantine to the runtime, which thereby refuses to start banned actors and to
-// deliver banned messages.
+// The adapter that implements QuarantineHooks with a Quarantine. The runtime calls it to refuse
+// banned actors and banned messages.
 class QuarantineFilter final : public QuarantineHooks {
  public:
   explicit QuarantineFilter(System& system);

@@ -12,7 +12,7 @@ namespace goakt {
 
 class ReceiveContext;
 
-// A message on its way from its publisher to other nodes.
+// A message that has been published to a topic, in the form in which it is relayed to other nodes.
 struct Publication {
   std::string_view topic;
   std::string_view id;  // PublishOptions::id

@@ -10,8 +10,8 @@
 // Waits of a strand's coroutines that any thread can end early, through a std::stop_source.
 namespace goakt::coro {
 
-// The state that an asynchronous call shares with its cancellation. Whichever finishes first
-// determines the result.
+// The shared state of an asynchronous call that can be cancelled. The call and the cancellation
+// both try to set the result, and the first of them wins.
 template <class T>
 struct Race : Pending<Result<T>>::State {
   void finish(Result<T> result) {

@@ -17,8 +17,8 @@ namespace goakt::polling {
 
 class Poller;
 
-// A unit of I/O work, such as an event loop, that a Scheduler runs in short turns. A turn must not
-// block.
+// The interface of a piece of I/O work, such as an event loop. A Scheduler calls run() whenever the
+// job is ready. Each call, known as a turn, must be short and must not block.
 class Job {
  public:
   // Runs one turn. Returns true if the job is still ready. Otherwise it may have been destroyed.
@@ -50,10 +50,10 @@ class Scheduler {
   ~Scheduler() = default;
 };
 
-// Waits for sockets and timers, and schedules the Jobs that their events make ready. A ready job
-// normally goes to the queue of the Scheduler's thread that has made it ready. Other jobs wait in a
-// shared queue, which this class holds. Thread-safe, except that only one thread at a time may poll
-// or wait.
+// Waits for events of sockets and timers, and schedules the Jobs that handle those events. If a
+// thread of the Scheduler makes a job ready, the job normally goes to that thread's own queue. All
+// other ready jobs wait in a shared queue in this class. Thread-safe, except that only one thread
+// at a time may poll or wait.
 class Poller : public std::enable_shared_from_this<Poller> {
  public:
   // Schedules the jobs of the events that have occurred, and runs none.

@@ -13,8 +13,8 @@
 
 namespace goakt {
 
-// Limits the tokens that each caller spends per second (a token bucket). A request costs one token.
-// Writes have an additional, lower limit. Thread-safe.
+// A token-bucket rate limiter with a separate bucket for each caller. A request costs one token.
+// Requests that write are also subject to a second, lower limit. Thread-safe.
 class GOAKT_INTERNAL_API RateLimit {
  public:
   // `rate` and `writes` are tokens per second, which a caller can save up for the time `burst`. A
@@ -32,7 +32,7 @@ class GOAKT_INTERNAL_API RateLimit {
   void charge(std::string_view caller, double tokens);
 
  private:
-  // A bucket that refills over time.
+  // One token bucket: the number of tokens that are left, and when that number was last updated.
   struct Bucket {
     double left = 0;
     TimePoint at{};  // of the last update

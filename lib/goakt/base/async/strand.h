@@ -33,9 +33,9 @@ namespace goakt::coro {
 // if the strand is free. With such an executor, a coroutine calls yield() before a long step.
 class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
  public:
-  // A guard that gives the calling thread exclusive access to the strand. Its destructor runs the
-  // coroutines that have been woken, and the outputs that have been added. If the code within the
-  // guard wakes no coroutine and adds no output, the caller may safely hold any mutex.
+  // A guard that gives the calling thread exclusive access to a Strand. The code within the guard
+  // may wake coroutines and queue outputs, such as callbacks. The destructor then runs them. If the
+  // code does neither, the destructor runs nothing, and the caller may safely hold any mutex.
   class GOAKT_INTERNAL_API Inside {
    public:
     explicit Inside(Strand& strand) : Inside(strand, std::unique_lock(strand.mutex_)) {}
@@ -273,7 +273,7 @@ class Signal {
   std::vector<std::coroutine_handle<>> waiting_;
 };
 
-// The coroutines of one strand that wait for the same result.
+// A list of coroutines that wait for the same result. All of them must run on the same Strand.
 template <class T>
 class Waiters {
  public:

@@ -35,7 +35,7 @@ class [[nodiscard]] Task {
   struct promise_type;
   using Handle = std::coroutine_handle<promise_type>;
 
-  // Continues the coroutine that waits for this one.
+  // The awaiter that runs when a Task has finished. It resumes the coroutine that awaits the Task.
   struct Final {
     bool await_ready() noexcept { return false; }
 

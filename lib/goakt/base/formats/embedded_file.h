@@ -5,7 +5,7 @@
 
 namespace goakt {
 
-// A file of the repository that goakt_embed_files() of CMake has made part of the program.
+// A file whose content is compiled into the program, by the CMake function goakt_embed_files().
 struct EmbeddedFile {
   std::string_view name;  // the path below the embedded folder
   std::string_view content;

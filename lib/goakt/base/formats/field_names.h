@@ -9,8 +9,9 @@
 
 namespace goakt {
 
-// The set of fields that a type of JSON document can have, as dotted paths. It serves to detect a
-// misspelt field name, which a document alone cannot reveal, because the field might be optional.
+// The set of all fields that one type of JSON document can have, as dotted paths. It is used to
+// detect a misspelt field name. Looking the name up in a document would not be enough, because a
+// valid optional field may be missing too.
 class FieldNames {
  public:
   // `paths` are separated by spaces. "labels.*" stands for any member of "labels".

@@ -17,12 +17,14 @@ using IpAddress = std::array<std::uint8_t, 16>;
 // Parses "10.0.0.4" or "::1".
 GOAKT_INTERNAL_API std::optional<IpAddress> parse_ip_address(std::string_view text);
 
-// A set of servers, as people write it in a list of allowed hosts or of exceptions:
+// A pattern that matches servers by host name, IP address or network. It is one entry in a list
+// such as the allowed hosts. Examples:
 //
 //   pay.example     *.example     10.0.0.4     ::1     10.0.0.0/8     fd00::/8
 //
-// All but a network may have a port, as in "*.example:443" or "[::1]:8080". Names are compared
-// without their case and a final dot. "*.example" does not include "example".
+// A name or an address may have a port, as in "*.example:443" or "[::1]:8080", but a network may
+// not. Names are case-insensitive, and a final dot is ignored. "*.example" does not match
+// "example".
 class GOAKT_INTERNAL_API HostPattern {
  public:
   static std::optional<HostPattern> parse(std::string_view text);

@@ -13,7 +13,8 @@
 
 namespace goakt::metrics {
 
-// One series of a histogram. Not thread-safe.
+// The bucket counts of one Prometheus histogram, for one combination of label values. Not
+// thread-safe.
 struct Buckets {
   struct Bucket {
     Bucket(double upper_bound, std::uint64_t values = 0) : bound(upper_bound), at_most(values) {}

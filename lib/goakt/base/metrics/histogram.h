@@ -12,9 +12,9 @@
 
 namespace goakt {
 
-// Counts 64-bit values in 15 KB. Values below 32 have a bucket each; above, there are 32 buckets
-// per power of two, so that a percentile is too high by at most 1/32. Not thread-safe: use one per
-// thread and merge them.
+// A histogram of 64-bit values, for computing percentiles. It has a fixed size of 15 KB. Each value
+// below 32 has its own bucket. Above that, there are 32 buckets per power of two, so a percentile
+// is too high by at most 1/32. Not thread-safe: use one per thread and merge them.
 class GOAKT_INTERNAL_API Histogram {
  public:
   static constexpr std::size_t kBuckets = 60 * 32;

@@ -32,7 +32,7 @@ inline constexpr std::string_view kOverflow = "__overflow__";
 // A longer value of a label is truncated.
 inline constexpr std::size_t kMaxLabelBytes = 128;
 
-// What counters, gauges and histograms have in common.
+// The base class of the Prometheus metrics Counter, Gauge and Histogram.
 class GOAKT_API Metric {
  public:
   // Returns the name, as in /metrics.
@@ -71,7 +71,7 @@ class GOAKT_API Metric {
   Series* series_ = nullptr;  // owned by the family; null until the labels have values
 };
 
-// A sum that only increases. Its name ends in _total.
+// A Prometheus counter, which is a metric that only increases. Its name ends in _total.
 template <std::size_t kLabels = 0>
 class Counter : public Metric {
  public:
@@ -104,7 +104,7 @@ class Counter : public Metric {
   Counter(const Metric& metric, Texts values) : Metric(metric, values) {}
 };
 
-// A value that rises and falls.
+// A Prometheus gauge, which is a metric that can rise and fall.
 template <std::size_t kLabels = 0>
 class Gauge : public Metric {
  public:
@@ -138,7 +138,7 @@ class Gauge : public Metric {
   Gauge(const Metric& metric, Texts values) : Metric(metric, values) {}
 };
 
-// Counts observed values in buckets.
+// A Prometheus histogram, which is a metric that counts observed values in buckets.
 template <std::size_t kLabels = 0>
 class Histogram : public Metric {
  public:

@@ -15,7 +15,7 @@
 
 namespace goakt {
 
-// An invalid member of a request.
+// A validation error in one field of a JSON request: which field it is, and what is wrong with it.
 struct FieldError {
   std::string pointer;  // JSON pointer, "/kind"
   std::string detail;

@@ -17,7 +17,8 @@
 
 namespace goakt::etcd {
 
-// The events of a watch. Called on the thread of the watch, one at a time.
+// The callback interface that receives the events of an etcd watch. Its methods are called on the
+// thread of the watch, one at a time.
 class GOAKT_INTERNAL_API WatchListener {
  public:
   WatchListener() = default;

@@ -6,10 +6,9 @@
 
 namespace goakt::net::internal {
 
-// A per-thread pool of memory blocks for outgoing bytes. A connection takes a block only while it
-// has bytes to write, so idle connections hold no memory, and busy ones do not allocate. A string
-// for each connection would make the heap return pages to the kernel after each burst, and request
-// them again for the next.
+// A per-thread pool of memory blocks for bytes that wait to be written to a socket. A connection
+// borrows a block only while it has bytes to write. Idle connections thus hold no memory, and busy
+// ones do not allocate.
 class BlockPool {
  public:
   static constexpr std::size_t kBlockSize = 16 * 1024;

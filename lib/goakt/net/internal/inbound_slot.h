@@ -20,7 +20,7 @@ namespace goakt::net::internal {
 
 class InboundSlot;
 
-// The connection limits of one listener, and its current connections.
+// The connection limits of one listener, and the number of connections that it currently has.
 struct InboundPort {
   std::size_t max_own = 0;
   std::size_t max_total = 0;  // of all listeners in the process

@@ -14,7 +14,8 @@
 
 namespace goakt::net::internal {
 
-// An object that must be closed before its loop can stop: a connection, listener, timer, ...
+// The base class of objects that belong to an event loop, such as connections, listeners and
+// timers. They must all be closed before the loop can stop.
 class LoopResource {
  public:
   LoopResource() = default;
@@ -28,7 +29,7 @@ class LoopResource {
   ~LoopResource() = default;
 };
 
-// The state of a LoopGroup: its loops that exist and have not finished. Thread-safe.
+// The list of the running event loops of one LoopGroup. It also creates those loops. Thread-safe.
 class LoopTable : public std::enable_shared_from_this<LoopTable> {
  public:
   explicit LoopTable(const Reactor& owner) : reactor(owner.core()), poller(*owner.poller()) {}

@@ -24,17 +24,20 @@ struct IoResult {
   Error error = Error(ErrorCode::internal);  // when failed
 };
 
-// The facts from the TLS certificate of a peer. The methods of Connection describe them.
+// Information from the TLS certificate that the other side of a connection has presented, such as
+// its subject and its expiry. The methods of Connection document these fields.
 struct TlsPeer {
   std::string subject = {};  // as in RFC 2253
   WallTime expiry = WallTime::max();
   bool is_guest = false;
 };
 
-// Reads and writes the bytes of one socket, with or without TLS. Does not own the descriptor, which
-// must be non-blocking. No call blocks: the states want_read and want_write say what to wait for
-// before calling again. After such a state, write() must be repeated with the same bytes, to which
-// more may be appended.
+// Reads and writes one non-blocking socket, with or without TLS. It does not own the file
+// descriptor.
+//
+// No call blocks. If a call cannot proceed, it returns want_read or want_write, and the caller must
+// wait until the socket is readable or writable. An interrupted write() must then be repeated with
+// the same bytes, although more bytes may be appended.
 class SocketStream {
  public:
   SocketStream() = default;

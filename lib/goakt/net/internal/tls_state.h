@@ -16,7 +16,7 @@
 
 namespace goakt::net::internal {
 
-// Frees the objects of OpenSSL.
+// A deleter for smart pointers to OpenSSL objects.
 struct FreeTls {
   void operator()(SSL_CTX* context) const { SSL_CTX_free(context); }
 
@@ -40,7 +40,7 @@ using TlsPtr = std::unique_ptr<T, FreeTls>;
 
 enum class Dates : bool { ignored, checked };
 
-// The certificates that a TlsContext has loaded.
+// The OpenSSL state of a TlsContext, with the certificates that it has loaded.
 struct TlsState {
   TlsOptions options;
   bool is_server = false;

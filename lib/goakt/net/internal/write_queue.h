@@ -13,7 +13,8 @@
 
 namespace goakt::net::internal {
 
-// Bytes that wait to be written, in order. Short ones are copied into shared blocks.
+// A FIFO queue of the bytes that a connection has yet to write to its socket. Small pieces are
+// copied together into blocks from the BlockPool.
 class WriteQueue {
  public:
   static constexpr std::size_t kMaxItems = 64;  // per system call
@@ -77,7 +78,7 @@ class WriteQueue {
   }
 
  private:
-  // The block that short bytes are copied to.
+  // The memory block at the end of a WriteQueue, into which small pieces of data are copied.
   struct TailBlock {
     BlockPool::Block block;
     std::size_t size = 0;

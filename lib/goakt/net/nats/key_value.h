@@ -67,9 +67,11 @@ struct Change {
   bool operator==(const Change&) const = default;
 };
 
-// A watch of a JetStream bucket. It reports all entries, and then all changes in order. The watch
-// ends when its Client loses its connection. If the changes come from a different server and that
-// server is lost, the watch starts over with all entries.
+// A watch of a key-value bucket in NATS JetStream. It first reports all existing entries, and then
+// each change, in order. The watch ends when its Client loses its connection.
+//
+// The NATS server that produces the changes need not be the one to which the Client is connected.
+// If only the producing server is lost, the watch starts over and reports all entries again.
 class Watch {
  public:
   struct Impl;

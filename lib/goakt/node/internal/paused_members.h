@@ -10,11 +10,10 @@
 
 namespace goakt::node {
 
-// Finds the members that have been paused, for lack of a session, for so long that other members
-// take over their actors. A paused member keeps its connections open but answers no asks, so a
-// broken connection does not reveal it. This class relies on gossip alone and never polls the
-// registry. That suffices because, unlike cluster::Owners, it decides nothing about the ownership
-// of actors. Not thread-safe.
+// Detects members that have lost their lease and have paused their actors for so long that other
+// members take those actors over. Such a member keeps its connections open but answers no asks, so
+// waiting for a broken connection would not reveal it. The detection uses only gossip, and never
+// polls the actor registry. Not thread-safe.
 class PausedMembers {
  public:
   // Returns each of them once for each pause.

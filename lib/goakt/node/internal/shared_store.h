@@ -22,8 +22,8 @@ class MapService;
 
 namespace goakt::node {
 
-// The key-value store behind the actor registry, which is etcd or the distributed map, together
-// with the cluster::Authority that suits that store.
+// Holds the key-value store in which a cluster keeps its actor registry, and the cluster::Authority
+// that goes with that store. The store is either etcd or the built-in distributed map.
 struct SharedStore {
   // Null if the members share none: each has its own names.
   std::shared_ptr<operations::MeteredStore> store = nullptr;

@@ -15,8 +15,9 @@
 
 namespace goakt::node {
 
-// Pauses the actors of a node at a deadline, so that they stop before other nodes may take them
-// over. Each Reason sets its own deadline, and the earliest one applies. Thread-safe.
+// Pauses all actors of this node when a deadline passes. This ensures that they no longer run here
+// when other nodes take them over, for example after a network partition. There is one deadline for
+// each Reason, and the earliest applies. Thread-safe.
 class ActorPause {
  public:
   enum class Reason : std::uint8_t { store, split_brain, halted };

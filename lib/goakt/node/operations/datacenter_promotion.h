@@ -11,8 +11,8 @@ namespace goakt::operations {
 
 class LocalNode;
 
-// Describes the consequences of promoting this node's datacenter to the owner of the store, after
-// the former owner has been lost.
+// Describes what would happen if this node's datacenter were promoted, which means that it takes
+// over the database from a datacenter that has been lost.
 struct PromotionPlan {
   // The datacenter that loses the store. It is empty if the store belongs to this one already.
   std::string former_owner = {};

@@ -17,7 +17,7 @@
 
 namespace goakt::operations {
 
-// Who takes a node out of service, and why.
+// Records who has cordoned or drained a node, and for what reason.
 struct Cause {
   std::string by = {};
   std::string reason = {};

@@ -50,7 +50,7 @@ namespace goakt::operations {
 
 class MeteredStore;
 
-// The components of a member whose cluster has an actor registry.
+// References to the components that a node has only if its cluster has an actor registry.
 struct Registry {
   MeteredStore& store;
   cluster::ActorDirectory& directory;
@@ -61,7 +61,7 @@ struct Registry {
   const std::atomic<std::uint64_t>& stopped_duplicates;
 };
 
-// The components that a node has only as a member of a cluster.
+// References to the components that a node has only if it is a member of a cluster.
 struct Cluster {
   cluster::Authority& authority;
   cluster::Membership& gossip;  // for its counters and broken links; the view has the members
@@ -73,8 +73,9 @@ struct Cluster {
   node::DatacenterRole* role = nullptr;      // null unless datacenter.enabled is set
 };
 
-// Gives operations access to this node: its identity, its actor system, and its components for
-// remoting and the cluster. It owns none of them, and they must outlive it. Thread-safe.
+// A facade through which administrative code, such as the admin API, reaches this node: its
+// identity, its actor system, and its components for remoting and the cluster. It owns none of
+// them, and they must outlive it. Thread-safe.
 class GOAKT_INTERNAL_API LocalNode {
  public:
   // `client` is null if remoting is disabled.

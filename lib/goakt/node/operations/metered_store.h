@@ -18,7 +18,8 @@
 
 namespace goakt::operations {
 
-// Passes all calls to another store, and counts their durations and errors. Thread-safe.
+// A decorator for a cluster::Store. It forwards each call, and records its duration and whether it
+// has failed. Thread-safe.
 class GOAKT_INTERNAL_API MeteredStore final : public cluster::Store {
  public:
   // Statistics of the finished calls of one store operation, such as "get", including the failed
@@ -68,8 +69,8 @@ class GOAKT_INTERNAL_API MeteredStore final : public cluster::Store {
   // The indexes of Meter::calls.
   enum Call : std::uint8_t { kGet, kList, kWrite, kRenew };
 
-  // The statistics of all operations. Completion callbacks share its ownership, because the
-  // distributed map may call them after the MeteredStore has been destroyed.
+  // The statistics of a MeteredStore, for all its operations. The callbacks of open calls share the
+  // ownership of this object, because they may run after the MeteredStore has been destroyed.
   struct Meter {
     Mutex mutex;
     AllCalls calls GOAKT_GUARDED_BY(mutex) = {{{"get"}, {"list"}, {"write"}, {"renew"}}};

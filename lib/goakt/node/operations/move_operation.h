@@ -11,7 +11,8 @@
 
 namespace goakt::operations {
 
-// The additional steps with which a drain or an evacuation ends run_moves().
+// Optional callbacks that customize how run_moves() finishes. A drain and an evacuation use them,
+// for example to run a last step after all actors have moved.
 struct MoveEnding {
   // Returns true if this node, which is the only source, no longer has the actor.
   std::function<bool(const std::string& name)> has_left = {};

@@ -35,7 +35,7 @@ enum class OperationState : std::uint8_t {
 GOAKT_INTERNAL_API std::string_view to_string(OperationState state);
 GOAKT_INTERNAL_API bool is_finished(OperationState state);
 
-// An item of an operation that failed.
+// A record of one item, such as an actor or a message, that an Operation has failed to process.
 struct OperationFailure {
   std::string id;    // path or name of the item
   std::string kind;  // "actor", "message"
@@ -150,11 +150,11 @@ struct OperationRequest {
   std::string id = {};
 };
 
-// The table of a node's long-running work, in which operators follow and cancel it. Finished
-// operations are kept for inspection.
+// The table of a node's long-running tasks (see Operation), through which operators follow and
+// cancel them. Finished operations are kept for inspection.
 //
-// Work that blocks, such as a backup, gets a thread from start(). Drains, rebalances and moves are
-// coroutines instead (OperationRunner), and never wait for such a thread. Thread-safe.
+// A task that blocks, such as a backup, gets a thread from start(). Drains, rebalances and moves
+// need no such thread, because OperationRunner runs them as coroutines. Thread-safe.
 class GOAKT_INTERNAL_API Operations {
  public:
   static constexpr std::size_t kKept = 1'000;

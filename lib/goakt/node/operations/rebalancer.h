@@ -21,20 +21,23 @@ namespace goakt::operations {
 // What a rebalance levels: with a cluster::Balance, or with one round of cluster::Shed.
 enum class RebalanceBy : std::uint8_t { count, work };
 
-// The options of a rebalance that are kept only by the member that runs it. The other options are
-// in the shared record cluster::RebalanceClaim. These are not, because a node of release 3.0 would
-// drop them when it rewrites that record.
+// The options of a rebalance that only the member that runs it knows. All other options are in
+// cluster::RebalanceClaim, a record that all members share. These two are not in that record,
+// because a node of release 3.0 would drop them when it rewrites the record.
 struct RebalanceMode {
   RebalanceBy measure = RebalanceBy::count;
   bool requires_lossless = false;
 };
 
-// Runs rebalances of the cluster. A shared record, cluster::RebalanceClaim, ensures that only one
-// runs at a time. If the member that runs a rebalance fails or stops making progress, another
-// member continues it as a new operation, after cluster::standby_delay. A rebalance by work or a
-// lossless one is not continued, because the record lacks these options; the other member only
-// removes the record. Thread-safe, except that tick() and stop() must run on the strand of the
-// OperationRunner.
+// Runs rebalances, which move actors between members to even out their load. Only one rebalance
+// runs in a cluster at a time, which the shared record cluster::RebalanceClaim ensures.
+//
+// If the member that runs a rebalance fails or stops making progress, another member waits for
+// cluster::standby_delay, and then continues the rebalance as a new operation. A rebalance with a
+// non-default RebalanceMode cannot be continued, because the record does not contain the mode. In
+// that case the other member only removes the record.
+//
+// Thread-safe, except that tick() and stop() must run on the strand of the OperationRunner.
 class GOAKT_INTERNAL_API Rebalancer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.

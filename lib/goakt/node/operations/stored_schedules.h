@@ -42,8 +42,8 @@ class GOAKT_INTERNAL_API StoredSchedules {
   void wake();
 
  private:
-  // This member's progress through one schedule: when it is next due, and which time was last
-  // claimed. A paused schedule has none.
+  // This member's state for one stored schedule: when it is next due, and the last due time that
+  // was claimed. There is no such state for a paused schedule.
   struct Progress {
     cluster::ScheduleRule rule;
     // Empty after the last run.

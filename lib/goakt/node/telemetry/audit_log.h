@@ -11,9 +11,9 @@
 
 namespace goakt::telemetry {
 
-// The record of everything that changes a node, whichever way it came: through the admin API, from
-// another node, or as a signal. Its lines go to admin.audit-file, or to the log of the node if no
-// file is configured. Thread-safe.
+// Writes the audit log, which records every change that is made to a node: through the admin API,
+// by another node, or by a signal. The lines go to admin.audit-file, or to the node's ordinary log
+// if that setting is empty. Thread-safe.
 class GOAKT_INTERNAL_API AuditLog {
  public:
   explicit AuditLog(std::shared_ptr<LogSink> node_log);

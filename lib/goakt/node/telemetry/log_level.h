@@ -15,8 +15,8 @@ class Strand;
 
 namespace goakt::telemetry {
 
-// The log level of a node: the configured one, or an override that an operator has set, for a
-// limited time or until the next reload. Thread-safe.
+// Controls the log level of a node. Normally the configured level applies. An operator can override
+// it, either for a limited time or until the configuration is next reloaded. Thread-safe.
 class GOAKT_INTERNAL_API LogLevelControl {
  public:
   // `timers` ends the overrides that have a time limit.

@@ -28,7 +28,7 @@ struct MessageField {
   bool repeated = false;
 };
 
-// The fields of a message type.
+// Describes a protobuf message type by its name and its fields.
 struct MessageShape {
   std::string name;
   std::string from;  // as in MessageTypeName

@@ -15,7 +15,8 @@ class Message;
 
 namespace goakt {
 
-// The request to a webhook, as it was sent. Until it is verified, anybody may have written it.
+// An HTTP request to a webhook, exactly as it was received. Its content is untrusted until the
+// webhook has verified it.
 struct GOAKT_API WebhookRequest {
   HttpHeaders headers = {};  // all of them, with their names in lower case
   std::string body = {};     // the exact bytes; at most api.max-body

@@ -51,7 +51,8 @@ struct FrameHeader {
   friend bool operator==(const FrameHeader&, const FrameHeader&) = default;
 };
 
-// A frame, whose body is a view into the bytes that it was parsed from.
+// A parsed frame of the duplex protocol: its header and its body. The body points into the bytes
+// that were parsed.
 struct Frame : FrameHeader {
   std::string_view body;
 

@@ -24,7 +24,8 @@ inline constexpr std::uint32_t kBatchesRevision = 5;
 // The largest body of a frame during the handshake.
 inline constexpr std::size_t kMaxHelloSize = wire::kSmallestMaxFrameSize;
 
-// The parameters of a connection. The defaults are GoAkt's; sizes are in bytes.
+// The parameters that the two sides of a duplex connection exchange in their handshake. The
+// defaults are those of GoAkt. Sizes are in bytes.
 struct Hello {
   std::uint32_t revision = kBatchesRevision;
   std::uint8_t lane = kControlLane;

@@ -19,8 +19,8 @@ namespace goakt::duplex {
 //   first chunk: 0 | total length | data          later chunks: index | data
 class GOAKT_INTERNAL_API Reassembler {
  public:
-  // The result of adding a chunk. Both members are empty unless the chunk has completed a frame or
-  // has been refused.
+  // The result of adding a chunk to a Reassembler. It holds the whole frame if this was the last
+  // chunk, or a reason if the chunk was refused. Otherwise both fields are empty.
   struct Outcome {
     wire::Buffer frame = {};        // the bytes of the whole frame, which are not checked
     std::string_view refusal = {};  // why its group was not opened; the connection can go on

@@ -16,8 +16,9 @@ namespace goakt::duplex {
 // Whether later messages wait for a message that is sent in chunks.
 enum class Order : std::uint8_t { keep, any };
 
-// The outgoing messages that wait for flow-control credit or for the socket. Large messages are
-// split into chunks, so that small ones can be sent in between.
+// The queue of outgoing messages of a duplex connection. A message waits here until flow control
+// allows it to be sent and the socket can take it. Large messages are split into chunks, so that
+// small messages can be sent in between.
 class GOAKT_INTERNAL_API SendQueue {
  public:
   // A queued message. Its frame consists of `head`, followed by `payload`.
@@ -51,7 +52,8 @@ class GOAKT_INTERNAL_API SendQueue {
   void trim();
 
  private:
-  // A queue of messages that must be sent in order, and the progress of the first one.
+  // A queue of messages that must be sent in order. It also records how much of the first message
+  // has been sent.
   struct Sequence {
     std::deque<Item> items;
     // Of the first item.

@@ -22,8 +22,9 @@ namespace goakt::remote {
 inline constexpr std::string_view kResentTellType = "goaktd.v1.ResentTellRequest";
 static_assert(kResentTellType.size() <= wire::kTellType.size());
 
-// The tells for one remote actor that its node has sent back, because the actor's mailbox was full.
-// The backlog numbers them from 1, and sends them again one frame at a time. Not thread-safe.
+// Queues the tells for one remote actor whose mailbox is full. The actor's node returns such tells
+// to the sender. The backlog numbers them from 1, and sends them again, one frame at a time. Not
+// thread-safe.
 class Backlog {
  public:
   // The peer parks at most this number of the tells.

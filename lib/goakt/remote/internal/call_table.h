@@ -12,9 +12,10 @@
 
 namespace goakt::remote {
 
-// The calls that are waiting for a response on a duplex connection, by their correlation ids. The
-// low bits of an id are the index of the call in an array. When a new id is chosen, ids whose entry
-// is occupied are skipped, so a call needs neither an allocation nor a search. Not thread-safe.
+// A table of the calls that are waiting for a response on a duplex connection, keyed by correlation
+// id. It is an array, and the low bits of an id are the index. A new call skips ids whose array
+// element is occupied. Adding and finding a call therefore need neither an allocation nor a search.
+// Not thread-safe.
 template <class Call>
 class CallTable {
  public:

@@ -17,10 +17,10 @@ namespace goakt::remote {
 // What a connection carries. The values are its lane in the duplex protocol.
 enum class Traffic : std::uint8_t { requests = 0, tells = 1, asks = 2 };
 
-// The base class of an outgoing remoting connection, in either the duplex or the legacy protocol.
-// Its interface is the same for both: asks and responses are duplex::Message values, and tells and
-// other requests are encoded frames (remote/wire/frame.h), which both protocols can send without
-// converting them.
+// The base class of an outgoing remoting connection. It gives the duplex protocol and the legacy
+// protocol the same interface. Asks and responses are passed as duplex::Message values. Tells and
+// other requests are passed as encoded frames (remote/wire/frame.h), which both protocols can send
+// unchanged.
 //
 // Call all methods except post() and is_duplex() on the connection's thread. retire() waits for the
 // requests in flight, unless the connection carries tells.

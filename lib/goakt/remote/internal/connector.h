@@ -12,8 +12,8 @@
 
 namespace goakt::remote {
 
-// Opens connections to one peer, and remembers which protocol it speaks.
-// Thread-safe.
+// Opens remoting connections to one peer, and remembers whether that peer speaks the duplex or the
+// legacy protocol. Thread-safe.
 class Connector final : public std::enable_shared_from_this<Connector> {
  public:
   using Done = DuplexConnection::Opened;

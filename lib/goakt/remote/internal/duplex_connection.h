@@ -17,12 +17,13 @@
 
 namespace goakt::remote {
 
-// The client side of a duplex connection, on which any number of requests can be in flight.
+// The client side of a connection in the duplex protocol. Any number of requests can be in flight
+// on it, and the timeout of one request does not affect the others.
 //
-// A request that times out affects no other request. Tells have no deadline, because a peer delays
-// their acknowledgement while the receiver's mailbox is full. A dead peer is detected by pings
-// instead, which it must answer while anything is in flight. If it does not, a connection that
-// carries tells is reset, and any other connection accepts no further requests.
+// Tells have no timeout, because the peer delays their acknowledgement while the receiver's mailbox
+// is full. The connection detects a dead peer with pings instead, which it sends while anything is
+// in flight. If a ping is not answered, a connection that carries tells is reset. Any other
+// connection stops accepting new requests.
 class DuplexConnection final : public ClientConnection, private duplex::Receiver {
  public:
   struct Options {

@@ -63,7 +63,8 @@ class DuplexSession final : public net::ConnectionHandler,
  private:
   class Call;
 
-  // What the session must remember about a received message in order to answer or acknowledge it.
+  // The data that a DuplexSession keeps about a received message in order to answer or acknowledge
+  // it later, such as its correlation id.
   struct Origin {
     bool is_tell = false;
     std::uint64_t correlation = 0;  // 0: the response is discarded

@@ -29,8 +29,8 @@ inline Status send_hello(Transport& transport, duplex::FrameType type, const dup
   return transport.send(net::Bytes::own(std::move(frame)));
 }
 
-// Writes the outgoing bytes of a duplex::Channel to its connection, and reuses the buffers. If the
-// buffers were freed, malloc would return their pages to the kernel after each burst of tells.
+// Writes the outgoing bytes of a duplex::Channel to its connection. It reuses its buffers, which
+// avoids returning memory to the kernel and requesting it again for each burst of tells.
 class DuplexOutput {
  public:
   // Messages stay in the channel's queue while the transport is congested, so that small ones can

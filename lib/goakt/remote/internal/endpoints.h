@@ -18,10 +18,12 @@ namespace goakt::remote {
 
 class RemoteEndpoint;
 
-// The table of a Client's RemoteEndpoint objects, one for each peer, and of the actor handles that
-// send through them. An idle endpoint first closes its connections and frees its buffers, and is
-// later removed, because a peer that has been replaced rarely returns at the same address. Handles
-// to the peer's actors stay valid, and their next use creates a new endpoint. Thread-safe.
+// The table of a remote::Client's peers. It holds one RemoteEndpoint for each peer, which sends the
+// messages to that peer, and it caches the handles of remote actors.
+//
+// If a RemoteEndpoint is idle, its connections are closed and its buffers are freed. Later it is
+// removed from the table. Handles to the peer's actors stay valid, and their next use creates a new
+// RemoteEndpoint. Thread-safe.
 class Endpoints final : public std::enable_shared_from_this<Endpoints> {
  public:
   Endpoints(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer, ClientOptions options);

@@ -35,9 +35,9 @@ inline tl::unexpected<wire::RemoteError> reject(RemoteCode code, std::string tex
   return tl::unexpected<wire::RemoteError>(wire::RemoteError{code, std::move(text)});
 }
 
-// What the handlers of remote requests need from this node: the lookup of actors by address, and
-// the checks that all requests have in common. A handler that continues on another thread shares
-// its ownership. Thread-safe.
+// The services that all handlers of requests from other nodes share: the lookup of local actors by
+// address, and the checks that apply to every request. A handler that continues on another thread
+// keeps a shared_ptr to this object. Thread-safe.
 class HandlerContext : public std::enable_shared_from_this<HandlerContext> {
  public:
   HandlerContext(ActorSystem& system, ServiceOptions options);

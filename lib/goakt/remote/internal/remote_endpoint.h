@@ -27,10 +27,10 @@ class MessageLite;
 
 namespace goakt::remote {
 
-// The outbound side of remoting for one peer. It has three Links, so tells, asks and other requests
-// use separate connections; the messages of death watch count as requests. To preserve the order of
-// messages, an ask is sent only after the earlier tells for the same actor have reached its
-// mailbox. Thread-safe.
+// Sends all outgoing messages and requests of this node to one peer. It has three connection pools
+// (Link): one for tells, one for asks, and one for other requests, including those of death watch.
+// To preserve the order of messages, an ask is sent only after the earlier tells for the same actor
+// have reached that actor's mailbox. Thread-safe.
 class RemoteEndpoint final : public RemoteRoute {
  public:
   RemoteEndpoint(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer, ClientOptions options,

@@ -15,8 +15,9 @@
 
 namespace goakt::remote {
 
-// A RemoteTellRequest frame. It is kept until the peer has acknowledged it, because its messages
-// become dead letters if that does not happen.
+// An encoded batch of tells (a RemoteTellRequest frame). The sender keeps it until the peer
+// acknowledges it, so that it can report the messages as dead letters if no acknowledgement
+// arrives.
 struct TellFrame {
   wire::Buffer bytes;
   std::size_t messages = 0;

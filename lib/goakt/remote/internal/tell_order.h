@@ -15,11 +15,13 @@
 
 namespace goakt::remote {
 
-// Delays a request to a remote actor until the earlier tells for the same actor have been
-// acknowledged. Tells and requests use different connections, so the request could otherwise
-// overtake them. The tells for a peer are numbered from 1, and are acknowledged in that order. If
-// the peer sends a tell back because a mailbox is full, its number counts as acknowledged, and the
-// tell is tracked by its new number in a Backlog. Not thread-safe.
+// Keeps a request to a remote actor from overtaking earlier tells for the same actor. That could
+// happen because tells and requests use different connections. This class holds the request back
+// until the peer has acknowledged those tells.
+//
+// The tells for a peer are numbered from 1, and are acknowledged in that order. If a mailbox is
+// full, the peer returns the tell, which then gets a new number in a Backlog. From then on, this
+// class waits for the new number instead of the old one. Not thread-safe.
 class TellOrder {
  public:
   struct Request {

@@ -13,8 +13,8 @@
 
 namespace goakt::remote {
 
-// The receiver's state for the sequence of tells that one other goaktd sends to this node. It keeps
-// those tells in order even if the sender reconnects, so it outlasts a single connection.
+// The state that this node keeps for the tells that it receives from one other goaktd. It spans
+// successive connections, so that the tells stay in order even if the sender reconnects.
 struct TellStream {
   // Held while tells are delivered, because two connections may have different threads.
   Mutex mutex;
@@ -26,14 +26,15 @@ struct TellStream {
   std::map<std::string, std::size_t, std::less<>> returned GOAKT_GUARDED_BY(mutex);
 };
 
-// Identifies the TellStream to which a connection belongs, and which of its connections it is.
+// Identifies the TellStream to which an incoming connection belongs. It also has the number of the
+// sender's connection attempt, which tells newer connections from older ones.
 struct TellSource {
   std::shared_ptr<TellStream> stream = {};  // null: the connection belongs to none
   std::uint64_t attempt = 0;
 };
 
-// The table of TellStreams. A stream exists only while it has a connection, which bounds their
-// number. Thread-safe.
+// The table of this node's TellStreams. A TellStream is removed when its last connection closes, so
+// the table cannot grow without limit. Thread-safe.
 class TellStreams {
  public:
   explicit TellStreams(const RemoteAccess& runtime) : runtime_(runtime) {}

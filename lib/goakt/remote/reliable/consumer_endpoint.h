@@ -8,9 +8,10 @@
 
 namespace goakt::reliable {
 
-// The consumer's endpoint in reliable delivery. A hidden controller actor passes each message of
-// the flow to the application's actor as an ask, one at a time. The ask has no timeout, because a
-// local ask cannot be lost.
+// Runs the receiving side of reliable delivery for one consumer actor. It receives the producer's
+// messages and passes them to that actor one at a time, as asks. When the actor has handled a
+// message without an error, this class confirms the message to the producer. The asks have no
+// timeout, because a local ask cannot be lost.
 class ConsumerEndpoint final : public Endpoint, private Consumer::Output {
  public:
   explicit ConsumerEndpoint(Place place);
@@ -18,7 +19,8 @@ class ConsumerEndpoint final : public Endpoint, private Consumer::Output {
   bool is_settled() const override;
 
  private:
-  // The message that is next to be confirmed.
+  // The message that the consumer actor has to handle next, and the number of failed attempts so
+  // far.
   struct Current {
     Consumer::Received received;
     int failures = 0;    // for the delay

@@ -21,24 +21,26 @@
 
 namespace goakt::reliable {
 
-// A message that makes an endpoint's controller actor look up the other end of its flow. If a
-// consumer has asked to register with a producer, the message carries that registration, so that
-// the producer can verify it by the lookup.
+// An internal message of reliable delivery, for the hidden controller actor of a producer or a
+// consumer (see Endpoint). It makes the controller look up the other side of the flow. A producer
+// also uses the lookup to verify a consumer that wants to register. The message then carries that
+// consumer's registration.
 struct Search {
   Pid candidate = {};
   std::string nonce = {};
 };
 
-// Makes a controller call Endpoint::proceed().
+// An internal message that makes the controller actor of an Endpoint call Endpoint::proceed().
 struct Proceed {};
 
-// The base class of the producer's and the consumer's endpoint in reliable delivery
-// (docs/design/058-reliable-delivery.md).
+// The base class of ProducerEndpoint and ConsumerEndpoint. An endpoint is the object that runs the
+// protocol of reliable delivery on behalf of one producer or consumer actor
+// (docs/design/058-reliable-delivery.md). It holds a Producer or Consumer state machine, and guards
+// it with a mutex.
 //
-// An endpoint runs a Producer or Consumer state machine under its mutex. Two actors share the
-// endpoint: the application's actor, and a hidden controller actor, which receives the protocol's
-// messages and owns the timers and watches. Both call the endpoint directly, so an outgoing message
-// passes through no mailbox on this node. Thread-safe.
+// Two actors share the endpoint. One is the application's actor. The other is a hidden controller
+// actor, which receives the protocol's messages and owns the timers and watches. Both call the
+// endpoint directly, so an outgoing message passes through no mailbox on this node. Thread-safe.
 class Endpoint : public internal::FlowEndpoint, public std::enable_shared_from_this<Endpoint> {
  public:
   struct Place {

@@ -15,7 +15,8 @@ namespace goakt::reliable {
 
 class Endpoint;
 
-// An endpoint at the other end of a flow.
+// Identifies the other side of a flow in reliable delivery: the producer or consumer actor, and the
+// hidden controller actor that speaks the protocol for it.
 struct Peer {
   std::string name;
   Pid actor;

@@ -21,7 +21,7 @@ namespace goakt::reliable {
 class Endpoint;
 class Network;
 
-// The status of one endpoint of reliable delivery, as operators see it.
+// The status of one producer or consumer in reliable delivery, as it is shown to operators.
 struct FlowStatus {
   std::string endpoint;
   Delivery::Role role = Delivery::Role::producer;
@@ -40,8 +40,8 @@ struct FlowStatus {
   std::uint64_t dead_letters = 0;
 };
 
-// The table of the producer and consumer endpoints of reliable delivery that run in one actor
-// system. Thread-safe.
+// The table of all producers and consumers of reliable delivery that run in one actor system.
+// Thread-safe.
 class GOAKT_INTERNAL_API Flows final : public internal::FlowHooks {
  public:
   static Flows& of(const ActorSystem& system);

@@ -12,8 +12,9 @@
 
 namespace goakt::reliable {
 
-// The producer's endpoint in reliable delivery. It belongs to an actor that calls
-// ReceiveContext::produce.
+// Runs the sending side of reliable delivery for one producer actor. It takes the messages that the
+// actor passes to ReceiveContext::produce, sends them to the consumers, and keeps them until they
+// are confirmed. It makes the actor wait while no consumer has asked for more messages.
 class ProducerEndpoint final : public Endpoint, private Producer::Output {
  public:
   explicit ProducerEndpoint(Place place);

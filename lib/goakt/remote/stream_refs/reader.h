@@ -16,7 +16,8 @@ namespace goakt::stream_refs {
 // the consumer has taken.
 class Reader final : public StreamEnd {
  public:
-  // What the reader shares with its consumer.
+  // The buffer through which a Reader passes the received stream elements to the actor that
+  // consumes them. Both share it.
   struct Buffer {
     Buffer();
 

@@ -113,7 +113,8 @@ struct SinkRef : StreamRef {
 
 namespace stream {
 
-// The result of accept().
+// The result of stream::accept(): a reference to give to the sender, and the stream from which its
+// elements are read.
 template <class T>
 struct Accepted {
   SinkRef<T> ref;      // for the writer

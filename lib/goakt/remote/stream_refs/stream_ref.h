@@ -11,8 +11,9 @@
 
 namespace goakt {
 
-// The address of the endpoint of a stream: what SourceRef and SinkRef have in common. A plain value
-// that can be a field of a struct which is sent to other nodes, also to GoAkt (Go).
+// The base of SourceRef and SinkRef. It is the address of the actor that serves one end of a stream
+// between nodes. It is a plain value, and can be a field of a message to another node, including a
+// GoAkt (Go) node.
 struct GOAKT_API StreamRef {
   std::string name;       // of the endpoint, an actor: src-ref-ID or sink-ref-ID
   std::string host;       // of the endpoint's node

@@ -11,9 +11,10 @@
 
 namespace goakt::stream_refs {
 
-// The actor that runs the source of a stream, and sends as many elements as the Reader has
-// requested. It sends a batch as soon as the source has no further element ready. While the Reader
-// has requested nothing, the Writer fills the next batch.
+// The actor that reads a local stream and sends its elements, in batches, to a Reader, which may be
+// on another node. It sends only as much as the Reader has requested. A batch is sent as soon as
+// the stream has no further element ready. While the Writer waits for a request, it fills the next
+// batch.
 class Writer final : public StreamEnd {
  public:
   // The endpoint of a source.

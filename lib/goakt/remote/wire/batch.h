@@ -23,7 +23,7 @@ namespace goakt::wire {
 
 class OutgoingPayload;
 
-// One message of a batch, with views into the frame.
+// One message in a received batch of tells or asks. Its string views point into the received frame.
 struct RemoteMessage {
   std::string_view sender;         // address, or empty if there is no sender
   std::string_view receiver;       // address
@@ -66,7 +66,7 @@ inline constexpr std::string_view kEmptyTellResponse(
 [[nodiscard]] GOAKT_INTERNAL_API Status parse_ask_response(std::string_view body,
                                                            std::vector<std::string_view>& into);
 
-// Writes one batch:
+// Encodes several tells or asks into one frame:
 //
 //   BatchWriter batch(out, kTellType);
 //   while (...) if (!*batch.add(sender, receiver, payload)) break;      // continue in a new batch

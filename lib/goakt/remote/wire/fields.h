@@ -34,7 +34,7 @@
 // of bytes is sent as a byte string.
 namespace goakt::wire {
 
-// A member of a struct, and its name on the wire.
+// Maps one data member of a C++ struct to its field name in the serialized form.
 template <class Struct, class T>
 struct Field {
   std::string_view name;  // as in the tag of the Go struct

@@ -32,7 +32,8 @@ inline constexpr std::uint32_t kLargestMaxFrameSize = 16 * 1024 * 1024;  // and 
 inline constexpr std::size_t kPlainHeader = 8;
 inline constexpr std::size_t kMetadataHeader = 12;
 
-// A parsed frame, with views into the bytes that it was parsed from.
+// A parsed remoting frame: the name of a protobuf type, optional metadata, and a body. Its string
+// views point into the bytes that were parsed.
 struct Frame {
   std::string_view type_name;  // full protobuf name
   std::string_view metadata;   // the block that Metadata::parse() reads; may be empty

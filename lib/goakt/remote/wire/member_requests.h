@@ -73,7 +73,7 @@ struct GOAKT_INTERNAL_API MovesTrees {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// The active grains of one kind on one member.
+// The number of active grains of one kind on one member.
 struct GrainLoad {
   std::string kind;  // in lower case
   std::uint64_t active = 0;
@@ -92,12 +92,14 @@ struct GOAKT_INTERNAL_API GetGrainLoads {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request for the grain counts of a goaktd, as with GetGrainLoads, and for its WorkReport, which
-// says how busy it is. A node of release 3.0 reports no workers and no work.
+// A request for the load of another goaktd. The response has its grain counts, as for
+// GetGrainLoads, and its WorkReport, which says how busy it is. A node of release 3.0 reports no
+// workers and no work.
 //
-// The response is sanitized, because it comes from a peer: its figures pass through
-// plausible_work(), it has at most kMaxWorkers workers, and its list of the busiest actors is
-// sorted, has no duplicates, and claims no more work than the node has reported in total.
+// The response comes from another node, so it is sanitized. Its figures pass through
+// plausible_work(), and the number of workers is capped at kMaxWorkers. The list of the busiest
+// actors is sorted, and duplicates are removed. The work of those actors cannot exceed the total
+// that the node has reported.
 struct GOAKT_INTERNAL_API GetWork {
   static constexpr std::size_t kMaxWorkers = 4'096;
 
@@ -128,7 +130,8 @@ struct GOAKT_INTERNAL_API HandOverGrains {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// An actor or a grain that a member could not start.
+// An entry in the response to Relocate. It names an actor or a grain that the member could not
+// start, and gives the reason.
 struct NotRelocated {
   std::string name;  // the id of a grain
   std::string reason;
@@ -147,9 +150,9 @@ struct GOAKT_INTERNAL_API Relocate {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that makes a goaktd start actors that the node `source` has stopped in order to move
-// them. The response says for each actor whether it has started, and what it and its descendants
-// have lost.
+// A request that makes a goaktd start actors that are moving to it. The node `source` has already
+// stopped them. For each actor, the response says whether it has started, and what was lost in the
+// move, such as state or children.
 struct GOAKT_INTERNAL_API TakeOver {
   // The limit of Descendant::kind, which may be the name of a C++ class.
   static constexpr std::size_t kMaxKindBytes = 1'024;
@@ -186,7 +189,8 @@ struct GOAKT_INTERNAL_API SpawnFromRecord {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Tells a GoAkt (Go) member which actors the members must start again when this node has left.
+// A request that this node sends to a GoAkt (Go) member before it leaves the cluster. It lists the
+// actors that the remaining members must start again.
 struct GOAKT_INTERNAL_API AnnounceLeave {
   using Response = void;
   std::string host;

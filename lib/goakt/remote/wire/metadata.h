@@ -18,7 +18,8 @@ struct MessageContext;
 
 namespace goakt::wire {
 
-// A propagated header of a message or request. As in HTTP, keys are case-insensitive.
+// A header, such as a trace id, that is sent to another node along with a message or a request. As
+// in HTTP, keys are case-insensitive.
 struct Header {
   std::string_view key;
   std::string_view value;
@@ -45,13 +46,14 @@ GOAKT_INTERNAL_API bool is_attribute_header(std::string_view key);
 // Error: invalid_argument for a malformed caller.
 GOAKT_INTERNAL_API Result<MessageAttributes> attributes_of(std::span<const Header> headers);
 
-// The metadata block of a request: propagated headers and the remaining time until its deadline. It
-// is a duration because the clocks of two nodes differ. A negative one means that the deadline had
-// expired when the request was sent.
+// The metadata block of a remoting request. It holds the request's headers, and the time that
+// remains until its deadline. The deadline is sent as a duration, because the clocks of two nodes
+// differ. A negative duration means that the deadline had already passed when the request was sent.
 //
 //   u16 count | count * (u16 length, key, u16 length, value) | i64 remaining nanoseconds, 0 = none
 //
-// The headers are views: into the block after parse(), into the caller's strings for write().
+// The headers are string views. After parse(), they point into the parsed block. For write(), they
+// point into the caller's strings.
 struct GOAKT_INTERNAL_API Metadata {
   std::vector<Header> headers;
   std::optional<std::chrono::nanoseconds> remaining;

@@ -68,7 +68,8 @@ class GOAKT_INTERNAL_API OutgoingPayload {
   std::unique_ptr<const std::string> owned_;  // the bytes of view_, if this object owns them
 };
 
-// The type name and the encoded value of a payload, as views into it.
+// The two parts of a serialized message (a payload): its type name and its encoded value. Both are
+// views into the payload.
 struct NamedPayload {
   std::string_view type_name;
   std::string_view body;

@@ -33,7 +33,8 @@ constexpr std::string_view builtin_name() {
   return {};
 }
 
-// How a C++ type that is not a protobuf message is sent to other nodes: as its name and its bytes.
+// Describes how messages of one non-protobuf C++ type are serialized for other nodes: the name
+// under which the type is sent, and its encoding.
 struct PayloadType {
   std::string name;                   // the same on all nodes: Go's PACKAGE.TYPE in lower case
   std::optional<Format> format;       // empty if the application encodes the type itself

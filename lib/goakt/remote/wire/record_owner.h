@@ -7,8 +7,8 @@
 
 namespace goakt::wire {
 
-// The owner that a registry record of an actor or a grain names: a node and its session. The string
-// views point into the bytes of the record.
+// The owner of an actor or a grain, as parsed from its record in the actor registry. The owner is a
+// node and its session. The string views point into the bytes of the record.
 struct RecordOwner {
   // Takes HOST:PORT.
   GOAKT_INTERNAL_API void set_node(std::string_view host_port);

@@ -18,10 +18,11 @@
 // type name, they begin with eight bytes that cannot begin any other payload.
 namespace goakt::wire {
 
-// Stops the receiving actor.
+// The wire form of goakt::PoisonPill, the message that stops the receiving actor.
 struct PoisonPill {};
 
-// Notifies a watcher that an actor has stopped.
+// The wire form of goakt::Terminated, the message that notifies a watcher that an actor has
+// stopped.
 struct Terminated {
   Address actor;
   std::chrono::sys_time<std::chrono::nanoseconds> at;
@@ -31,8 +32,8 @@ struct Terminated {
 // pending ask on the node that receives the reply.
 enum class ReplyKind : std::uint8_t { actor, grain, client };
 
-// An asynchronous ask: the reply arrives as a message, while the sender handles other messages
-// (GoAkt's Request). Only protobuf messages are supported.
+// The wire form of GoAkt's Request, which is an asynchronous ask. The sender handles other messages
+// while it waits, and the reply arrives as an AsyncResponse. Only protobuf messages are supported.
 struct AsyncRequest {
   std::string correlation_id;
   ReplyKind reply_kind = ReplyKind::actor;

@@ -44,8 +44,8 @@ struct StreamRequest {
                field("Total", &StreamRequest::batches));
 };
 
-// Carries several elements of a stream in one message, between goaktd nodes only. A batch without
-// elements is a heartbeat, and does not count.
+// A message that carries several elements of a stream. It is sent only between goaktd nodes. A
+// batch without elements is a heartbeat, and is not counted when batches are numbered.
 struct StreamBatch {
   std::string stream;
   std::uint64_t number = 0;                 // of the batches before it
@@ -85,8 +85,8 @@ struct StreamCancel {
   static constexpr auto fields = describe(field("StreamID", &StreamCancel::stream));
 };
 
-// A placeholder for a stream element from a GoAkt (Go) node that this node cannot decode. Without
-// it, the element would be missing unnoticed. It is never sent to another node.
+// A placeholder for a stream element from a GoAkt (Go) node that this node cannot decode. It takes
+// the place of the element, so that the loss is noticed. It is never sent to another node.
 struct UndecodableElement {
   std::string reason;
 };

@@ -23,8 +23,9 @@ enum class Format : std::uint8_t { cbor, json };
 // for it, because 64-bit nanoseconds do not reach back to the year 1.
 using Time = std::chrono::sys_time<std::chrono::nanoseconds>;
 
-// Appends one value to a string. Lists are written as list(n), n values, end_list(); maps as
-// map(n), n times key() and a value, end_map(). The order of calls is not checked.
+// Serializes one value in the given Format, and appends the bytes to a string. To write a list,
+// call list(n), write n values, and call end_list(). To write a map, call map(n), write n pairs of
+// key() and a value, and call end_map(). The order of the calls is not checked.
 class GOAKT_API ValueWriter {
  public:
   ValueWriter(Format format, std::string& out) : format_(format), out_(out) {}

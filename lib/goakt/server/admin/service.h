@@ -38,8 +38,8 @@ namespace goakt::admin {
 class ForwardedRequests;
 class RequestPipeline;
 
-// The admin API of one node: its routes, and the listeners that the settings configure. The node
-// must outlive it.
+// Runs the admin API of one node. It sets up the routes, and opens the HTTP listeners that the
+// settings configure. The node must outlive this object.
 class Service {
  public:
   // Opens the listeners. If a default address is in use, the next free port is taken, and for the

@@ -32,9 +32,9 @@ namespace goakt::api {
 // Returns the number of connections that the port accepts.
 std::size_t max_api_connections(const config::Settings& settings);
 
-// Decides from its headers whether a request to the HTTP API for applications is admitted. The
-// request needs valid credentials, and its caller must be within its limits. Whether the caller may
-// reach a particular grain is decided later. Thread-safe, and never blocks.
+// Decides whether a request to the HTTP API for applications is admitted, using only the request's
+// headers. The request needs valid credentials, and its caller must be within its limits. Whether
+// the caller may reach a particular grain is decided later. Thread-safe, and never blocks.
 class AdmissionControl {
  public:
   // `health` must outlive it. Errors: those of server::Authenticator.

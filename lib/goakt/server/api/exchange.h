@@ -13,8 +13,8 @@
 
 namespace goakt::api {
 
-// The metrics and the stream quota of the HTTP API for applications. Open calls share its
-// ownership, because a reply can arrive after the server has stopped.
+// The metrics of the HTTP API for applications, and its quota of concurrent streams. Each open call
+// keeps a shared_ptr to this object, because a reply can arrive after the server has stopped.
 struct Counters {
   Counters(std::size_t max_streams, Logger problems)
       : log(std::move(problems)), streams(Limit::api_streams, max_streams) {}

@@ -20,9 +20,11 @@ class Calls;
 // The path of each webhook begins with this text, which its name follows.
 inline constexpr std::string_view kWebhookPrefix = "/v1/webhooks/";
 
-// Serves one webhook. Unauthenticated clients can make it run the application's verification code,
-// so each webhook has its own threads, request quota and log rate limit for unverified requests. A
-// verified request becomes an ordinary call. Thread-safe.
+// Handles the HTTP requests for one webhook. It runs the application's code to verify each request,
+// and then sends the resulting message like any other call to a grain.
+//
+// Anybody can send unverified requests. To contain a flood of them, each webhook has its own
+// threads, its own request quota, and its own limit on log lines. Thread-safe.
 class WebhookEndpoint {
  public:
   static constexpr std::size_t kThreads = 2;

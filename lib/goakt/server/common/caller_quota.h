@@ -17,7 +17,7 @@ namespace goakt::server {
 
 struct Request;
 
-// The caller of an HTTP request, as a CallerQuota identifies and ranks it.
+// Identifies the caller of an HTTP request to a CallerQuota, and gives the caller's priority.
 struct Claimant {
   enum class Priority : std::uint8_t {
     low,       // end users and viewers

@@ -14,11 +14,12 @@
 
 namespace goakt::server {
 
-// Reads the members of a JSON object and collects all errors, so that a client learns of all
-// mistakes at once. Members that no function asked for are errors, too.
+// Reads and validates the fields of a JSON object in a request. It collects all errors, so that a
+// client learns of all its mistakes at once. A field that the handler never reads counts as an
+// error too.
 //
-// Each function returns nothing if the member is missing, null or invalid. The object must outlive
-// this reader.
+// Each accessor returns nothing if the field is missing, null or invalid. The JSON object must
+// outlive this reader.
 class Fields {
  public:
   explicit Fields(const Json& object) : object_(object) {}

@@ -13,9 +13,11 @@ namespace goakt::server {
 // is matched to its route, if it has one.
 bool is_local_probe(const Request& request);
 
-// The thread pool for the blocking requests of one HTTP listener, or for those that other nodes
-// forward. A handler may block for a long time, so each request counts against the CallerQuota of
-// its caller. Requests that change something may also use the quota's reserve, and health probes
+// A thread pool for HTTP requests whose handlers may block. Each HTTP listener has one, and there
+// is one for requests that other nodes forward.
+//
+// A handler may block for a long time, so a CallerQuota limits how many requests each caller has in
+// the pool. Requests that change something may also use the reserve of that quota. Health probes
 // have separate threads. Thread-safe.
 class RequestPool {
  public:

@@ -23,8 +23,8 @@ using Handler = std::function<HandlerResult(const Request&)>;
 // at any time and on any thread.
 using AsyncHandler = std::function<void(Request&&, http::server::Responder)>;
 
-// A change that has been checked but not made: `run` makes it, the other members describe it in the
-// response to a dry run.
+// A change that a request asks for, and that has been validated but not made yet. Calling `run`
+// makes the change. The other fields describe it, for the response to a dry run.
 struct PlannedChange {
   std::string action;   // "actor.stop"
   std::string target;   // "order-7"
@@ -51,7 +51,7 @@ Response json_response(const Json& json, int status = 200);
 // A response with status 204.
 Response no_content();
 
-// A method and a path, and what handles its requests.
+// One route of an HTTP API: a method, a path, the role that the caller needs, and the handler.
 struct Route {
   std::string method;
   std::string path;  // with named parameters: "/v1/actors/{name}"
@@ -102,7 +102,8 @@ struct Route {
   }
 };
 
-// The routes of one port. Add them before the server starts; after that, it is thread-safe.
+// The table of the routes of one HTTP API, which finds the route for each request. Add all routes
+// before the server starts. After that, the table is thread-safe.
 class Router {
  public:
   static constexpr std::size_t kSmallBody = 1 << 20;     // bytes

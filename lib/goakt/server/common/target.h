@@ -5,9 +5,9 @@
 
 namespace goakt::server {
 
-// Describes what the requests of a route address, such as an actor or a grain, which determines the
-// node that handles them. For any route, the query parameters `dc`, `node` and `nodes` select other
-// nodes.
+// Describes the object that an admin route operates on, such as an actor or a grain, and where a
+// request names that object. The request is forwarded to the node that has the object. A client can
+// choose other nodes with the query parameters `dc`, `node` and `nodes`.
 struct Target {
   enum class Kind : std::uint8_t { this_node, node, actor, grain, operation, datacenter };
   enum class Place : std::uint8_t { path, query, body };

@@ -38,7 +38,8 @@ CommandLine parse_command_line(int argc, char** argv, const config::KeyTable& ke
 // The same before the plugins are loaded: skips what may be their settings, and prints nothing.
 CommandLine preview_command_line(int argc, char** argv);
 
-// Commands and flags with their descriptions, for the man page and shell completion.
+// The list of goaktd's commands and flags, with their descriptions. The man page and shell
+// completion are generated from it.
 struct Grammar {
   std::vector<std::pair<std::string, std::string>> commands;
   std::vector<std::pair<std::string, std::string>> flags;  // except those for configuration keys

@@ -12,8 +12,9 @@
 
 namespace goakt::daemon {
 
-// The log line of a fatal signal. It looks like those of format_log(), but needs neither the heap
-// nor a lock of this program, so a signal handler can build it. Long values are cut.
+// Builds the log line that reports a fatal signal. The line has the same format as those of
+// format_log(). This class neither allocates memory nor takes any of the program's locks, so a
+// signal handler can use it. Long values are truncated.
 class CrashLine {
  public:
   void begin(LogFormat format, WallTime time);

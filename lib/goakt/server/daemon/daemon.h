@@ -12,8 +12,8 @@ namespace goakt::daemon {
 // Registers the kinds that are compiled into a program.
 using Registrar = std::function<void(Plugin&)>;
 
-// What a program has linked in for the node that it runs: discovery providers and control planes,
-// its own actors, and the demo kinds. Each member may be empty.
+// Describes the code that is linked into an executable that runs a node: discovery providers,
+// control planes, the program's own actors, and the demo kinds. Each field may be empty.
 struct Program {
   Adapters adapters = {};
   std::string name = {};  // of `body`, as that of a plugin

@@ -8,9 +8,10 @@
 
 namespace goakt::daemon {
 
-// Logs events of actors to the logger `actor`: suspensions, warnings, restarts and reinstatements
-// always, starts and stops at level debug. Uses a thread of its own, so that actors never wait for
-// the log. The system must outlive it.
+// Writes the lifecycle events of actors to the logger `actor`. Suspensions, warnings, restarts and
+// reinstatements are always logged. Starts and stops are logged at the level debug. It uses a
+// thread of its own, so that actors never wait for the log. The actor system must outlive this
+// object.
 class EventLogger {
  public:
   EventLogger(ActorSystem& system, const Logger& log);

@@ -12,7 +12,8 @@ namespace goakt::daemon {
 // Returns true if standard error is a terminal.
 bool on_terminal();
 
-// The log of a node: its output, and its most recent lines in memory for the admin API.
+// Holds the logging objects of a node: the Logger, the output to which it writes, and a buffer of
+// the most recent lines for the admin API.
 struct NodeLog {
   std::shared_ptr<LogOutput> output;
   std::shared_ptr<telemetry::LogRing> lines;

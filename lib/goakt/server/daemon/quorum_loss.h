@@ -6,7 +6,8 @@
 
 namespace goakt::daemon {
 
-// Measures how long a member has been without its quorum, for shutdown.exit-on-quorum-loss.
+// Measures how long a member has been without its quorum. goaktd uses it to exit after the time in
+// the setting shutdown.exit-on-quorum-loss.
 class QuorumLoss {
  public:
   // How often update() should be called. A quorum that returns for a shorter time may be missed.

@@ -9,11 +9,12 @@
 
 namespace goakt::daemon {
 
-// The signals of the process (docs/reference/operations/running-a-node.md). Create it on the main
-// thread before any other thread exists: it blocks the signals in all threads, and the main thread
-// takes them with wait().
+// Lets the main thread of goaktd wait for signals such as SIGTERM and SIGHUP, and handle them
+// synchronously (docs/reference/operations/running-a-node.md). The constructor blocks these
+// signals, and wait() returns the next one that arrives. Create this object on the main thread
+// before any other thread exists, so that all threads inherit the signal mask.
 //
-// Ignores SIGPIPE. For fatal signals, see crash_handler.h.
+// It also makes the process ignore SIGPIPE. For fatal signals, see crash_handler.h.
 class Signals {
  public:
   // Returned by wait() after wake().
@@ -37,9 +38,10 @@ class Signals {
   sigset_t set_{};
 };
 
-// A request to stop, made by SIGTERM or SIGINT. Programs such as `timeout` and some service
-// managers send the signal twice, to the process and to its group. So signals that arrive within a
-// second of the first one belong to the same request. A later one asks to escalate.
+// Represents a request to stop the node, made by SIGTERM or SIGINT, and recognises duplicates of
+// that signal. Programs such as `timeout` and some service managers send the signal twice, to the
+// process and to its group. Signals within a second of the first therefore count as the same
+// request. A later signal is a new request, which ends the wait for a graceful stop.
 class StopRequest {
  public:
   explicit StopRequest(TimePoint first) : escalates_from_(first + std::chrono::seconds(1)) {}

@@ -15,10 +15,12 @@ class StreamBase;
 
 namespace goakt::internal {
 
-// The interface of an object that feeds elements into a stream from outside, such as one output of
-// a fan-out. A graceful shutdown (see Drain) normally destroys the coroutine of a source. If that
-// coroutine has a shared_ptr to a Drainable as a parameter, the shutdown calls drain() instead, and
-// the coroutine ends after it has yielded the remaining elements.
+// The interface of a stream source that holds elements which a graceful shutdown must not lose,
+// such as one output of a broadcast.
+//
+// A graceful shutdown (see Drain) normally destroys the coroutine of a source. If that coroutine
+// has a shared_ptr to a Drainable among its parameters, the shutdown calls drain() instead. The
+// coroutine then yields its remaining elements, and ends.
 class GOAKT_API Drainable {
  public:
   virtual ~Drainable() = default;

@@ -37,8 +37,8 @@ inline Result<std::size_t> breadth_for(const StreamBase& input, std::optional<st
                                                " groups of group_by at once; omit the breadth");
 }
 
-// An inner stream of flat_map, with the element from which it was made. The element lives as long
-// as the stream, which may refer to it.
+// One of the streams that the function of flat_map has returned, together with the input element
+// for which it was called. The element is kept alive because the stream may refer to it.
 template <class T, class U>
 struct InnerStream {
   explicit InnerStream(T&& from) : element(std::move(from)) {}

@@ -18,7 +18,8 @@
 // waits for ever.
 namespace goakt::internal {
 
-// The reading end of a channel.
+// Owns the reading end of a Channel on behalf of the stream that reads it. The destructor closes
+// the channel, and discards the elements that are still in it.
 template <class T>
 struct Outlet final : Drainable {
   explicit Outlet(Channel<T> read, std::shared_ptr<Drain> of_input = nullptr)

@@ -28,7 +28,8 @@ Task<Status> hand_to_reader(ReceiveContext& ctx, const Channel<T>& channel, T& e
   co_return co_await channel.wait_for_room(ctx);
 }
 
-// The writing end of a stream whose elements are themselves streams.
+// The output side of a stream operator that splits its input into substreams. It passes each new
+// substream to the reader through a channel.
 template <class T>
 struct Substreams {
   using OutletPtr = std::shared_ptr<Outlet<T>>;

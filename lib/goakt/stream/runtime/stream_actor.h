@@ -21,8 +21,8 @@ class ReceiveContext;
 
 namespace goakt::internal {
 
-// The job that a StreamActor runs. It is destroyed when the actor has stopped, which can happen
-// before run() is called.
+// The interface of the task that a StreamActor runs. The job is destroyed when that actor stops,
+// which can happen before run() has been called.
 class GOAKT_API StreamJob {
  public:
   virtual ~StreamJob() = default;
@@ -44,8 +44,8 @@ std::unique_ptr<StreamJob> job_of(F function) {
   return std::make_unique<Job>(std::move(function));
 }
 
-// Owns an actor of this node that runs one job and then stops. Destroying it stops the actor. It
-// may outlive the system.
+// Owns a local helper actor that runs one StreamJob and then stops. Destroying this object stops
+// the actor. The object may outlive the actor system.
 class GOAKT_API StreamActor {
  public:
   // The child continues the trace and the metrics of the handler.

@@ -15,7 +15,7 @@ namespace goakt {
 class ActorSystem;
 class ReceiveContext;
 
-// The counters of the streams that ActorSystem::run has run under one name.
+// The counters of all streams that were started by ActorSystem::run with the same name.
 struct StreamMetric {
   std::string name;            // beyond 1,000 names, further ones share "_other"
   std::uint64_t elements = 0;  // that have reached the end of the pipeline

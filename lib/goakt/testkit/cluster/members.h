@@ -12,9 +12,9 @@
 
 namespace goakt::testkit {
 
-// A simulated membership, which replaces gossip for one node of a TestCluster. The node sees
-// another member as alive while it can reach that member, and declares it dead some seconds after
-// it no longer can.
+// A simulated membership service, which replaces gossip for one node of a TestCluster. The node
+// considers another member alive while it can reach that member. If the member stays unreachable
+// for some seconds, the node declares it dead.
 class Members {
  public:
   // The processes that have joined and still run.

@@ -49,7 +49,8 @@ class Service;
 
 namespace goakt::testkit {
 
-// What the processes of a test cluster share.
+// The environment that all simulated processes of a TestCluster share: the options, the
+// application, the simulated network, and the simulated etcd and database.
 struct Site {
   Site(std::uint64_t seed, TestClusterOptions chosen, TestPlugin body)
       : options(std::move(chosen)),
@@ -178,7 +179,7 @@ class GOAKT_INTERNAL_API Process {
   node::Stages stages_{log_};
 };
 
-// Gives simulations the components of a TestCluster.
+// Gives simulation tests access to the private components of a TestCluster.
 struct GOAKT_INTERNAL_API ClusterAccess {
   static Site& site(TestCluster& cluster);
   // Returns the latest process of the node that has started.

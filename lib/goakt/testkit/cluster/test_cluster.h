@@ -30,13 +30,14 @@ struct ClusterAccess;
 // The body of a plugin, as after GOAKT_PLUGIN(). It runs again for each start of each node.
 using TestPlugin = std::function<void(Plugin&)>;
 
-// One version of an application.
+// One version of the application under test, which a node of a TestCluster can run, for example in
+// a rolling update.
 struct TestVersion {
   std::string version;  // cluster.app-version of the nodes that run it
   TestPlugin plugin;    // its kinds and classes
 };
 
-// The nodes of a TestCluster.
+// The options of a TestCluster, such as the number of its nodes and their settings.
 struct TestClusterOptions {
   // Pairs of a configuration key and its value as text: {{"shop.limit", "5"}}.
   using Settings = std::vector<std::pair<std::string, std::string>>;
@@ -51,7 +52,7 @@ struct TestClusterOptions {
   Logger log = {};  // of all nodes; discards everything by default
 };
 
-// The flags of `goaktctl drain`.
+// The options of a drain in a TestCluster. They correspond to the flags of `goaktctl drain`.
 struct TestDrainOptions {
   // The drain fails instead of losing something, as with --require-lossless.
   bool require_lossless = false;

@@ -122,9 +122,9 @@ class GOAKT_INTERNAL_API World {
   bool is_closed_ = false;
 };
 
-// A simulated one-way link between two machines. It delivers tasks in order and with a latency. As
-// with TCP, a network partition delays them until it is healed. The events that are scheduled for
-// its deliveries keep it alive.
+// A simulated one-way network link between two machines. Each transmission is a task, which runs at
+// the time of its arrival. Tasks arrive in order, after a latency. As with TCP, a network partition
+// delays them until it is healed. Pending deliveries keep the channel alive.
 class Channel : public std::enable_shared_from_this<Channel> {
  public:
   Channel(World& world, Machine from, Machine to) : world_(world), from_(from), to_(to) {}

@@ -15,8 +15,8 @@
 
 namespace goakt::storage {
 
-// The durable messages of the in-memory storage engine that tests use, and the times at which their
-// actors must be woken. Not thread-safe.
+// The table of durable messages in the in-memory storage engine that tests use. It also keeps the
+// times at which grains must be woken to handle their messages. Not thread-safe.
 class MemoryMessages {
  public:
   using Rows = std::map<std::pair<std::string, std::int64_t>, MessageRow>;  // by id and number

@@ -7,11 +7,12 @@
 
 namespace goakt::internal {
 
-// Resets the thread-local state of the runtime while a thread runs I/O jobs, and restores it
-// afterwards. The jobs then run as they would on an idle worker, and not as part of the actor or
-// transaction that the thread was in. They also send messages directly instead of through the
-// thread's SubmissionLane. A job may continue on another thread, and its later messages would
-// overtake those that are still in the lane.
+// A guard that a thread holds while it runs I/O jobs. It resets the runtime's thread-local state,
+// and the destructor restores that state. A job therefore does not become part of an actor or a
+// transaction that the thread was running before.
+//
+// Within the guard, messages go directly to their mailboxes, and bypass the thread's outgoing queue
+// (SubmissionLane). This preserves their order if the job later continues on another thread.
 class JobScope {
  public:
   JobScope() {
@@ -28,9 +29,9 @@ class JobScope {
   const ThreadState outer_ = this_thread;
 };
 
-// A SendingScope for requests to the distributed map: it lets the calling thread run the map's
-// event loop and send the request itself. It does so inside a JobScope. For other event loops the
-// worker pool provides that scope, but no worker pool serves the map's loop.
+// A guard that combines a SendingScope with a JobScope, for requests to the distributed map (the
+// built-in store of the actor registry). It lets the calling thread run the map's event loop and
+// send its request itself, which saves waking another thread.
 class StoreSendingScope {
  public:
   StoreSendingScope() : sending_(std::in_place) {}

@@ -112,7 +112,7 @@ class alignas(64) SubmissionLane {
     return reinterpret_cast<Cell*>(target & 0x0000'ffff'ffff'ffffull);
   }
 
-  // Messages for one actor, in the order of sending.
+  // A linked list of messages for one actor, in the order in which they were sent.
   struct Chain {
     std::uint64_t target = 0;
     Envelope* oldest;

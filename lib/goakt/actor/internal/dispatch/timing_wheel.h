@@ -9,7 +9,8 @@
 
 namespace goakt::internal {
 
-// A timer and its function. Two cache lines; entries are reused.
+// One timer in a TimingWheel: its due time and the function to call. An entry occupies two cache
+// lines, and is reused for later timers.
 struct alignas(64) TimerEntry {
   TimerEntry* next = nullptr;
   TimerEntry* previous = nullptr;

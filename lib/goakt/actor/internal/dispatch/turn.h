@@ -44,9 +44,9 @@ void enqueue_received(Cell& cell, Envelope* first, Envelope* last, std::int64_t 
 // Makes a dead letter of a message for an earlier generation of the cell. Takes ownership.
 void undeliverable(Cell& cell, Envelope* message);
 
-// Says which actor and message a worker thread is currently running. Only that thread writes it.
-// The watchdog and diagnostic tools read the atomic members, and follow the pointers in them, so
-// those are stored with release order.
+// Records which actor and which message a worker thread is currently running. Only that worker
+// writes the record. The watchdog and diagnostic tools read its atomic fields from other threads.
+// They dereference the pointers in those fields, so the worker stores them with release order.
 struct TurnState {
   std::atomic<Cell*> running{nullptr};
   std::atomic<const MessageType*> handling{nullptr};

@@ -35,7 +35,8 @@ namespace goakt::internal {
 // watchdog uses real time, even if the system has a fake clock. Thread-safe.
 class Watchdog {
  public:
-  // A turn that exceeds the limit, and the message that it is handling.
+  // A report of an actor that has occupied a worker for longer than the time limit. It identifies
+  // the actor and the type of the message that is being handled.
   struct Stall {
     Cell* cell;
     std::uint32_t generation;
@@ -84,7 +85,8 @@ class Watchdog {
 
   static constexpr TimePoint kUnwatched = TimePoint::max();
 
-  // The handler in which a worker was at the last check.
+  // The Watchdog's record of the handler that a worker was running at the previous check. The next
+  // check uses it to tell whether the same handler is still running.
   struct ObservedHandler {
     std::uint64_t processed = 0;  // by its actor, which identifies it within the turn
     Clock::time_point measured{};
@@ -92,7 +94,9 @@ class Watchdog {
     Clock::duration age{};
   };
 
-  // The turn in which a worker was at the last check.
+  // The Watchdog's record of the turn (one uninterrupted run of an actor) that a worker was
+  // executing at the previous check. The next check uses it to tell whether the same turn is still
+  // running.
   struct ObservedTurn {
     std::uint64_t turn = 0;
     Clock::time_point since{};

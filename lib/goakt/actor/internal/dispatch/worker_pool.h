@@ -77,7 +77,8 @@ struct alignas(64) Worker {
 
 class Gate;
 
-// What the runtime knows about the current thread.
+// The thread-local state of the runtime, such as the thread's Worker and the actor that it is
+// currently running.
 struct ThreadState {
   Worker* worker = nullptr;      // null outside the pools
   Cell* running = nullptr;       // the actor whose turn this thread runs

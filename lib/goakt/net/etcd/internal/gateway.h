@@ -16,10 +16,10 @@
 
 namespace goakt::etcd {
 
-// The state that all connections of one etcd client share: the authentication token and the
-// endpoint in use. The token is shared because each check of a password costs etcd about 100 ms of
-// CPU time. The endpoint is shared so that only one connection has to wait for an unresponsive
-// server before all switch to the next. Thread-safe.
+// The state that all connections of one etcd client share: the authentication token, and the server
+// that is currently in use. Sharing the token avoids password checks, each of which costs etcd
+// about 100 ms of CPU time. Sharing the server means that when one connection finds it
+// unresponsive, all connections switch to the next server. Thread-safe.
 class SharedState {
  public:
   // Returns an empty string if there is none.

@@ -9,7 +9,8 @@
 
 namespace goakt::etcd {
 
-// A thread that receives the changes of keys and reconnects if necessary.
+// Runs one etcd watch on a thread of its own. It passes the changes of the keys under a prefix to a
+// WatchListener, and reconnects when the connection is lost.
 class Watcher {
  public:
   Watcher(const Options& options, SharedState& shared, std::string prefix, bool only_deletions,

@@ -10,9 +10,9 @@ namespace goakt::http {
 // which drops packets hardly delays the others. If none does, each gets the full timeout.
 inline constexpr std::chrono::milliseconds kBriefConnect{300};
 
-// Tracks the attempts of one HTTP request that can go to several servers, and that tries the next
-// server after each failure. In the first round over the servers, the connect timeout is the short
-// kBriefConnect. If an attempt has hit that timeout, a second round uses the full timeout.
+// Decides whether a failed HTTP request is tried on another server, and with which connect timeout.
+// One object serves one request. In a first round, each server is tried with the short timeout
+// kBriefConnect. If any attempt has hit that timeout, a second round follows with the full timeout.
 class Failover {
  public:
   Failover(std::size_t servers, std::chrono::milliseconds connect_timeout)

@@ -24,8 +24,8 @@ struct Header {
 // Receives a chunk of a response body. Returns false to end the request.
 using Receiver = std::function<bool(std::string_view)>;
 
-// Tells the client to stream the body of a response to a callback if the response has a given media
-// type.
+// An option of an HTTP request whose response may be a stream. If the response has the given media
+// type, the client passes the body to a callback as it arrives.
 struct PossibleStream {
   std::string media_type;
   // It gets the body in place of Response::body. Once the stream has begun, the request succeeds,

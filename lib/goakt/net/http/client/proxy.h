@@ -12,8 +12,8 @@
 
 namespace goakt::http {
 
-// The HTTP proxy through which a node reaches the outside, as in the setting http-client.proxy.
-// By default there is none.
+// The HTTP proxy for a node's outgoing requests, as configured by the setting http-client.proxy. A
+// default-constructed value means that no proxy is used.
 struct GOAKT_INTERNAL_API Proxy {
   HostPort address = {};
   std::string credentials = {};  // "user:password", percent-encoded, or empty

@@ -8,8 +8,9 @@
 
 namespace goakt::http {
 
-// The URL of an outgoing request, parsed by libcurl. A check of `host` therefore applies to the
-// very host to which libcurl will connect. The URLs of settings use http::Address instead.
+// The URL of an outgoing HTTP request. It is parsed by libcurl, which also sends the request. A
+// security check of `host` therefore sees exactly the host to which libcurl will connect. For URLs
+// in settings, use http::Address instead.
 struct Url {
   bool tls = false;
   std::string host;  // in lower case, and without brackets; "0x7f.1" has become "127.0.0.1"

@@ -10,7 +10,7 @@
 
 namespace goakt::http::server {
 
-// A request as the client sent it.
+// An HTTP request that the server has received. Its target is not yet percent-decoded.
 struct GOAKT_INTERNAL_API Request {
   std::string method;
   std::string target;     // the path with the query, not decoded
@@ -31,8 +31,8 @@ struct GOAKT_INTERNAL_API Request {
   std::size_t count(std::string_view name) const;
 };
 
-// Why a request cannot be read. The connection is closed after the response, because it is unknown
-// where the next request begins.
+// Describes why the server cannot parse an HTTP request, and which status it responds with. The
+// server then closes the connection, because it cannot tell where the next request begins.
 struct InvalidRequest {
   int status;  // 400, 413, 414 or 431
   std::string reason;

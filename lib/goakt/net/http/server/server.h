@@ -58,16 +58,18 @@ struct ServerOptions {
   std::function<bool(const Request& head, std::function<void()> resume)> postpone = {};
 };
 
-// Serves HTTP/1.1 (RFC 9110 and 9112) on one socket, with a loop for each connection. Neither
-// connections nor requests occupy a thread. A connection has one request at a time: the next one is
-// passed to the handler after the response to the previous one.
+// An HTTP/1.1 server (RFC 9110 and 9112) that listens on one socket. Each connection gets its own
+// event loop, but neither connections nor requests occupy a thread. The requests of one connection
+// are handled one at a time: the handler gets the next request after the previous one has been
+// answered.
 class GOAKT_INTERNAL_API Server {
  public:
   // Gets one request when its body has arrived. It is destroyed without a call if the rest of the
   // request is invalid or does not arrive.
   using Handler = net::Function<void(Request&& request, Responder responder)>;
 
-  // How the server continues with a request that it has admitted.
+  // The decision to accept a request whose headers have arrived. It names the handler for the
+  // request, and limits the size of its body.
   struct Admitted {
     Handler handler;
     std::size_t max_body = SIZE_MAX;  // in bytes; the limit of the server applies too

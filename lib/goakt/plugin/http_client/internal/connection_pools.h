@@ -13,12 +13,12 @@
 
 namespace goakt::http_client {
 
-// The pools of keep-alive connections of the HTTP client. There is a pool for each combination of a
-// server and a set of resolved IP addresses, so a request never reuses a connection to an address
-// that was not approved for it.
+// The pools of keep-alive connections of the HTTP client for activities. There is a separate pool
+// for each combination of a server and its resolved IP addresses. A request therefore reuses only
+// connections to the addresses that were checked for that request.
 //
-// libcurl cannot be told to close a single connection. To close old connections, a whole pool is
-// therefore retired: it gets no further requests, and its connections close when its last request
+// libcurl cannot close a single connection on request. To close old connections, this class retires
+// a whole pool: the pool gets no further requests, and its connections close when its last request
 // has ended. Not thread-safe.
 class ConnectionPools {
  public:

@@ -17,8 +17,8 @@ namespace goakt::http_client {
 
 using Addresses = std::vector<net::Endpoint>;
 
-// The addresses of the host names that were recently used. A name is looked up once, however many
-// requests wait for it. Not thread-safe.
+// A cache of DNS lookups for the HTTP client. Requests that wait for the same host name share one
+// lookup. Not thread-safe.
 class HostNames {
  public:
   // A lookup blocks its thread, and cannot be interrupted, so each kind of activity has its own.

@@ -9,7 +9,8 @@
 
 namespace goakt::schema {
 
-// One occurrence of a field on the wire. It refers to the input, so nested messages are not copied.
+// One field as it occurs in a serialized protobuf message. It points into the input, so nested
+// messages are not copied.
 struct WireRecord {
   const google::protobuf::FieldDescriptor* field = nullptr;
   std::uint64_t bits = 0;       // of a number, a boolean or an enumerator
@@ -17,8 +18,9 @@ struct WireRecord {
   bool is_packed = false;
 };
 
-// Reads a serialized message or a packed list, of less than 2 GiB, without allocating. Its
-// functions return false if the bytes are invalid.
+// Reads the fields of a serialized protobuf message, or the items of a packed repeated field,
+// without allocating. The input must be smaller than 2 GiB. The functions return false if the bytes
+// are invalid.
 class WireReader {
  public:
   explicit WireReader(std::string_view bytes)

@@ -8,10 +8,10 @@
 
 namespace goakt::remote {
 
-// Caches the actor handles for the addresses that arrive on one duplex connection. The peer refers
-// to each address by its entry in a string table, and the cache has one element for each entry, so
-// it is bounded by that table. The entry 0 stands for an address that is not in the table. Not
-// thread-safe.
+// Caches the actor handles for the addresses that arrive on one duplex connection. In that
+// protocol, the peer sends an address once, and afterwards refers to it by its index in a string
+// table. The cache uses the same index, so it is never larger than that table. Index 0 means that
+// the address is not in the table. Not thread-safe.
 class HandlesByEntry {
  public:
   // Returns an empty handle unless the address still leads to the one that was kept.

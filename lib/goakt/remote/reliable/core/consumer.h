@@ -26,7 +26,8 @@ class Consumer {
     failed,  // the producer has broken the protocol
   };
 
-  // Receives what the consumer sends. Its function must not call the consumer.
+  // The callback interface through which a Consumer sends protocol commands to its producer. An
+  // implementation must not call back into the Consumer.
   class Output {
    public:
     virtual ~Output() = default;

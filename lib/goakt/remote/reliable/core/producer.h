@@ -45,7 +45,8 @@ class Producer {
     std::optional<Duration> confirm_deadline = {};
   };
 
-  // Receives what the producer sends and reports. Its functions must not call the producer.
+  // The callback interface through which a Producer sends protocol commands to its consumers, and
+  // reports events such as confirmations. An implementation must not call back into the Producer.
   class Output {
    public:
     virtual ~Output() = default;
@@ -101,7 +102,7 @@ class Producer {
   Statistics statistics() const;
 
  private:
-  // The unit that gets one sequence number: a whole message, or a chunk of one.
+  // A whole message, or one chunk of a large message. Each Part gets its own sequence number.
   struct Part {
     std::shared_ptr<const Item> item;
     std::size_t offset;

@@ -34,11 +34,12 @@ constexpr int kMaxDepth = 100;  // of nested messages and groups, as in protobuf
 const char* read_long_varint(const char* at, const char* end, int max_bytes, std::uint64_t& out);
 const char* skip_field(const char* at, const char* end, int depth, std::uint32_t tag);
 
-// Iterates over the fields of one protobuf message without copying. Accepts exactly the bytes that
-// generated classes accept. Handlers pass unknown fields to skip().
+// Iterates over the fields of one serialized protobuf message without copying them. It accepts
+// exactly the same inputs as the classes that protoc generates. The caller must pass each unknown
+// field to skip().
 //
-// Rare and long code is in functions outside the class that get no pointer to the object, so that
-// the compiler keeps it in registers.
+// For speed, the code for rare cases is in free functions that get no pointer to this object. The
+// compiler can then keep the object in registers.
 class Fields {
  public:
   explicit Fields(std::string_view bytes) : Fields(bytes.data(), bytes.data() + bytes.size(), 0) {}

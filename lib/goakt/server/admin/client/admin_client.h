@@ -12,7 +12,7 @@
 
 namespace goakt::admin {
 
-// A successful response.
+// A successful HTTP response from the admin API.
 struct Answer {
   int status = 0;
   std::string body;
@@ -31,7 +31,7 @@ inline constexpr std::string_view kKeyHeader = "Idempotency-Key";
 
 using CallResult = tl::expected<Answer, CallFailure>;
 
-// A request. The target consists of the path and the query, encoded.
+// An HTTP request to the admin API. `target` is the percent-encoded path with the query.
 struct Call {
   std::string method = "GET";
   std::string target;
@@ -43,21 +43,26 @@ struct Call {
   http::Receiver receive_stream = {};
 };
 
-// The HTTP client of the admin API. It uses the first of several endpoints that responds, and moves
-// an endpoint that fails to the end of the list. Only one thread at a time may use it.
+// The HTTP client of the admin API. It has a list of endpoints, which are the addresses of nodes,
+// and uses the first one that responds. An endpoint that fails is moved to the end of the list.
+// Only one thread at a time may use the client.
 //
 // It retries in these cases:
 // - A request that no server has processed (no connection, status 429 or 503) is sent to the next
-//   endpoint. After all endpoints, it pauses, respecting Retry-After, and begins another round.
+//   endpoint. When all endpoints have been tried, the client pauses, respecting Retry-After, and
+//   begins another round.
 // - A read is also retried after other connection errors, and after status 502 and 504.
-// - A POST with an Idempotency-Key is also retried after a lost connection, but only at the same
-//   endpoint, because only that node knows the key. The header Idempotency-Age says when the first
-//   attempt was made, so that a node that has restarted since, and has forgotten the key, refuses.
+// - A POST with an Idempotency-Key is also retried after a lost connection. The retry goes to the
+//   same endpoint, because only that node knows the key. A node forgets its keys when it restarts.
+//   The header Idempotency-Age therefore gives the time since the first attempt, and a node that
+//   has restarted within that time refuses the retry.
 //
-// If all endpoints fail, the result is the first response that any node has sent. A write fails
-// with kExitNotApplied if no attempt can have been executed, and with kExitOutcomeUnknown if one
-// may have been. The header Request-Timeout carries the client's timeout in milliseconds, so that a
-// node that forwards the request can report a slow peer in time.
+// If all endpoints fail, the client returns the first error response that it has received. If no
+// node has responded at all, it returns the first connection error. A failed write has the exit
+// code kExitNotApplied if it has certainly not been executed, and otherwise kExitOutcomeUnknown.
+//
+// The client sends its timeout, in milliseconds, in the header Request-Timeout. A node that
+// forwards the request can thus report a slow peer before the client gives up.
 class Client {
  public:
   struct Options {

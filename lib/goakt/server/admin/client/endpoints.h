@@ -9,7 +9,7 @@
 
 namespace goakt::admin {
 
-// The endpoints to try, in order.
+// The addresses of the admin API that a client tries, in that order.
 struct Endpoints {
   std::vector<http::Address> addresses;
   bool configured = false;            // given by the user, not the default list

@@ -10,9 +10,9 @@
 
 namespace goakt::admin {
 
-// The persistent connection of goaktctl to one node. It uses cpp-httplib, because loading libcurl
-// and its 30 libraries would make a short command take half as long again. It sends one request at
-// a time and is not thread-safe. The program must ignore SIGPIPE.
+// A persistent HTTP connection from goaktctl to one node. It uses cpp-httplib, because loading
+// libcurl and its 30 libraries would make a short command 50% slower. It sends one request at a
+// time and is not thread-safe. The program must ignore SIGPIPE.
 //
 // Errors: `unreachable` (cannot connect, or the server's certificate is not trusted),
 // `connection_lost` and `request_timeout` (it is unknown whether the server has processed the

@@ -16,10 +16,12 @@ class Remoting;
 
 namespace goakt::admin {
 
-// The state that one periodic health check passes to the next. To save connections, a periodic
-// check does not probe the ports of all members. It probes a few members in rotation, and also the
-// ports that were found closed by the previous check or by the LinkMonitor. While the LinkMonitor
-// is probing, the check skips the rotation.
+// The state that one periodic health check passes to the next: the number of the round, and the
+// previous findings. It determines which ports of other members the next check probes.
+//
+// To save connections, a check probes only a few members, in rotation. It also probes the ports
+// that the previous check or the LinkMonitor has found closed. While the LinkMonitor is probing,
+// the check skips the rotation.
 struct PeriodicCheck {
   std::size_t round = 0;
   Findings previous;

@@ -157,7 +157,7 @@ enum class FindingKind : std::uint8_t {
 #undef GOAKT_FINDING_ENUMERATOR
 };
 
-// What all findings of one kind have in common.
+// The fixed description of one kind of finding: its name, its severity and the recommended remedy.
 struct FindingInfo {
   std::string_view name;
   Severity severity;
@@ -183,7 +183,8 @@ inline constexpr std::size_t kNamedActors = 10;
 
 // A problem that a health check has found in the cluster. Plain value.
 struct Finding {
-  // Matches the findings of a kind that have this subject, or all of them if it is empty.
+  // Refers to another finding that could be the cause of this one, by its kind and its subject. An
+  // empty subject matches all findings of the kind.
   struct Cause {
     FindingKind kind;
     std::string subject = {};

@@ -28,8 +28,8 @@ class EventLog;
 
 namespace goakt::admin {
 
-// Runs the checks of a member periodically and on request. Each finding that appears or disappears
-// becomes an event and a log line. Thread-safe.
+// Runs the health checks of this node, periodically and on request. When a finding appears or
+// disappears, it publishes an event and writes a log line. Thread-safe.
 class FindingMonitor {
  public:
   using Expiries = std::function<std::vector<CertificateExpiry>()>;
@@ -50,7 +50,8 @@ class FindingMonitor {
   void add_metrics(metrics::Exposition& out) const;
 
  private:
-  // The number of requests that a limit has refused, and when a check has last seen it rise.
+  // Tracks the requests that were refused because of one limit: their number, and when a health
+  // check last saw that number rise.
   struct Refusals {
     std::uint64_t count = 0;
     TimePoint noticed_at{};

@@ -15,8 +15,8 @@ class AuditLog;
 
 namespace goakt::admin {
 
-// Writes requests to the audit log. Anybody can cause refusals, so their entries are limited in
-// rate and size. Thread-safe.
+// Writes entries about admin requests to the audit log. Entries about refused requests are limited
+// in rate and size, because anybody can send such requests and could flood the log. Thread-safe.
 class RequestAudit {
  public:
   // Per second, with bursts of twice as many. Callers without a role share one such limit, and each
@@ -25,7 +25,7 @@ class RequestAudit {
   // The bytes of each text in the entry of a refusal.
   static constexpr std::size_t kMaxRefusalText = 256;
 
-  // A request that has been answered.
+  // The data for one audit entry: an admin request, the status of its response, and its duration.
   struct Entry {
     const Request& request;
     int status;

@@ -14,11 +14,11 @@ class LocalNode;
 
 namespace goakt::admin {
 
-// The filter of a list of actors, from the query parameters prefix, kind, role, state and parent,
-// and from the terms of `filter`, joined by commas: "kind=order,name~^ord,metrics.mailbox>1000".
-// Immutable and thread-safe.
+// A filter for the admin API's list of actors. It is built from the query parameters prefix, kind,
+// role, state, parent and filter. The last of these is a comma-separated list of conditions, such
+// as "kind=order,name~^ord,metrics.mailbox>1000". Immutable and thread-safe.
 //
-// The prefix is checked first, so that most of a million actors are skipped without an allocation.
+// The prefix is checked first, because that check needs no allocation and can rule out most actors.
 class ActorFilter {
  public:
   // Errors: invalid_argument; ambiguous_name for the parent.

@@ -13,9 +13,9 @@ class LocalNode;
 
 namespace goakt::admin {
 
-// The position of the next page of a list. A response contains it as `next`, and the client sends
-// it back as `page`. It is opaque to clients, and valid for ten minutes, for the same list of the
-// same node.
+// A pagination token for the lists of the admin API. A response contains it as `next`, and the
+// client sends it back as `page` to get the next page. It is opaque to clients. It is valid for ten
+// minutes, and only for the same list on the same node.
 struct Cursor {
   static constexpr std::chrono::minutes kLifetime{10};
 

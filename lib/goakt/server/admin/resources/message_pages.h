@@ -22,10 +22,11 @@ struct MessageId {
   static std::optional<MessageId> parse(std::string_view text);
 };
 
-// The position of a row in the paginated list of durable messages. Rows are ordered by actor, and
-// an actor's sent messages precede its reminders. Reminders are ordered by name instead of by
-// number, because the number changes with each occurrence of a reminder and each attempt of an
-// activity. No row therefore appears on two pages.
+// A position in the paginated list of durable messages, after which the next page begins. The list
+// is ordered by actor. For each actor, the messages that it has sent come before its reminders.
+//
+// Reminders are ordered by name, because their number changes whenever they recur. If they were
+// ordered by number, a reminder could appear on two pages.
 struct MessagePlace {
   std::string actor = {};     // empty before the first row
   std::string reminder = {};  // empty for a sent message

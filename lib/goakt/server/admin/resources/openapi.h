@@ -12,7 +12,8 @@ std::string_view openapi_text();
 // The schemas of the description as JSON text by name, for tools that do not read YAML.
 const std::map<std::string, std::string, std::less<>>& schemas();
 
-// A query parameter that has a fixed set of values.
+// Describes a query parameter that accepts only a fixed set of values, for the OpenAPI document of
+// the admin API.
 struct QueryWords {
   std::string name;
   std::vector<std::string> values;

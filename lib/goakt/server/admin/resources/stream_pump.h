@@ -16,8 +16,8 @@
 
 namespace goakt::admin {
 
-// A batch of JSON objects for a streaming response. The StreamPump lets the source of the response
-// fill one batch at a time.
+// A batch of JSON objects that will be sent to the client of a streaming response. The StreamPump
+// passes it to the response's source function, which adds the new objects.
 struct StreamBatch {
   // See ObjectWriter::encode.
   void put(const Json& object, std::string_view id = {}, std::string_view type = {});

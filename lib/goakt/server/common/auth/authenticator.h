@@ -23,7 +23,8 @@ class Settings;
 
 namespace goakt::server {
 
-// The rules of authentication in which the admin API and the HTTP API for applications differ.
+// The configuration of an Authenticator. It holds those authentication rules that differ between
+// the admin API and the HTTP API for applications.
 struct PortPolicy {
   IssuerSettings issuer;
   // Returns the role of a caller on loopback who has no credentials.

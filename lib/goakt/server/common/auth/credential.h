@@ -14,11 +14,13 @@ namespace goakt::server {
 // The token, rule or key for which a caller was admitted. It expires when that is removed.
 using RevocationToken = std::weak_ptr<const void>;
 
-// Lets a reload revoke the credentials of open requests without keeping a list of those requests.
-// For each credential that is valid in one configuration or key set, this class owns a small
-// object, and requests hold weak pointers to it, called revocation tokens. The next configuration
-// takes over the objects of the credentials that remain valid. The others are destroyed with this
-// instance, so their weak pointers expire.
+// Lets the server revoke the credentials of open requests when the configuration or a key set is
+// reloaded, without keeping a list of those requests.
+//
+// One instance belongs to one version of the configuration or key set. It owns a small object for
+// each valid credential. A request holds a weak pointer to that object, called a revocation token.
+// On a reload, the new instance takes over the objects of the credentials that are still valid. The
+// other objects are destroyed with the old instance, so their weak pointers expire.
 class RevocationTokens {
  public:
   // Returns the revocation token that `text` describes, which is the one of `previous` if that has
@@ -42,7 +44,8 @@ struct Validity {
 // Converts seconds since 1970, and limits them to the range of WallTime.
 WallTime expiry_at(double seconds);
 
-// What a token or a certificate proves about a caller.
+// The result of verifying a token or a client certificate: the caller's permissions, its identity,
+// and how long they remain valid.
 struct Credential {
   Grant grant;
   Caller identity;

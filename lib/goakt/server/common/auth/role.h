@@ -18,7 +18,9 @@ std::string_view role_name(Role role);
 // Reads a role's name. Returns false for any other word.
 bool parse_role(std::string_view word, Role& role);
 
-// What a token or a certificate grants, written as "operator" or "caller=account+cart".
+// The permissions that a token or a certificate gives to its holder: a role, which may be limited
+// to certain kinds. In text form it is "operator", for example, or "caller=account+cart" for the
+// role caller with the kinds account and cart.
 struct Grant {
   Role role = Role::none;
   std::vector<std::string> kinds = {};  // to which a caller is limited; empty: no limit

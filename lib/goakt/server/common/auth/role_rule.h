@@ -8,7 +8,9 @@
 
 namespace goakt::server {
 
-// Gives a role to the holders of certificates or tokens: "CN=ops-*:operator".
+// A rule that gives a role to the holders of all certificates or tokens that match a pattern. For
+// example, "CN=ops-*:operator" gives the role operator to certificates whose subject matches
+// CN=ops-*.
 struct RoleRule {
   std::string pattern;  // '*' matches any text
   Grant grant;

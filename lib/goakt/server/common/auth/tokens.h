@@ -10,7 +10,8 @@
 
 namespace goakt::server {
 
-// A bearer token as nodes store it: the hash instead of the secret.
+// A bearer token as a node stores it: its name, its permissions, and the hash of its secret. The
+// secret itself is not stored.
 struct Token {
   Grant grant;
   std::string name;

@@ -17,7 +17,8 @@
 
 namespace goakt::server {
 
-// The idempotency key of a call. It goes with the message, and only a durable grain accepts it.
+// The idempotency key of an HTTP call, with its age and the caller that has sent it. The key is
+// attached to the message. Only durable grains accept messages with a key.
 struct CallKey {
   std::string text;                    // empty if there is none
   std::chrono::milliseconds age = {};  // of a repetition: the time since the first attempt

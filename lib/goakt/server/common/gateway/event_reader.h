@@ -33,7 +33,7 @@ struct PrintedEvent {
   std::string json;   // a StoredEvent, on one line
 };
 
-// A storage::EventPage in JSON.
+// A page of events of durable grains (storage::EventPage) that has been converted to JSON.
 struct PrintedPage {
   std::vector<PrintedEvent> events = {};
   storage::EventCursor next = {};
@@ -46,8 +46,8 @@ struct PrintedPage {
 };
 
 // Reads the committed events of durable grains from the database, and converts them to JSON. It has
-// a connection of its own, so that its reads delay no actor. Call it on the event loop that it was
-// given.
+// its own database connection, so its reads do not delay any actor. Call its methods on the event
+// loop that was passed to the constructor.
 class EventReader {
  public:
   using Done = net::Function<void(const OrProblem<PrintedPage>&)>;

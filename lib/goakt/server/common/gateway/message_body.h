@@ -39,8 +39,9 @@ struct MessageBody {
     protobuf,      // the type is in the path, or is a parameter of Content-Type
   };
 
-  // A message that a member with a newer application has converted for this node, and the memory
-  // that the parsed message took there.
+  // A message that another member has converted from JSON for this node, because that member runs a
+  // newer version of the application. `parsed_size` is the memory that the parsed message occupied
+  // on that member.
   struct Converted {
     UnknownMessage message;
     std::size_t parsed_size;

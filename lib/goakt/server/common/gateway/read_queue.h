@@ -15,10 +15,12 @@
 
 namespace goakt::server {
 
-// A queue of blocking reads of events from the database. It runs them in batches, on an event loop
-// that has a thread of its own. Each read has a Class, and the classes are served round robin, so
-// that none starves. Other tasks of the loop run between the rounds. Call it on that loop, which
-// must stop before the queue is destroyed.
+// A queue of blocking database reads that fetch the events of durable grains. It runs the reads in
+// batches, on an event loop with a dedicated thread. The reads are divided into categories (Class),
+// which are served round robin, so that none starves. Other tasks of the loop run between the
+// rounds.
+//
+// Call all methods on that loop. The loop must stop before the queue is destroyed.
 class ReadQueue {
  public:
   enum class Class : std::uint8_t {
@@ -46,7 +48,8 @@ class ReadQueue {
   void add(Class of, Prepare prepare);
 
  private:
-  // The waiting reads of one Class, and the batch of them that is in progress.
+  // The part of a ReadQueue for one category of reads (Class). It holds the reads that are waiting,
+  // and the batch that is in progress.
   struct Lane {
     // Forms the next batch if the last one is done. Returns false if there is nothing to read.
     bool fill_batch();

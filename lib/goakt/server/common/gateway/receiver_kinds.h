@@ -36,7 +36,8 @@ inline constexpr std::chrono::seconds kKindTimeout{5};
 const Kind* await_kind_of(const Ref& to, const operations::LocalNode& node,
                           Duration timeout = kKindTimeout);
 
-// The result of a lookup. Both members are empty if the actor runs nowhere.
+// The result of looking up an actor by name: its handle and its kind. Both fields are empty if no
+// node runs the actor.
 struct FoundActor {
   Pid handle = {};
   std::optional<const Kind*> kind = {};  // empty if its node has not responded

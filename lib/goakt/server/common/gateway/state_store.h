@@ -67,8 +67,9 @@ tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
 // The problem of a request to the database that only reads, and therefore has no unknown outcome.
 tl::unexpected<ProblemDetails> read_problem(const Error& error);
 
-// The parameters `limit` and `page` of a list that is ordered by the ids of its items. A page
-// begins after an id, so its token does not expire and is valid on all nodes.
+// The pagination parameters `limit` and `page` of a request for a list that is ordered by id. The
+// page token is just the id after which the page begins, so it never expires, and is valid on all
+// nodes.
 struct IdPage {
   std::size_t limit = 0;
   std::string after;  // empty for the first page

@@ -19,8 +19,8 @@ namespace goakt::server {
 // another machine, whose response anybody on the way could replace.
 [[nodiscard]] Result<http::Address> parse_key_url(std::string_view url);
 
-// Fetches a key set periodically, on a thread of its own, so that no other thread waits for the
-// issuer. Thread-safe.
+// Downloads the keys of an issuer of JSON Web Tokens periodically. It uses a thread of its own, so
+// that a slow issuer blocks no other thread. Thread-safe.
 class KeyFetcher {
  public:
   // Anybody can send a token with an unknown key, so the fetches on demand keep this distance
@@ -28,8 +28,8 @@ class KeyFetcher {
   static constexpr Duration kMinPause = std::chrono::seconds(5);
   static constexpr std::size_t kMaxWaiters = 4096;
 
-  // A request whose token names an unknown key, and that waits until the keys have been fetched
-  // again. Neither function may block or use the KeyFetcher.
+  // The callbacks of a request that waits for the next download of the keys, because its token was
+  // signed with an unknown key. Neither callback may block or call the KeyFetcher.
   struct Waiter {
     std::function<bool()> has_key;
     std::function<void()> resume;

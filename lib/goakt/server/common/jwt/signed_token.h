@@ -8,8 +8,8 @@
 
 namespace goakt::server {
 
-// The decoded parts of a JSON Web Signature in the compact form (RFC 7515). Anybody may have
-// written them, until KeySet::verify() has accepted the token.
+// The decoded parts of a JSON Web Signature in the compact form (RFC 7515). They are untrusted
+// until KeySet::verify() has accepted the token.
 struct SignedToken {
   // Returns nothing if the text is malformed. The result refers to the text.
   static std::optional<SignedToken> parse(std::string_view text);

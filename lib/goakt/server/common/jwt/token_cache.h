@@ -11,8 +11,8 @@
 
 namespace goakt::server {
 
-// The credentials of the tokens that have been verified, so that the signature of each is checked
-// once. It keeps the hashes of the tokens, and not the tokens. Thread-safe.
+// Caches the results of verifying JSON Web Tokens, so that the signature of each token is checked
+// only once. The cache stores a hash of each token, and never the token itself. Thread-safe.
 class TokenCache {
  public:
   // Beyond this size, the token that has been unused longest is forgotten.

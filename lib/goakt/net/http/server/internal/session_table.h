@@ -24,7 +24,9 @@ class SessionTable {
   using Sessions = std::multimap<TimePoint, std::shared_ptr<Session>>;
 
  public:
-  // What the table knows about a session.
+  // The SessionTable's record of one session: since when the session has been waiting for its
+  // client, and how many bytes of an unfinished request it holds. The table uses this to choose a
+  // session to evict.
   class Entry {
     friend class SessionTable;
 
