@@ -43,7 +43,7 @@ def test_each_failure_is_found_and_loses_nothing(machines):
     with Chapter(site, "8-a-failure-at-night") as chapter:
         site.power_off("n3")
         wait_for_findings(site, "failed")
-        chapter.run("cluster check", code=11, retry=True)
+        chapter.run("cluster check", code=11, retry=True, varies=r"\(seen by .*")
         accounts_are_served(site)
         site.power_on("n3")
         chapter.run("wait cluster")

@@ -49,6 +49,6 @@ def test_a_drill_leaves_production_alone_and_a_restore_returns_to_the_backup(sit
         site.run("ssh db sudo -iu postgres pg_restore --clean --single-transaction --dbname bank <bank.dump")
         eventually("the account notices the loss", lambda: site.try_run(deposit(0)) and "data-loss" in site.try_run("goaktctl cluster check")[1])
         eventually("nothing else is wrong", lambda: len(json.loads(site.try_run("goaktctl cluster check -o json 2>/dev/null")[1])["findings"]) == 1)
-        chapter.run("cluster check", code=11, retry=True)
+        chapter.run("cluster check", code=11, retry=True, varies=r"\(seen by .*")
     eventually("the finding ends", lambda: site.run("goaktctl cluster check --fail-on warning"))
     assert site.run(deposit(0)).split() == ["100"]
