@@ -37,7 +37,8 @@ class Settings;
 // One line for each diagnostic: "goaktd.toml:3:8: log.level: ...".
 GOAKT_API std::string to_text(const std::vector<Diagnostic>& diagnostics);
 
-// Everything that a configuration is read from.
+// The inputs from which a node's configuration is read, such as its flags, its environment
+// variables and its configuration file.
 struct Sources {
   // Pairs of a key and its value as text: {{"cluster.enabled", "true"}}.
   using KeyValues = std::vector<std::pair<std::string, std::string>>;

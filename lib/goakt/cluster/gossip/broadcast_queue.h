@@ -57,8 +57,9 @@ class GOAKT_INTERNAL_API BroadcastQueue {
   void clear();
 
  private:
-  // A key for searching the BroadcastQueue. It finds the first message that has the given priority,
-  // has been transmitted `sent` times, and has at most `size` bytes.
+  // A search key for the BroadcastQueue, which is used to fill the remaining space of a packet. It
+  // finds the first message that has the given priority, has been transmitted `sent` times, and has
+  // at most `size` bytes.
   struct Budget {
     Priority priority;
     unsigned sent;

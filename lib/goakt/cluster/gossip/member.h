@@ -19,8 +19,9 @@ enum class State : std::uint8_t { alive = 0, suspect = 1, dead = 2, left = 3 };
 
 GOAKT_INTERNAL_API std::string_view state_name(State state) noexcept;
 
-// The ranges of protocol versions that a member supports, and the versions that it uses: of
-// memberlist itself, and of the application on top of it (memberlist calls it the delegate).
+// The protocol versions that a member supports and uses. There is one set for the gossip protocol
+// itself, and one for the application on top of it, which HashiCorp's memberlist calls the
+// delegate.
 struct Versions {
   std::uint8_t protocol_min = 1;
   std::uint8_t protocol_max = 5;

@@ -22,7 +22,8 @@
 //   label       name of the cluster, if set
 namespace goakt::gossip {
 
-// How a member encodes packets and streams, and which ones it accepts.
+// The options that determine how a member encodes gossip packets and streams, and which of them it
+// accepts.
 struct WireOptions {
   // Name of the cluster. Packets and streams with another label are dropped.
   std::string label;

@@ -29,8 +29,8 @@ inline constexpr std::int64_t kMaxUserState = 20 << 20;
 // is compressed even if that makes it longer.
 GOAKT_INTERNAL_API std::string encode_stream(const WireOptions& wire, std::string message);
 
-// Decodes one message from a stream, whose bytes may arrive in pieces of any size. `wire` must
-// outlive the reader.
+// Decodes one message from a gossip stream (a TCP connection), whose bytes may arrive in pieces of
+// any size. The WireOptions that are passed to the constructor must outlive the reader.
 class GOAKT_INTERNAL_API StreamReader {
  public:
   enum class Side { acceptor, initiator };

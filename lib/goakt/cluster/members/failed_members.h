@@ -77,7 +77,9 @@ class GOAKT_INTERNAL_API FailedMembers {
   // The id and the birthdate.
   using Process = std::pair<std::string, std::int64_t>;
 
-  // What FailedMembers remembers about a member's process from the most recent cluster views.
+  // The last known liveness of one member, and the size of the cluster before that member was
+  // suspected of having failed. FailedMembers uses the size to recognize a node that has replaced
+  // the member.
   struct Seen {
     Liveness liveness = Liveness::alive;
     // These are from the last one in which it was not suspect: a member that has joined afterwards

@@ -14,7 +14,8 @@ namespace goakt::cluster {
 // Identifies a MemberProcess in heartbeats.
 using ProcessKey = std::uint64_t;
 
-// Identifies one process of a member. A restart changes the birthdate, but not the id.
+// Identifies one run of a node, from its start until it ends. After a restart, the node has the
+// same `id` but a new `birthdate`.
 struct MemberProcess {
   // When it started, in nanoseconds since 1970.
   std::int64_t birthdate = 0;

@@ -19,9 +19,9 @@ namespace goakt::cluster {
 // names rarely contend for a lock.
 class GOAKT_INTERNAL_API AddressCache {
  public:
-  // Represents the session of a node on which some of the cached actors run. The cache entries of
-  // all those actors share this object, so they can be invalidated together without a scan of the
-  // cache.
+  // A validity flag for all cached addresses of the actors on one node. Their cache entries share
+  // this object, so when that node's session ends, all of them are invalidated at once, without a
+  // scan of the cache.
   struct Owner {
     // Until then, its entries are found although they are not confirmed.
     std::atomic<TimePoint> trusted_until{TimePoint::min()};

@@ -45,7 +45,8 @@ class OrphanedGrains {
  private:
   using Removals = std::vector<DepartedGoNodes::Change>;
 
-  // The working state of one scan of the registry for the grain records of failed nodes.
+  // The working state of one scan of the registry, which looks for the records of grains on failed
+  // nodes.
   struct Sweep {
     // Sorted.
     std::vector<OwnerLabel> live;

@@ -18,7 +18,8 @@
 
 namespace goakt::cluster {
 
-// An actor to be spawned, and where it should run; see SpawnOnOptions. Plain value.
+// Describes an actor that is to be spawned, and where it should run; see SpawnOnOptions. Plain
+// value.
 struct NewActor : PlacedActor {
   // A policy replaces only `round_robin`. With `local`, no other node is chosen.
   Strategy placement = Strategy::round_robin;
@@ -55,7 +56,8 @@ struct SpawnEnvironment {
 // no_eligible_node, and that of the last attempt.
 coro::Task<Status> spawn_actor(SpawnEnvironment environment, NewActor actor);
 
-// The members that may run a new actor, in the order of NodeChoice::eligible.
+// The members that may run a new actor, ordered by preference. The first `preferred` of them are
+// equally good choices.
 struct Candidates {
   std::vector<Host> members;
   std::size_t preferred = 1;

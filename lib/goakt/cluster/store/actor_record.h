@@ -45,8 +45,9 @@ struct NodeSession {
   bool operator==(const NodeSession&) const = default;
 };
 
-// Records how often in a row an actor has been taken over from a failed node, so that an actor that
-// crashes its nodes can be recognized (docs/design/020-crashing-actors.md).
+// Counts how often in a row an actor has been restarted on another node because its node had
+// failed. A high count suggests that the actor itself crashes its nodes
+// (docs/design/020-crashing-actors.md).
 struct Takeovers {
   // 0 if it has not. More than 1 if the previous nodes have failed just after taking it over.
   std::uint32_t count = 0;

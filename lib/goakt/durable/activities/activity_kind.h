@@ -98,8 +98,8 @@ class ActivityKind {
   ActivityMetric metric() const;
 
  private:
-  // The current series of failed attempts of this kind of activity. The series began after the last
-  // response from the external service that the activity calls.
+  // Describes the consecutive failed attempts of one kind of activity since its external service
+  // last responded: when they began, when the latest one was, and its error.
   struct Failures {
     TimePoint first;
     TimePoint last = {};

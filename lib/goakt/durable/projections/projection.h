@@ -60,7 +60,7 @@ struct Recorded : EventInfo {
 
 namespace internal {
 
-// A type of events for which a projection has a handler.
+// Describes one type of event that a projection handles.
 struct FollowedType {
   const MessageType* type;
   // Returns the Recorded for a message of that type.

@@ -79,9 +79,8 @@ class Backfill {
     bool is_abandoned = false;
   };
 
-  // The data with which a Backfill detects that it makes no progress. It holds the first row that
-  // still lacks index entries and the number of rows written, and the time since which this node
-  // has seen them unchanged while it was responsible for the backfill.
+  // The progress of a Backfill at its last check, and the time since which that progress has not
+  // changed. It is used to detect a backfill that is stuck.
   struct Standstill {
     std::string id;  // of the first stale row
     std::int64_t version;

@@ -27,7 +27,7 @@ struct Load {
   std::string id;
 };
 
-// A request that only finds out whether the database serves requests.
+// A database request that has no effect, and only tests whether the database is available.
 struct Probe {};
 
 using Request = std::variant<Load, Save, Verify, Lookups, Probe>;

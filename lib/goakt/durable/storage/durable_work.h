@@ -60,8 +60,8 @@ struct Expiry {
   std::optional<Delay> delay = {};           // Without one, the row is due when that time ends.
 };
 
-// A row of the table `messages` that stores how far a projection has read the feed. The row carries
-// no message for a handler.
+// The position up to which a projection has read the feed. It is stored as a row of the table
+// `messages`, but is never delivered to a handler.
 struct Position {
   std::string_view text = {};  // see ProjectionPosition::decode()
 };

@@ -410,7 +410,7 @@ struct MessageQuery {
   }
 };
 
-// An event that an actor has recorded.
+// An event that a durable grain has recorded, as it is read from the database.
 struct EventRow {
   std::int64_t position = 0;  // in the feed, from 1; the read of a history may leave it 0
   std::string id;             // of the actor; empty if Connection::delete_events has emptied it

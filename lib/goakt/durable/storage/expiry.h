@@ -73,7 +73,8 @@ class Expiry {
   // Identifies a reminder by its name, and a sent message by its number.
   using WorkKey = std::pair<std::string, std::int64_t>;
 
-  // A postponed expiry, and the outstanding work for which it waits.
+  // The state of a time to live that has run out, but is postponed until the grain has finished its
+  // outstanding messages, reminders and activities.
   struct Delay {
     work::Expiry stored;
     std::set<WorkKey> owed;

@@ -27,7 +27,8 @@ namespace goakt::storage {
 inline constexpr std::size_t kMaxIndexValueSize = 512;  // in bytes
 inline constexpr std::size_t kMaxStampSize = 1024;      // in bytes
 
-// One value of an indexed field. A repeated field has several entries, and an absent one has none.
+// An entry of an index: the name of an indexed field, and its value in one state. A repeated field
+// has several entries, and an absent field has none.
 struct IndexEntry {
   std::string field;  // printable ASCII without spaces
   std::string value;  // any bytes; may be empty
@@ -74,8 +75,9 @@ struct IndexPosition {
   friend auto operator<=>(const IndexPosition&, const IndexPosition&) = default;
 };
 
-// Selects the actors that have a value of a field with `from` <= value < `to`, and orders them by
-// that value and then by id. The least value that is greater than `v` is `v + '\0'`.
+// The range condition of an index query. It selects the grains in which the indexed field has a
+// value with `from` <= value < `to`, and orders them by that value and then by id. To make `to`
+// inclusive, append '\0' to it.
 struct IndexRange {
   std::string field = {};  // empty: no range, and the order is that of ascending ids
   std::string from = {};   // the default is below all values

@@ -8,7 +8,8 @@
 
 namespace goakt::storage {
 
-// An effect of a save that the engine must apply, after redundant effects have been combined.
+// One operation that a database backend must perform for a save. These operations are derived from
+// the Effects of the save by merging those that concern the same reminder.
 struct NetEffect {
   const Effect* effect;
   // It sets a reminder, and also stands for the `forget` of that name before it. If the stored one

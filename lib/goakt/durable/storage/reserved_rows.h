@@ -17,7 +17,8 @@
 // shown to users goes through the functions below instead of those of the Connection.
 namespace goakt::storage {
 
-// A kind name that is reserved for the node's own records in the table of grain states.
+// A kind name that applications may not use, because the node stores records of its own under that
+// name in the table of grain states.
 struct ReservedKind {
   std::string_view name;
   std::string_view purpose;

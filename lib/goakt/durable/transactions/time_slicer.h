@@ -18,9 +18,10 @@ namespace goakt::internal {
 //   replies   waits until the work so far is committed, and handles only the mailbox meanwhile
 //   due       handles due messages for kDueSlice, and at least one of them
 //
-// The second phase keeps slow due messages from delaying replies. A grain processes responses from
-// the database only between two handlers. Without that phase, each database round trip that a reply
-// needs could be held up by another slow handler.
+// The phase `replies` keeps slow due messages from delaying the replies to asks. A reply is sent
+// only after its commit, which can take several round trips to the database, and the grain cannot
+// process a response of the database while a handler is running. If it handled due messages
+// meanwhile, each of those round trips could wait for another slow handler.
 class TimeSlicer {
  public:
   static constexpr auto kMailboxSlice = std::chrono::milliseconds(100);

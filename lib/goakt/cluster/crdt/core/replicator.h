@@ -143,8 +143,9 @@ class Replicator {
     std::uint64_t answered = 0;
   };
 
-  // The replication work that is pending for one key. The Replicator pauses between two
-  // transmissions of the same key, and does this work when the pause ends.
+  // The replication work that is pending for one key: publishing its local changes, or reading its
+  // value from Go nodes. The Replicator pauses between two transmissions of the same key, and does
+  // this work when the pause ends.
   struct Work {
     bool must_publish = false;
     // The Go nodes from which to read the whole value.
@@ -171,8 +172,8 @@ class Replicator {
     std::string peer;
   };
 
-  // The state of replication to another datacenter. That datacenter still lacks the keys with a
-  // revision above `confirmed`.
+  // The progress of replication to one other datacenter. Each change of a key has a revision
+  // number, and the other datacenter still lacks the changes whose revision is above `confirmed`.
   struct Link {
     std::vector<std::string> replicators;
     // These select the replicator for the next batch and the next digest.

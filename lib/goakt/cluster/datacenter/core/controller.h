@@ -37,7 +37,7 @@ struct Members {
   std::map<std::string, std::string> labels = {};
 };
 
-// What a node knows about the datacenters at one moment.
+// The records of all datacenters, as one node knows them at one moment.
 struct Snapshot {
   // The active and the drained ones, by id, including this one.
   std::vector<Record> records = {};

@@ -14,7 +14,8 @@
 
 namespace goakt::dmap::internal {
 
-// The entries of one map in one copy of a partition on another member.
+// Identifies a set of entries on another member of the distributed map: those that belong to one
+// named map, in that member's primary or backup copy of one partition.
 struct RemoteCopy {
   MemberRecord member;
   std::size_t partition = 0;

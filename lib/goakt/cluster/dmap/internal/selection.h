@@ -18,8 +18,8 @@ namespace goakt::dmap::internal {
 // `other_size` entries.
 std::string bucket_checksums(const Fragment& fragment, std::size_t other_size);
 
-// A subset of the hash buckets of a fragment, such as those in which two copies differ. Plain
-// value.
+// A set of hash buckets. A Fragment groups its entries into such buckets, so that two copies of a
+// partition need to exchange only the buckets in which they differ. Plain value.
 class Selection {
  public:
   static Selection all() { return Selection("1"); }

@@ -16,7 +16,8 @@ namespace goakt::cluster {
 // What gossip says about a member.
 enum class Presence : std::uint8_t { unknown, present, failed, left };
 
-// Another member, as the split-brain resolver sees it. Times are those of this node's clock.
+// The state that the split-brain resolver keeps about one other member, such as when it has last
+// responded and whether it may run actors. All times are by this node's clock.
 struct Voter {
   enum class Standing : std::uint8_t {
     // It may run actors.

@@ -57,8 +57,9 @@ class Reconciler {
   void close() { strand_->close(); }
 
  private:
-  // The moves that are in progress for one goal of the Reconciler. Each goal has its own Run, so
-  // that no goal waits for another.
+  // The state of the moves of grains that the Reconciler is making for one purpose, such as
+  // spreading grains over a new member. Each purpose has its own Run, so that none of them waits
+  // for another.
   struct Run {
     std::optional<Wishes> wishes;  // set while it is running
     std::stop_source stop;

@@ -15,8 +15,8 @@ namespace goakt::storage {
 // A random number that admits the requests of a process for as long as the record lists it.
 using Ticket = std::uint64_t;
 
-// The version of the record of the store lease (LeaseRecord). In a new store, it has the default
-// value.
+// The version number of a LeaseRecord, which changes with each update of that record. A new store
+// has the default value.
 struct Epoch {
   std::int64_t number = 0;  // increases with each change
   std::uint64_t token = 0;  // random, because a restore can make a number occur again

@@ -14,7 +14,8 @@
 // tell their servers apart; see docs/design/069-one-server.md.
 namespace goakt::storage {
 
-// Identifies a timeline of PostgreSQL, which begins a new one with each promotion of a standby.
+// Identifies a PostgreSQL timeline. PostgreSQL begins a new timeline whenever a replica is
+// promoted.
 struct Timeline {
   std::uint64_t system = 0;  // the system identifier, or 0 if the node may not read it
   std::uint32_t number = 0;
@@ -38,7 +39,8 @@ struct ServerIdentity {
   bool is_served = false;      // A cluster renews the store lease there, by the server's clock.
 };
 
-// Restricts the PostgreSQL servers that a member of a cluster may use. The default accepts all.
+// Restricts the PostgreSQL servers that a member of a cluster may use, for example to keep it from
+// returning to a former primary. The default accepts all servers.
 struct ServerRule {
   // The node does not go back before either of these.
   Timeline earliest_timeline = {};

@@ -36,8 +36,8 @@ GOAKT_INTERNAL_API StoredWakeUp wake_up_of_send(const Effect& effect, WallTime n
 GOAKT_INTERNAL_API StoredWakeUp merge(const std::optional<StoredWakeUp>& stored,
                                       StoredWakeUp added);
 
-// A summary of an actor's stored messages at one time: whether any is due, and when the next
-// reminder and the next retry will be.
+// A summary of a grain's stored messages at one moment: whether any is due, and the times of the
+// next reminder and the next retry.
 struct Outlook {
   bool has_due = false;
   std::optional<WallTime> next_reminder = {};  // the first that is not due yet

@@ -11,8 +11,9 @@
 
 namespace goakt::gossip {
 
-// Keeps an idle TCP connection to each of the given members, and reports when one ends or cannot be
-// opened. It then reconnects with increasing delays. Call on the loop's thread only.
+// Keeps an idle TCP connection to each of the given members, so that the crash of a member is
+// noticed at once. It reports when a connection ends or cannot be opened, and then reconnects with
+// increasing delays. Call it only on the thread of its event loop.
 class ConnectionWatch {
  public:
   using OnLost = std::function<void(const std::string& member)>;

@@ -12,8 +12,9 @@
 
 namespace goakt::gossip {
 
-// Sends packets as GoAkt's nodes do in clusters with TLS: over one TCP connection per packet
-// (tcp_frame.h). As with UDP, lost packets are not reported. Call on the loop's thread only.
+// Sends gossip packets in a cluster with TLS in the way that GoAkt (Go) does, with a new TCP
+// connection for each packet (tcp_frame.h). As with UDP, lost packets are not reported. Call it
+// only on the thread of its event loop.
 class PacketDialer {
  public:
   PacketDialer(const net::Loop& loop, net::ConnectOptions options)
