@@ -81,7 +81,7 @@ struct RelocatorOptions {
 // Every node has a Relocator, but normally only one member, the coordinator, relocates actors, and
 // only while the cluster has its quorum. If the leader is a GoAkt (Go) node, that node relocates
 // the actors of other Go nodes, and this class takes over whatever is left after a minute. This
-// class also registers an actor again if a goaktd has taken its name during a network
+// class also registers the actor of a Go node again if a goaktd has taken its name during a network
 // partition, because Go nodes do not do that.
 //
 // If only some of the coordinator's network links work, it may be unable to start an actor without
