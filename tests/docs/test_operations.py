@@ -19,7 +19,6 @@ PROGRAMS = "goaktctl|goaktd|etcdctl|etcdutl|psql|pg_\\w+|sqlite3|curl|kubectl|he
 # Commands that cannot run here, and why.
 NOT_RUN = {
     r"^(systemctl|apt|apt-get) ": "requires a machine with systemd and the packages; see scripts/test-packages",
-    r"^(kubectl|helm) ": "requires Kubernetes; see integration/test_helm_chart.py",
     r"^ssh |--exec 'ssh ": "requires another machine",
     r"--dead .* state retry$": "refuses the dead letters that can be made without a time to live; see test_pipelines.py",
     r"^goaktd crashed$": "is a message of the log",

@@ -210,7 +210,7 @@ def healthy_cluster(site):
     yield
 
 
-@needed_by(r"goaktctl (cordon|drain) ")
+@needed_by(r"goaktctl (cordon|drain) (?!.*--leave)")
 def nodes_return_to_service(site):
     yield
     for node in site.nodes:
@@ -235,7 +235,7 @@ def drain_in_progress(site):
     site.first.ctl("stop", "busy", "-y")
 
 
-@needed_by(r"node leave \S")
+@needed_by(r"drain \S+ --leave")
 def node_returns(site):
     yield
     site.nodes[1].ends(0)
@@ -269,7 +269,7 @@ def failing_node(site):
 # Actors and operations.
 
 
-@needed_by(r"(move|pin|explain|--actor) order-7|(get|stop|ask|move|explain) NAME( |$)|move --from|drain n2 --deadline|node leave \S")
+@needed_by(r"(move|pin|explain|--actor) order-7|(get|stop|ask|move|explain) NAME( |$)|move --from|drain n2 --deadline|drain \S+ --leave")
 def actor_on_second_node(site):
     site.first.ctl("stop", "order-7", "--if-exists", "-y")
     eventually("the actor runs", lambda: spawned(site.nodes[1], "order-7"))
