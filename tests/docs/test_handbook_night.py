@@ -64,6 +64,9 @@ def test_each_failure_is_found_and_loses_nothing(machines):
         eventually("the grain is quarantined", lambda: crash_until_quarantined(site))
         eventually("the check begins with it", lambda: findings(site)[0] == "quarantine")
         chapter.run("quarantine list")
+        [verdict] = json.loads(site.run("goaktctl quarantine list -o json"))["items"]
+        assert verdict["crashedOn"] == f"10.0.0.{NODES.index(verdict['crashedOnName']) + 1}:50052"
+        assert f", on {verdict['crashedOnName']})" in site.try_run("goaktctl cluster check")[1]
         accounts_are_served(site)
         assert site.run("for n in n1 n2 n3; do ssh $n journalctl -u goaktd -o cat; done").count("goaktd crashed") == 2
         chapter.run("quarantine release")

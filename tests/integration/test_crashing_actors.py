@@ -15,7 +15,7 @@ from support.cluster import CRASH_DETECTION, NO_DRAIN, events, rows, three_nodes
 from support.columns import column_paths
 from support.crashes import cluster_that_crashes, crash_environment, is_up, no_core, verdicts
 from support.etcd import SHORT_LEASE
-from support.findings import check_says
+from support.findings import check_says, report
 from support.node import Node
 from support.waiting import becomes, eventually
 
@@ -116,7 +116,9 @@ def test_an_actor_that_crashes_two_nodes_is_quarantined_and_the_others_run_on(fo
         for column in column_paths("QuarantinedActor"):
             assert quarantined(survivor)["poison"][column], column
         eventually("the metric", lambda: metric(leader, "goakt_actors_quarantined") == 1)
-        check_says(leader, {"waiting": "poison: actor is quarantined", "quarantine": "poison is quarantined"})
+        check_says(leader, {"waiting": "poison has no node: actor is quarantined", "quarantine": "poison is quarantined"})
+        [cause] = [one for one in report(leader) if one["check"] == "quarantine"]
+        assert [(one["check"], one["subject"]) for one in cause["consequences"]] == [("waiting", "poison")]
         assert "quarantined" in survivor.ctl("ask", "poison", "--json", "{}", code=4)
         assert "quarantined" in survivor.ctl("spawn", "poison", "--kind", "ping.crasher", code=4)
         assert "quarantined" in survivor.ctl("spawn", "poison", "--kind", "ping.crasher", "--singleton", code=4)

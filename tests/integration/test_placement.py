@@ -2,6 +2,7 @@
 import contextlib
 import json
 import pathlib
+import re
 
 import pytest
 
@@ -92,7 +93,8 @@ def test_rules_place_grains_and_yield_when_no_node_satisfies_them(folder):
         assert "it is pinned" in first.ctl("drain", "n2", "-y", code=4)
         first.ctl("placement", "pin", pinned, "n1")
         check_says(first, {"misplaced": "runs on n2 although it is pinned to n1"})
-        first.ctl("placement", "rebalance", "-y")
+        planned = re.search(r"would move .* and (\d+ grains?)", first.ctl("placement", "rebalance", "--dry-run"))[1]
+        assert f"moved {planned}\n" in first.ctl("placement", "rebalance", "-y")
         assert node_of(first, pinned) == "n1"
         first.ctl("placement", "unpin", pinned)
 
