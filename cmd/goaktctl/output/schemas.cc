@@ -132,7 +132,7 @@ std::vector<Schema> make_schemas() {
         {"STATE", "state", text, 85},
         {"KIND", "actorKind", text, 80},
         {"CRASHED", "crashedAt", time, 70},
-        {.header = "ON", .path = "crashedOn", .weight = 60, .preferred_path = "crashedOnName"},
+        {"ON", "crashedOn", text, 60, false, false, "crashedOnName"},
         {"CAUSE", "cause", text, 90}}},
       {"DiscoveryProvider",
        "provider",
