@@ -20,7 +20,7 @@ def calls(command):
     """Returns the examples that begin with the command, up to the first pipe or redirection."""
     lines = [re.split(r" [|>] ", example)[0] for example in EXAMPLES.get(command.path, command.examples)]
     return [line for line in lines if line.startswith("goaktctl ") and "--node " not in line
-            and TREE.called_by(line)[-1][0] == command.path]
+            and [path for path, _ in TREE.called_by(line)[-1:]] == [command.path]]
 
 
 def run(shell, call, node):

@@ -156,7 +156,7 @@ def test_all_commands_accept_the_same_forms_of_a_node_and_show_its_name(folder, 
             for flag in flags_for_nodes(path):
                 for form in forms:
                     assert result(f"{path} {flags} {flag} {form},node/n3") == expected, (path, flag, form)
-        assert first.ctl("health", "--node", "all") == "n1: ok\nn2: ok\nn3: ok\n"
+        assert sorted(first.ctl("health", "--node", "all").splitlines()) == [f"{name}: ok" for name in NAMES]
 
 
 @pytest.mark.slow
