@@ -165,7 +165,7 @@ def test_a_viewer_pages_through_grains_and_learns_what_is_missing(folder, page, 
         eventually("all accounts are stored", lambda: len(request(node, "GET", "/v1/state/actors?prefix=bank.account/")[1]["items"]) == 61)
         page.driver.get(f"http://127.0.0.1:{port}/ui/#/database")
         page.shows("SQLite", card("Status"))
-        page.click("bank.account")
+        page.click("Stored grains", row_of("bank.account"))
         page.click("Next")
         lists(page, ["bank.account/account-9"])
         page.driver.get(f"http://127.0.0.1:{port}/ui/#/stored?kind=bank.account&where.amount.gt=0")
