@@ -12,7 +12,7 @@
 
 namespace goakt::controlplane {
 
-// Options of make_etcd().
+// The options of the control plane that keeps the records of datacenters in etcd.
 struct EtcdOptions {
   // The endpoints, credentials and timeouts of the connection to etcd.
   etcd::Options client;

@@ -11,7 +11,7 @@
 
 namespace goakt::controlplane {
 
-// Options of make_nats().
+// The options of the control plane that keeps the records of datacenters in NATS.
 struct NatsOptions {
   // The servers, credentials and timeouts of the connection to NATS.
   nats::Options client;

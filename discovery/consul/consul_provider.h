@@ -11,7 +11,7 @@
 
 namespace goakt::discovery {
 
-// Options of make_consul().
+// The options of the discovery provider that finds other nodes through Consul.
 struct ConsulOptions {
   // At least one, usually the agent on this machine. The next one is used if one fails.
   std::vector<http::Address> agents;

@@ -7,7 +7,7 @@
 
 namespace goakt::discovery {
 
-// Options of make_dns().
+// The options of the discovery provider that finds other nodes through DNS.
 struct DnsOptions {
   // A host name whose addresses are those of the nodes, or the name of SRV records, such as
   // _goakt._tcp.orders.example, which have the ports too.

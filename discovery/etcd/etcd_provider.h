@@ -8,7 +8,7 @@
 
 namespace goakt::discovery {
 
-// Options of make_etcd().
+// The options of the discovery provider that finds other nodes through etcd.
 struct EtcdOptions {
   // The endpoints, credentials and timeouts of the connection to etcd.
   etcd::Options client;

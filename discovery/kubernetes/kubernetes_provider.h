@@ -12,7 +12,7 @@
 
 namespace goakt::discovery {
 
-// Options of make_kubernetes().
+// The options of the discovery provider that finds other nodes through the Kubernetes API.
 struct KubernetesOptions {
   // The next one is used if one fails. Empty: the one that Kubernetes gives to each pod in the
   // environment variables KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT.

@@ -8,7 +8,7 @@
 
 namespace goakt::discovery {
 
-// Options of make_mdns().
+// The options of the discovery provider that finds other nodes through multicast DNS.
 struct MdnsOptions {
   // The type of the service that nodes publish.
   std::string service = "_goakt._tcp";

@@ -10,7 +10,7 @@
 
 namespace goakt::discovery {
 
-// Options of make_nats().
+// The options of the discovery provider that finds other nodes through NATS.
 struct NatsOptions {
   // The servers, credentials and timeouts of the connection to NATS.
   nats::Options client;

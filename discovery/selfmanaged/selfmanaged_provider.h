@@ -10,7 +10,7 @@
 
 namespace goakt::discovery {
 
-// Options of make_selfmanaged().
+// The options of the discovery provider that finds other nodes through UDP broadcasts.
 struct SelfmanagedOptions {
   // All nodes must use the same port.
   std::uint16_t port = 7947;

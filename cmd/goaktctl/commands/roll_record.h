@@ -39,12 +39,13 @@ struct RollPosition {
   bool operator==(const RollPosition&) const = default;
 };
 
-// Loads and stores the RollPosition of an unfinished rolling restart in the cluster. Every change
-// is a compare-and-set, so two runs of goaktctl cannot both advance the position.
+// Loads and stores the progress (RollPosition) of an unfinished rolling restart. The progress is
+// kept in the cluster, and every change is a compare-and-set, so two runs of goaktctl cannot both
+// advance it.
 //
-// The position is stored in the cluster's placement rules, disguised as a cordon for a node name
-// that cannot exist. The reason is compatibility: nodes of release 3.0 preserve such a cordon, but
-// they would refuse a new section in the rules.
+// For compatibility with release 3.0, it is stored in the placement rules as a cordon for a node
+// name that cannot exist. Nodes of that release preserve such a cordon, but would refuse a new
+// section in the rules.
 class RollRecord {
  public:
   explicit RollRecord(Session& session) : session_(session) {}

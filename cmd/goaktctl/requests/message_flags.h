@@ -11,7 +11,8 @@ namespace goaktctl {
 
 using goakt::Json;
 
-// The flags that describe a message, shared by all commands that send one.
+// The command-line flags with which the user specifies a message for an actor, such as its type and
+// its content. All goaktctl commands that send a message share these flags.
 struct MessageFlags {
   std::string type, json, text, string_value, hex, raw_file, bytes_file, int_value, proto_file;
   std::vector<std::string> meta;

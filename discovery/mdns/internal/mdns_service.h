@@ -11,7 +11,8 @@
 
 namespace goakt::discovery {
 
-// The LanProtocol in which a node announces itself by multicast DNS.
+// Encodes and decodes the multicast DNS messages with which nodes find each other on a local
+// network.
 class MdnsService final : public LanProtocol {
  public:
   MdnsService(const Self& self, MdnsOptions options);

@@ -25,7 +25,8 @@ class Dependency;
 class Extension;
 class ReceiveContext;
 
-// The context of the lifecycle hooks pre_start and post_stop. Valid during that call only.
+// The context that an actor's lifecycle hooks pre_start and post_stop receive. It is valid only
+// until the hook returns.
 class GOAKT_API Context {
  public:
   // The runtime creates a context for each call of a hook.

@@ -211,7 +211,8 @@ EventFilter only_events() {
 
 class EventStream;
 
-// Options of ActorSystem::subscribe.
+// The options of a subscription to the events of an actor system, such as the size of the
+// subscriber's queue.
 struct SubscribeOptions {
   // Maximum number of events that wait; then the oldest is dropped.
   std::size_t capacity = 8'192;

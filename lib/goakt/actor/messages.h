@@ -77,10 +77,12 @@ struct FlowFailed {
   std::string reason;                     // The text of the error.
 };
 
-// The placeholder in a DeadLetter whose message has not been kept.
+// An empty message that a DeadLetter contains in place of the undelivered message, if the content
+// of that message was not kept.
 struct NoMessage {};
 
-// The reply of a handler that returns a successful Status.
+// An empty reply that confirms success. The sender of an ask receives it if the handler returns a
+// Status without an error.
 struct Ack {};
 
 namespace internal {

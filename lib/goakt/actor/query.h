@@ -144,7 +144,7 @@ class Query {
     QueryValue value;       // what the field is compared with
   };
 
-  // The conditions and options of a query.
+  // The content of a Query as plain data: its conditions, its sort order and its other options.
   struct Clauses {
     std::vector<Condition> conditions = {};      // see where()
     std::string order_by = {};                   // see order_by()

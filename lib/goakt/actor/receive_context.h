@@ -125,7 +125,8 @@ class GOAKT_API PendingPage : public PendingReply {
   std::string_view kind_;
 };
 
-// A PendingPage that returns the states of the matching grains as values of type S.
+// An awaitable for one page of the results of a query for durable grains. It returns the grains'
+// states as values of type S.
 template <class S>
 class [[nodiscard]] PendingPageOf : public PendingPage {
  public:

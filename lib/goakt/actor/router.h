@@ -70,7 +70,8 @@ using Strategy =
 
 }  // namespace routing
 
-// The options of a Router, which are the first argument of its constructor.
+// The options of a Router, such as the number of its children (routees) and how it distributes
+// messages among them.
 struct RouterOptions {
   // The number of routees after each start of the router. Must be positive.
   int size = 0;
@@ -107,7 +108,8 @@ struct StatusFailure {
   Message message;  // what the sender has told the router
 };
 
-// The part of Router that does not depend on the class of the routees.
+// The non-template base class of Router, an actor that distributes messages over a pool of
+// children.
 class GOAKT_API RouterBase : public Actor {
  public:
   ~RouterBase() override;
@@ -181,8 +183,8 @@ class Router final : public RouterBase {
 
 namespace internal {
 
-// Applies the `exposes` and `authorize` of the routees to their router. Otherwise a caller could
-// reach the private handlers of the routees through the router.
+// Gives a Router the same access rules for HTTP callers (`exposes` and `authorize`) as the class of
+// its children. Otherwise a caller could reach the children's private handlers through the router.
 template <class Worker>
 struct GuardedAs<Router<Worker>> {
   using Class = Worker;

@@ -10,7 +10,8 @@
 
 namespace goakt {
 
-// Options of ActorSystem::schedule_once, schedule and schedule_cron.
+// The options for sending a message later or repeatedly, with ActorSystem::schedule_once, schedule
+// or schedule_cron.
 struct ScheduleOptions {
   // The sender of the messages. None by default.
   Pid sender = {};

@@ -34,7 +34,8 @@ struct Reentrancy {
   int max_in_flight = 0;                      // no limit if zero or negative
 };
 
-// The names of the dispatchers that every actor system has. SystemOptions::dispatchers adds others.
+// The names of the built-in thread pools (dispatchers) on which an actor can run.
+// SystemOptions::dispatchers defines further pools.
 struct DispatcherKind {
   static constexpr const char* normal = "";            // the workers: handlers must not block
   static constexpr const char* blocking = "blocking";  // a pool of threads that may block

@@ -8,7 +8,7 @@
 // The sender of these messages is the topic actor of the subscriber's node.
 namespace goakt {
 
-// Options of ReceiveContext::publish and ActorSystem::publish.
+// The options for publishing a message to a topic.
 struct PublishOptions {
   // The deduplication id, for messages that may be published again after an error or a restart.
   // Within SystemOptions::message_retention, a subscriber gets only the first message with the same

@@ -33,7 +33,8 @@ class GOAKT_API CircuitBreaker {
   // Calls are allowed (closed), rejected (open), or allowed in small numbers (half_open).
   enum class State : std::uint8_t { closed, open, half_open };
 
-  // The thresholds and times of a breaker.
+  // The options of a CircuitBreaker, such as the failure rate at which it opens and how long it
+  // stays open.
   struct Options {
     // The share of failed calls, from 0 to 1, at which the breaker opens.
     double failure_rate = 0.5;
@@ -68,9 +69,9 @@ class GOAKT_API CircuitBreaker {
     std::optional<WallTime> last_success;  // empty if there has been none
   };
 
-  // The cancellation and the deadline of one call through the breaker. A call that fails after its
-  // caller has cancelled it does not count as a failure of the service. A call that fails because
-  // its deadline has passed does count.
+  // Tells a CircuitBreaker the deadline of a call, and whether the caller has cancelled that call.
+  // A call that fails after a cancellation does not count as a failure of the service. A call that
+  // fails because its deadline has passed does count.
   struct Caller {
     // If a stop has been requested, execute() fails with circuit_timeout and makes no call.
     std::stop_token canceled;
@@ -78,8 +79,9 @@ class GOAKT_API CircuitBreaker {
     std::optional<TimePoint> deadline;
   };
 
-  // Permission for one call, for callers that cannot use execute(), such as coroutines. Report the
-  // result after the call. Only the first report counts; a call without one is not counted.
+  // A CircuitBreaker's permission to make one call. It is for code that cannot use
+  // CircuitBreaker::execute(), such as a coroutine. After the call, report its success or failure
+  // through this object. Only the first report counts, and a call without a report is ignored.
   class GOAKT_API Permit {
    public:
     Permit(Permit&& other) noexcept

@@ -18,7 +18,8 @@ struct HostPort {
   bool operator==(const HostPort&) const = default;
 };
 
-// A HostPort that refers to the text from which it was split.
+// A host and a port that were parsed from a text such as "localhost:4258". Unlike in HostPort, the
+// host is a view into that text.
 struct HostPortView {
   std::string_view host;
   std::uint16_t port = 0;

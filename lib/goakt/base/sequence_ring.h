@@ -16,7 +16,8 @@ struct Numbered {
   T value;
 };
 
-// The result of one read of a SequenceRing.
+// The elements that one read of a SequenceRing returns, with the position from which to continue
+// reading.
 template <class T>
 struct RingPage {
   std::vector<Numbered<T>> entries;  // oldest first

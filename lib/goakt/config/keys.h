@@ -48,7 +48,8 @@ struct Key {
   std::string_view doc = {};
 };
 
-// Identifies a setting of any type. It does not own the name.
+// A reference to a configuration setting of any type. It holds the setting's name, such as
+// "admin.listen", as a string view, so that string must outlive the KeyRef.
 class KeyRef {
  public:
   // Refers to a row of a table, which must outlive this object.

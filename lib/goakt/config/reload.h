@@ -20,8 +20,8 @@ struct ReloadReport {
   std::vector<Diagnostic> warnings = {};   // about the new configuration
 };
 
-// A change of configuration that one component of the node has validated but not yet applied. Each
-// component returns one in the first phase of a reload (see Reloader).
+// A configuration change that one component of a node has validated but not yet applied. A reload
+// first collects these from all components, and applies them only if all are valid (see Reloader).
 struct PreparedReload {
   // Keys whose change the participant cannot apply while it runs.
   std::vector<KeyRef> needs_restart = {};

@@ -11,7 +11,8 @@ namespace goakt {
 template <class State>
 class Durable;
 
-// The result of Durable::defer_reply. The handler returns it in place of its reply.
+// A marker that a handler of a durable grain returns instead of a reply, to say that a later
+// handler will answer the ask. Durable::defer_reply creates it.
 class [[nodiscard]] ReplyLater {
   template <class>
   friend class Durable;

@@ -90,7 +90,8 @@ class Durability;
 // The messages of an Outbox are stored for the receiver with this kind and its name.
 inline constexpr std::string_view kOutboxKind = "goakt.outbox";
 
-// The part of Durable that does not depend on the type of the state.
+// The non-template base class of Durable, from which durable grains derive. It holds the code that
+// does not depend on the type of a grain's state.
 class GOAKT_API DurableActor : public Actor {
  private:
   friend class Durability;

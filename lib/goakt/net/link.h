@@ -196,8 +196,8 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
   using SlotPtr = std::shared_ptr<Slot>;
   using Slots = std::list<SlotPtr>;
 
-  // One entry of the pool: a connection, which may not be open yet, and the work that waits for it.
-  // The link's mutex guards it.
+  // One entry in a Link's pool of connections. It holds a connection, which may not be open yet,
+  // and the work that waits for that connection. It is guarded by the Link's mutex.
   struct Slot {
     std::size_t calls() const { return queue.size() + in_flight; }
 

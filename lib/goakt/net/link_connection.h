@@ -7,8 +7,8 @@
 
 namespace goakt::net {
 
-// The interface that a Link needs from a client connection. Each protocol implements it, and adds
-// methods that send requests and match the responses. Call all methods except post() on the
+// The interface that a client connection must implement to be managed by a connection pool (Link).
+// Each protocol adds its own methods for sending requests. Call all methods except post() on the
 // connection's thread.
 class LinkConnection : public ConnectionHandler {
  public:

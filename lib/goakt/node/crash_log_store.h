@@ -35,7 +35,8 @@ namespace goakt::node {
 // no work. Thread-safe.
 class GOAKT_INTERNAL_API CrashLogStore {
  public:
-  // The cluster components through which the crash log is shared.
+  // The components that a CrashLogStore needs in order to share this node's record of crashes with
+  // the other members of the cluster.
   struct Cluster {
     std::shared_ptr<cluster::CurrentView> view;
     std::shared_ptr<wire::RpcClient> peers;
@@ -67,7 +68,8 @@ class GOAKT_INTERNAL_API CrashLogStore {
  private:
   using Step = std::function<void()>;
 
-  // The callbacks that wait until the crash log has been stored and shared. Both may be empty.
+  // Two optional callbacks that wait for a change of the crash log to be saved. One is called when
+  // the log has been stored, and the other when it has also been sent to the other members.
   struct Waiting {
     // Called when the file and the store have the log, or have failed.
     Step on_stored = {};

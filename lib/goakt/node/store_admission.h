@@ -39,7 +39,8 @@ class KnownStore;
 // until it restarts. Thread-safe.
 class StoreAdmission {
  public:
-  // The components from which a member learns which store id the rest of its cluster uses.
+  // The sources from which a member learns the id of the database that the rest of its cluster
+  // uses.
   struct IdSources {
     std::shared_ptr<const cluster::CurrentView> view;
     std::shared_ptr<cluster::MemberStates> states;

@@ -24,9 +24,11 @@ using Factory =
     std::function<Result<std::unique_ptr<Provider>>(const Self&, const config::Settings&)>;
 }  // namespace discovery
 
-// The factories of discovery providers and control planes, by the names that the settings use for
-// them. The library itself contains none: run_node() supplies the built-in ones, and plugins can
-// add discovery providers.
+// A table of factory functions for discovery providers and control planes. A node looks up a
+// factory by the name in its configuration, such as "etcd".
+//
+// The table is empty by default. run_node() adds the implementations that come with goaktd, and
+// plugins can add further discovery providers.
 struct Adapters {
   // It must not connect yet.
   using ControlPlaneFactory = std::function<std::unique_ptr<controlplane::ControlPlane>(

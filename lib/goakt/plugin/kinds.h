@@ -40,7 +40,8 @@ namespace wire {
 class Serializers;
 }
 
-// A class of actors that operators and other nodes can spawn by name, or a class of grains.
+// A class of actors or grains that has been registered with a node under a name. Operators and
+// other nodes use that name to spawn the actors or to address the grains.
 struct Kind : internal::KindFactory {
   std::string name;  // as in `goaktctl spawn --kind`, for example "bank.crasher"
   std::string from;  // what registered the kind: the plugin's name, "demo" or "program"
@@ -73,7 +74,8 @@ struct Hook {
   std::function<Status(ActorSystem&)> run;  // may block and throw
 };
 
-// A check that an application has registered with Plugin::readiness_check.
+// A named function that tells whether an application is ready to serve requests. The application
+// registers it with Plugin::readiness_check.
 struct ReadinessCheck {
   std::string name;                         // as /readyz shows it
   std::function<Status(ActorSystem&)> run;  // may block and throw

@@ -11,8 +11,8 @@ namespace goakt::remote {
 
 class Client;
 
-// Implements the extension RemoteNodes with the node's remote::Client. The code for streams between
-// nodes also uses this class to get that Client. Thread-safe.
+// Gives actors handles to actors on other nodes, by implementing the extension RemoteNodes. It also
+// gives internal code access to the node's remoting client. Thread-safe.
 class GOAKT_INTERNAL_API ClientRemoteNodes final : public RemoteNodes {
  public:
   // Returns null while the system has no remoting.

@@ -33,7 +33,8 @@ namespace goakt::remote {
 
 class Endpoints;
 
-// The options of a Client. Where GoAkt has the same option, the default is that of GoAkt.
+// The options of a node's remoting client, which sends messages to other nodes. Where GoAkt has the
+// same option, the default is that of GoAkt.
 struct ClientOptions {
   std::shared_ptr<const wire::Serializers> serializers = {};  // null: protobuf messages only
   std::uint32_t max_frame_size = wire::kLargestMaxFrameSize;

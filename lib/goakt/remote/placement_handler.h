@@ -59,8 +59,9 @@ struct GOAKT_INTERNAL_API FindExempt {
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request for a TreeSummary of each of the named top-level actors. Only a goaktd that has
-// Abilities::moves_trees supports it.
+// A request that asks another goaktd to describe some of its top-level actors and their
+// descendants, so that moves of these actors can be planned. The node must have
+// Abilities::moves_trees.
 struct GOAKT_INTERNAL_API DescribeTrees {
   using Response = std::vector<wire::TreeSummary>;
 
@@ -85,7 +86,8 @@ struct RedirectedActor {
   bool needs_go = false;  // because of its options
 };
 
-// The member that runs a RedirectedActor in place of this node.
+// The member to which this node has passed on a spawn request that it could not fulfil itself (see
+// RedirectedActor).
 struct Substitute {
   HostPort remoting;
   bool is_goaktd = true;

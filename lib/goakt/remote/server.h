@@ -16,7 +16,8 @@
 
 namespace goakt::remote {
 
-// The options of a Server. Where GoAkt has the same option, the default is that of GoAkt.
+// The options of a node's remoting server, which accepts connections from other nodes. Where GoAkt
+// has the same option, the default is that of GoAkt.
 struct ServerOptions {
   net::Endpoint endpoint = net::Endpoint::loopback();  // port 0: the kernel chooses
   // Closes connections on which no complete request arrives for this time. Zero: never.

@@ -12,7 +12,8 @@
 
 namespace goakt::remote {
 
-// The options of a SocketDialer. Where GoAkt has the same option, the default is that of GoAkt.
+// The options for opening TCP connections to other nodes, such as the connect timeout. Where GoAkt
+// has the same option, the default is that of GoAkt.
 struct SocketDialerOptions {
   // For name resolution, connecting and the TLS handshake together.
   Duration timeout = std::chrono::seconds(5);
@@ -23,8 +24,8 @@ struct SocketDialerOptions {
   std::shared_ptr<net::TlsContext> tls = nullptr;  // null: no encryption
 };
 
-// A Dialer that connects by TCP. Each connection gets a new event loop from the given LoopGroup,
-// which must outlive the dialer.
+// Opens TCP connections to other nodes for remoting. Each connection gets a new event loop from the
+// LoopGroup that is passed to the constructor, which must outlive this object.
 class GOAKT_INTERNAL_API SocketDialer final : public Dialer {
  public:
   SocketDialer(const net::LoopGroup& loops, SocketDialerOptions options);

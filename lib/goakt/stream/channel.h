@@ -24,7 +24,8 @@ namespace goakt {
 
 namespace internal {
 
-// The state that all handles of a Channel share. A subclass for the element type adds the elements.
+// The internal state of a Channel, a bounded queue between streams or threads. All copies of the
+// Channel share it. A subclass for each element type stores the elements.
 struct GOAKT_API ChannelState {
   enum class Admission : std::uint8_t { append, drop_new, drop_old, wait };
 
@@ -56,7 +57,8 @@ struct GOAKT_API ChannelState {
 
 }  // namespace internal
 
-// The part of Channel that does not depend on the type of the elements.
+// The non-template base class of Channel, a bounded queue between streams or threads. It has the
+// operations that do not depend on the element type, such as close().
 class GOAKT_API ChannelBase {
  public:
   // Refuses further elements. Readers get those that wait, and then the status. Only the first call

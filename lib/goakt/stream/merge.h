@@ -23,7 +23,8 @@ Selector selector_of(Stream<T>&... inputs) {
   return selector;
 }
 
-// Collects one element from each input of a zip, until the tuple is complete.
+// The incomplete next result of the stream operator zip. It collects one element from each input
+// stream, until it can form a tuple.
 template <class... T>
 class PartialTuple {
  public:

@@ -176,7 +176,8 @@ class [[nodiscard]] Stream : public StreamBase {
   // Makes a stream without elements.
   Stream() = default;
 
-  // Implements co_await for next(). Only the compiler calls its functions.
+  // The awaitable that Stream::next() returns. It resumes the reader when the stream has produced
+  // an element or has ended. Only the compiler calls its functions.
   struct [[nodiscard]] Next {
     Stream* stream;           // the stream that is read
     ReceiveContext* context;  // of the reader

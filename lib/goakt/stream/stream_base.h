@@ -36,7 +36,8 @@ namespace internal {
 
 class Selector;
 
-// The promise of a stream's coroutine.
+// The C++ promise object of a coroutine that produces a Stream. It tracks the state of that
+// coroutine:
 //
 //   idle --poll--> running --co_yield--> yielded --next--> idle
 //                     \--co_return or an exception--> ended
@@ -147,7 +148,8 @@ GOAKT_API Error error_of(std::exception_ptr exception);
 
 }  // namespace internal
 
-// The part of Stream that does not depend on the type of the elements.
+// The non-template base class of Stream. It lets code own and control a stream without knowing the
+// type of its elements.
 class GOAKT_API StreamBase {
  public:
   // Makes a stream that has ended without elements.

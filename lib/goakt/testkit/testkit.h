@@ -36,7 +36,8 @@ namespace internal {
 
 struct TestRun;
 
-// The part of a TestAsk that does not depend on the type of the reply.
+// The state of an ask that a test has started and whose reply it will fetch later. TestAsk wraps
+// it, and adds the type of the reply.
 struct OpenAsk {
   Ref to;
   std::string description;  // the type of the message and the receiver, for failures

@@ -51,7 +51,7 @@ class ActorFactory {
   ~ActorFactory() = default;
 };
 
-// The deleter of ActorFactoryPtr.
+// A deleter for smart pointers that own an ActorFactory.
 struct ReleaseFactory {
   // Calls ActorFactory::release.
   void operator()(const ActorFactory* factory) const noexcept { factory->release(); }
@@ -117,8 +117,8 @@ ActorFactoryPtr make_factory(const Args&... args) {
   }
 }
 
-// Describes an actor that is about to be spawned: its object, its handlers and its class. The name
-// and the options are passed separately.
+// Describes an actor that is about to be spawned: its C++ object, its message handlers and its
+// class.
 struct ActorSpec {
   std::unique_ptr<Actor> object;
   const Behaviour* behaviour;

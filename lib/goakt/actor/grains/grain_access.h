@@ -40,7 +40,7 @@ struct GrainKindMetric {
 // blocks.
 class GOAKT_INTERNAL_API GrainAccess {
  public:
-  // One page of a list of active grains. Paging works as for ActorSystem::Page.
+  // One page of a paginated list of active grains, with the cursor for the next page.
   struct Page {
     std::vector<Pid> grains;
     std::uint64_t next = 0;

@@ -11,9 +11,9 @@
 
 namespace goakt::internal {
 
-// Limits the number of lookups and activations that are in flight for one kind of grain, and queues
-// the others. Each kind has its own instance, so that a flood of new names of one kind does not
-// delay the other kinds. Thread-safe.
+// Limits how many grains of one kind are being located or activated at the same time, and queues
+// the other grains. Each kind has its own instance, so that a flood of new grains of one kind does
+// not delay the other kinds. Thread-safe.
 class LookupBacklog {
  public:
   // Returns true if the lookup may begin. Otherwise finish() returns the grain later.

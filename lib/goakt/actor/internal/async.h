@@ -52,7 +52,8 @@ struct AsyncReceive {
   StreamCounters* counters = nullptr;  // set if they belong to a named stream
 };
 
-// The state behind a PendingReply. It tracks one reply that a coroutine handler is waiting for.
+// Tracks one result that a coroutine handler is awaiting, such as the reply to an ask. It is the
+// internal state of a PendingReply.
 struct PendingReply::State {
   static void* operator new(std::size_t size) { return pool::allocate_block(size); }
 

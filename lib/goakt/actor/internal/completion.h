@@ -18,10 +18,10 @@ class System;
 // The outcome of a stop, a restart or another change of an actor. Null if nothing waits for it.
 using CompletionPtr = std::shared_ptr<Completion<>>;
 
-// Owns the Completion of an operation, such as a stop, while a control message carries that
-// operation to an actor. If the actor is gone, the message is dropped. The destructor then finishes
-// the Completion, so that the caller does not wait for ever. The result is the error `when_gone`,
-// or success if `when_gone` is not set.
+// Ensures that a caller who waits for an operation on an actor, such as a stop, always gets a
+// result. The control message that requests the operation carries this object. If the actor is
+// gone, that message is dropped, and the destructor finishes the caller's Completion. The result is
+// then the error `when_gone`, or success if `when_gone` is not set.
 class Waiter {
  public:
   explicit Waiter(CompletionPtr completion, std::optional<ErrorCode> when_gone = {})

@@ -26,8 +26,8 @@ void close_control(Cell& cell);
 // Destroys an envelope of the control queue without running it.
 void drop_control(Envelope* envelope);
 
-// A control message that carries a function. The receiving actor runs this function instead of one
-// of its handlers.
+// A message with which the runtime runs a function on behalf of an actor, never concurrently with
+// the actor's handlers. The actor's handlers do not see this message.
 template <class F>
 struct ControlTask {
   F function;

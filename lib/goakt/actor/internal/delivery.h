@@ -91,8 +91,8 @@ void deliver_or_dead_letter(System& system, RefView to, Envelope* message);
 // Why a local actor does not accept messages: dead, suspended or system_shutting_down.
 ErrorCode refusal_of(const Cell& cell, std::uint32_t generation);
 
-// Keeps a thread from blocking on full mailboxes. While it exists, sends of this thread that would
-// wait for room in a mailbox fail instead.
+// A scope guard that keeps the calling thread from blocking on full mailboxes. While the guard
+// exists, sending to a full mailbox fails instead of waiting.
 class NonBlockingScope : RoleScope {
  public:
   NonBlockingScope() : RoleScope(ThreadRole::shared) {}

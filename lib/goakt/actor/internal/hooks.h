@@ -79,8 +79,8 @@ enum class StopMode : std::uint8_t {
   move,       // as restart, but on another node
 };
 
-// Base class of the state that a Feature keeps for one actor. The actor's CellExtension points to
-// it, and notifies it when the actor ends.
+// The base class of the data that a subsystem (Feature) attaches to one actor. The runtime notifies
+// this object when the actor ends.
 class Attachment {
  public:
   virtual ~Attachment() = default;
@@ -300,7 +300,8 @@ class NameHooks : public Feature {
 // -- Actors that move between nodes: StopMode::move, the flag kMoved, and CellExtension::arrival
 
 // The interface through which the actor runtime calls the subsystem that moves actors to other
-// nodes, for example when an actor has stopped for its move.
+// nodes. For example, the runtime reports that an actor has stopped and can now be started on
+// another node.
 class MoveHooks : public Feature {
  public:
   // post_stop has run for the move. The feature continues with leave_after_move(), begin_start() or

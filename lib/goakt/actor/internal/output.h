@@ -31,8 +31,9 @@ struct Outgoing {
   Message message;
 };
 
-// A send operation of a handler that has no single receiver, such as publishing to a topic. It
-// consists of the message and the function that sends it.
+// A message that a handler sends without a single receiver, for example by publishing it to a
+// topic. It is kept together with the function that sends it, so that a durable grain can postpone
+// the sending until it has committed.
 struct Dispatch {
   Message message;
   std::function<void(Message)> send;

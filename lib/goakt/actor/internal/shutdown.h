@@ -57,7 +57,8 @@ class HookExecution {
   bool allows_next_ = false;
 };
 
-// Runs the shutdown hooks phase by phase and collects their errors. Not thread-safe.
+// Runs the application's shutdown hooks when an actor system stops, one ShutdownPhase after the
+// other, and collects their errors. Not thread-safe.
 class Shutdown {
  public:
   explicit Shutdown(System& system) : system_(system) {}

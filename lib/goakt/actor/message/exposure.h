@@ -33,8 +33,8 @@ constexpr MessageList<M...> messages() {
 
 namespace internal {
 
-// A placeholder type. It stands in for the static member `handles` or `exposes` if an actor class
-// does not declare that member.
+// A placeholder type for compile-time inspection of actor classes. It is the result of looking for
+// the static member `handles` or `exposes` in a class that does not declare that member.
 struct NotDeclared {};
 
 // The access rules of an actor class for HTTP callers, in type-erased form: the values of its

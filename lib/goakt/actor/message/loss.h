@@ -31,7 +31,8 @@ struct Loss {
   bool operator==(const Loss&) const = default;
 };
 
-// The outcome of the move of one top-level actor.
+// The result of moving one top-level actor to another node: whether it has succeeded, and which
+// state, children or messages were lost on the way.
 struct MoveResult {
   MoveResult(Status moved, std::vector<Loss> lost)
       : status(std::move(moved)), losses(std::move(lost)) {}

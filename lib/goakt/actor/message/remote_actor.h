@@ -17,7 +17,8 @@ struct RemoteActor {
   std::shared_ptr<RemoteRoute> route;
 };
 
-// The result of a lookup in the cache of actor addresses.
+// The result of looking up a remote actor in this node's cache of addresses: the actor's address,
+// if it is cached, and whether that address was confirmed recently.
 struct CachedActor {
   // Null if it has nothing.
   std::shared_ptr<const RemoteActor> actor = {};

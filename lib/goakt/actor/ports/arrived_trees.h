@@ -52,7 +52,8 @@ class ArrivedTrees {
   void forget(const Cell& top);
 
  private:
-  // Identifies one lifetime of an actor, which lasts from its start until it stops its children.
+  // Identifies one run of a parent actor. A restart that stops the parent's children begins a new
+  // run.
   struct Life {
     static Life of(Cell& cell);
 
@@ -75,8 +76,8 @@ class ArrivedTrees {
     std::optional<std::vector<Loss>> first_losses = std::vector<Loss>();
   };
 
-  // Identifies an actor in ArrivedTrees, by the id of the tree that it belongs to and its path
-  // within that tree.
+  // Identifies an actor within a tree of actors that has moved to this node. It consists of the id
+  // of the tree and the actor's path in it.
   struct Place {
     std::uint64_t tree = 0;
     std::string path;

@@ -25,8 +25,8 @@
 //     cancel_move → as the second half of a restart
 namespace goakt::internal {
 
-// The state of an actor that is stopping in order to move to another node. It is a Completion,
-// whose result is the snapshot of the actor's state.
+// The state of an actor that is stopping in order to move to another node. The code that moves the
+// actor waits on this object, and gets a snapshot of the actor's state as the result.
 struct Departure final : Completion<ActorSnapshot>, Attachment {
   using Completion::Completion;
 
@@ -51,8 +51,9 @@ inline std::shared_ptr<Departure> take_departure(Cell& cell) {
   return std::static_pointer_cast<Departure>(std::exchange(extension_of(cell).departure, nullptr));
 }
 
-// Implements MoveHooks for one actor system. It owns the Forwarders, which pass on messages for
-// actors that have moved away, and the ArrivedTrees of actors that have moved here.
+// The subsystem that moves actors between this node and others. It owns the Forwarders, which pass
+// on messages for actors that have moved away, and ArrivedTrees, which restores the children of
+// actors that have moved here.
 class Moves final : public MoveHooks {
  public:
   explicit Moves(System& system) : forwarders(system), arrived(system, has_trees_) {}

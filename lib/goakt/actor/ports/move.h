@@ -58,8 +58,9 @@ struct Arrival {
   std::shared_ptr<std::vector<Loss>> losses = {};
 };
 
-// The callbacks that begin_move() calls while it moves an actor together with its descendants. Each
-// runs in the turn of one of those actors.
+// The callbacks that customize how an actor and its descendants move to another node. For example,
+// one callback can refuse the move before any actor has stopped. Each callback runs on the thread
+// that is running one of these actors.
 struct TreeMove {
   using EncodeOptions = std::function<Result<std::string>(const SpawnOptions&)>;
 

@@ -6,7 +6,8 @@
 
 namespace goakt {
 
-// The arguments of internal::spawn_from_spec for an actor that is spawned by the name of its kind.
+// Everything that is needed to spawn an actor of a registered kind: the description of the actor,
+// and its spawn options.
 struct PreparedSpawn {
   internal::ActorSpec spec;
   SpawnOptions options;

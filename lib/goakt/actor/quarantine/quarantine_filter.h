@@ -14,8 +14,8 @@ namespace goakt::internal {
 
 class System;
 
-// The adapter that implements QuarantineHooks with a Quarantine. The runtime calls it to refuse
-// banned actors and banned messages.
+// Lets the actor runtime ask the node's Quarantine whether an actor or a message is banned because
+// it has crashed a process.
 class QuarantineFilter final : public QuarantineHooks {
  public:
   explicit QuarantineFilter(System& system);

@@ -17,7 +17,8 @@ class Locks {
  public:
   enum class Mode : std::uint8_t { shared, exclusive };
 
-  // Holds a lock until it is destroyed.
+  // A scope guard that holds one of the locks in a Locks table, and releases it when it is
+  // destroyed.
   class [[nodiscard]] Guard {
    public:
     Guard(Locks& locks, std::uint64_t number) : locks_(&locks), number_(number) {}

@@ -30,7 +30,8 @@ GOAKT_INTERNAL_API std::optional<KeyInfo> find_key(ActorSystem& system, std::str
 // As Replicated::erase.
 GOAKT_INTERNAL_API Status erase_key(ActorSystem& system, std::string_view key);
 
-// The numbers of keys of replicated data that have a value and that have been deleted.
+// Statistics of a node's replicated data: how many keys have a value, and how many have been
+// deleted.
 struct KeyCounts {
   std::uint64_t values = 0;
   std::uint64_t tombstones = 0;

@@ -15,7 +15,8 @@ namespace goakt::discovery {
 // provider needs no queries of its own. Thread-safe.
 class NodeTable : public std::enable_shared_from_this<NodeTable> {
  public:
-  // The addresses that one renewal of the lease has read, or its error.
+  // The addresses of the cluster's nodes, as they were read from PostgreSQL during one renewal of
+  // the store lease. If the renewal has failed, it holds the error instead.
   struct Reading {
     std::vector<std::string> addresses = {};
     std::string error = {};

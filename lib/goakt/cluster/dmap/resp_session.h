@@ -48,7 +48,8 @@ class GOAKT_INTERNAL_API Session {
   bool is_finished() const noexcept { return is_finished_; }
 
  private:
-  // A request on this connection that the Member could not answer at once, and will answer later.
+  // A request to the distributed map that could not be answered at once, and whose connection is
+  // still waiting for the reply.
   struct Open {
     // Null before execute() has returned, and after the session has ended.
     Session* session = nullptr;

@@ -11,7 +11,8 @@
 
 namespace goakt::dmap {
 
-// The subscribers of one member's publish/subscribe channels. Not thread-safe.
+// Keeps track of which clients have subscribed to which publish/subscribe channels on one member of
+// the distributed map. Not thread-safe.
 class GOAKT_INTERNAL_API Subscriptions {
  public:
   // Gets encoded replies. Its address identifies the subscriber. It must not subscribe or

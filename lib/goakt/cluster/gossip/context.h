@@ -30,7 +30,8 @@ struct Counters {
   void drop(DropReason why) { ++drops[static_cast<std::size_t>(why)]; }
 };
 
-// State that the components of one Memberlist share.
+// The state that all components of one member's gossip implementation (Memberlist) share, such as
+// the configuration and the random number generator.
 struct Context {
   Context(Config c, Delegate& d, std::uint64_t seed)
       : config(std::move(c)), delegate(d), random(seed), health(config.awareness_max_multiplier) {}

@@ -47,7 +47,8 @@ struct Blob {
   bool present = false;
 };
 
-// Asks a member to respond with an Ack that has the same sequence number.
+// A gossip message that tests whether a member is alive. The member responds with an Ack that has
+// the same sequence number.
 struct Ping {
   static constexpr Kind kind = Kind::ping;
   std::uint32_t seq = 0;
@@ -58,7 +59,8 @@ struct Ping {
   std::string source_node;
 };
 
-// Asks the receiver to ping the member `node` at the given address, and to forward its Ack.
+// A gossip message that asks its receiver to ping a third member, `node`, on behalf of the sender,
+// and to forward that member's Ack.
 struct IndirectPing {
   static constexpr Kind kind = Kind::indirect_ping;
   std::uint32_t seq = 0;
@@ -125,7 +127,7 @@ struct ErrorMessage {
   std::string text;
 };
 
-// Contains another message in compressed form.
+// A gossip message that contains another gossip message in compressed form.
 struct Compressed {
   static constexpr Kind kind = Kind::compress;
   // Always zero, for LZW.
@@ -175,7 +177,8 @@ struct UserMessage {
   std::string bytes;
 };
 
-// The result of decode(): the number of bytes read, or whether the input is invalid or truncated.
+// The result of decoding one gossip message. It has the number of bytes that were read, or says
+// that the input is invalid or incomplete.
 struct Decoded {
   bool ok = false;
   std::size_t size = 0;

@@ -50,7 +50,8 @@ class Prober {
     TimerId timer;
   };
 
-  // A ping that was sent on behalf of another member.
+  // A gossip ping that this member has sent on behalf of another member. It records where the
+  // response must be forwarded.
   struct RelayedPing {
     std::uint32_t seq = 0;
     Endpoint reply_to;

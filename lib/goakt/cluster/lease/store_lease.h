@@ -46,8 +46,8 @@ struct StoreLeaseOptions {
 // block. Thread-safe.
 class GOAKT_INTERNAL_API StoreLease {
  public:
-  // Lists the members that have a session in the actor registry. StoreLease needs this in clusters
-  // without a split-brain resolver, which are those that use etcd or the strategy "off".
+  // Lists the members that have a session in the actor registry. In a cluster without a split-brain
+  // resolver, StoreLease learns from this list which members are alive.
   struct Sessions {
     // This node has a valid session in the registry.
     bool has_own = false;

@@ -19,8 +19,8 @@ namespace goakt::cluster {
 
 struct Member;
 
-// An entry of FailedMembers. It describes one process that gossip has declared failed, and what has
-// become of it since. Plain value.
+// A record of one member that gossip has declared failed, and of what has become of that member
+// since. Plain value.
 struct FailureRecord {
   // Within one round, a later state overrides an earlier one. `left` overrides all rounds.
   enum class State : std::uint8_t {

@@ -75,8 +75,8 @@ class GOAKT_INTERNAL_API JoinPolicy {
 
   using Targets = std::map<std::string, Target>;
 
-  // An attempt to contact a seed. It counts against kMaxSeedAttempts even if the seed has been
-  // removed meanwhile.
+  // A record of one attempt to contact a seed. JoinPolicy keeps these records to limit the number
+  // of concurrent attempts.
   struct SeedAttempt {
     std::string address;
     TimePoint counts_until;

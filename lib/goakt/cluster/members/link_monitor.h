@@ -19,7 +19,8 @@
 
 namespace goakt::cluster {
 
-// The information about the local node and the cluster that a LinkMonitor needs as its input.
+// The information about this node and the other members that the LinkMonitor needs in order to
+// check the network links between them.
 struct LinkView {
   // The other goaktd that gossip reports as present.
   std::vector<LinkNode> members = {};

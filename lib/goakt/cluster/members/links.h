@@ -80,7 +80,8 @@ struct LinkReport {
   bool is_arbiter = false;
 };
 
-// A message between the LinkMonitors of two nodes. Requests and responses both have this form.
+// A request or a response that two nodes exchange in order to check the network links between
+// members (see LinkMonitor).
 struct LinkMessage {
   enum class Kind : std::uint8_t {
     // Members exchange their `reports`.

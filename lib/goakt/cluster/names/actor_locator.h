@@ -39,8 +39,8 @@ class GOAKT_INTERNAL_API ActorLocator {
     std::function<bool()> are_complete = [] { return true; };
   };
 
-  // The dependencies of an ActorLocator. All locators of a node, and the node's Mover, share one
-  // instance.
+  // The components that an ActorLocator uses to search for an actor that has moved, such as the
+  // actor registry and the list of members. One instance is shared within a node.
   struct Environment {
     std::shared_ptr<Registry> registry;
     Clock& clock;

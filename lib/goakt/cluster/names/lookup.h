@@ -31,7 +31,8 @@ namespace goakt::cluster {
 // being ended.
 class GOAKT_INTERNAL_API Lookup {
  public:
-  // The part of RegistryOptions that concerns lookups. The members are documented there.
+  // The options for resolving actor names, such as the limit on concurrent lookups. RegistryOptions
+  // documents the members.
   struct Options {
     std::size_t max_lookups;
     bool trusts_gossip;

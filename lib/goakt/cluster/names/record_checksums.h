@@ -20,8 +20,8 @@ namespace goakt::cluster {
 // It runs in the strand of the Registry.
 class RecordChecksums {
  public:
-  // The amount that the registry record of one actor contributes to the checksum of its partition.
-  // A default-constructed Share contributes nothing.
+  // The amount that one actor's registry record adds to a checksum over many records (see
+  // RecordChecksums). A default-constructed Share adds nothing.
   struct Share {
     std::uint64_t checksum = 0;
     std::uint32_t partition = 0;

@@ -62,7 +62,7 @@ struct ChoiceOptions {
   std::optional<std::uint64_t> zone_turn = {};
 };
 
-// The rating that choose_node() gives to one member as a place for an actor, with the reason.
+// Says how suitable one member is for running a certain actor, and why.
 struct Verdict {
   enum class Rank {
     preferred,   // the strategy chooses among these
@@ -134,8 +134,8 @@ inline constexpr const char* kWhileMixed = "while a member runs GoAkt (Go) or re
 // Returns the node to which the actor is pinned, or an empty text.
 GOAKT_INTERNAL_API std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules);
 
-// Says which placement preference would be violated if an actor ran on a certain member. It
-// converts to false if none would be.
+// Says which placement preference, such as a pin or a preferred zone, would be violated if an actor
+// ran on a certain member. It converts to false if no preference would be violated.
 struct BrokenPreference {
   // If several are broken, the first of these is reported.
   enum class Rule { none, pin, weight, policy, zone };

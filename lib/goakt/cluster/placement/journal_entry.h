@@ -19,8 +19,8 @@ struct JournalHeader {
   std::string request_id = {};
 };
 
-// One entry of a MoveJournal, as it is kept in the cluster's Store. It lists actors that are to
-// move or have moved. Plain value.
+// One entry in the stored progress log (MoveJournal) of an operation such as a drain. It lists
+// actors that are to move or have moved to other nodes. Plain value.
 struct GOAKT_INTERNAL_API JournalEntry {
   JournalHeader header = {};
   // `to` is set if the actor has moved. `reason` and `problem` are not stored.

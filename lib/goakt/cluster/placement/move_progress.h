@@ -32,7 +32,7 @@ struct MoveBatch {
   std::set<std::string> may_lose_children = {};
 };
 
-// The final result of a planned move for one actor.
+// The final result of trying to move one actor to another member, as in a drain or a rebalance.
 struct MoveOutcome {
   enum class Kind : std::uint8_t {
     // Its node has failed, and no member runs it.

@@ -9,8 +9,8 @@
 
 namespace goakt::cluster {
 
-// Looks up the weight and the cordon of this node in the placement rules, where they may be stored
-// under its id or under its name. Plain value.
+// Identifies this node by its id and its name, in order to find its weight and its cordon in the
+// cluster's placement rules. A rule may refer to a node in either way. Plain value.
 struct OwnRules {
   MemberId id;
   std::string name;  // its node.name; may be empty

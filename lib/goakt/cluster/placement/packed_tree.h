@@ -10,8 +10,9 @@
 
 namespace goakt::cluster {
 
-// The descendants of an actor as they are sent to one target node, and a list of what would be lost
-// by the move to that node. Plain value.
+// The result of preparing an actor's descendants for a move to another node. It lists the
+// descendants that the target node can take. It also lists the children and state snapshots that
+// must be left behind, for example because a snapshot is too large. Plain value.
 struct PackedTree {
   std::vector<Descendant> descendants = {};
   std::vector<Loss> losses = {};

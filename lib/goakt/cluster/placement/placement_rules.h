@@ -100,8 +100,9 @@ struct RebalanceOptions {
   bool operator==(const RebalanceOptions&) const = default;
 };
 
-// The cluster-wide lock of the running rebalance. It prevents a second rebalance, and holds the
-// options with which another member continues if the owner fails.
+// A cluster-wide lock that ensures that only one rebalance runs at a time. It also stores the
+// options of that rebalance, so that another member can continue it if the member that runs it
+// fails.
 struct RebalanceClaim {
   // The member that runs it; empty if none is running.
   MemberId owner = {};

@@ -48,8 +48,8 @@ struct Deactivation {
   bool is_durable = true;
 };
 
-// The steps that the planner, plan(), has computed to reach its goals: which actors and grains to
-// start, deactivate and move. Plain value.
+// A list of steps that change where actors and grains run, as in a drain or a rebalance. It says
+// which of them to start, to deactivate and to move. The function plan() computes it. Plain value.
 struct Plan {
   // -- The steps, in the order in which they are taken.
   std::vector<PlannedMove> starts = {};

@@ -66,8 +66,8 @@ struct Shed {
   bool operator==(const Shed&) const = default;
 };
 
-// The goals that an operation, such as a drain, gives the planner. Actors that have no node are
-// started even without a goal.
+// The goals for which actor moves are planned, such as emptying a member or balancing the cluster.
+// A plan also starts the actors that run on no node, even if no goal is set.
 struct Wishes {
   std::optional<Vacate> vacate = {};
   std::optional<Balance> balance = {};
@@ -76,9 +76,9 @@ struct Wishes {
   bool operator==(const Wishes&) const = default;
 };
 
-// The input of the planner: the members, and those of their actors and grains that the goals
-// concern. Grains are normally only counted. A grain is listed individually in `actors` only if it
-// is pinned, or is to be moved to a specified member.
+// A snapshot of the cluster from which actor moves are planned. It lists the members, and the
+// actors that might have to move. Grains are normally only counted. A grain is listed in `actors`
+// only if it is pinned, or is to be moved to a specified member.
 struct Inventory {
   // They begin with the oldest, and include the sources.
   std::vector<Host> hosts = {};

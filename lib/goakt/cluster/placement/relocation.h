@@ -145,7 +145,8 @@ class GOAKT_INTERNAL_API Relocation {
     bool has_just_failed = false;
   };
 
-  // A Batch that has been sent to a member and awaits its response.
+  // A request to restart actors of a departed node that has been sent to a member, and has not been
+  // answered yet.
   struct Request {
     NodeAddress target;
     TimePoint sent_at;

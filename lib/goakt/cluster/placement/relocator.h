@@ -116,7 +116,8 @@ class Relocator {
   RelocatorStatus status(std::size_t examples) const;
 
  private:
-  // The outcome of a request to start actors.
+  // A member's response to a request to restart actors of a departed node. It lists the actors that
+  // could not be started.
   struct Response {
     Relocation::Batch batch;
     std::vector<wire::NotRelocated> failures;

@@ -30,8 +30,9 @@ struct NewActor : PlacedActor {
   int max_retries = 0;
 };
 
-// The dependencies of the coroutine spawn_actor(). Those of its functions that take a callback are
-// run outside the coroutine's strand, and may block.
+// The components that spawn_actor() uses to choose a member for a new actor and to start the actor
+// there. A function in this struct that takes a callback may block, because it is called outside
+// the strand of spawn_actor().
 struct SpawnEnvironment {
   // Has the round-robin counters. May be null unless the actor is a singleton.
   Store* store;

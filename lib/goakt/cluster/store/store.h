@@ -48,7 +48,7 @@ struct Expected {
   std::string value;
 };
 
-// The result of a conditional write.
+// The result of a conditional write to the cluster's Store. It says whether the condition was met.
 struct StoreWrite {
   // What the engine has found out about the guard of Store::put_guarded().
   enum class Guard : std::uint8_t { unchecked, present, missing };
@@ -98,7 +98,8 @@ struct StorePage {
   bool has_more = false;
 };
 
-// A change that a StoreWatch reports.
+// A notification that an entry of the cluster's Store has changed, for example that it was written
+// or removed.
 struct StoreChange {
   enum class Kind : std::uint8_t {
     written,

@@ -59,7 +59,8 @@ struct AttemptInfo {
 // Ends the wait of that origin, unless it is over. Thread-safe.
 GOAKT_API void finish_call(std::uint64_t origin, Result<Message> result);
 
-// Lets a coroutine handler await an operation that reports its result through a callback.
+// An awaitable that starts an operation which reports its result through a callback. The awaiting
+// coroutine handler resumes with that result.
 template <class T>
 class [[nodiscard]] PendingCall : public PendingReply {
  public:

@@ -136,8 +136,8 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   using SlotPtr = std::unique_ptr<ActivityKind::Slot>;
   using Outcome = Result<storage::Value>;
 
-  // A notification from another thread about one activity: a slot has become free for it, or its
-  // attempt has an outcome.
+  // A notification to a durable grain about one of its activities. It says either that the activity
+  // may start, because its concurrency limit now allows it, or that an attempt has ended.
   struct Update {
     std::string reminder;
     std::uint64_t serial;

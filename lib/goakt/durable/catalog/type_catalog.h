@@ -14,7 +14,8 @@ class Descriptor;
 
 namespace goakt::storage {
 
-// A field of a protobuf message, or a value of a protobuf enum, as the TypeCatalog records it.
+// The stored description of one field of a protobuf message, or of one value of a protobuf enum. It
+// is used to detect incompatible changes of a schema (see TypeCatalog).
 struct StoredField {
   int number = 0;
   std::string name = {};

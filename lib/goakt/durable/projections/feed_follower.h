@@ -47,7 +47,8 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   // At the end of the feed. Events get their positions in the polls of the nodes.
   static constexpr Duration kReadInterval = storage::Client::kPollInterval / 2;
 
-  // The components and functions of a projection's grain that its FeedFollower uses.
+  // The dependencies that a projection provides to the FeedFollower that reads events for it, such
+  // as the database client and the event types to follow.
   struct Host {
     Cell& cell;
     storage::Client& client;

@@ -79,8 +79,8 @@ class Backfill {
     bool is_abandoned = false;
   };
 
-  // The progress of a Backfill at its last check, and the time since which that progress has not
-  // changed. It is used to detect a backfill that is stuck.
+  // Detects that building an index (a Backfill) is stuck. It records the progress at the last
+  // check, and since when that progress has not changed.
   struct Standstill {
     std::string id;  // of the first stale row
     std::int64_t version;

@@ -16,7 +16,8 @@ class FieldDescriptor;
 
 namespace goakt::internal {
 
-// One index of a durable class.
+// Describes one indexed field in the state of a durable grain class. Queries can find grains by the
+// value of such a field.
 struct FieldIndex {
   std::string path;       // as the class declares it
   std::string json_path;  // the same with the JSON names of the fields

@@ -32,7 +32,8 @@ struct Probe {};
 
 using Request = std::variant<Load, Save, Verify, Lookups, Probe>;
 
-// The database's response to one request. Only the member for the type of the request is set.
+// The database's response to one request of a durable grain, such as a load or a save. Only the
+// members that apply to that type of request are set.
 struct Response {
   Loaded row = {};
   std::vector<DueMessage> messages = {};

@@ -23,7 +23,8 @@ namespace goakt::storage {
 
 namespace work {
 
-// Marks a row of the table `messages` as a durable message, which was sent with Durable::send.
+// A tag type that says that a row of the database table `messages` holds an ordinary durable
+// message, and not, for example, a reminder or an activity.
 struct Message {};
 
 // A reminder that a durable grain has set, as decoded from a row of the table `messages`.
@@ -49,8 +50,8 @@ struct GOAKT_INTERNAL_API Activity {
 struct Expiry {
   static constexpr std::chrono::milliseconds kLongestTimeToLive = std::chrono::years(100);
 
-  // Marks the expiry of a state as postponed, because messages, reminders or activities of the
-  // grain are still outstanding; see expiry.h.
+  // Records that a grain's state is kept beyond its time to live, because the grain still has
+  // outstanding messages, reminders or activities. See expiry.h.
   struct Delay {
     WallTime end;    // of the time to live
     WallTime limit;  // of the wait

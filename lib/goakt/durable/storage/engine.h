@@ -124,9 +124,9 @@ struct WaitingMessage {
   bool has_failed = false;  // in an earlier attempt
 };
 
-// A durable message that the database returns with the response to another request, which saves its
-// receiver a separate fetch. This is done only if it is the receiver's only due message, is small,
-// is not a reminder, and has not failed before.
+// A durable message that the database returns in the response to an unrelated request, so that the
+// receiving grain need not fetch it separately. The database does this only for a small message
+// that is the grain's only due message, is not a reminder, and has not failed before.
 struct LoneMessage {
   static constexpr std::size_t kMaxSize = 8 << 10;  // of the body
 
@@ -224,7 +224,8 @@ struct Verify {
   bool only_reminders = false;  // fetches from the first queue alone
 };
 
-// A durable message or a reminder, as its receiver fetches it.
+// A durable message or a reminder that is due, as its receiving grain has read it from the
+// database.
 struct DueMessage {
   std::int64_t number = 0;    // increases in the order of the sends; see also NetEffect
   std::string reminder = {};  // its name; empty for a message of Effect::Op::send
@@ -321,8 +322,8 @@ struct Backlog {
   static constexpr std::int64_t kMaxKinds = 1'000;   // with waiting messages
   static constexpr std::int64_t kMaxActors = 1'000;  // of each kind, whose delay is read
 
-  // A kind of durable grain that has due messages which no node has claimed yet, with the longest
-  // delay among them.
+  // A kind of durable grain whose due messages are waiting for a node to pick them up. It records
+  // how long the oldest of these messages has waited.
   struct Kind {
     std::string first_id;  // of the actor with the oldest one
     Duration delay{};      // how long that has been due
@@ -360,7 +361,8 @@ struct ActorRow {
   Value state = {};          // Connection::list_actors leaves the bytes empty
 };
 
-// A durable message or a reminder that has not been handled.
+// The database row of a durable message or a reminder that has not been handled yet, as it is
+// returned for inspection.
 struct MessageRow {
   std::string id;               // of the receiver
   DueMessage message;           // as the receiver fetches it
@@ -435,7 +437,8 @@ inline constexpr std::size_t kMaxBatchedEvents = 1'024;
 // The maximum number of events that one call of Connection::delete_events empties.
 inline constexpr std::int64_t kMaxDeletedEvents = 1'000;
 
-// The events of an EventRange, read from one snapshot of the database.
+// The result of a database query for the events of durable grains (an EventRange). All events are
+// read from the same snapshot of the database.
 struct EventRows {
   // The last stored event that is not behind `after`. If there is none, the last expired event.
   EventCursor before = {};

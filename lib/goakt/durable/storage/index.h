@@ -113,7 +113,8 @@ struct GOAKT_INTERNAL_API IndexQuery {
   IndexPosition upper_bound() const;  // see lower_bound()
 };
 
-// One durable grain in the result of an IndexQuery.
+// One durable grain that a query by indexed fields (IndexQuery) has found, with its state if that
+// was requested.
 struct IndexRow {
   IndexPosition position;    // its id, and the value by which it is ordered
   std::int64_t version = 0;  // This and the following are set only for Output::states.
@@ -121,7 +122,7 @@ struct IndexRow {
   std::string state = {};    // see Value::bytes
 };
 
-// The result of an IndexQuery.
+// One page of the durable grains that a query by indexed fields (IndexQuery) has found.
 struct IndexPage {
   // A field for which a row is stale. If there is one, the other members mean nothing.
   std::string incomplete_field = {};
@@ -145,7 +146,8 @@ struct StaleQuery {
   GOAKT_INTERNAL_API bool selects(std::string_view stamp) const;
 };
 
-// One result of a StaleQuery: the stored state of a grain whose index entries must be rewritten.
+// The stored state of a durable grain whose index entries are outdated and must be rewritten. A
+// StaleQuery returns such rows.
 struct StaleRow {
   std::string id;            // KIND/NAME
   std::int64_t created = 0;  // see Loaded::created
@@ -154,8 +156,8 @@ struct StaleRow {
   std::string state = {};    // see Value::bytes
 };
 
-// A request to replace the index entries of a StaleRow, together with the row's list of current
-// indexes (its "stamp"). It has no effect if the grain has saved its state since the row was read.
+// A request to replace the outdated index entries of one durable grain. It has no effect if the
+// grain has saved a new state since the entries were computed.
 struct Reindex {
   std::string id;            // of the row
   std::int64_t created = 0;  // of the row

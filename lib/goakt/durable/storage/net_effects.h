@@ -8,8 +8,9 @@
 
 namespace goakt::storage {
 
-// One operation that a database backend must perform for a save. These operations are derived from
-// the Effects of the save by merging those that concern the same reminder.
+// One operation that a database backend must perform when a durable grain saves, such as storing a
+// message or setting a reminder. If the grain has changed the same reminder several times, those
+// changes are merged.
 struct NetEffect {
   const Effect* effect;
   // It sets a reminder, and also stands for the `forget` of that name before it. If the stored one

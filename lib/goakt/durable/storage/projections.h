@@ -64,7 +64,8 @@ class GOAKT_INTERNAL_API ProjectionMonitor {
  public:
   using Statuses = std::vector<ProjectionStatus>;
 
-  // The services that a ProjectionMonitor needs from the storage::Client that owns it.
+  // The dependencies of a ProjectionMonitor: a clock, and functions that wake a projection and
+  // query the database.
   struct Host {
     const Clock& clock;
     std::function<void(const std::string& id)> wake;

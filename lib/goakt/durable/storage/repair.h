@@ -78,7 +78,8 @@ class GOAKT_INTERNAL_API Erasure {
  public:
   static constexpr std::size_t kRowsPerStep = 250;
 
-  // The numbers of rows that an Erasure has removed so far.
+  // The numbers of database rows that have been removed so far while the data of one durable grain
+  // is erased.
   struct Counts {
     std::int64_t states = 0;    // with their index entries
     std::int64_t messages = 0;  // including reminders, activities and dead letters

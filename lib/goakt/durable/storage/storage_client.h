@@ -63,7 +63,8 @@ class GOAKT_INTERNAL_API Client {
   static constexpr std::size_t kMaxPendingBytes = 64 << 20;
   static constexpr std::size_t kOperatorSessions = 2;
 
-  // The services that a Client needs from its actor system.
+  // The dependencies that an actor system provides to its database client (storage::Client), such
+  // as a clock and a logger.
   struct Host {
     const Clock& clock;
     Logger logger;

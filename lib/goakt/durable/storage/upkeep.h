@@ -49,7 +49,8 @@ struct Replication {
   std::vector<Replica> replicas = {};  // in the order of their names
 };
 
-// The transaction id age of the database on a PostgreSQL server that is closest to wraparound.
+// Says how close a PostgreSQL server is to transaction id wraparound. It names the database with
+// the oldest unfrozen transaction id, and gives the age of that id.
 struct TransactionIdAge {
   std::string database = {};
   std::int64_t age = 0;  // of its oldest transaction id that is not frozen, in transactions

@@ -50,7 +50,8 @@ class DeferredReplies {
   // Of one call. The bound of open asks limits the number of calls.
   static constexpr std::size_t kMaxWaiters = 64;
 
-  // The components and functions of the grain that DeferredReplies uses.
+  // The parts of a durable grain that DeferredReplies needs in order to store a reply and send it
+  // to the waiting callers.
   struct Host {
     Cell& cell;
     IdempotencyKeys& keys;

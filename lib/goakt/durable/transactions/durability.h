@@ -122,8 +122,8 @@ class Durability final : public Transactions, public Gate, private DueMessages::
  private:
   using Write = AcceptedState::Write;
 
-  // Identifies the durable message that is being handled. The ids of the messages that its handler
-  // sends are derived from it.
+  // Identifies the durable message that a grain is currently handling. If the handler sends further
+  // messages, their ids are derived from this message's id.
   struct Cause {
     std::string id;
     std::map<std::string, int> uses = {};  // of each nonce, because equal sends must differ

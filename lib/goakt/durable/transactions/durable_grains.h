@@ -28,8 +28,9 @@ class DurableGrains final : public DurabilityHooks {
   // Null before the start, and if SystemOptions::state has no engine.
   storage::Client* client() const { return client_.get(); }
 
-  // Records the most recent case of a stored grain state that could be read neither by this node
-  // nor by a member with a newer version of the application.
+  // Records the last time that a grain's stored state was unreadable, with the grain's id and the
+  // reason. A state counts as unreadable if neither this node nor a member with a newer version of
+  // the application can read it.
   struct Unreadable {
     TimePoint time = TimePoint::min();
     std::string id = {};

@@ -25,14 +25,16 @@ namespace goakt::internal {
 // state that might still be lost. Only the thread that is running the grain may use this object.
 class OutputGate {
  public:
-  // An incoming tell that the grain has handled, and that is kept until the commit. It becomes a
-  // dead letter if the handler has rejected it, or if the transaction is not committed.
+  // A tell that a durable grain has handled, but whose transaction has not committed yet. The
+  // message is kept so that it can become a dead letter if the handler has rejected it, or if the
+  // transaction fails.
   struct Handled {
     Message message;
     std::optional<std::string> rejection;
   };
 
-  // An outgoing or forwarded message that is held until the commit.
+  // A message that a durable grain has sent or forwarded, and that is held back until the grain's
+  // transaction has committed.
   struct Parcel {
     Ref to;
     Message message;

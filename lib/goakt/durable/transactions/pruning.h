@@ -23,8 +23,8 @@ namespace goakt::internal {
 // How often a node prunes by itself, and how old the rows must be that it then considers.
 inline constexpr auto kPruneInterval = std::chrono::minutes(10);
 
-// The result of pruning one page of the database rows of grains that have no state: how many rows
-// were removed, and how many were kept.
+// The result of one step of a cleanup that removes the database rows of grains without a state. It
+// says how many rows were removed and kept, and where the next step begins.
 struct PrunedPage {
   std::int64_t removed = 0;
   std::int64_t kept = 0;

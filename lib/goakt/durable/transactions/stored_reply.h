@@ -14,9 +14,10 @@
 // What a durable actor stores under an idempotency key: a digest of the request, and its result.
 namespace goakt::internal {
 
-// Two hashes of a request message, which detect the reuse of an idempotency key for a different
-// request. A result that is stored under the key belongs to this request if its stored hash equals
-// either of them.
+// A fingerprint of a message that has an idempotency key. A durable grain compares it with the hash
+// that is stored under the key, to detect that the key is reused for a different message. It
+// consists of two hashes, because release 2.0 computed the hash differently. A match with either is
+// enough.
 struct RequestDigest {
   std::uint64_t canonical;  // the same for equal messages, on all nodes
   // With the content of each Any as it was sent. Release 2.0 has stored this one.

@@ -48,9 +48,9 @@ class LoopTable : public std::enable_shared_from_this<LoopTable> {
   bool is_stopped_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-// The implementation of a Loop. The loop's connections, listeners and timers share its ownership,
-// so they may outlive the LoopGroup. After the group has stopped, post() and post_cleanup() return
-// false.
+// The internal state of an event loop, to which Loop is the public handle. The loop's connections,
+// listeners and timers share the ownership of this object, so they may outlive the LoopGroup that
+// has created the loop. After that group has stopped, post() and post_cleanup() return false.
 class LoopCore final : public polling::Job, public std::enable_shared_from_this<LoopCore> {
  public:
   // What the loop accepts.

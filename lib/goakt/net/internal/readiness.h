@@ -40,8 +40,8 @@ class PollableDescriptor {
   std::unique_ptr<Impl> impl_;
 };
 
-// Calls a function on the loop's thread at a point in time. Call on the loop's thread only, except
-// for the constructor.
+// A timer that calls a function on an event loop at a given time. Call all methods except the
+// constructor on that loop's thread.
 class DeadlineTimer {
  public:
   explicit DeadlineTimer(LoopCore& loop);

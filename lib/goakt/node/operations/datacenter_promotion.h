@@ -11,8 +11,8 @@ namespace goakt::operations {
 
 class LocalNode;
 
-// Describes what would happen if this node's datacenter were promoted, which means that it takes
-// over the database from a datacenter that has been lost.
+// A preview of a promotion, in which this node's datacenter takes over the database from a
+// datacenter that has failed. It describes what the promotion would change.
 struct PromotionPlan {
   // The datacenter that loses the store. It is empty if the store belongs to this one already.
   std::string former_owner = {};

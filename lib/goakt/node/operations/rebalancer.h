@@ -21,9 +21,10 @@ namespace goakt::operations {
 // What a rebalance levels: with a cluster::Balance, or with one round of cluster::Shed.
 enum class RebalanceBy : std::uint8_t { count, work };
 
-// The options of a rebalance that only the member that runs it knows. All other options are in
-// cluster::RebalanceClaim, a record that all members share. These two are not in that record,
-// because a node of release 3.0 would drop them when it rewrites the record.
+// Two options of a rebalance: how load is measured, and whether moves must be lossless. Only the
+// member that runs the rebalance knows them. They are not stored with the other options in
+// cluster::RebalanceClaim, because a node of release 3.0 would drop them when it rewrites that
+// record.
 struct RebalanceMode {
   RebalanceBy measure = RebalanceBy::count;
   bool requires_lossless = false;

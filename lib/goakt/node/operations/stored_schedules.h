@@ -42,8 +42,8 @@ class GOAKT_INTERNAL_API StoredSchedules {
   void wake();
 
  private:
-  // This member's state for one stored schedule: when it is next due, and the last due time that
-  // was claimed. There is no such state for a paused schedule.
+  // This member's state for one schedule that an operator has created. It says when the schedule is
+  // next due, and which run was claimed last. A paused schedule has no such state.
   struct Progress {
     cluster::ScheduleRule rule;
     // Empty after the last run.

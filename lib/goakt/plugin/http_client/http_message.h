@@ -13,7 +13,7 @@ namespace goakt {
 // Names and values, in order. A name may occur several times.
 using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
 
-// A request for HttpClient::send.
+// An HTTP request that an activity sends to an external service with HttpClient::send.
 struct HttpRequest {
   std::string method = "GET";    // any but CONNECT
   std::string url = {};          // http or https, percent-encoded; see make_url()

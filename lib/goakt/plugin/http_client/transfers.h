@@ -23,7 +23,8 @@ struct TransferOptions {
   http::Proxy proxy = {};
 };
 
-// The kind of activity that sends an HTTP request, and the servers that it may call.
+// Identifies the kind of activity on whose behalf an HTTP request is sent, and lists the servers
+// that this kind is allowed to call.
 struct Sender {
   std::string kind;  // of the activity
   std::shared_ptr<const internal::Destinations> destinations;

@@ -40,8 +40,9 @@
 // threads that belong to the webhook, for several requests at once.
 namespace goakt {
 
-// The message that a verified webhook request is turned into, and the grain that receives it. The
-// grain need not list the message in `exposes`, and its `authorize` is not called. Move-only.
+// The result of routing a verified webhook request: a message, and the grain to which it is sent.
+// The grain's access rules for HTTP callers (`exposes` and `authorize`) do not apply to this
+// message. Move-only.
 struct WebhookCall {
   // Sends the message to the grain. The idempotency key is usually the provider's id of the event;
   // it must have 1 to 128 printable ASCII characters. Pass std::nullopt if the grain is not

@@ -19,7 +19,8 @@
 
 namespace goakt {
 
-// The options of a Client.
+// The options of goakt::Client, with which a program outside a cluster calls the cluster's actors.
+// They include the addresses of nodes and the TLS settings.
 struct ClientOptions {
   // The remoting ports of some goaktd nodes of one cluster, each as HOST:PORT.
   std::vector<std::string> nodes = {};

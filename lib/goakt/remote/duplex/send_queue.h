@@ -21,7 +21,8 @@ enum class Order : std::uint8_t { keep, any };
 // small messages can be sent in between.
 class GOAKT_INTERNAL_API SendQueue {
  public:
-  // A queued message. Its frame consists of `head`, followed by `payload`.
+  // A message that waits to be sent on a duplex connection. On the wire, `head` is followed by
+  // `payload`.
   struct Item {
     FrameType kind = FrameType::data;
     bool expects_reply = false;

@@ -61,7 +61,8 @@ class HandlerContext : public std::enable_shared_from_this<HandlerContext> {
   // Returns the actor of that address in any state, or an empty Pid if it does not exist.
   Pid find(std::string_view address) const;
 
-  // The result of looking up the address of a message: the actor that should receive it.
+  // The local actor to which a message from another node should be delivered, as found by looking
+  // up the message's address.
   struct Receiver {
     // The actor, or its former handle if it has moved to another node. May be empty.
     Pid pid = {};

@@ -19,7 +19,8 @@
 
 namespace goakt::remote {
 
-// An item of work for a Link: a request, an ask, or a task that needs the connection.
+// An item of work that waits for an outgoing connection to another node. It is a request, an ask,
+// or a function that is called with the connection.
 struct LinkWork {
   // Gets the connection, on its thread, or the reason why there is none, on any thread.
   using Task = net::Function<void(Result<ClientConnection*>)>;

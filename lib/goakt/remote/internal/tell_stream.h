@@ -26,8 +26,9 @@ struct TellStream {
   std::map<std::string, std::size_t, std::less<>> returned GOAKT_GUARDED_BY(mutex);
 };
 
-// Identifies the TellStream to which an incoming connection belongs. It also has the number of the
-// sender's connection attempt, which tells newer connections from older ones.
+// Identifies the sender of the tells on an incoming connection, by the state that this node keeps
+// for that sender (TellStream). It also numbers the connection, so that the sender's newer
+// connections can be told from its older ones.
 struct TellSource {
   std::shared_ptr<TellStream> stream = {};  // null: the connection belongs to none
   std::uint64_t attempt = 0;

@@ -21,16 +21,17 @@
 
 namespace goakt::reliable {
 
-// An internal message of reliable delivery, for the hidden controller actor of a producer or a
-// consumer (see Endpoint). It makes the controller look up the other side of the flow. A producer
-// also uses the lookup to verify a consumer that wants to register. The message then carries that
-// consumer's registration.
+// An internal message of reliable delivery that starts a lookup of the actor at the other end of a
+// flow. A consumer looks up its producer. A producer looks up a consumer that wants to register, in
+// order to verify it; the message then carries that registration.
 struct Search {
   Pid candidate = {};
   std::string nonce = {};
 };
 
-// An internal message that makes the controller actor of an Endpoint call Endpoint::proceed().
+// An internal wake-up message of reliable delivery. It makes a producer or a consumer (see
+// Endpoint) continue its pending work, for example when it is time to retry a message that the
+// consumer has failed to handle.
 struct Proceed {};
 
 // The base class of ProducerEndpoint and ConsumerEndpoint. An endpoint is the object that runs the

@@ -113,8 +113,8 @@ struct SinkRef : StreamRef {
 
 namespace stream {
 
-// The result of stream::accept(): a reference to give to the sender, and the stream from which its
-// elements are read.
+// The receiving end of a stream that another actor will write, as stream::accept() returns it. Send
+// `ref` to the writing actor, and read what it writes from `elements`.
 template <class T>
 struct Accepted {
   SinkRef<T> ref;      // for the writer

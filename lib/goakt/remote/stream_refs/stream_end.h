@@ -31,10 +31,12 @@ namespace goakt::stream_refs {
 // timeout.
 class StreamEnd : public Actor {
  public:
-  // The first message of a StreamEnd. Its handler starts the coroutine run() and the subscription.
+  // A message that makes the actor at one end of a stream between nodes begin its work. It is the
+  // first message that this actor handles.
   struct Start {};
 
-  // A message that tells a StreamEnd that its node is being drained.
+  // A message that tells the actor at one end of a stream between nodes that its node is being
+  // drained.
   struct Drain {};
 
   // Returns the number of ends in the process.

@@ -30,7 +30,8 @@ namespace goakt::wire {
 template <class Request>
 struct OpenCall;
 
-// The type-erased form of a call in progress, which lets an RpcClient send any type of request.
+// The interface of a request to another node that is in progress. It hides the types of the request
+// and the response, so that an RpcClient can send all requests with the same code.
 class AnyCall {
  public:
   virtual ~AnyCall() = default;

@@ -26,19 +26,21 @@ struct SharedBytes {
   }
 };
 
-// The command with which a consumer registers with its producer.
+// A protocol message of reliable delivery, with which a consumer registers with its producer.
 struct RegisterConsumer {
   std::string nonce;  // identifies this registration
 };
 
-// The command with which a producer accepts the registration of a consumer.
+// A protocol message of reliable delivery, with which a producer accepts the registration of a
+// consumer.
 struct RegistrationAck {
   std::string session;    // within which the numbers are valid
   std::int64_t next = 1;  // the first number that is not confirmed
   std::string nonce;      // of the registration
 };
 
-// The command with which a consumer confirms messages and asks for more.
+// A protocol message of reliable delivery, with which a consumer confirms the messages that it has
+// handled and asks for more.
 struct DeliveryRequest {
   std::string session;         // from the RegistrationAck
   std::string nonce;           // of the registration
@@ -47,15 +49,17 @@ struct DeliveryRequest {
   bool resend = false;         // asks for the unconfirmed messages again ("via timeout")
 };
 
-// The command with which a consumer confirms messages.
+// A protocol message of reliable delivery, with which a consumer confirms the messages that it has
+// handled, without asking for more.
 struct DeliveryAck {
   std::string session;         // from the RegistrationAck
   std::string nonce;           // of the registration
   std::int64_t confirmed = 0;  // this number and all before it
 };
 
-// The command in which a producer sends a message, or a chunk of one. A message that is not split
-// has both `is_first` and `is_last` set.
+// A protocol message of reliable delivery, which carries an application's message, or one chunk of
+// it, from a producer to a consumer. If the message is not split, both `is_first` and `is_last` are
+// set.
 struct SequencedMessage {
   std::string session;      // from the RegistrationAck
   std::string id;           // of the message
@@ -68,7 +72,8 @@ struct SequencedMessage {
 // Returns true if the id of a SequencedMessage is valid UTF-8 and not blank.
 GOAKT_INTERNAL_API bool is_valid_message_id(std::string_view id);
 
-// A command of reliable delivery: GoAkt's DeliveryEnvelope.
+// Holds any one of the protocol messages that producers and consumers exchange in reliable
+// delivery. GoAkt calls it DeliveryEnvelope.
 struct DeliveryCommand {
   // Which one it is.
   std::variant<RegisterConsumer, RegistrationAck, DeliveryRequest, DeliveryAck, SequencedMessage>

@@ -18,7 +18,8 @@ class MessageLite;
 // The encoding of requests (remote/wire/call.h).
 namespace goakt::wire {
 
-// The protobuf request of a call, its headers, and the object into which the response is parsed.
+// The protobuf objects for one request to another node: the request itself, its headers, and an
+// empty message into which the response will be parsed.
 struct Messages {
   std::shared_ptr<const google::protobuf::MessageLite> request = {};
   std::shared_ptr<google::protobuf::MessageLite> response = {};
@@ -28,8 +29,9 @@ struct Messages {
   bool follows_tells = false;
 };
 
-// An encoded request, with the functions that convert its response to a T. The headers and the
-// functions may refer to the original request, which outlives them.
+// A request to another node in its protobuf form, together with the functions that convert the
+// response to a T. It may refer to the C++ struct from which it was encoded, so that struct must
+// outlive it.
 template <class T>
 struct Exchange {
   Messages messages = {};

@@ -130,8 +130,8 @@ struct GOAKT_INTERNAL_API HandOverGrains {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// An entry in the response to Relocate. It names an actor or a grain that the member could not
-// start, and gives the reason.
+// Names an actor or a grain of a departed node that a member was asked to restart but could not,
+// and gives the reason.
 struct NotRelocated {
   std::string name;  // the id of a grain
   std::string reason;
@@ -208,7 +208,8 @@ struct GOAKT_INTERNAL_API ForgetNames {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that passes this node's encoded CrashLog to another goaktd.
+// A request that sends this node's record of crashes (CrashLog) to another goaktd, so that both
+// nodes know which actors are in quarantine.
 struct GOAKT_INTERNAL_API ShareCrashes {
   using Response = void;
   std::string log;
@@ -230,8 +231,8 @@ struct GOAKT_INTERNAL_API AnnounceEvents {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that passes an encoded report about singletons to another goaktd; see
-// KnownSingletons::receive.
+// A request that tells another goaktd which singletons run on this node. The receiver keeps the
+// list, so that lost registry records can be restored (see KnownSingletons).
 struct GOAKT_INTERNAL_API ReportSingletons {
   using Response = void;
   std::string report;

@@ -10,7 +10,8 @@ namespace goakt::wire {
 // A fixed-size summary of a top-level actor and its descendants, with what is needed to plan their
 // move to another node. Plain value.
 struct TreeSummary {
-  // A count of descendants, with the paths of the first few as examples.
+  // Counts the descendants of an actor that have some property, and lists the paths of the first
+  // few as examples.
   struct Sample {
     static constexpr std::size_t kMaxPaths = 3;
 

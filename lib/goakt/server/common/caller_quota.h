@@ -17,7 +17,8 @@ namespace goakt::server {
 
 struct Request;
 
-// Identifies the caller of an HTTP request to a CallerQuota, and gives the caller's priority.
+// The caller of an HTTP request and its priority. A CallerQuota uses both to decide how much of a
+// limited resource the caller may take.
 struct Claimant {
   enum class Priority : std::uint8_t {
     low,       // end users and viewers

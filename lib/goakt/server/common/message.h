@@ -34,7 +34,8 @@ enum class ListenerKind : std::uint8_t {
   proxy,     // any of these, if the request shows that a proxy has passed it on
 };
 
-// A parsed request together with the caller's identity and role.
+// A parsed HTTP request to the admin API or the API for applications, together with the identity
+// and the role of its caller.
 struct Request {
   // If a name occurs again in the query, its key is NAME#POSITION. So a lookup finds the first
   // value, and a request that is forwarded keeps all.

@@ -25,8 +25,8 @@ class RequestPool {
   // With this many threads, no admitted request waits for another.
   static constexpr std::size_t kMaxRequests = CallerQuota::with_reserve(kCapacity);
 
-  // The permission to submit one task to the pool. `place` is the request's share of the quota,
-  // which the task holds until it has produced its response.
+  // The permission to run one HTTP request on the threads of a RequestPool. The request counts
+  // against its caller's quota until it has produced its response.
   struct Permit {
     BlockingPool* workers;
     Quota::Share place;

@@ -37,8 +37,9 @@ inline Result<std::size_t> breadth_for(const StreamBase& input, std::optional<st
                                                " groups of group_by at once; omit the breadth");
 }
 
-// One of the streams that the function of flat_map has returned, together with the input element
-// for which it was called. The element is kept alive because the stream may refer to it.
+// The state of one inner stream of the operator flat_map, which calls a function for each input
+// element to get such a stream. The input element is kept here too, because the stream may refer to
+// it.
 template <class T, class U>
 struct InnerStream {
   explicit InnerStream(T&& from) : element(std::move(from)) {}

@@ -10,7 +10,8 @@
 
 namespace goakt::internal {
 
-// The next element of one input of a Selector. It is valid until that input is read again.
+// An element that a Selector has read from one of several streams, with the id of that stream. The
+// element is valid until that stream is read again.
 struct Selected {
   std::size_t id;
   void* element;  // null if the input has ended

@@ -21,8 +21,9 @@ class ReceiveContext;
 
 namespace goakt::internal {
 
-// The interface of the task that a StreamActor runs. The job is destroyed when that actor stops,
-// which can happen before run() has been called.
+// The interface of a background task of a stream, which runs in a helper actor of its own
+// (StreamActor). The task is destroyed when that actor stops, which can happen before run() has
+// been called.
 class GOAKT_API StreamJob {
  public:
   virtual ~StreamJob() = default;
@@ -44,8 +45,8 @@ std::unique_ptr<StreamJob> job_of(F function) {
   return std::make_unique<Job>(std::move(function));
 }
 
-// Owns a local helper actor that runs one StreamJob and then stops. Destroying this object stops
-// the actor. The object may outlive the actor system.
+// Owns a local helper actor that runs one background task of a stream (StreamJob) and then stops.
+// Destroying this object stops the actor. The object may outlive the actor system.
 class GOAKT_API StreamActor {
  public:
   // The child continues the trace and the metrics of the handler.

@@ -51,7 +51,8 @@ class MemoryMessages {
   // See Verify.
   enum class Queue : std::uint8_t { reminders, sent, retries, dead_letters };
 
-  // The sort key of a stored message: its actor, its queue, its due time and its number.
+  // The key by which the in-memory test database sorts durable messages: by receiver, then by
+  // queue, due time and message number.
   struct Place {
     std::string id;
     Queue queue;

@@ -27,8 +27,8 @@ class NameTable {
   bool insert(Cell& cell, bool& wire_address_taken);
   void erase(Cell& cell);
 
-  // The result of a lookup: the cell and the generation that make up the actor's Pid. It converts
-  // to false if no actor was found.
+  // The result of looking up an actor by name: its Cell and its generation number, which together
+  // make up its Pid. It converts to false if no actor was found.
   struct Found {
     Cell* cell = nullptr;
     std::uint32_t generation = 0;

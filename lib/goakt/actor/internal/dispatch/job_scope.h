@@ -29,9 +29,9 @@ class JobScope {
   const ThreadState outer_ = this_thread;
 };
 
-// A guard that combines a SendingScope with a JobScope, for requests to the distributed map (the
-// built-in store of the actor registry). It lets the calling thread run the map's event loop and
-// send its request itself, which saves waking another thread.
+// A scope guard for sending a request to the distributed map, the built-in store of the actor
+// registry. It lets the calling thread run the map's event loop and send the request itself, which
+// saves waking another thread.
 class StoreSendingScope {
  public:
   StoreSendingScope() : sending_(std::in_place) {}

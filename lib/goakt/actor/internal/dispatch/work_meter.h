@@ -27,7 +27,8 @@ class WorkMeter {
   // It remembers at least so many of the busiest actors.
   static constexpr std::size_t kTracked = 4 * WorkReport::kMaxBusiest;
 
-  // Identifies an actor, which may have stopped since it was sampled.
+  // Identifies an actor whose work the WorkMeter has measured. The actor may have stopped since
+  // then.
   struct Key {
     Cell* cell = nullptr;
     std::uint32_t generation = 0;

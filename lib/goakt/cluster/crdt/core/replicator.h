@@ -143,9 +143,9 @@ class Replicator {
     std::uint64_t answered = 0;
   };
 
-  // The replication work that is pending for one key: publishing its local changes, or reading its
-  // value from Go nodes. The Replicator pauses between two transmissions of the same key, and does
-  // this work when the pause ends.
+  // The replication work that is pending for one key of replicated data: publishing local changes,
+  // or reading the value from GoAkt (Go) nodes. To limit traffic, the Replicator waits between two
+  // transmissions of a key, and this struct remembers what to do afterwards.
   struct Work {
     bool must_publish = false;
     // The Go nodes from which to read the whole value.

@@ -16,7 +16,8 @@
 
 namespace goakt::datacenter {
 
-// The options of the Controller. The defaults are those of GoAkt.
+// The options with which a node takes part in the control plane, such as the identity of its
+// datacenter and the interval of heartbeats. The defaults are those of GoAkt.
 struct ControllerOptions {
   controlplane::Datacenter self;
   Duration heartbeat = std::chrono::seconds(10);

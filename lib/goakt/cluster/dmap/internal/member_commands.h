@@ -15,8 +15,9 @@
 
 namespace goakt::dmap::internal {
 
-// Executes the commands that concern a member as a whole: copies of partitions, the routing table,
-// published messages, and information about the cluster.
+// Executes those commands of the distributed map that do not concern a single key. They transfer
+// copies of partitions, update the routing table, publish messages, or return information about the
+// cluster.
 class MemberCommands {
  public:
   MemberCommands(Core& core, Collector& collector, Coordinator& coordinator,

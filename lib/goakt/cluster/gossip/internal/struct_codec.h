@@ -98,7 +98,8 @@ bool read(Reader&, const Token& head, Unsigned& value) {
   return head.type == Type::positive && head.number <= std::numeric_limits<Unsigned>::max();
 }
 
-// Describes a field of message type M: its name in Go, and type-erased access to it.
+// Describes one field of the gossip message type M for encoding and decoding. It has the field's
+// name on the wire, and gives access to its value.
 template <class M>
 struct Field {
   std::string_view key;

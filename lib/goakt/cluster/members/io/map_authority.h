@@ -42,7 +42,8 @@ class GOAKT_INTERNAL_API MapAuthority final : public Authority {
   std::vector<MemberId> down_unreachable() override;
 
  private:
-  // The latest decision that the SplitBrainResolver has reported to the MapAuthority.
+  // The latest decision of the split-brain resolver: which members may not run actors, and whether
+  // it is certain that no lost member still runs any.
   struct Verdict {
     std::vector<std::string> split_off;
     bool is_settled;

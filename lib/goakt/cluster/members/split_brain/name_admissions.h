@@ -27,8 +27,8 @@ namespace goakt::cluster {
 // members are sent in the resolver's heartbeats.
 class NameAdmissions {
  public:
-  // A request to register an actor name. The fields are the arguments of
-  // SplitBrainResolver::admit().
+  // A request to register an actor name, which waits until the other members have confirmed that
+  // they do not use the name.
   struct Claim {
     std::string name;
     std::uint64_t version = 0;

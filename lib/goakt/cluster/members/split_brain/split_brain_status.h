@@ -33,8 +33,8 @@ struct SplitBrainStatus {
   GOAKT_INTERNAL_API std::string describe(const NameOf& name_of) const;
 };
 
-// The callbacks through which the Authority controls the actors of its node, in order to pause,
-// stop and resume them.
+// The callbacks through which the cluster's membership logic (Authority) pauses, stops and resumes
+// the actors of this node, for example during a network partition.
 struct ControlledActors {
   // Called one at a time, in order.
   std::function<void(const SplitBrainStatus&)> on_state = [](const SplitBrainStatus&) {};

@@ -101,9 +101,9 @@ class GOAKT_INTERNAL_API ActorDirectory final : public Directory {
  private:
   class Names;
 
-  // A copy of the pointer to the directory's shared state (Names), with its own mutex. There are
-  // several copies, so that threads that send to different names contend neither for a mutex nor
-  // for a reference count.
+  // One of several copies of the pointer to an ActorDirectory's internal state, each with its own
+  // mutex. Threads that send to different actor names use different copies, so they contend neither
+  // for a mutex nor for a reference count.
   struct alignas(64) Shard {
     mutable Mutex mutex;
     std::shared_ptr<Names> names GOAKT_GUARDED_BY(mutex);

@@ -32,8 +32,8 @@ class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<Gra
   // Gets the number of grains that were activated on another member.
   using Done = std::function<void(std::uint64_t moved)>;
 
-  // A group of grains that are handed over to the same member. It is shared by their hand-overs,
-  // and its destructor reports how many grains have moved.
+  // A group of grains that are moving to the same member. Each grain's move holds a reference to
+  // this object. When the last move has ended, the destructor reports how many grains have arrived.
   class Batch {
    public:
     // With `remoting`, the address of the target, a grain that arrives elsewhere does not count.

@@ -54,8 +54,8 @@ struct MoveJob {
   std::shared_ptr<const PlacementRules> proposed_rules = {};
 };
 
-// Receives the progress of a plan that is being executed. The execution waits for the callbacks
-// that are coroutines.
+// The callback interface that is told about the progress of a Plan for moving actors, while that
+// plan is executed. If a callback is a coroutine, the execution waits for it to finish.
 class PlanObserver {
  public:
   virtual ~PlanObserver() = default;
@@ -77,9 +77,8 @@ class PlanObserver {
   virtual void on_offered(const GrainTransfer&, const std::optional<MemberId>& /*arrival*/) {}
 };
 
-// The result of executing a GrainTransfer. If some grains have not moved, `transfer.reason` says
-// why. If the transfer was for one named grain, and that grain has arrived on another member than
-// planned, `transfer` has the actual member as its target.
+// The result of moving a group of grains to another member (a GrainTransfer). It says how many
+// grains have moved, and why the others have not.
 struct TransferOutcome {
   GrainTransfer transfer;
   std::uint64_t moved = 0;

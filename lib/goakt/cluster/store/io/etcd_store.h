@@ -51,8 +51,8 @@ class GOAKT_INTERNAL_API EtcdStore : public Store {
  private:
   class Watch;
 
-  // The last known value of a counter in etcd, and the increments that wait to share the next
-  // request.
+  // The local state of one shared counter that is stored in etcd. It has the counter's last known
+  // value, and the pending increments, which will be sent together in one request.
   struct Counter {
     std::uint64_t value = 0;
     etcd::Revision revision = 0;

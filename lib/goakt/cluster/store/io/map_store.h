@@ -52,10 +52,10 @@ struct MapStoreOptions {
 // The implementation of Store that keeps its entries in the distributed map, in the memory of the
 // cluster's members. The version of an entry is its timestamp. Watches are not supported.
 //
-// All operations on an entry are executed by the member that owns its partition. Reads therefore
-// return the latest write, and conditional writes are atomic, as long as all members agree on the
-// owners. During a network partition they do not agree, so an entry can be lost or can have a
-// different value on each side.
+// Each key is owned by one member, which executes all operations on it. Reads therefore return the
+// latest write, and conditional writes are atomic, as long as all members agree on the owners. If
+// the network splits, they do not agree, so an entry can be lost or can have a different value on
+// each side.
 class GOAKT_INTERNAL_API MapStore final : public Store {
  public:
   // Sends an encoded request to the own member, as dmap::MapService::call does.

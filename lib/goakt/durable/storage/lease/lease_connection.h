@@ -19,8 +19,9 @@ inline constexpr auto kLeaseRowRetention = std::chrono::seconds(60);
 // A compare-and-set operation on the record of the store lease (LeaseRecord). It is applied only if
 // all of its conditions hold.
 struct LeaseChange {
-  // A condition of a LeaseChange: the given process must have renewed its lease exactly `renewals`
-  // times. The count is 0 for a process that has no row in the table of nodes.
+  // A precondition for changing the store lease: the given process must have renewed its lease
+  // exactly `renewals` times. A process that the database does not know counts as having 0
+  // renewals.
   struct Counter {
     std::uint64_t process = 0;
     std::int64_t renewals = 0;
@@ -33,9 +34,10 @@ struct LeaseChange {
   std::vector<Counter> unrenewed = {};
 };
 
-// An option that makes a LeaseRequest cheaper: the request reads only the rows of the given
-// processes from the table of nodes, and removes no rows. The option is ignored unless the epoch,
-// the server and the number of rows in the database still match the values given here.
+// An option that makes a request for the store lease cheaper. The database has a table with one row
+// per node. With this option, the request reads only the rows of the given processes, and removes
+// none. The option is ignored if the epoch, the server or the number of rows differs from the
+// values given here.
 struct LeaseSample {
   Epoch epoch = {};
   std::uint64_t server = 0;                   // see LeaseView

@@ -24,8 +24,8 @@ struct Epoch {
   bool operator==(const Epoch&) const = default;
 };
 
-// An entry of a LeaseRecord: a process that may use the store, and the ticket that it must send
-// with its requests.
+// A process that the store lease permits to use the database. The process must send its `ticket`
+// with each request as proof.
 struct LeaseMember {
   std::uint64_t process = 0;
   Ticket ticket = 0;
@@ -63,8 +63,8 @@ struct LeaseRecord {
   }
 };
 
-// The description of itself that a process writes into the database's table of nodes. A process has
-// a row in that table even if the store lease does not permit it to use the store.
+// The information that a node publishes about itself in the database, such as its name and its
+// gossip address. A node does this even if the store lease does not permit it to use the store.
 struct LeaseNode {
   std::uint64_t process = 0;
   std::string name = {};
@@ -75,8 +75,8 @@ struct LeaseNode {
   bool operator==(const LeaseNode&) const = default;
 };
 
-// A row of the table of nodes, in which each process that contacts the store lease describes itself
-// and counts its renewals.
+// The database's record of one node that takes part in the store lease. It has the node's
+// description, and says how often the node has renewed its lease.
 struct LeaseRow {
   LeaseNode node = {};
   std::int64_t renewals = 0;

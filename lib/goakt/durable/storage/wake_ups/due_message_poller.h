@@ -25,7 +25,7 @@
 
 namespace goakt::storage {
 
-// The metrics of a DueMessagePoller.
+// Metrics of a node's polling of the database for durable grains that have due messages.
 struct PollerMetrics {
   std::uint64_t polled = 0;             // the wake-ups that polls have taken since the start
   std::set<std::string> missing_kinds;  // Messages wait for them, and no member can run them.
@@ -52,7 +52,8 @@ class GOAKT_INTERNAL_API DueMessagePoller {
   // Of direct wake-ups. A poll makes up for those that are dropped.
   static constexpr std::size_t kMaxQueued = 16'384;
 
-  // The services that a DueMessagePoller needs from its actor system.
+  // The dependencies that an actor system provides to its DueMessagePoller, such as a clock and an
+  // executor.
   struct Host {
     const Clock& clock;
     Logger logger;
@@ -98,15 +99,16 @@ class GOAKT_INTERNAL_API DueMessagePoller {
   PollerMetrics metrics() const;
 
  private:
-  // A grain that is to be woken without a poll, but must wait because the limit on wake-ups in
-  // flight has been reached.
+  // A durable grain that has due messages and is waiting to be woken, because this node is already
+  // waking as many grains as it may.
   struct Queued {
     std::string id;
     unsigned failures = 0;
     bool is_repeated = false;  // see DueActor
   };
 
-  // An attempt to wake a grain that is still in flight. There is at most one per grain.
+  // An unfinished attempt to wake a durable grain, so that it handles its due messages. There is at
+  // most one attempt per grain.
   struct Open {
     WakeWindow* window;
     TimePoint began;

@@ -68,8 +68,8 @@ class GOAKT_INTERNAL_API Server {
   // request is invalid or does not arrive.
   using Handler = net::Function<void(Request&& request, Responder responder)>;
 
-  // The decision to accept a request whose headers have arrived. It names the handler for the
-  // request, and limits the size of its body.
+  // The decision of an HTTP server's user to accept a request, made before the body is read. It
+  // gives the handler for the request, and the maximum size of its body.
   struct Admitted {
     Handler handler;
     std::size_t max_body = SIZE_MAX;  // in bytes; the limit of the server applies too

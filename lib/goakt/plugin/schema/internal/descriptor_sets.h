@@ -13,7 +13,8 @@ class FileDescriptor;
 
 namespace goakt::schema {
 
-// A .proto file of a descriptor set.
+// The description of one .proto file that was loaded from a descriptor set, which is a file of
+// compiled protobuf schemas that protoc writes.
 struct DescriptorSetFile {
   const google::protobuf::FileDescriptor* descriptor;
   std::string from;  // the file name of the set: "orders.desc"

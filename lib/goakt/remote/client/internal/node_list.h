@@ -13,7 +13,8 @@
 
 namespace goakt::internal {
 
-// The nodes of a Client, and the order in which a call tries them. Not thread-safe.
+// The list of nodes to which a goakt::Client can send its calls. It decides in which order a call
+// tries these nodes. Not thread-safe.
 class NodeList {
  public:
   struct Node {

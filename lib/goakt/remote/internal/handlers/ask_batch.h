@@ -9,7 +9,7 @@
 
 namespace goakt::remote {
 
-// The asks of one RemoteAskRequest of the legacy protocol.
+// A batch of asks that another node has sent in a single request of the legacy remoting protocol.
 struct AskBatch {
   std::unique_ptr<std::string> body;  // `batch` has views into it
   wire::Batch batch;

@@ -30,8 +30,9 @@ class HandlesByEntry {
   std::vector<Pid> handles_;
 };
 
-// The cached handles of one connection. Receivers and senders have separate caches, because the
-// handle of a remote sender must not be used as a receiver.
+// The actor handles that are cached for the addresses in the messages of one incoming connection.
+// Receivers and senders have separate caches, because the handle of a remote sender must not be
+// used as a receiver.
 struct ConnectionHandles {
   HandlesByEntry receivers;
   HandlesByEntry senders;

@@ -10,8 +10,8 @@
 
 namespace goakt::remote {
 
-// The completion handler of an ask that was made for a peer's request. It sends the result of the
-// ask as the response. The ask owns this object.
+// Waits for a local actor's reply to an ask that another node has requested, and sends the reply to
+// that node. The ask owns this object.
 class PendingAsk final : public RemoteAskHandler {
  public:
   // Sends the response for a reply, or returns the error to send.

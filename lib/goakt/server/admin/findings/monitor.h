@@ -50,8 +50,8 @@ class FindingMonitor {
   void add_metrics(metrics::Exposition& out) const;
 
  private:
-  // Tracks the requests that were refused because of one limit: their number, and when a health
-  // check last saw that number rise.
+  // Counts the requests that a node has refused because one of its limits was reached. It also
+  // records when a health check last saw that count rise.
   struct Refusals {
     std::uint64_t count = 0;
     TimePoint noticed_at{};

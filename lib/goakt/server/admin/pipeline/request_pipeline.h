@@ -30,7 +30,8 @@ namespace goakt::admin {
 // audit log and the metrics. Thread-safe.
 class RequestPipeline {
  public:
-  // The components that the pipeline uses. All of them must outlive it.
+  // The components of a node that are needed to process admin requests, such as the audit log. All
+  // of them must outlive the RequestPipeline.
   struct Dependencies {
     const operations::LocalNode& node;
     const operations::Health& health;

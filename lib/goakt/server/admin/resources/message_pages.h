@@ -39,7 +39,8 @@ struct MessagePlace {
   friend auto operator<=>(const MessagePlace&, const MessagePlace&) = default;
 };
 
-// The parameters of GET /v1/state/messages.
+// The filter for listing stored durable messages through the admin API (GET /v1/state/messages),
+// for example by their receiver.
 struct MessageFilter {
   std::string to = {};  // empty: all receivers
   bool only_failed = false;

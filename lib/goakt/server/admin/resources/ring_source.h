@@ -38,8 +38,8 @@ template <class T>
 StreamPump::Source ring_source(FollowedRing<T> ring) {
   constexpr std::size_t kPageSize = 1'024;
 
-  // Records how far a streaming response has come in the page of elements that it has last read
-  // from a SequenceRing. A page with large elements is sent in several batches.
+  // The position of a streaming HTTP response within the elements, such as log lines, that it has
+  // read but not completely sent. Large elements are sent in several batches.
   struct Progress {
     RingPage<T> page;
     std::size_t printed = 0;

@@ -24,7 +24,8 @@ void read_policy_fields(server::Fields& fields, cluster::PlacementPolicy& policy
 // Adds the members that differ from their defaults.
 void write_zone_rules(const cluster::ZoneRules& zones, Json& policy);
 
-// The state of the cluster against which a submitted document of placement rules is validated.
+// The current placement rules and members of the cluster. They are needed to validate new placement
+// rules that an operator submits.
 struct RulesContext {
   // Rules that equal these are accepted, so that an absent node does not block other changes.
   cluster::PlacementRules current = {};

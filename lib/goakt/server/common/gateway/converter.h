@@ -34,7 +34,7 @@ struct JsonStyle {
   bool is_lossless = false;
 };
 
-// The caller and the receiver of a message that arrives through the API for applications.
+// Says who sends a message through the HTTP API for applications, and to which grain or actor.
 struct Applicant {
   Caller caller;
   std::string receiver;  // the name of the grain or actor

@@ -60,7 +60,8 @@ class Followers {
     EventFilter filter;
   };
 
-  // The followers that have reached the same event, and share their reads. A group is never empty.
+  // A group of HTTP clients that follow events live and have reached the same event, so that one
+  // database read serves all of them. A group is never empty.
   struct Group {
     enum class State : std::uint8_t {
       current,  // Its last read has found no further events.

@@ -25,9 +25,9 @@ namespace goakt::server {
 
 inline constexpr std::string_view kProtobufType = "application/x-protobuf";
 
-// The message in the body of an HTTP request. The request must outlive this object. Reading the
-// body only extracts the type name and locates the message. The message may be hostile, so it is
-// parsed later, and only if the receiver handles its type.
+// The body of an HTTP request that carries a message for an actor. This struct holds the message's
+// type name and its unparsed content. The content is untrusted, so it is not parsed until the
+// receiver is known to handle that type. The request must outlive this object.
 struct MessageBody {
   using Types = std::shared_ptr<const schema::MessageTypes>;
 

@@ -28,8 +28,9 @@ class KeyFetcher {
   static constexpr Duration kMinPause = std::chrono::seconds(5);
   static constexpr std::size_t kMaxWaiters = 4096;
 
-  // The callbacks of a request that waits for the next download of the keys, because its token was
-  // signed with an unknown key. Neither callback may block or call the KeyFetcher.
+  // An HTTP request whose token was signed with an unknown key, and which waits until the issuer's
+  // keys have been downloaded again. One callback tests whether the key is now known, and the other
+  // resumes the request. Neither may block or call the KeyFetcher.
   struct Waiter {
     std::function<bool()> has_key;
     std::function<void()> resume;

@@ -11,8 +11,9 @@
 
 namespace goakt::cluster {
 
-// Runs a LinkMonitor, and carries its messages over the gossip protocol. The MemberlistService that
-// is passed to the constructor must outlive this object.
+// Runs this node's LinkMonitor, which detects broken network links between members, and carries the
+// monitor's messages over the gossip protocol. The MemberlistService that is passed to the
+// constructor must outlive this object.
 class LinkService final : private LinkMonitor::Transport {
  public:
   // `control` runs the monitor and `on_status`. It must have stopped before stop().

@@ -22,7 +22,8 @@ namespace goakt::cluster {
 // while holding the owner's lock.
 class SeedSearch {
  public:
-  // The current state of the membership, as far as it concerns the search for seeds.
+  // The facts about the cluster that SeedSearch needs in order to decide whom to contact, such as
+  // the number of members that are present.
   struct View {
     std::size_t present = 0;  // including this node
     // Another member has ended its own first search.

@@ -8,9 +8,9 @@
 
 namespace goakt::storage::postgres {
 
-// A timeout for work that takes several round trips, such as a login. It applies either to the
-// whole work or to each step. Both forms detect an unresponsive server equally soon, but only a
-// timeout per step lets a slow server finish.
+// A timeout for a database operation that takes several round trips, such as a login. It is either
+// one deadline for the whole operation, or a duration that starts anew for each round trip. The
+// second form lets the operation finish on a server that is slow but still responds.
 class TimeLimit {
  public:
   static TimeLimit until(TimePoint end) { return {end, Duration::zero()}; }

@@ -19,7 +19,7 @@
 
 namespace goakt::http::server::internal {
 
-// The state that all connections of one HTTP server share.
+// The state that all connections of one HTTP server share, such as the server's options.
 struct Shared {
   const ServerOptions options;
   const Server::Admit admit;
