@@ -1,7 +1,7 @@
 #include "command.h"
 #include "commands/node_description.h"
 #include "exit_codes.h"
-#include "goakt/server/admin/counted.h"
+#include "goakt/base/formats/counted.h"
 #include "output/text.h"
 #include "requests/node_details.h"
 #include "requests/object.h"
@@ -111,9 +111,8 @@ Command ping_command() {
         const auto [min, max] = std::minmax_element(times.begin(), times.end());
         const double mean =
             std::accumulate(times.begin(), times.end(), 0.0) / static_cast<double>(times.size());
-        session.out().raw(goakt::admin::counted(times.size(), "ping") + "  min " +
-                          fine_duration(*min) + "  avg " + fine_duration(mean) + "  max " +
-                          fine_duration(*max) + "\n");
+        session.out().raw(goakt::counted(times.size(), "ping") + "  min " + fine_duration(*min) +
+                          "  avg " + fine_duration(mean) + "  max " + fine_duration(*max) + "\n");
         return exit;
       },
       .exits = {Exit::not_found, Exit::unsupported},

@@ -5,11 +5,11 @@
 #include "exit_codes.h"
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/formats/counted.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
-#include "goakt/server/admin/counted.h"
 #include "interrupt.h"
 #include "output/losses.h"
 #include "output/terminal.h"
@@ -543,7 +543,7 @@ class Roll {
                         {"dryRun", true},
                         {"action", "cluster.roll"},
                         {"target", "cluster"},
-                        {"summary", "would restart " + goakt::admin::counted(steps.size(), "node")},
+                        {"summary", "would restart " + goakt::counted(steps.size(), "node")},
                         {"detail", {{"nodes", steps}}}});
     return Exit::ok;
   }

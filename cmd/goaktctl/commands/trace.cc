@@ -1,6 +1,6 @@
 #include "command.h"
 #include "exit_codes.h"
-#include "goakt/server/admin/counted.h"
+#include "goakt/base/formats/counted.h"
 #include "requests/query.h"
 #include "requests/receiver.h"
 #include "requests/stream.h"
@@ -47,7 +47,7 @@ std::vector<Command> trace_commands() {
                                 });
         if (is_broken) return Exit::broken_pipe;
         if (exit == Exit::ok && !session.settings().on("dry-run"))
-          session.info(goakt::admin::counted(count, "message"));
+          session.info(goakt::counted(count, "message"));
         return exit;
       },
       .exits = {Exit::not_found, Exit::unsupported},

@@ -3,8 +3,8 @@
 #include "exit_codes.h"
 #include "goakt/base/async/poll_loop.h"
 #include "goakt/base/backoff.h"
+#include "goakt/base/formats/counted.h"
 #include "goakt/base/formats/percent_encoding.h"
-#include "goakt/server/admin/counted.h"
 #include "interrupt.h"
 #include "output/losses.h"
 #include "output/terminal.h"
@@ -193,7 +193,7 @@ int await_operation(Session& session, Json& operation) {
   }
   if (const auto grains = operation.count("result.grains"))
     session.info((operation.text("type") == "placement.rebalance" ? "moved " : "deactivated ") +
-                 goakt::admin::counted(*grains, "grain") + staying_grain_lines(operation));
+                 goakt::counted(*grains, "grain") + staying_grain_lines(operation));
   if (const std::string remaining = remaining_lines(operation); !remaining.empty())
     session.info(remaining);
   for (const std::string& line : loss_lines(operation)) session.info(line);

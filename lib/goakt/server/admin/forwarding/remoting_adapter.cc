@@ -1,6 +1,7 @@
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/base/formats/counted.h"
 #include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/host_port.h"
@@ -10,7 +11,6 @@
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
-#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/forwarding/peer_actor.h"
 #include "goakt/server/admin/resources/cursor.h"

@@ -1,9 +1,9 @@
 #include "goakt/server/admin/resources/move_requests.h"
 
 #include "goakt/base/async/block_on.h"
+#include "goakt/base/formats/counted.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/operation_json.h"

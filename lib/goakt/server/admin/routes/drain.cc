@@ -1,7 +1,7 @@
+#include "goakt/base/formats/counted.h"
 #include "goakt/node/operations/ending_schedules.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
-#include "goakt/server/admin/counted.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/resources/needs.h"
