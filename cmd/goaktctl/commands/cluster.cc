@@ -80,6 +80,13 @@ std::string status_text(const Json& cluster) {
   return text;
 }
 
+// A standalone node has no summary. That is no error, because it can still be checked.
+std::optional<Json> get_summary(Session& session, int& exit) {
+  auto answer = session.client().get(session.with_node("/v1/cluster"));
+  if (!answer && answer.error().code == "not-clustered") return std::nullopt;
+  return session.document(std::move(answer), exit);
+}
+
 // Prints the result of the checks. The exit code tells whether the cluster is healthy.
 Command cluster_check_command() {
   struct Options {
@@ -121,8 +128,8 @@ Command cluster_check_command() {
         if (o->settled.count() > 0) query.add("settledMs", o->settled.count());
         query.add("maxDeadLettersRate", o->dead_letters);
         int exit = Exit::ok;
-        const auto cluster = o->summary ? session.get("/v1/cluster", exit) : std::nullopt;
-        if (o->summary && !cluster) return exit;
+        const auto cluster = o->summary ? get_summary(session, exit) : std::nullopt;
+        if (exit != Exit::ok) return exit;
         // The summary comes first, because it is needed most when the check itself times out.
         if (cluster && session.out().is_plain_table()) {
           session.out().raw(status_text(*cluster) + "\n");

@@ -65,7 +65,8 @@ export function KindRules({ name, kind }: { name: string; kind?: Kind }) {
             )}
             {policy?.scope === ALL_KINDS && (
               <p class="footnote">
-                The kind has no policy of its own. A change of the default policy affects all such kinds.
+                The kind has no policy of its own. A change of the default policy affects all such kinds. If
+                you add a policy, it replaces the default entirely, including its exclusions.
               </p>
             )}
             {pins.length > 0 && (
