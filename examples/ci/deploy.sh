@@ -10,7 +10,8 @@
 #   --dry-run  prints what would be done, and changes nothing
 #
 # GOAKTCTL_ENDPOINTS and GOAKTCTL_TLS, or GOAKTCTL_CONTEXT, select the cluster. The role operator is
-# sufficient. MEMBERS is the number of nodes that the cluster must have (default: 3).
+# sufficient. MEMBERS is the number of nodes that the cluster must have (default: 3). A VERSION that is
+# lower than a running one is refused, unless ROLL_BACK is 1.
 #
 # The exit code is that of the goaktctl command that has failed. After a failure, the same
 # arguments continue the unfinished roll.
@@ -59,14 +60,45 @@ finish() {
   exit "$code"
 }
 
+# Failed members remain in the list for a while, and a roll does not restart GoAkt (Go) members.
+running_versions() {
+  goaktctl members --jq '.items[] | select(.impl == "cpp" and .state != "failed") | .appVersion // ""' | sort -u
+}
+
+# The file replaces all rules, but a deployment must not undo the cordon of an operator.
+check_cordons() {
+  local cordons
+  cordons=$(goaktctl placement apply -f "$rules" --dry-run \
+    --jq '.detail.rules[] | select(.rule | startswith("cordon")) | select((.after // "") == "") | .rule')
+  if [[ -n $cordons ]]; then
+    echo "deploy.sh: $rules would remove ${cordons//$'\n'/, }; uncordon the node, or add its cordon to the file" >&2
+    exit 4
+  fi
+}
+
 step "Compare the rules"
 trap finish EXIT
 trap 'exit 129' HUP
 trap 'exit 130' INT
 trap 'exit 143' TERM
-# This finds a malformed file before any node is restarted. --force accepts the kinds that only the
-# new version has.
-goaktctl placement apply -f "$rules" --dry-run --force
+# An unfinished roll is recorded among the rules, as a cordon with this name.
+current_rules=$(goaktctl placement get -o yaml)
+if ! grep -Eq '^ +"?cluster roll"?:' <<<"$current_rules"; then
+  goaktctl placement apply -f "$rules" --dry-run
+  check_cordons
+else
+  # The roll has cordoned a node, which may also be down. That must not keep it from continuing.
+  echo "The rules are compared after the unfinished roll."
+fi
+
+# Placement prefers the newest version, so it would avoid the updated nodes. For sort, it is "~"
+# that marks a pre-release.
+current_step="Compare the versions"
+newest=$({ echo "$version" && running_versions; } | tr - '~' | sort -V | tail -n 1 | tr '~' -)
+if [[ $newest != "$version" && ${ROLL_BACK:-} != 1 ]]; then
+  echo "deploy.sh: $version is lower than the running version $newest; to roll back, set ROLL_BACK=1" >&2
+  exit 4
+fi
 
 if $is_dry_run; then
   step "Plan the roll"
@@ -78,20 +110,15 @@ step "Roll out $version"
 interruptible goaktctl cluster roll --exec "$command" --members "$members" --yes
 
 step "Apply the rules"
-# The file replaces all rules, but a deployment must not undo the cordon of an operator.
-cordons=$(goaktctl placement apply -f "$rules" --dry-run \
-  --jq '.detail.rules[] | select(.rule | startswith("cordon")) | select((.after // "") == "") | .rule')
-if [[ -n $cordons ]]; then
-  echo "deploy.sh: $rules would remove ${cordons//$'\n'/, }; uncordon the node, or add its cordon to the file" >&2
-  exit 4
-fi
+# An operator may have cordoned a node during the roll.
+check_cordons
 goaktctl placement apply -f "$rules" --yes
 
 step "Check the cluster"
 interruptible goaktctl wait cluster --for settled --wait-timeout 2m --quiet
 goaktctl members --columns node,state,app
 # A roll proves that each node has restarted, but not that COMMAND has installed anything.
-versions=$(goaktctl members --jq '.items[].appVersion' | sort -u)
+versions=$(running_versions)
 if [[ $versions != "$version" ]]; then
   echo "deploy.sh: the nodes run ${versions//$'\n'/ and }, but all should run $version" >&2
   exit 11

@@ -13,6 +13,17 @@ on:
 permissions:
   contents: read
 
+# The runs of main wait for each other, so that an older one cannot overtake a newer one. They are
+# never interrupted, because a cancelled roll would leave a node drained.
+concurrency:
+  group: deploy-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+env:
+  # The version is this prefix and the number of the run. It must be higher than the version that
+  # the cluster runs now.
+  VERSION_PREFIX: "1.2"
+
 defaults:
   run:
     shell: bash
@@ -80,10 +91,6 @@ jobs:
       image: ${{ vars.BUILD_IMAGE }}
       options: --init
     environment: production
-    # A cancelled roll would leave a node drained, so a later deployment waits for this one.
-    concurrency:
-      group: deploy-production
-      cancel-in-progress: false
     steps:
       - uses: actions/checkout@v4
         with:
@@ -112,5 +119,5 @@ jobs:
           GOAKTCTL_ENDPOINTS: ${{ vars.ENDPOINTS }}
           GOAKTCTL_TLS: /root/tls
           # A second attempt has the same number, so it continues an unfinished roll.
-          VERSION: 1.0.${{ github.run_number }}
+          VERSION: ${{ env.VERSION_PREFIX }}.${{ github.run_number }}
         run: exec ci/deploy.sh "$VERSION" ci/placement.yaml "ci/update-node.sh {node} $VERSION bank.so"

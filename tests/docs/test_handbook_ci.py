@@ -125,9 +125,25 @@ def test_what_can_go_wrong_in_a_deployment(pipeline):
     code, output = pipeline.try_run("ci/deploy.sh 1.1.0 ci/placement.yaml 'true {node}'")
     assert code == 2 and "no cluster is selected" in output, output
 
-    pipeline.run("echo 'polices: {}' >typo.yaml; mkdir bad; echo broken >bad/bank.so")
-    code, output = deploy("1.1.0", "true {node}", rules="typo.yaml")
-    assert code == 2 and "== Roll" not in output, output
+    pipeline.run("mkdir bad; echo broken >bad/bank.so")
+    for rules, reason in (("polices: {}", "polices"), ("policies: {bank.branch: {exclude: [n9]}}", "not a present member")):
+        pipeline.run(f"echo '{rules}' >typo.yaml")
+        code, output = deploy("1.1.0", "true {node}", rules="typo.yaml")
+        assert code == 2 and reason in output and "== Roll" not in output, output
+
+    for lower in ("0.10.0", "1.0.0-rc1"):
+        code, output = deploy(lower, "true {node}")
+        assert code == 4 and "lower than the running version 1.0.0" in output and "== Roll" not in output, output
+    assert "would restart 3 nodes" in pipeline.run("ROLL_BACK=1 GOAKTCTL_CONTEXT=prod ci/deploy.sh --dry-run 0.10.0 ci/placement.yaml 'true {node}'")
+
+    assert pipeline.try_run("ci/update-node.sh n3 '' bank.so")[0] == 2
+    code, output = pipeline.try_run('(ssh() { head -c 1000 | command ssh "$@"; }; export -f ssh; ci/update-node.sh n3 1.1.0 bank.so)')
+    assert code == 1 and "bank.so.new: FAILED" in output, output
+    pipeline.run("""ssh n3 'sed -i "s/^cluster.app-version/#&/" /etc/goaktd/goaktd.toml'""")
+    code, output = pipeline.try_run("ci/update-node.sh n3 1.1.0 bad/bank.so")
+    assert code == 1 and "has no line cluster.app-version" in output, output
+    pipeline.run("""ssh n3 'sed -i "s/^#cluster.app-version/cluster.app-version/" /etc/goaktd/goaktd.toml'""")
+    pipeline.run("ssh n3 cmp - /usr/lib/goaktd/plugins/bank.so <bank.so")
 
     code, output = deploy("1.1.0", "ci/update-node.sh {node} 1.1.0 bad/bank.so")
     assert code == 1 and "the roll has stopped at n3" in output, output
@@ -139,7 +155,7 @@ def test_what_can_go_wrong_in_a_deployment(pipeline):
     restart = "ssh {node} systemctl restart goaktd"
     pipeline.run("goaktctl cordon n2")
     code, output = deploy("1.0.0", restart)
-    assert code == 4 and "would remove cordon/n2" in output, output
+    assert code == 4 and "would remove cordon/n2" in output and "== Roll" not in output, output
     assert "cordoned" in pipeline.run("goaktctl members")
     pipeline.run("goaktctl uncordon n2")
 
