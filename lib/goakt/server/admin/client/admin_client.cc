@@ -278,7 +278,9 @@ CallFailure Client::failure_of(const http::Request& request, const Result<http::
   if (!response) {
     CallFailure failure = CallFailure::from_error(response.error(), id);
     if (failure.exit == kExitNotApplied && failure.hint.empty())
-      failure.hint = "is goaktd running? start one with: goaktd";
+      failure.hint = endpoints_.configured
+                         ? "is goaktd running there? for other nodes, see: goaktctl context list"
+                         : "is goaktd running? start one with: goaktd";
     return failure;
   }
   CallFailure failure = CallFailure::from_answer(response->status, response->body);

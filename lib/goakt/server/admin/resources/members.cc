@@ -190,8 +190,7 @@ tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
   const auto found = find_member(node, text);
   if (!found) {
     return problem(ProblemDetails(Problem::node_not_found,
-                                  "\"" + std::string(text) +
-                                      "\" is not a member, or the beginning of several ids")
+                                  "\"" + std::string(text) + "\" does not identify one member")
                        .with_hint("goaktctl members"));
   }
   if (found->is_self) return {};
