@@ -83,7 +83,7 @@ def test_a_switch_a_disaster_and_the_way_back_lose_nothing(folder):
         check_says_healthy(owner.node, standby.node)
 
     look = [command for command in CHAPTER["Start both datacenters"] if "--context" in command]
-    (_, *disaster), (*rebuild, await_return) = CHAPTER["When a datacenter is lost"], CHAPTER["The way back"]
+    (_, *disaster), (*rebuild, await_return, _) = CHAPTER["When a datacenter is lost"], CHAPTER["The way back"]
     evacuate, activate = CHAPTER["A planned switch"]
     to_fra = [*REFERENCE["Check an evacuation first"], evacuate, *REFERENCE["Move the primary"], activate]
     with World(folder, *SHORT_RECORDS, is_synchronous=False, plugins=PLUGINS) as world, Customers(world) as customers, \

@@ -50,7 +50,7 @@ def test_look_inside_and_send(site):
 
     with Chapter(site, "3-send") as chapter:
         chapter.run_until("goaktctl trace")
-        assert balance(site, "ann") == 70
+        assert balance(site, "ann") == 65
         assert "idempotency-mismatch" in site.try_run("goaktctl ask bank.account/ann --type bank.Credit --idempotency-key ticket-812")[1]
         with reader_of(site, "ann"):
             chapter.run("goaktctl trace")

@@ -84,6 +84,7 @@ def test_a_standby_is_set_up_takes_over_and_gives_the_store_back(machines):
         for name in NODES:
             site.power_on(name)
         chapter.run("wait dc/fra")
+        chapter.run("pg_stat_replication", retry=True)
         is_in_order()
         serves("prod", 4)
 
