@@ -18,9 +18,9 @@ from support.shell import Shell
 from support.waiting import DEADLINE, becomes
 
 KIND = "durable.counter"
-# test_documents.py runs these in a cluster.
 WITHOUT_FREE_NAMES = {
-    r"^counted=": "passes on numbers",
+    r"state status --jq \.id": "passes on a UUID; test_handbook_install.py runs it",
+    r" -- 4258 --> ": "is a line of a diagram",
 }
 SCENARIOS = {}
 
@@ -36,7 +36,7 @@ def pipelines_in(text):
 def all_pipelines():
     def output(*words):
         return subprocess.run([build.goaktctl(), *words], check=True, capture_output=True, text=True).stdout
-    pages = [*build.SOURCE.glob("docs/reference/operations/*.md"), build.SOURCE / "README.md"]
+    pages = [*build.SOURCE.glob("docs/handbook/*.md"), *build.SOURCE.glob("docs/reference/operations/*.md"), build.SOURCE / "README.md"]
     topics = re.split(r",\s|\sor\s", re.search(r'help TOPIC" for\s([^.]*)', output("--help"))[1])
     texts = [*(page.read_text(encoding="utf-8") for page in pages), output("__docs"), *(output("help", topic) for topic in topics)]
     return sorted({pipeline for text in texts for pipeline in pipelines_in(text)})
@@ -85,6 +85,15 @@ def stored_dead_letters(site):
     assert site.count("state", "messages", "--dead") == len(site.names)
     yield {"retry$": "retry --force"}
     becomes(lambda: {site.ask(grain, "Get") for grain in site.grains}, {2})
+
+
+@scenario(r"state messages --failed .* state retry")
+def failing_messages(site):
+    """The messages keep failing, so that none can disappear between the two commands. `state retry` fails for an id that it cannot find."""
+    for name in site.names:
+        site.ask(f"{KIND}/sender", "Transfer", to=name, amount=1, then="if-open")
+    becomes(lambda: site.count("state", "messages", "--failed"), len(site.names))
+    yield {}
 
 
 @scenario(r"deadletter list .* deadletter replay")
