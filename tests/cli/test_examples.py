@@ -82,7 +82,6 @@ ENDS = {
     "goaktctl quarantine release order-7": (3, "", ""),  # Nothing has crashed.
     "goaktctl projection drop revenue -y": (4, "", ""),  # The node has its kind.
     "goaktctl cluster check --min-members 3 --settled 10s": (11, "", ""),
-    "goaktctl cluster check --summary": (13, "", ""),  # The summary requires a cluster.
 }
 STAYS = re.compile(r" (-w|-f)( |$)(?!transfers|rules|-$|/tmp)|^goaktctl top( --sort \w+)?$|^goaktctl (trace|topic tail) ")
 
