@@ -136,7 +136,8 @@ def test_a_node_says_that_its_credentials_are_refused_and_that_it_is_alone(site)
 
 @applies_to(WITH_CREDENTIALS - ANCHORED, in_ci={"consul"})
 def test_a_node_without_a_quorum_exits_with_the_refusal_of_its_credentials(site):
-    node = site.start(0, "--cluster.bootstrap-timeout=5s", environment=site.service.wrong_environment)
+    # The first search must end within the timeout. It tries each server, and NATS takes long to check a password on a busy machine.
+    node = site.start(0, "--cluster.bootstrap-timeout=20s", environment=site.service.wrong_environment)
     node.ends(75)
     assert re.search("only 1 of 2 members .*; the discovery provider .* fails: ", node.stderr())
     assert re.search(site.REFUSAL, node.stderr())
