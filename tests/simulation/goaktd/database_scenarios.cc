@@ -176,7 +176,8 @@ void drill_meets_production(Deployment& cluster) {
 // Nothing tells this failover from a drill on a base backup, so both clusters serve, and say so.
 void cluster_left_behind(Deployment& cluster) {
   cluster.second_server.promote();
-  const Node& successor = start_isolated_drill(cluster, {&cluster.second_server});
+  const std::vector<const PostgresServer*> servers = {&cluster.second_server};
+  const Node& successor = start_isolated_drill(cluster, servers);
   os::Network::instance().heal();
   const auto lacks_finding = [&] {
     for (const Node* node : {&successor, &std::as_const(*cluster.nodes().front())})

@@ -36,8 +36,8 @@ TEST_CASE("a member whose filter of events is too large is told of all commits")
                         // This grain waits for the response, whose filter lacks it.
                         if (++requests == 1) relay->announce({"Room/second"});
                         goaktd::v1::AnnounceEventsResponse response;
-                        response.mutable_filter()->mutable_hashes()->Resize(
-                            static_cast<int>(storage::EventWatchers::kMaxFilterSize) + 1, 0);
+                        for (std::size_t i = 0; i <= storage::EventWatchers::kMaxFilterSize; ++i)
+                          response.mutable_filter()->add_hashes(0);
                         responder.send(response);
                       });
   cable->attach(2, peer);
