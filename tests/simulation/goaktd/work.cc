@@ -18,21 +18,13 @@ namespace {
 
 using google::protobuf::Int64Value;
 
-// A move is seen only at the next call, which may have to wait.
-constexpr Duration kShortestStay = std::chrono::minutes(2) - std::chrono::seconds(5);
+constexpr Duration kShortestStay = std::chrono::minutes(2);
 
 std::map<std::string, Grain> all_grains;
 
 // The message is the work in milliseconds.
 class Busy final : public goakt::Durable<Int64Value> {
-  Int64Value run(const Int64Value& milliseconds, goakt::ReceiveContext& ctx) {
-    Grain& grain = all_grains.at(std::string(ctx.grain().name()));
-    const os::Host& host = os::this_process().host;
-    if (grain.host != nullptr && grain.host != &host) {
-      note(grain.name + " has moved to " + os::address_text(host));
-      grain.moves.push_back(os::now());
-    }
-    grain.host = &host;
+  Int64Value run(const Int64Value& milliseconds) {
     os::sleep(std::chrono::milliseconds(milliseconds.value()));
     change().set_value(state().value() + 1);
     return state();
@@ -42,6 +34,18 @@ class Busy final : public goakt::Durable<Int64Value> {
   static constexpr std::string_view kind = "busy";
   static constexpr auto handles = goakt::handlers(&Busy::run);
   static constexpr auto exposes = goakt::messages<Int64Value>();
+
+  // A grain that becomes idle while it is moved may get its next call only minutes later.
+  goakt::Status pre_start(goakt::Context& ctx) override {
+    Grain& grain = all_grains.at(std::string(ctx.grain().name()));
+    const os::Host& host = os::this_process().host;
+    if (grain.host != nullptr && grain.host != &host) {
+      note(grain.name + " has moved to " + os::address_text(host));
+      grain.moves.push_back(os::now());
+    }
+    grain.host = &host;
+    return {};
+  }
 };
 
 // Returns when the call has been acknowledged.

@@ -22,8 +22,8 @@ struct Grain {
   Duration work{};  // of each call; with zero, the caller waits
   std::int64_t sent = 0;
   std::int64_t acknowledged = 0;
-  const os::Host* host = nullptr;     // of the latest call
-  std::vector<TimePoint> moves = {};  // the first call on each later host
+  const os::Host* host = nullptr;     // of the latest activation
+  std::vector<TimePoint> moves = {};  // the first activation on each later host
   bool has_missed_target = false;     // in its first move; set by restless()
 };
 
@@ -39,7 +39,7 @@ void keep_busy(const Grains& grains, Duration work);
 // Ends their calls. It is a violation if the last ones get no reply.
 void finish(const Grains& grains);
 
-// Returns those whose latest call has run on that node.
+// Returns those whose latest activation has begun on that node.
 Grains on(const Node& node, Grains grains);
 
 // These are Conditions.

@@ -32,6 +32,9 @@ void Cluster::drill() {
   const auto chosen = kDrills[scene.below(kDrills.size())];
   const ActorIndex actor = scene.below(scene.actors);
   const ActorIndex bystander = scene.below(scene.actors);
+  // An actor that has been fenced repeatedly delays its loads for this long. Any drill may meet
+  // such a load, because a handler that throws and a state that expires both restart their actor.
+  scene.world.run_for(10s);
   scene.ledger.log("a drill begins");
   (this->*chosen)(actor, bystander);
   wait_until("the letters of a drill remain", [&] { return is_idle(); });
@@ -46,8 +49,6 @@ void Cluster::drill_slow_messages(ActorIndex actor, ActorIndex bystander) {
 }
 
 void Cluster::drill_throwing_messages(ActorIndex actor, ActorIndex bystander) {
-  // An actor that has been fenced repeatedly delays its loads for this long.
-  scene.world.run_for(10s);
   std::vector<Id> sends = messages(20, bystander, actor, {.throws = true, .may_be_late = true});
   sends.push_back(messages(1, bystander, actor, {}).front());
   order(bystander, sends, kPromptReply);
