@@ -73,6 +73,8 @@ def test_a_failed_member_outlasts_its_witnesses_until_it_is_forgotten(folder, st
         if store != "none":
             assert "1 of 2 nodes failed" in first.ctl("uncordon", "n2", "self", "--dry-run", code=10)
         assert "2 active, 1 failed" in first.ctl("cluster", "status")
+        for spelling in (nodes.cluster.id(2), f"127.0.0.1:{nodes.cluster.remoting[2]}"):
+            assert "would forget n2" in first.ctl("node", "forget", spelling, "--dry-run")
 
         # A rolling update replaces the members that have left, and not the one that has failed.
         for old, new in ((1, 3), (0, 4)):

@@ -255,11 +255,22 @@ Prepared ping_node(const Request& request, const operations::LocalNode& node) {
                        }};
 }
 
+// Other routes take the remoting address of an absent member for that of a node outside the
+// cluster.
+std::optional<cluster::Member> find_member_to_forget(const operations::LocalNode& node,
+                                                     std::string_view text) {
+  if (text == "self") return own_member(node);
+  if (auto member = find_member(node, text)) return member;
+  const std::string address = canonical_host_port(text);
+  for (const cluster::Member& member : node.cluster()->roster.members())
+    if (member.has_failed() && member.node.remoting_address().text() == address) return member;
+  return std::nullopt;
+}
+
 Prepared forget_node(const operations::LocalNode& node, telemetry::EventLog& events,
                      const Request& request, const operations::Cluster& joined) {
   const std::string_view wanted = request.param("node");
-  const auto member =
-      find_member(node, wanted == "self" ? std::string_view(node.id().text()) : wanted);
+  const auto member = find_member_to_forget(node, wanted);
   if (auto ambiguous = check_unambiguous(wanted, node)) return problem(*std::move(ambiguous));
   if (!member)
     return problem(
