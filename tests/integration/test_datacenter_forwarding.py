@@ -130,6 +130,18 @@ def test_stale_records_are_used_and_their_members_are_checked(folder):
         assert own["document"] and "no member of the datacenter nyc responds" in lost["problem"]["detail"]
 
 
+def test_a_member_that_waits_for_its_cluster_says_so(folder):
+    with contextlib.ExitStack() as stack:
+        plane = stack.enter_context(NatsPlane(folder))
+        [here] = Site(folder, stack, plane, "fra", 1, *LONG_LEASES).start_all()
+        nyc = Site(folder, stack, plane, "nyc", 1, *LONG_LEASES)
+        [there] = nyc.start_all()
+        wait_for(here, fra=1, nyc=1)
+        crash(there)
+        nyc.launch(0, "--cluster.minimum-peers-quorum=2")
+        eventually("the reason", lambda: "it is still starting" in request(here, "GET", "/v1/nodes?dc=nyc")[1]["detail"])
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", [EtcdPlane, NatsPlane], ids=["etcd", "nats"])
 def test_a_lost_datacenter_is_failed_until_it_is_forgotten(folder, kind):

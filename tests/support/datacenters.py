@@ -61,13 +61,16 @@ class Site(Cluster):
         self.stack = stack
 
     def start(self, number, *flags):
+        return self.launch(number, *flags).ready()
+
+    def launch(self, number, *flags):
         """The first node is the only seed, so that it does not wait for others."""
         home = self.folder / str(number)
         (home / "node.log").unlink(missing_ok=True)
         return self.stack.enter_context(Node(
             home, "--cluster.enabled=true", f"--discovery.static.hosts=127.0.0.1:{self.gossip[0]}",
             f"--cluster.discovery-port={self.gossip[number]}", f"--cluster.peers-port={self.peers[number]}",
-            f"--remoting.port={self.remoting[number]}", *self.flags, *flags, environment=self.environment)).ready()
+            f"--remoting.port={self.remoting[number]}", *self.flags, *flags, environment=self.environment))
 
     def start_all(self):
         return [self.start(number) for number in range(len(self.gossip))]

@@ -46,7 +46,7 @@ Result<MemberStatus> status_in(const Result<std::string>& response, const std::s
   auto status = MemberStatus::decode(*response);
   if (status && status->datacenter == id) return *std::move(status);
   return fail(ErrorCode::invalid_response,
-              "it belongs to another cluster, or runs an older goaktd");
+              "it is still starting, belongs to another cluster, or runs an older goaktd");
 }
 
 // Turns the errors that are not the response of the datacenter into unreachable.

@@ -43,6 +43,15 @@ remote::AdminResponse refusal_of_forwarded(const remote::AdminRequest& forwarded
   return to_forwarded(problem_response(details, request));
 }
 
+// A node that waits for its cluster does not speak for its datacenter yet.
+ProblemDetails misdirection(const operations::LocalNode& node) {
+  return ProblemDetails(Problem::node_unreachable,
+                        node.datacenters() == nullptr
+                            ? "it is still starting, or belongs to no datacenter"
+                            : "it belongs to another cluster")
+      .not_executed();
+}
+
 }  // namespace
 
 ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline, StreamPump& pump)
@@ -50,9 +59,7 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
   remoting_.set_admin_handler([this, &node](remote::AdminRequest forwarded, auto respond) {
     const Relayed relayed = unwrap_relayed(forwarded, node_);
     if (relayed == Relayed::misdirected)
-      return respond(refusal_of_forwarded(
-          forwarded, ProblemDetails(Problem::node_unreachable, "it belongs to another cluster")
-                         .not_executed()));
+      return respond(refusal_of_forwarded(forwarded, misdirection(node_)));
     if (relayed == Relayed::probe) return respond(respond_to_probe(forwarded));
     const bool converts = Converter::is_conversion(forwarded);
     if (!converts && !is_for_relayed_stream(forwarded))
