@@ -120,24 +120,27 @@ std::string nodes_that_run(Session& session, const std::string& name) {
   return nodes;
 }
 
-// Gets an actor. If there is none, the error names the nodes that have an actor of that name, or
-// says what the events of the members know of its end.
-std::optional<Json> fetch_actor(Session& session, const std::string& name, int& exit) {
-  auto answer = session.client().get(session.with_node(actor_target(name)));
-  if (answer || answer.error().code != "actor-not-found")
-    return session.document(std::move(answer), exit);
+// Returns what the events of the members say about the end of an actor, if anything.
+std::string known_end(Session& session, const std::string& name) {
   Query events("/v1/events");
   events.add("actor", plain_name(name)).add("type", kLifecycleEvents).add("limit", 2);
   const auto histories =
       try_nodes(session, std::move(events), {session.node().empty() ? "all" : session.node()});
+  return histories ? describe_end(histories->documents) : "";
+}
+
+// Gets an actor. If there is none, the error names the nodes that have an actor of that name, or
+// says how the actor has ended.
+std::optional<Json> fetch_actor(Session& session, const std::string& name, int& exit) {
+  auto answer = session.client().get(session.with_node(actor_target(name)));
+  if (answer || answer.error().code != "actor-not-found")
+    return session.document(std::move(answer), exit);
   goakt::admin::CallFailure failure = std::move(answer).error();
+  Json problem = Json::parse(failure.document).value_or(Json::object());
   if (const std::string nodes = nodes_that_run(session, name); !nodes.empty()) {
-    Json problem = Json::parse(failure.document).value_or(Json::object());
     problem.set("hint", "an actor of that name runs on " + nodes + "; choose the node with --node");
     failure = goakt::admin::CallFailure::from_answer(failure.status, problem.dump());
-  } else if (const std::string end = histories ? describe_end(histories->documents) : "";
-             !end.empty()) {
-    Json problem = Json::parse(failure.document).value_or(Json::object());
+  } else if (const std::string end = known_end(session, name); !end.empty()) {
     problem.set("detail", end)
         .set("hint", "see its history with: goaktctl events --actor " +
                          goakt::hint_word("actor", plain_name(name)));
