@@ -1,5 +1,7 @@
 #include "goakt/durable/storage/recurrence.h"
 
+#include "goakt/base/formats/counted.h"
+
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
@@ -85,9 +87,7 @@ std::string Recurrence::text() const {
                      : milliseconds % 1000 == 0
                          ? "every " + std::to_string(milliseconds / 1000) + "s"
                          : "every " + std::to_string(milliseconds) + "ms";
-  if (skip_after > 0)
-    rule += ", skipped after " + std::to_string(skip_after) +
-            (skip_after == 1 ? " attempt" : " attempts");
+  if (skip_after > 0) rule += ", skipped after " + counted(skip_after, "attempt");
   return rule;
 }
 
