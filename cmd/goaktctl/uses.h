@@ -16,8 +16,8 @@ enum class Prints : std::uint8_t {
 };
 
 // Describes what a command does when it runs with certain arguments, for example whether it sends
-// requests or asks for confirmation. goaktctl derives from this which global flags the command
-// accepts.
+// requests or asks for confirmation. goaktctl uses this description to decide which global flags
+// the command accepts.
 struct Uses {
   Prints prints = Prints::text;
   bool sends_requests = false;

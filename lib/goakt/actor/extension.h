@@ -25,8 +25,9 @@ class GOAKT_API Extension {
   virtual std::string id() const;
 };
 
-// The base class of an object that is passed to an actor when it is spawned. If the actor is
-// spawned on another node or moves there, the dependency is serialized and sent along, together
+// The base class of a dependency: an object that is given to an actor when it is spawned
+// (SpawnOptions::dependencies), and that the actor looks up by id through its context. If the actor
+// is spawned on another node or moves there, its dependencies are serialized and sent along, each
 // with the name of its type.
 class GOAKT_API Dependency {
  public:

@@ -361,8 +361,8 @@ const Behaviour& behaviour_of() {
     return receive_behaviour();
 }
 
-// A type trait that gives the reply type with which the actor class A handles the message type M.
-// It is void if A has no handler for M.
+// A type trait that gives the reply type of the handler that the actor class A lists for the
+// message type M. It is void if A has no handler for M.
 template <class A, class M, class List = std::remove_cvref_t<decltype(A::handles)>>
 struct ListedReply {
   template <std::size_t... I>
@@ -422,8 +422,8 @@ constexpr void check_listed() {
   static_assert(takes<A, M>(), "this actor does not list that message in its `handles`");
 }
 
-// A type trait that gives the result type of an ask of the actor class A with the message type M.
-// It is Message if A's handlers declare no reply for M.
+// A type trait that gives the type of the reply when a message of type M is sent as an ask to an
+// actor of class A. If A declares no reply type for M, the trait gives the type-erased Message.
 template <class A, class M, bool kListed = HasHandles<A>>
 struct TypedReplyOf {
   using Listed = typename ListedReply<A, typename SentMessage<M>::type>::type;

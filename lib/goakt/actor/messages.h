@@ -87,20 +87,23 @@ struct Ack {};
 
 namespace internal {
 
-// An internal ask that makes a durable grain fetch its due messages and reminders from the
-// database. The runtime handles it, so the application's handlers do not see it, and it never
-// becomes a dead letter. Only the built-in actor goakt::Outbox handles it itself.
+// An internal message, sent as an ask, that makes a durable grain fetch from the database the
+// durable messages and reminders that are due. The runtime handles it on behalf of the grain, so
+// the application's handlers do not see it; only the built-in actor goakt::Outbox has its own
+// handler for it. A WakeUp never becomes a dead letter.
 //
-// The reply Ack promises that the grain will handle those messages. If the grain is deactivated
-// before it has done so, it arranges another WakeUp for its next activation.
+// By replying with Ack, the grain promises to handle the due messages. If it is deactivated before
+// it has done so, it arranges another WakeUp for its next activation.
 struct WakeUp {
   static constexpr bool kControl = true;
 
   std::string prefetch = {};  // may spare the fetch; see durable/storage/wake_ups/prefetch.h
 };
 
-// An internal message that an actor sends as an ask in order to watch a grain. The grain's
-// activation replies, and the asking actor then watches the sender of that reply.
+// An internal message with which an actor begins a death watch on a grain. A watch needs a handle,
+// but the watcher has only the grain's id. It therefore sends this message to the id, which
+// activates the grain if necessary. The runtime replies on behalf of the grain, and the sender of
+// that reply is the handle to watch.
 struct WatchGrain {
   static constexpr bool kControl = true;
 };

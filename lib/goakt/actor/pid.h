@@ -35,8 +35,10 @@ GOAKT_API Status send(const Pid& to, Envelope* message, const Pid& from);
 GOAKT_API Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds timeout,
                               const std::stop_token* canceled = nullptr);
 
-// A type trait that recognises a function that fills in a message, such as [](bank::Credit& c) {
-// c.set_amount(5); }
+// A type trait that recognises a function that fills in a message, and gives the type of that
+// message. Such a function can be passed to tell() in place of the message:
+//
+//   pid.tell([](bank::Credit& c) { c.set_amount(5); });
 template <class F>
 struct FillTraits : std::false_type {};
 

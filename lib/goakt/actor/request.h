@@ -104,9 +104,9 @@ struct CallbackReply<V (C::*)(R, Rest...)> {
 
 // A handle to an ask that an actor has made with ReceiveContext::request. The reply is delivered to
 // the same actor later, and the actor may handle other messages meanwhile. Copies refer to the same
-// request. The handle converts to false if the request could not be sent, and ctx.err() then
-// returns the error. Use it only in the actor's own handlers, except for cancel(), which is
-// thread-safe.
+// request. If the request could not be made, for example because reentrancy is disabled, the handle
+// converts to false, and the actor fails as if the handler had called ctx.err(). Use the handle
+// only in the actor's own handlers, except for cancel(), which is thread-safe.
 class GOAKT_API RequestCall {
  public:
   RequestCall() = default;

@@ -101,8 +101,9 @@ struct Routees {
   std::vector<Pid> pids;
 };
 
-// A message that a router with the strategy ScatterGather or TailChopping sends to the sender of a
-// tell, if no routee has replied successfully.
+// A message by which a router with the strategy ScatterGather or TailChopping reports that none of
+// its children (routees) has replied successfully. It is sent only if the routed message was a
+// tell, and goes to the sender of that tell.
 struct StatusFailure {
   Error error;      // of the last ask that ended: request_timeout, or the error of a routee
   Message message;  // what the sender has told the router

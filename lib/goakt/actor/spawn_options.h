@@ -27,8 +27,8 @@ enum class ReentrancyMode : std::uint8_t {
 };
 
 // Determines whether an actor handles other messages while it waits for the reply to a
-// ReceiveContext::request. It also applies while a coroutine handler waits, but there the mode
-// `off` has the same effect as `stash_non_reentrant`.
+// ReceiveContext::request, or while one of its coroutine handlers is suspended. For a coroutine
+// handler, the mode `off` has the same effect as `stash_non_reentrant`.
 struct Reentrancy {
   ReentrancyMode mode = ReentrancyMode::off;  // the default for the actor's requests
   int max_in_flight = 0;                      // no limit if zero or negative
@@ -145,7 +145,8 @@ enum class Placement : std::uint8_t {
   hash,        // by a hash of the name, so that all nodes choose the same member
 };
 
-// Selects the datacenters that match all non-empty fields.
+// Selects the datacenters in which ActorSystem::spawn_on may place an actor. A datacenter must
+// match every field that is not empty.
 struct DatacenterSelector {
   std::string name = {};    // the name or the id
   std::string region = {};  // as in the setting datacenter.region

@@ -7,7 +7,8 @@
 
 namespace goakt {
 
-// The delays between retries or polls, which double from `initial` up to about `max`.
+// Computes exponentially growing delays between retries or polls. The delay doubles from `initial`
+// up to `max`. With jitter, it can exceed `max` by up to `initial`.
 struct Backoff {
   Timespan initial = std::chrono::milliseconds(1);  // the shortest delay
   Timespan max = std::chrono::seconds(1);           // where the doubling ends

@@ -90,7 +90,8 @@ class GOAKT_API SystemClock final : public Clock {
   void sleep_for(Duration duration) override;
 };
 
-// A clock for tests. It only advances by advance() and sleep_for(), which returns immediately.
+// A clock for tests, whose time moves only when the test moves it. sleep_for() does not block, but
+// advances the clock by the given duration, as advance() does.
 class GOAKT_API FakeClock final : public Clock {
  public:
   // now() starts at about 11 days, so that tests can subtract from it.

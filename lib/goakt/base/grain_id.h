@@ -22,14 +22,14 @@ struct GrainIdParts;
 // UTF-8 text without control characters, such as "user@example.com". The constructors accept any
 // string, but a message to an invalid id fails with the error that validate() returns.
 //
-// GoAkt (Go) allows fewer characters in names, so other names are escaped: they get the prefix
-// "x--", and each byte except letters, digits, '.' and '-' becomes three bytes ("_HH"). After that,
-// KIND/NAME may have at most kMaxSize bytes.
+// GoAkt (Go) allows fewer characters in names, so a name that it would not accept is escaped: the
+// name gets the prefix "x--", and each byte except letters, digits, '.' and '-' is written as "_HH"
+// in hexadecimal. In its escaped form, KIND/NAME may have at most kMaxSize bytes.
 //
 // To send a message to a grain of another datacenter, write KIND@DATACENTER/NAME, such as
-// `cart@nyc/4711`. The datacenter follows the kind because a name may contain '@'. It consists of
-// letters, digits, '-' and '_', is case-sensitive, and does not count towards kMaxSize. It serves
-// only for routing: the grain itself, the wire and the database see only KIND/NAME.
+// `cart@nyc/4711`. The datacenter follows the kind because a name may contain '@'. The datacenter
+// consists of letters, digits, '-' and '_', is case-sensitive, and does not count towards kMaxSize.
+// It serves only for routing: the grain itself, the wire and the database see only KIND/NAME.
 class GOAKT_API GrainId {
  public:
   // The path of each grain in the tree of actors begins with this text, which the kind follows.

@@ -32,9 +32,9 @@ enum class Arbiter : std::uint8_t {
 enum class MajorityRule : std::uint8_t { keep_majority, static_quorum, keep_oldest };
 
 // A summary of how a node is deployed: whether it belongs to a cluster, which actor registry it
-// uses, and what decides a network partition. It is derived from the settings. Code that depends on
-// the type of deployment must use this struct instead of reading those settings itself. The default
-// describes a standalone node.
+// uses, and which mechanism decides which side of a network partition keeps running. It is derived
+// from the settings. Code that depends on the type of deployment must use this struct instead of
+// reading those settings itself. The default describes a standalone node.
 struct Topology {
   bool is_cluster = false;
   Registry registry = Registry::none;

@@ -40,9 +40,10 @@ GOAKT_INTERNAL_API std::size_t connection_limit(std::size_t wanted);
 // Accepts connections on a socket. If the process has no descriptors or memory left, it retries
 // after increasing delays of 5 ms to 1 s. Only close() and the end of its event loop stop it.
 //
-// When a limit of connections is reached, a new connection displaces the oldest silent one, which
-// is one that has not finished its TLS handshake or, without TLS, has sent nothing. If only a few
-// connections are silent, new clients wait in the kernel's backlog instead.
+// A connection is called silent until it has finished its TLS handshake or, without TLS, has sent a
+// byte. When a connection limit is reached, the oldest silent connection is closed to make room for
+// a new one. However, if only a few connections are silent, they are probably ordinary clients that
+// have just connected. They then stay open, and new clients wait in the kernel's backlog.
 //
 // This class is a move-only handle. Thread-safe.
 class GOAKT_INTERNAL_API Listener {

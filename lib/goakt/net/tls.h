@@ -55,10 +55,10 @@ struct TlsProblem {
 // A peer's certificate is checked after every handshake, including a resumed one, and again after
 // the certificates have been reloaded.
 //
-// A client with a certificate from TlsOptions::guest_authorities is called a guest. A guest is
-// disconnected when its certificate expires. A node is not, because it has probably renewed its
-// certificate since the handshake, and closing its connection would lose messages. See
-// Connection::peer_expiry.
+// A client whose certificate was issued by one of TlsOptions::guest_authorities is called a guest.
+// A guest is disconnected when its certificate expires. In contrast, a connection to another node
+// stays open when that node's certificate expires, because the node has probably renewed it since
+// the handshake, and closing the connection would lose messages. See Connection::peer_expiry.
 //
 // Thread-safe.
 class GOAKT_INTERNAL_API TlsContext : public std::enable_shared_from_this<TlsContext> {

@@ -41,8 +41,8 @@ namespace goakt::node {
 class KnownStore;
 class LeaseKeeper;
 
-// Says whether this node's datacenter is currently active, a standby or evacuated, and where calls
-// to grains are therefore routed. DatacenterRole computes it.
+// The current role of this node's datacenter (active, standby or evacuated), and the resulting
+// routing of calls to grains. DatacenterRole computes this value and explains the roles.
 struct RoleStatus : datacenter::GrainRouting {
   // A member of the owner has recently confirmed that it serves the store.
   bool can_forward = false;
@@ -55,11 +55,14 @@ struct RoleStatus : datacenter::GrainRouting {
   GOAKT_INTERNAL_API std::string why_unserved() const;
 };
 
-// Determines whether this node's datacenter is the active one, a standby, or evacuated
-// (docs/design/064-standby-datacenters.md). It derives this role from the store lease and the
-// control plane. When the role changes, it adjusts where calls to grains are routed and whether the
-// node polls for due messages, and it publishes the role to the other datacenters. Thread-safe,
-// except for start() and stop().
+// Determines the role of this node's datacenter, from the store lease and the control plane
+// (docs/design/064-standby-datacenters.md). A datacenter is active, a standby, or evacuated, which
+// means that an operator has moved its work to another datacenter.
+//
+// When the role changes, this class publishes it to the other datacenters, and adjusts where calls
+// to grains are routed. It also stops or resumes the polling of the database for durable messages
+// that are due, because a standby must not deliver them. Thread-safe, except for start() and
+// stop().
 class GOAKT_INTERNAL_API DatacenterRole {
  public:
   // The components and settings that a DatacenterRole uses. The components must exist until stop().

@@ -17,9 +17,11 @@
 namespace goakt::remote {
 
 // A request to spawn an actor on another node. The response is the address of the new actor, or of
-// the actor that already runs there under that name. On a GoAkt (Go) node, the actor is passivated
-// only if `options` ask for it, because such nodes have no default options per kind. Errors:
-// type_not_registered, actor_already_exists.
+// the actor that already runs there under that name. Errors: type_not_registered,
+// actor_already_exists.
+//
+// If `options` say nothing about passivation, a goaktd applies the default of the actor's kind. A
+// GoAkt (Go) node has no such defaults, so it then never passivates the actor.
 struct GOAKT_INTERNAL_API RemoteSpawn {
   using Response = Address;
   std::string name = {};

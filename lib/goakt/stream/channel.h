@@ -105,7 +105,8 @@ class GOAKT_API ChannelBase {
 // writers and readers, which may be actors or other threads. Each element reaches one reader.
 // Copies refer to the same channel. Thread-safe.
 //
-// A channel is shared memory: what a durable grain writes is visible before its commit.
+// A channel does not take part in the transactions of durable grains. Readers can see an element as
+// soon as a durable grain has written it, even though the grain has not committed yet.
 template <class T>
 class Channel : public ChannelBase {
  public:

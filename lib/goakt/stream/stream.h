@@ -153,13 +153,15 @@ inline constexpr internal::CurrentContext current_context;
 //   co_return squares.status();
 //
 // A stream is lazy: it computes an element only on demand, in the actor that reads it. Destroying a
-// Stream cancels it and all its inputs. Not thread-safe: only one call of a handler may read a
-// stream, and next() throws an Error in any other.
+// Stream cancels it and all its inputs. Not thread-safe: a stream belongs to the handler invocation
+// that first reads it, and next() throws an Error if it is called from any other invocation.
 //
-// Operators consume their stream and return another. Sinks consume a stream too, but it must be a
-// variable, because g++ 12 would destroy the lambdas of a pipeline within `co_await` twice. The
-// functions of map, flat_map, map_async and for_each may take a ReceiveContext as a second
-// parameter. An operator whose count, capacity or breadth is zero fails with invalid_argument.
+// An operator, such as map, consumes its stream and returns a new one. A sink, such as for_each,
+// consumes its stream too, but you must store that stream in a variable first. If the pipeline were
+// built inside the `co_await` expression, g++ 12 would destroy its lambdas twice. The functions
+// that you pass to map, flat_map, map_async and for_each may take a ReceiveContext as a second
+// parameter. An operator fails with invalid_argument if its argument `count`, `capacity` or
+// `breadth` is zero, except that take(0) and a count of zero outputs are allowed.
 //
 // To write a source, write a coroutine that returns a Stream. It may await whatever a handler may,
 // and ends with `co_return Status()` or an error. It must take its parameters by value, because it

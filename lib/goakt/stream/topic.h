@@ -20,7 +20,8 @@
 namespace goakt::internal {
 
 // Owns a helper actor that subscribes to a topic on behalf of a stream. The actor that reads the
-// stream cannot subscribe itself, because it may handle no messages while it waits for an element.
+// stream cannot be the subscriber. Unless it is reentrant, it handles no messages while it waits
+// for an element, so the published messages would never reach the stream.
 class GOAKT_API TopicSubscriber {
  public:
   using Receive = std::function<void(ReceiveContext&)>;

@@ -112,8 +112,8 @@ struct ProbeState {
 //   kit.tell(shop, Quote{});
 //   prices.expect<Quote>().reply(Price{3});
 //
-// Each expectation runs the actor system until the next message arrives, at most for `within`. It
-// throws TestFailure if no message or a different message arrives.
+// Methods such as expect() run the actor system until the next message arrives or their timeout
+// `within` has elapsed. They throw TestFailure if no message arrives, or not the expected one.
 //
 // Copies refer to the same actor. Not thread-safe.
 class GOAKT_API TestProbe {

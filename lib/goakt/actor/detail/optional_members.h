@@ -79,9 +79,9 @@ Result<std::shared_ptr<Extension>> as_extension(std::shared_ptr<A> made) {
 #undef GOAKT_CHECK_HOOK
 
 // A helper for detecting at compile time whether a settings struct S has a member named `check`,
-// with any signature. WithDefaultCheck<S> derives from both S and DefaultCheck. If S has such a
-// member, WithDefaultCheck<S> inherits two of them, and the expression in LacksCheck does not
-// compile.
+// with any signature. WithDefaultCheck<S> derives from both S and DefaultCheck. If S has its own
+// `check`, that name is ambiguous in WithDefaultCheck<S>, and the concept LacksCheck<S> is
+// therefore false.
 struct DefaultCheck {
   void check();
 };

@@ -45,8 +45,10 @@ namespace goakt::internal {
 struct AsyncReceive;
 struct RequestRecord;
 
-// Counts the attempts to run pre_start while an actor restarts or a grain is activated. As in
-// GoAkt, the attempts are grouped in rounds, with a delay between the rounds.
+// Tracks the retries of pre_start while an actor restarts or a grain is activated. As in GoAkt,
+// there are two levels of retries. A round consists of up to SystemOptions::actor_init_max_retries
+// attempts within the init timeout. If a whole round fails during a restart, another one may follow
+// after a delay, for example if the supervisor allows retries. An activation has only one round.
 struct StartTries {
   unsigned rounds = 1;
   Duration round_delay{};

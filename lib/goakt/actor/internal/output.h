@@ -18,7 +18,7 @@
 namespace goakt::internal {
 
 // The reply that a handler has produced for an ask. A tell with an idempotency key also produces a
-// Reply, which is stored for retries but not sent.
+// Reply. That reply is not sent, but is stored in case the message is retried with the same key.
 struct Reply {
   std::uint64_t origin;
   Result<Message> result;

@@ -33,8 +33,9 @@ constexpr MessageList<M...> messages() {
 
 namespace internal {
 
-// A placeholder type for compile-time inspection of actor classes. It is the result of looking for
-// the static member `handles` or `exposes` in a class that does not declare that member.
+// The type of the defaults that the base class Actor gives to its static members `handles` and
+// `exposes`. If one of these members has this type in a derived class, compile-time checks know
+// that the class has not declared its own.
 struct NotDeclared {};
 
 // The access rules of an actor class for HTTP callers, in type-erased form: the values of its

@@ -52,8 +52,9 @@ class ArrivedTrees {
   void forget(const Cell& top);
 
  private:
-  // Identifies one run of a parent actor. A restart that stops the parent's children begins a new
-  // run.
+  // Identifies an actor during the period in which it keeps its children: until it stops, or until
+  // a restart stops the children. A descendant that has not been started yet becomes obsolete when
+  // this period ends for its nearest started ancestor.
   struct Life {
     static Life of(Cell& cell);
 

@@ -101,8 +101,9 @@ class Directory {
     return nullptr;
   }
 
-  // Identifies one run of a shared schedule. Several nodes may have set the schedule, but only one
-  // of them may send the message of each run.
+  // Identifies one occurrence of a cron schedule that the nodes of a cluster share. Several nodes
+  // may have set the same schedule, but only the node whose claim_run() succeeds sends the message
+  // for this occurrence.
   struct Run {
     std::string reference;  // of the schedule
     std::chrono::sys_seconds time = {};

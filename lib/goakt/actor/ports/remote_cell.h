@@ -17,8 +17,9 @@
 // accept no messages, so local sends pay nothing for it. All functions are thread-safe.
 namespace goakt::internal {
 
-// Implements RemoteHooks for one actor system. It keeps the system's handles to actors on other
-// nodes, and carries out operations on them, such as a stop or a restart.
+// Keeps one actor system's handles to actors on other nodes, and carries out operations on those
+// actors, such as a stop or a restart. The actor runtime calls it through the interface
+// RemoteHooks.
 class Remotes final : public RemoteHooks {
  public:
   Remotes(System& system, RemoteWatches::IsMember is_member)

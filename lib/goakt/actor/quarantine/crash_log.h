@@ -65,9 +65,10 @@ struct ActorFilter {
   std::size_t bit_of(std::string_view actor) const { return stable_hash(actor) % bits.size(); }
 };
 
-// The entry of one process in the CrashLog. A crashing process writes the suspected actor here just
-// before it dies. That is impossible if the process is killed by SIGKILL. A process therefore also
-// notes risky work in advance, and removes the note when it has survived that work.
+// The entry of one process in the CrashLog. A crashing process records the suspected actor here
+// just before it dies, but a process that is killed by SIGKILL has no chance to do so. A process
+// therefore also records risky work in advance, such as resuming a durable grain whose work was
+// interrupted. It clears that record when it has survived the work.
 struct CrashNote {
   NodeProcess process;
   // Counts its changes, and `time` is that of the last one.

@@ -8,11 +8,12 @@
 
 namespace goakt::internal {
 
-// Computes the next run of a cron expression, and copes with changes of the wall clock.
+// Computes when a cron schedule runs next, taking changes of the wall clock into account.
 //
-// If the clock jumps ahead, all the skipped times together cause one run. If the clock is set back,
-// the schedule continues at its next time, but not before half an interval has passed since its
-// last run, so that a daily job does not run twice on one day. Not thread-safe.
+// If the clock jumps ahead, the schedule runs only once for all the times that were skipped. If the
+// clock is set back, the schedule follows the new time. However, at least half of the usual
+// interval between two runs must really have elapsed since the last run, so that a daily job does
+// not run twice on one day. Not thread-safe.
 class CronSchedule {
  public:
   // Error: trigger_expired if no time is left.

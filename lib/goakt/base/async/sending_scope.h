@@ -20,9 +20,10 @@ class Poller;
 //   }
 //   wait_for_response();
 //
-// If the code in the scope makes an event loop ready, the destructor runs that loop on the calling
-// thread. The code in the scope must therefore not block, and the thread must hold no lock that it
-// would not also hold while it waits. The scope has an effect only on threads whose ThreadRole is
+// If the code in the scope gives work to an idle event loop, no other thread is woken. Instead, the
+// destructor runs that loop on the calling thread. Because the work is delayed until then, the code
+// in the scope must not block. The thread must also hold no lock that it would not hold while it
+// waits for the response. The scope has an effect only on threads whose ThreadRole is
 // `application`.
 class GOAKT_INTERNAL_API SendingScope {
  public:

@@ -20,17 +20,19 @@
 
 namespace goakt::coro {
 
-// Serializes the coroutines of a protocol, so that they need no mutex although many threads provide
-// their inputs.
+// Runs the coroutines of a protocol one at a time, so that they need no mutex although many threads
+// provide their inputs.
 //
-// An input, such as a received message, may come from any thread. The strand runs one input at a
-// time, followed by the coroutines that it has woken. Outputs, such as requests and callbacks, are
-// collected meanwhile. They run afterwards, in order and outside the strand, so they may enter it
-// again.
+// An input is a function that handles an event, such as a received message, and may come from any
+// thread. The strand runs one input at a time, followed by the coroutines that the input has woken.
+// Outputs, such as requests and callbacks, are collected meanwhile. They run afterwards, in order
+// and outside the strand, so they may enter the strand again.
 //
-// Timers and the results of calls are inputs too. They are passed to an Executor, so the thread
-// that delivers a result never waits for the strand. An inlined executor runs them on that thread
-// if the strand is free. With such an executor, a coroutine calls yield() before a long step.
+// Timers and the results of asynchronous calls are inputs too. They are passed to an Executor, so
+// the thread that delivers a result never waits for the strand. If the executor was made by
+// Executor::inlined() and the strand is free, the delivering thread runs the input itself. To avoid
+// holding up that thread, a coroutine calls yield() before a long step, and so continues on the
+// executor's own thread.
 class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
  public:
   // A guard that gives the calling thread exclusive access to a Strand. The code within the guard

@@ -17,9 +17,9 @@ namespace goakt {
 class TaskQueue;
 
 // A thread for timed work. It runs either the tasks of an Executor, which several strands can
-// share, or one periodic function. If the operating system refuses to create the thread, the work
-// is delayed until it succeeds. Declare a TaskThread after the members that its work uses, so that
-// it is stopped before they are destroyed. Thread-safe.
+// share, or one periodic function. If the operating system refuses to create the thread, the
+// creation is retried, and the work waits until the thread exists. Declare a TaskThread after the
+// members that its work uses, so that the thread is stopped before they are destroyed. Thread-safe.
 class GOAKT_INTERNAL_API TaskThread {
  public:
   // Does one round of periodic work, and returns the pause before the next.

@@ -28,9 +28,9 @@ GOAKT_INTERNAL_API Result<std::thread> start_thread(std::string_view name, Threa
 // of the application, and waits for it.
 void retry_thread_start(std::function<void()> retry);
 
-// A guard under which threads are created, so that they receive no signals; a new thread inherits
-// the signal mask of its creator. While the guard exists, the calling thread blocks all signals
-// except stack_signal() and those of program errors, such as SIGSEGV.
+// A guard for creating threads that must not receive signals. While the guard exists, the calling
+// thread blocks signals, and any thread that it creates inherits this signal mask. The signals that
+// report program errors, such as SIGSEGV, and the diagnostic stack_signal() are not blocked.
 class BlockedSignals {
  public:
   BlockedSignals();

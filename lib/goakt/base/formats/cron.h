@@ -25,8 +25,9 @@ namespace goakt {
 //   day-of-week   dL    the last weekday d of the month; L alone means 7L
 //                 d#n   the n-th weekday d of the month
 //
-// Only one of the two day fields may be set. An expression with five fields is one of Unix: it has
-// no second, Monday is 1, Sunday is 0 or 7, and dL and d#n do not exist. Immutable value.
+// Only one of the two day fields may be set. An expression with five fields is read as in a Unix
+// crontab: it has no field for the second, Monday is 1, Sunday is 0 or 7, and the forms dL and d#n
+// are not available. Immutable value.
 class GOAKT_API CronExpression {
  public:
   // Parses an expression. Error: invalid_cron, with GoAkt's text.

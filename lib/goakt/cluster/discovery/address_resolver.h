@@ -13,10 +13,11 @@
 
 namespace goakt::discovery {
 
-// Resolves the addresses that one discovery provider returns into IP endpoints. The addresses are
-// untrusted input, so the threads, the memory and the duration of a call are bounded. DNS lookups
-// continue in the background between calls, and a name keeps its previous result until it has a new
-// one. Only cancel() is thread-safe.
+// Converts the addresses that one discovery provider returns into IP endpoints, by looking up host
+// names in DNS. The addresses are untrusted input, so the resolver limits its number of threads,
+// its memory use and the duration of each call. A lookup that outlasts the call continues in the
+// background, and until it finishes, the previous result for that host name is used. Only cancel()
+// is thread-safe.
 class AddressResolver {
  public:
   struct Resolved {

@@ -61,26 +61,29 @@ struct MapStatus {
 // partition is a Go node, it rejects these commands as unknown, and this member falls back to
 // Olric's commands, which are not atomic.
 //
-//   goaktd.write MAP KEY VERSION VALUE [PX milliseconds]   if the entry has this version; keeps its
-//                                                          expiry without PX
-//   goaktd.remove MAP KEY VERSION                          the same; also succeeds without an entry
-//       reply of both: [1 if the condition was met, else 0; the encoded entry after that, or null]
-//   goaktd.renew MAP KEY PX milliseconds                   sets the expiry and keeps the version
-//       reply: 1, or 0 if there is no entry
-//   goaktd.list MAP PARTITION PREFIX [AFTER [OMITTED [OWNER]]]   only keys greater than AFTER
-//       reply: an array of encoded entries, ordered by key; if they have kListPageBytes or more,
-//       further ones may follow. Unless OMITTED is empty, it may be limited to the groups that have
-//       this PREFIX and none of these labels, each of which is 8 bytes in big-endian order.
+//   goaktd.write MAP KEY VERSION VALUE [PX milliseconds]
+//   goaktd.remove MAP KEY VERSION
+//       These change the entry only if it has VERSION. A write without PX keeps the expiry, and
+//       a removal also succeeds if there is no entry.
+//       reply: [1 if the condition was met, else 0; the encoded entry after that, or null]
+//   goaktd.renew MAP KEY PX milliseconds
+//       Sets the expiry and keeps the version. reply: 1, or 0 if there is no entry
+//   goaktd.list MAP PARTITION PREFIX [AFTER [OMITTED [OWNER]]]
+//       reply: the encoded entries whose keys begin with PREFIX and are greater than AFTER, ordered
+//       by key. If they have kListPageBytes or more, further ones may follow. OMITTED is a list of
+//       EntryGroup labels, each 8 bytes in big-endian order. If it is not empty, the reply may be
+//       limited to the groups that have this PREFIX and another label.
 //   goaktd.checksum MAP PARTITION LABEL [OWNER]
-//       reply: the checksum of the groups with this label, as text; null if the owner knows no
-//       groups; the error INCOMPLETE while it collects the partition
+//       reply: the checksum of all entries whose EntryGroup has this label, as text; null if the
+//       owner does not group entries; the error INCOMPLETE while it collects them from others
 //
 // Members written in C++ also use these among each other:
 //
-//   goaktd.owner.COMMAND …       one of the commands above, or one of Olric's that concerns a key.
-//                                Unlike without the prefix, or without OWNER, a member that does
-//                                not own the partition replies with the error NOTOWNER. Otherwise,
-//                                members with different routing tables could wait for each other.
+//   goaktd.owner.COMMAND …       forwards a command that concerns one key to the owner of its
+//                                partition. Like the argument OWNER, the prefix makes any other
+//                                member reply with the error NOTOWNER instead of forwarding the
+//                                command again. Otherwise, members with different routing tables
+//                                could wait for each other.
 //   goaktd.ping                  distinguishes them from members written in Go; reply: see MapClock
 //   goaktd.epoch                 reply: the signature of the routing table, after the end of all
 //                                writes that have begun with an earlier one

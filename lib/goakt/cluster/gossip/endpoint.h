@@ -6,8 +6,9 @@
 
 namespace goakt::gossip {
 
-// The address of a member, as it appears on the wire. `ip` has 4 or 16 raw bytes and is compared
-// byte by byte: like memberlist, an IPv4 address and its IPv6-mapped form count as different.
+// The IP address and port of a member, as they appear in gossip messages. `ip` has 4 or 16 raw
+// bytes and is compared byte by byte. An IPv4 address and its IPv6-mapped form therefore count as
+// different, as they do in HashiCorp's memberlist.
 struct Endpoint {
   std::string ip;
   std::uint16_t port = 0;

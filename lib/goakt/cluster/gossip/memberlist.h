@@ -22,13 +22,15 @@
 
 namespace goakt::gossip {
 
-// The protocol core of one cluster member, compatible with HashiCorp's memberlist. It is a state
+// The gossip protocol of one cluster member, compatible with HashiCorp's memberlist. It is a state
 // machine without sockets, threads or clocks: its behaviour depends only on its configuration, its
-// seed and its inputs. docs/protocols/membership.md describes the protocol.
+// random seed and its inputs. docs/protocols/membership.md describes the protocol.
 //
-// Each input passes the current time and may produce outputs. The caller takes them with
-// take_outputs() and executes them in order, and calls advance() at wakeup(). Inputs never fail:
-// invalid data from peers is dropped and counted.
+// An input is a function call that reports an event, such as a received packet, together with the
+// current time. It may produce outputs, such as packets to send, which the caller must fetch with
+// take_outputs() and execute in order. To run the timers, the caller must also call advance() at
+// the time that wakeup() returns. Inputs never fail: invalid data from peers is dropped and
+// counted.
 //
 // Not thread-safe. The delegate must outlive the object.
 class GOAKT_INTERNAL_API Memberlist {

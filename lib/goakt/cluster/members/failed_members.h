@@ -78,8 +78,8 @@ class GOAKT_INTERNAL_API FailedMembers {
   using Process = std::pair<std::string, std::int64_t>;
 
   // The last known liveness of one member, and the size of the cluster before that member was
-  // suspected of having failed. FailedMembers uses the size to recognize a node that has replaced
-  // the member.
+  // suspected of having failed. The size includes members that are listed as failed, so if the
+  // cluster later grows beyond it, FailedMembers concludes that a new node has replaced the member.
   struct Seen {
     Liveness liveness = Liveness::alive;
     // These are from the last one in which it was not suspect: a member that has joined afterwards

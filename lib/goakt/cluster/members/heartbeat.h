@@ -53,8 +53,8 @@ enum class NameUse : std::uint8_t { none, claiming, held };
 // have this form, and are sent as application messages of the gossip protocol.
 struct Heartbeat {
   // A notice in a Heartbeat that a process has been fenced, which means that other nodes may take
-  // over the names of its actors. The process must stop those actors, and may then continue with a
-  // higher `term`.
+  // over the names of its actors. The process must stop those actors. It then increments its term
+  // (Heartbeat::term) and may rejoin, because a fence has no effect on terms after `term`.
   struct Fence {
     ProcessKey process = 0;
     std::uint64_t term = 0;

@@ -8,10 +8,10 @@
 
 namespace goakt::cluster {
 
-// Identifies a member. The id is the HOST:PORT of the member's peers port, and is also its name in
-// the gossip protocol. A node keeps its id when it restarts. Use the id to compare members,
-// NodeNames to print them, and NodeAddress to send them requests. Plain value; the text is not
-// validated.
+// Identifies a member. The id is the HOST:PORT at which the member's distributed map listens (the
+// setting cluster.peers-port), and is also the member's name in the gossip protocol. A node keeps
+// its id when it restarts. Use the id to compare members, NodeNames to print them, and NodeAddress
+// to send them requests. Plain value; the text is not validated.
 class MemberId {
  public:
   MemberId() = default;

@@ -40,6 +40,10 @@ struct MovingName {
 //                 ↑  ↓
 //             registering ──> (lost)
 //
+// A name is `registering` while its record is written again, for example because the node has a new
+// session or the store has lost the record. The name is lost if another node has taken it
+// meanwhile.
+//
 // In every state except `held`, exactly one coroutine works on the name, and only that coroutine
 // may change its state or erase it. A name in the state `held` has no coroutine, and causes no
 // requests to the store.

@@ -36,8 +36,8 @@ inline bool needs_successor(OwnerState state) {
 
 // Determines whether the node that owns a registry record is still alive (its OwnerState), by
 // comparing the record with the live sessions and the current members. Background tasks, such as
-// relocation, use the result to decide when they may act on a record. They never may before the
-// owner's session has ended. Not thread-safe.
+// relocation, use the result to decide when they may replace or remove a record. That is never
+// allowed before the owner's session has ended. Not thread-safe.
 class Owners {
  public:
   // `sessions` must have been read after the records whose owners are judged. `present` has the

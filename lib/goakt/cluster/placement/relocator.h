@@ -78,14 +78,15 @@ struct RelocatorOptions {
 // Restarts relocatable actors, singletons and eager grains on other members when their node has
 // left or failed. It also frees the other names that a failed node held in the registry.
 //
-// Every node has a Relocator, but normally only one member, the coordinator, relocates actors, and
-// only while the cluster has its quorum. If the leader is a GoAkt (Go) node, that node relocates
-// the actors of other Go nodes, and this class takes over whatever is left after a minute. This
-// class also registers the actor of a Go node again if a goaktd has taken its name during a network
-// partition, because Go nodes do not do that.
+// Every node has a Relocator, but normally only the oldest eligible member, the coordinator,
+// relocates actors, and only while the cluster has its quorum. If the leader is a GoAkt (Go) node,
+// that node relocates the actors of other Go nodes, and this class takes over whatever is left
+// after a minute. After a network partition, a Go node and a goaktd may each run an actor with the
+// same name. Since the Go node would neither stop its actor nor register it again, this class
+// registers the name for the Go node, and the goaktd then stops its own actor.
 //
-// If only some of the coordinator's network links work, it may be unable to start an actor without
-// any other member noticing. With etcd as the registry, the other members therefore act as a
+// If some of the coordinator's network links are broken, it may be unable to start an actor, and no
+// other member would notice. With etcd as the registry, the other members therefore act as a
 // fallback. Each reads the registry once per standby_delay(), and starts the missing actors if two
 // successive reads have found the same ones. Such a member reports only the actors that it has
 // started. With the distributed map, no fallback is needed, because a member with broken links

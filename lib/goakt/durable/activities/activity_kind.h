@@ -22,8 +22,9 @@ namespace goakt::internal {
 class System;
 
 // Limits how many activities of one kind run concurrently on this node, and isolates them from
-// other kinds. It has a fixed number of slots, of which each attempt needs one, a queue of the
-// activities that wait for a slot, a circuit breaker, and threads for blocking activities.
+// other kinds. Each attempt of an activity needs one of a fixed number of slots, and activities
+// wait in a queue while no slot is free. Each kind also has its own circuit breaker, and its own
+// threads for blocking activities.
 //
 // The queue is only an optimization, because every activity in it is also stored in the database.
 // This object must outlive its Slot and Ticket objects. Thread-safe.

@@ -41,24 +41,24 @@ struct UnstoredOutcome {
 //
 // Each activity has a row in the database, with a due time at which the grain must look at the
 // activity again. The in-memory state of this object may therefore be lost at any time. In this
-// diagram, each arrow is a transaction of the grain that replaces the row:
+// diagram of an activity's states, each arrow is a transaction of the grain that replaces the row:
 //
 //   started or due ---> waiting ---> running ---> outcome
 //        ^    |                       ^   |
 //        |    `------ a free slot ----'   | failure
 //        `-------- after a back-off ------'
 //
-// While an activity waits for a concurrency slot or runs, its due time acts as a lease. When that
-// time comes, this object extends it. If this object no longer exists, the grain's next activation
-// continues the activity.
+// While an activity waits for a concurrency slot or runs, its due time acts as a lease: whenever
+// the row becomes due, this object moves the due time further ahead. If this object has been lost,
+// for example in a crash, the grain's next activation finds the due row and continues the activity.
 //
-// The outcome of an activity usually goes straight to the grain's handler, whose transaction
-// removes the row. If the handler cannot run at once, the outcome is stored in place of the row, as
-// an ordinary reminder.
+// The outcome of an activity (its result or final failure) usually goes straight to the grain's
+// handler, whose transaction removes the row. If the handler cannot run at once, the outcome is
+// stored in place of the row, as an ordinary reminder.
 //
 // Invariant: each activity or outcome that this object holds corresponds to the row with the same
-// name, as of the grain's latest transaction. It is dropped when a transaction removes that row,
-// and whenever it is uncertain what the database contains.
+// name, as of the grain's latest transaction. The activity or outcome is dropped from memory when a
+// transaction removes that row, and whenever it is uncertain what the database contains.
 //
 // Only the thread that is running the grain may use this object.
 class GrainActivities : public std::enable_shared_from_this<GrainActivities> {

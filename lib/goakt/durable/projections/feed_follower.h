@@ -33,11 +33,11 @@ struct FollowedEvent {
 //
 //   reading --a page arrives--> handling --the page ends--> reading
 //      |                           |
-//      +--the cursor is refused----+--an event fails--> stopped --the reminder is due--> reading
+//      +--the cursor is refused----+--an event fails--> stopped --the retry is due--> reading
 //
-// One save to the database can cover several handlers. A handler that advances the position only
-// removes the stored position, and the save then writes the new position once for all of its
-// handlers.
+// One save to the database can cover the handlers of many events, and should write the position
+// only once. When the position advances, this object therefore only records that the stored
+// position is to be removed. Just before the save is sent, renew() adds the latest position to it.
 //
 // Only the thread that is running the projection may use this object.
 class FeedFollower : public std::enable_shared_from_this<FeedFollower> {

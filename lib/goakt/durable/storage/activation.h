@@ -35,8 +35,8 @@ struct Transaction {
 //
 // The grain's work is divided into steps. A step is the execution of a handler up to its end or its
 // next co_await. The messages and replies that a step sends are held back until the step is
-// confirmed, which means that a database request that was sent after the step has succeeded. Only
-// one request is in flight at a time, and it covers all steps since the previous request.
+// confirmed by the success of a database request that covers it. Only one request is in flight at a
+// time, and it covers all steps that have ended since the previous request was sent.
 class Activation {
  public:
   // Steps are numbered from 1.

@@ -106,25 +106,24 @@ struct Blockage {
 
 // Implements group commit for the database requests of durable grains. Whenever a connection
 // becomes free, the Batcher combines the requests that have arrived meanwhile into one batch. A
-// failed request is retried until it has a result; only loads time out. It does no I/O, and is not
-// thread-safe.
+// failed request is retried until it has a result; only loads time out. The Batcher does no I/O,
+// and is not thread-safe.
 //
 // Requests of different types, such as loads and saves, normally share a batch. Once they have
 // failed, they are batched by type, because a database that refuses writes may still serve reads.
 //
+// If a batch fails and one of its requests may be the cause, the batch is split into parts. The
+// parts are never combined again, because the size of the batch may itself have caused the failure.
+//
 // Three sorts of requests could hold up others, so they are sent in separate batches, which may use
 // at most half of the connections:
 // - large saves;
-// - requests that have run into a lock, which share one batch;
-// - the parts into which a failed batch is split if one of its requests may have caused the
-//   failure.
+// - requests that were blocked by a database lock, which are retried together in one batch;
+// - the parts of a split batch.
 //
 // Free connections go in rotation to each type of ordinary request and to these separate batches.
 // However many problematic requests there are, they therefore delay a later batch by at most one
 // lock timeout or one transaction.
-//
-// The parts of a split batch are never combined again, because its size may have caused the
-// failure.
 class Batcher {
  public:
   static constexpr std::size_t kMaxCalls = 1'000;

@@ -103,8 +103,9 @@ inline constexpr std::size_t kMaxLoadedActivities = 10'000;
 // Has room for both, for an expiry, a position and one more row; see rest_of_load().
 inline constexpr std::size_t kMaxLoadedNames = kMaxLoadedReminders + kMaxLoadedActivities + 3;
 
-// Describes one named row that a durable grain has in the table `messages`, without the row's body.
-// Such a row is a reminder, or one of the other types of scheduled work in durable_work.h.
+// Describes a reminder of a durable grain as it is stored in the table `messages`, but without its
+// body. Activities and the other types of work in durable_work.h that have a name are stored like
+// reminders, so this struct describes their rows too.
 struct StoredReminder {
   std::string name;             // Effect::key
   WallTime due{};               // see MessageRow::due
@@ -124,9 +125,10 @@ struct WaitingMessage {
   bool has_failed = false;  // in an earlier attempt
 };
 
-// A durable message that the database returns in the response to an unrelated request, so that the
-// receiving grain need not fetch it separately. The database does this only for a small message
-// that is the grain's only due message, is not a reminder, and has not failed before.
+// A durable message that is the only due message of its receiving grain. To save the grain a
+// separate fetch, the database returns such a message when it loads the grain (see Loaded), or when
+// it saves the message's sender (see Prefetch). It does so only if the message is small, is not a
+// reminder, and has not failed before.
 struct LoneMessage {
   static constexpr std::size_t kMaxSize = 8 << 10;  // of the body
 
@@ -213,7 +215,7 @@ inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
 // does not delay the others:
 //
 //   1. reminders that have not failed, in the order of their due times;
-//   2. sent messages that have not failed, in the order of their numbers;
+//   2. other durable messages that have not failed, in the order in which they were sent;
 //   3. messages and reminders that have failed, in the order of their due times.
 struct Verify {
   std::string id;               // of the actor

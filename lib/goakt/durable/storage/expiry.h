@@ -73,8 +73,8 @@ class Expiry {
   // Identifies a reminder by its name, and a sent message by its number.
   using WorkKey = std::pair<std::string, std::int64_t>;
 
-  // The state of a time to live that has run out, but is postponed until the grain has finished its
-  // outstanding messages, reminders and activities.
+  // The state of an expiry that has been postponed. The time to live of the grain's state has run
+  // out, but the grain must first finish its outstanding messages, reminders and activities.
   struct Delay {
     work::Expiry stored;
     std::set<WorkKey> owed;

@@ -53,10 +53,10 @@ struct ClientMetrics {
 // A node's client of the state database. It sends the requests of all of the node's durable grains
 // in batches, and polls the database for due messages. Thread-safe.
 //
-// It also decides whether the database is down, which is the case if no request succeeds. The
-// failure of a background request, such as a poll, does not prove that, because background requests
-// use other tables and privileges than grains do. When no request has succeeded for a moment, the
-// Client therefore sends a Probe to find out.
+// The Client also decides whether the database is down, meaning that no request succeeds. A failed
+// background request, such as a poll, does not prove an outage, because background requests use
+// different tables and privileges from those of grains. When no request has succeeded for a moment,
+// the Client therefore sends a Probe to test the database.
 class GOAKT_INTERNAL_API Client {
  public:
   static constexpr auto kPollInterval = DueMessagePoller::kPollInterval;

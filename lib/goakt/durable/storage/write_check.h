@@ -12,13 +12,14 @@ namespace goakt::storage {
 class Connection;
 struct Batch;
 
-// Finds out whether a database that responds also accepts this node's writes. It may refuse them,
-// for example because its disk is full or the node has lost a privilege. The caller performs the
-// I/O. Not thread-safe.
+// Finds out whether the database accepts this node's writes. A database that responds may still
+// refuse writes, for example because its disk is full or the node has lost a privilege. The user of
+// this class performs the I/O. Not thread-safe.
 //
-// Failed requests of grains only trigger a trial write to a dedicated row, and the result of that
-// trial decides. A single failing grain therefore cannot take its node out of service. A node whose
-// grains have all moved away can also still detect that writes work again.
+// When requests of grains fail, this class asks for a trial write to a dedicated row, and only the
+// results of such trials decide whether writes are refused. A single failing grain therefore cannot
+// take its node out of service. The trials are repeated until one succeeds, so the node detects
+// that writes work again even if all of its grains have moved away.
 class WriteCheck {
  public:
   // All nodes use this row, so interrupted trials leave at most one.

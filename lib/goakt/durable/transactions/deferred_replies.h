@@ -19,7 +19,8 @@ namespace goakt::internal {
 
 // Describes an ask whose reply a handler has deferred with Durable::defer_reply. It contains
 // everything that is needed to store the reply later, so completing the ask requires no read from
-// the database. If the caller retries the ask, the retry produces an equal DeferredCall.
+// the database. A retry of the ask with the same idempotency key is described by an equal
+// DeferredCall, so the retry can wait for the same reply.
 struct DeferredCall {
   WallTime deadline;     // for the reply, by the database's clock
   std::uint64_t digest;  // of the message; random if the call has no key
@@ -40,9 +41,9 @@ struct DeferredCall {
 // (docs/design/023-durable-state.md).
 //
 // The transaction that defers a reply stores a placeholder under the idempotency key of the ask,
-// and the transaction that completes the reply overwrites the placeholder. The callers that wait in
-// the meantime are known only in memory. If they are lost, a caller that retries finds the
-// placeholder in the database, and waits again.
+// and the transaction that completes the reply overwrites the placeholder. The list of waiting
+// callers is kept only in memory. If that list is lost, for example in a crash, a caller that
+// retries its ask finds the placeholder in the database, and waits again.
 //
 // Only the thread that is running the grain may use this object.
 class DeferredReplies {

@@ -12,9 +12,10 @@
 
 namespace goakt::internal {
 
-// Enforces the time to live of a durable grain's state while the grain is active. storage::Expiry
-// decides when the state expires, and this subclass restarts the grain or deactivates it early when
-// that is necessary.
+// Enforces the time to live of a durable grain's state in a running grain. The base class,
+// storage::Expiry, decides whether the state has expired, but does so only when the state is
+// loaded. This class therefore restarts a grain that is active at its expiry time. It also
+// deactivates a grain at once if the grain was activated only to erase its expired state.
 class GrainExpiry : public storage::Expiry {
  public:
   using Expiry::Expiry;

@@ -27,11 +27,11 @@ class System;
 // leaving a trace. If it were simply retried, it could kill every node in turn. Other grains are
 // woken without delay.
 //
-// The retries are made in two sorts of attempts. Each attempt is noted in the node's crash log
-// before its grains start:
+// To find the responsible grain, the retries are made in two sorts of attempts. Each attempt is
+// noted in the node's crash log before its grains start:
 //
-//   together   All waiting grains start in parallel, while no other node makes such an attempt.
-//              If the process dies meanwhile, all of these grains become suspects.
+//   together   The grains that await a retry and are not suspects start in parallel, while no
+//              other node makes such an attempt. If the process dies, they all become suspects.
 //   alone      One suspect starts. If the process dies meanwhile, the crash is blamed on it.
 //
 // The state of this object is accessed only by tasks of the executor `workers`, and wake() must be

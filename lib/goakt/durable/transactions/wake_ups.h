@@ -13,11 +13,12 @@
 namespace goakt::internal {
 
 // Tracks the wake-ups that one durable grain has received (docs/design/038-wake-ups.md). A wake-up
-// is a notification that the grain has due messages in the database.
+// is a notification that the grain has due messages in the database. The grain acknowledges a
+// wake-up once it has fetched those messages.
 //
-// The grain acknowledges a wake-up once it has fetched those messages. The nodes that poll the
-// database for due messages skip the grain for some time afterwards, so the grain is responsible
-// for the fetched messages until it has committed their results.
+// After a grain has been woken, the nodes that poll the database skip it for some time. If the
+// grain stopped before it had handled its due messages, they would wait for the end of that time.
+// This class therefore tracks whether any are left, and if so wakes the grain's next activation.
 class WakeUps {
  public:
   // Returns true if the activation has to fetch. There is none during a load.

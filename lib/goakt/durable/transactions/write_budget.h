@@ -11,8 +11,9 @@
 
 namespace goakt::internal {
 
-// Charges the bytes that one durable grain writes to the write budget of the end user on whose
-// behalf it writes them. Callers that are not end users have no budget.
+// Charges the bytes that one durable grain writes to the end user on whose behalf it writes them.
+// Each end user has a budget of bytes per hour that its calls may add to the database (see
+// storage::Options::user_budget). Callers that are not end users are not limited.
 //
 // A new state replaces the previous one, so only the growth of the state is charged. Shrinking it
 // earns no refund, because a user could otherwise gain budget by removing the data of other users.

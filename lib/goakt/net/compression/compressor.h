@@ -10,7 +10,9 @@
 
 namespace goakt::net {
 
-// Compresses a stream, without I/O. Uses up to 3 MiB of memory (brotli). Not thread-safe.
+// The interface of a streaming compressor, with one implementation for each compression algorithm.
+// It does no I/O. A compressor uses at most 3 MiB of memory, which is the amount that brotli needs.
+// Not thread-safe.
 class GOAKT_INTERNAL_API Compressor {
  public:
   // Returns null for Compression::none.

@@ -12,16 +12,17 @@
 
 namespace goakt::etcd {
 
-// A client of etcd 3.4 or later, through its JSON gateway.
+// A client of etcd 3.4 or later, which talks to the server through its JSON gateway.
 //
-// Calls return at once. They call `done` exactly once, on a thread of the client; it must not
-// block. Calls that are made while others are in flight share a request: etcd writes the changes of
-// up to 100 transactions to disk at once. Reads are linearizable.
+// Each call returns at once, and later calls `done` exactly once, on a thread of the client. `done`
+// must not block. While a request is in flight, further gets and commits are queued and then sent
+// in batches of up to 100, so that etcd writes many transactions to disk at once. Reads are
+// linearizable. If the connection is lost, the request is retried.
 //
 // Errors: `unreachable` (no endpoint has received the request), `request_timeout` (it is unknown
 // whether the request was processed), `request_canceled` (the client was destroyed),
 // `permission_denied`, `address_not_found` (the lease does not exist), `invalid_argument` (etcd
-// rejects the request). After a lost connection, requests are repeated.
+// rejects the request).
 //
 // Thread-safe. The program must ignore SIGPIPE.
 class GOAKT_INTERNAL_API Client final : public Api {

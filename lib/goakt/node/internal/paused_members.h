@@ -10,10 +10,10 @@
 
 namespace goakt::node {
 
-// Detects members that have lost their lease and have paused their actors for so long that other
-// members take those actors over. Such a member keeps its connections open but answers no asks, so
-// waiting for a broken connection would not reveal it. The detection uses only gossip, and never
-// polls the actor registry. Not thread-safe.
+// Detects members that have been without their lease for so long that other members take over their
+// actors. Such a member has paused its actors: it answers no asks, but its connections stay open.
+// Calls to it would therefore wait until they time out, so the owner of this object fails them
+// early. The detection uses only gossip, and never polls the actor registry. Not thread-safe.
 class PausedMembers {
  public:
   // Returns each of them once for each pause.

@@ -22,8 +22,9 @@ class MapService;
 
 namespace goakt::node {
 
-// Holds the key-value store in which a cluster keeps its actor registry, and the cluster::Authority
-// that goes with that store. The store is either etcd or the built-in distributed map.
+// Holds the key-value store in which a cluster keeps its actor registry, which is either etcd or
+// the built-in distributed map. It also holds the cluster::Authority, which decides which members
+// may run actors, because the implementation of the Authority depends on the choice of store.
 struct SharedStore {
   // Null if the members share none: each has its own names.
   std::shared_ptr<operations::MeteredStore> store = nullptr;

@@ -13,9 +13,10 @@
 
 namespace goakt::operations {
 
-// Runs drains, rebalances and moves as coroutines on one strand, so that only one of them executes
-// at a time, and lets other threads wait for their results. The clock and the executor are
-// injected, so a TestCluster runs the same code on virtual time.
+// Runs drains, rebalances and moves as coroutines, and lets other threads wait for their results.
+// Several operations can be in progress at once. However, all the coroutines share one strand, so
+// they interleave only where they suspend, and never execute in parallel. The clock and the
+// executor are injected, so a TestCluster runs the same code on virtual time.
 class GOAKT_INTERNAL_API OperationRunner {
  public:
   // The body of an operation, as Operations::Work. It exists until its coroutine has ended.

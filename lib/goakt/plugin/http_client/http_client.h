@@ -24,12 +24,13 @@ class ActivityContext;
 //   const goakt::HttpHeaders headers{{"Idempotency-Key", ctx.id()}};
 //   co_return co_await ctx.http().post<pay::Receipt>(url, request, headers);
 //
-// A request blocks no thread, propagates the trace, and is aborted when its attempt times out or is
-// cancelled. The functions copy their arguments before they return. Use the client only within
-// `run`; it is not thread-safe.
+// A request blocks no thread, propagates the trace, and is aborted when the current attempt of the
+// activity times out or is cancelled. The functions copy their arguments before they return. Use
+// the client only within `run`; it is not thread-safe.
 //
-// Up to ten redirects are followed, but not from https to http, and 301 and 302 only for GET and
-// HEAD. Another server gets no header that could be a credential.
+// The client follows up to ten redirects, but never from https to http. It follows the statuses 301
+// and 302 only for GET and HEAD. When a redirect leads to a different server, the client removes
+// all headers that could contain a credential.
 //
 // If `run` returns one of these errors, the activity is retried unless the error is final:
 //
@@ -40,9 +41,10 @@ class ActivityContext;
 //   invalid_argument  final: the request is invalid, or was made in a test kit
 //   permission_denied final: ActivityOptions::destinations does not allow the server
 //
-// After a status from 200 to 299, these errors become an accepted_error(), so the request is not
-// sent again. GET and HEAD are exempt, because they change nothing. An attempt that times out while
-// it reads the body is still retried.
+// If such an error occurs after the server has sent a status from 200 to 299, the request has
+// already taken effect. The client then marks the error with accepted_error(), so that the activity
+// is not retried. Errors of GET and HEAD are not marked, because these methods change nothing. An
+// attempt that times out while it reads the body is still retried.
 //
 // Error messages name the method and the server, but never the path, the headers or a body.
 class GOAKT_API HttpClient {

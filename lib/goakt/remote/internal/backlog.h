@@ -22,9 +22,10 @@ namespace goakt::remote {
 inline constexpr std::string_view kResentTellType = "goaktd.v1.ResentTellRequest";
 static_assert(kResentTellType.size() <= wire::kTellType.size());
 
-// Queues the tells for one remote actor whose mailbox is full. The actor's node returns such tells
-// to the sender. The backlog numbers them from 1, and sends them again, one frame at a time. Not
-// thread-safe.
+// The sending node's queue of tells for one remote actor whose mailbox is full. The actor's node
+// returns the tells that do not fit into the mailbox, and they wait here until they are sent again,
+// one frame at a time. The tells are numbered from 1, so that TellOrder can hold back a later
+// request until they have been delivered. Not thread-safe.
 class Backlog {
  public:
   // The peer parks at most this number of the tells.

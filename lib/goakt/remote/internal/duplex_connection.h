@@ -22,8 +22,9 @@ namespace goakt::remote {
 //
 // Tells have no timeout, because the peer delays their acknowledgement while the receiver's mailbox
 // is full. The connection detects a dead peer with pings instead, which it sends while anything is
-// in flight. If a ping is not answered, a connection that carries tells is reset. Any other
-// connection stops accepting new requests.
+// in flight. If a ping is not answered, the result depends on what the connection is used for. A
+// connection for tells is reset. A connection for asks or other requests accepts no new ones, but
+// those in flight keep waiting until their deadlines.
 class DuplexConnection final : public ClientConnection, private duplex::Receiver {
  public:
   struct Options {

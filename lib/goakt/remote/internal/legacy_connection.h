@@ -16,8 +16,9 @@
 
 namespace goakt::remote {
 
-// The client side of a legacy connection: sends request frames and matches the responses to them by
-// their order. Any error closes the connection, because after it the order is lost.
+// The client side of a connection in the legacy remoting protocol. It sends request frames, and
+// matches responses to requests by their order. Any error closes the connection, because later
+// responses could no longer be matched to the right requests.
 class LegacyConnection final : public ClientConnection {
  public:
   static std::shared_ptr<LegacyConnection> start(

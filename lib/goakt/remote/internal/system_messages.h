@@ -20,11 +20,14 @@
 
 namespace goakt::remote {
 
-// Delivers the messages of death watch (watch, unwatch and Terminated) to one peer. If the peer is
-// a goaktd, they arrive once and in order: they are numbered, and each batch is sent again until
-// the peer acknowledges it. A message is given up when it expires, but never while the peer is a
-// member of the cluster. If the peer is not a goaktd, each message is sent once, as a plain request
-// or tell. Thread-safe.
+// Delivers the messages of death watch (watch, unwatch and Terminated) to one peer. Thread-safe.
+//
+// If the peer is a goaktd, the messages arrive once and in order: they are numbered, and each batch
+// is sent again until the peer acknowledges it. An undelivered message is dropped when its lifetime
+// ends, unless the peer is still a member of the cluster. If the peer is not a goaktd, each message
+// is sent once, as a plain request or tell.
+//
+// At most one batch is in flight, which gives this object the following states:
 //
 //   idle ──> sending ──> idle
 //              │  ^

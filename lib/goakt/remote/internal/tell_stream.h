@@ -26,9 +26,9 @@ struct TellStream {
   std::map<std::string, std::size_t, std::less<>> returned GOAKT_GUARDED_BY(mutex);
 };
 
-// Identifies the sender of the tells on an incoming connection, by the state that this node keeps
-// for that sender (TellStream). It also numbers the connection, so that the sender's newer
-// connections can be told from its older ones.
+// Links an incoming connection to the TellStream of the node that sends tells on it. `attempt` is
+// the number that the sending node has given to the connection. A newer connection has a higher
+// number, which lets this node recognize connections that the sender has abandoned.
 struct TellSource {
   std::shared_ptr<TellStream> stream = {};  // null: the connection belongs to none
   std::uint64_t attempt = 0;

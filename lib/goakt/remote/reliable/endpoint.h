@@ -22,8 +22,8 @@
 namespace goakt::reliable {
 
 // An internal message of reliable delivery that starts a lookup of the actor at the other end of a
-// flow. A consumer looks up its producer. A producer looks up a consumer that wants to register, in
-// order to verify it; the message then carries that registration.
+// flow. A consumer uses it to find its producer, and leaves the fields empty. A producer uses it to
+// verify a consumer that has asked to register, and the fields then identify that registration.
 struct Search {
   Pid candidate = {};
   std::string nonce = {};

@@ -36,8 +36,10 @@ struct GOAKT_INTERNAL_API FindActor {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that asks a node whether it runs an actor; see LocalActors::has_actor. It uses the same
-// connection as tells. A GoAkt (Go) node reports a suspended actor as paused.
+// A request that asks a node whether it runs the named actor; see LocalActors::has_actor. It is
+// sent on the same connection as tells, so a response also shows that tells reach the node. The
+// request fails with relocation_in_progress while the actor is starting or paused, and on a GoAkt
+// (Go) node also while the actor is suspended.
 struct GOAKT_INTERNAL_API HasActor {
   using Response = bool;
   std::string name;
@@ -92,14 +94,14 @@ struct GOAKT_INTERNAL_API GetGrainLoads {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request for the load of another goaktd. The response has its grain counts, as for
-// GetGrainLoads, and its WorkReport, which says how busy it is. A node of release 3.0 reports no
-// workers and no work.
+// A request for the load of another goaktd. The response contains the grain counts of that node, as
+// for GetGrainLoads, and its WorkReport, which says how busy it is. A node of release 3.0 sends an
+// empty report.
 //
-// The response comes from another node, so it is sanitized. Its figures pass through
+// The report comes from another node, so it is sanitized. Load and utilization are clamped by
 // plausible_work(), and the number of workers is capped at kMaxWorkers. The list of the busiest
-// actors is sorted, and duplicates are removed. The work of those actors cannot exceed the total
-// that the node has reported.
+// actors is sorted, and duplicates are removed. If the work of those actors adds up to more than
+// the node's total, it is scaled down.
 struct GOAKT_INTERNAL_API GetWork {
   static constexpr std::size_t kMaxWorkers = 4'096;
 
@@ -189,8 +191,8 @@ struct GOAKT_INTERNAL_API SpawnFromRecord {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that this node sends to a GoAkt (Go) member before it leaves the cluster. It lists the
-// actors that the remaining members must start again.
+// A request with which this node tells a GoAkt (Go) member that it is about to leave the cluster.
+// It contains the registry records of the actors that the remaining members must start again.
 struct GOAKT_INTERNAL_API AnnounceLeave {
   using Response = void;
   std::string host;
@@ -216,8 +218,8 @@ struct GOAKT_INTERNAL_API ShareCrashes {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that tells a goaktd which grains have recorded new events, so that it can wake the
-// clients that follow them (storage::EventWatchers).
+// A request that tells another goaktd which durable grains have committed new events. That node can
+// then wake the clients that are waiting for those events (see storage::EventWatchers).
 struct GOAKT_INTERNAL_API AnnounceEvents {
   struct Response {
     bool has_readers = false;

@@ -17,7 +17,8 @@ bool is_local_probe(const Request& request);
 // is one for requests that other nodes forward.
 //
 // A handler may block for a long time, so a CallerQuota limits how many requests each caller has in
-// the pool. Requests that change something may also use the reserve of that quota. Health probes
+// the pool. An operator's administrative changes are counted separately, with the highest priority,
+// so that an operator can still stop a stuck actor while asks to it fill the pool. Health probes
 // have separate threads. Thread-safe.
 class RequestPool {
  public:

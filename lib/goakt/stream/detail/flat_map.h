@@ -37,9 +37,9 @@ inline Result<std::size_t> breadth_for(const StreamBase& input, std::optional<st
                                                " groups of group_by at once; omit the breadth");
 }
 
-// The state of one inner stream of the operator flat_map, which calls a function for each input
-// element to get such a stream. The input element is kept here too, because the stream may refer to
-// it.
+// The state of one inner stream of the operator flat_map. An inner stream is the stream that the
+// user's function has returned for one input element. That element is kept here too, because the
+// stream may refer to it.
 template <class T, class U>
 struct InnerStream {
   explicit InnerStream(T&& from) : element(std::move(from)) {}

@@ -48,9 +48,10 @@ struct Outlet final : Drainable {
   const std::shared_ptr<Drain> input_drain;  // null if a drain ends only this output
 };
 
-// Runs the job behind a stream operator that has several outputs, such as a broadcast. The job
-// starts when any output is first read, and stops when the last output is destroyed. The outputs
-// share the ownership of this object, and different actors may read them.
+// Runs the background task (StreamJob) of a stream operator that has several outputs, such as a
+// broadcast. The task reads the operator's input and writes the elements to the channels that the
+// outputs read. It starts when any output is first read, and stops when the last output is
+// destroyed. The outputs share the ownership of this object, and different actors may read them.
 class GOAKT_API Producer {
  public:
   // The job will run in the handler that calls start() first.

@@ -9,8 +9,8 @@
 
 namespace goakt::storage {
 
-// Plays the database server for the store lease in tests that use the in-memory storage engine. It
-// holds one MemoryLease, which all connections of the engine share. Thread-safe.
+// Stands in for the database server that keeps the store lease, in tests that use the in-memory
+// storage engine. It holds one MemoryLease, which all connections of the engine share. Thread-safe.
 class MemoryLeaseServer : public std::enable_shared_from_this<MemoryLeaseServer> {
  public:
   // A null clock stands for the real one.

@@ -7,11 +7,12 @@
 
 namespace goakt::internal {
 
-// A guard that a thread holds while it runs I/O jobs. It resets the runtime's thread-local state,
-// and the destructor restores that state. A job therefore does not become part of an actor or a
-// transaction that the thread was running before.
+// A scope guard that a thread holds while it runs I/O jobs, such as the event loop of a connection.
+// The thread may be in the middle of an actor's handler, and the job must not be treated as a part
+// of that handler or its transaction. The guard therefore resets the runtime's thread-local state,
+// and restores it in the destructor.
 //
-// Within the guard, messages go directly to their mailboxes, and bypass the thread's outgoing queue
+// Within the scope, messages go directly to their mailboxes, and bypass the thread's outgoing queue
 // (SubmissionLane). This preserves their order if the job later continues on another thread.
 class JobScope {
  public:
@@ -29,9 +30,11 @@ class JobScope {
   const ThreadState outer_ = this_thread;
 };
 
-// A scope guard for sending a request to the distributed map, the built-in store of the actor
-// registry. It lets the calling thread run the map's event loop and send the request itself, which
-// saves waking another thread.
+// A scope guard in which a thread begins a request whose response it will wait for, such as a
+// lookup in the actor registry or an ask to another node. Like the SendingScope that it wraps, it
+// lets the calling thread run the event loop that sends the request, which saves waking another
+// thread. In addition, it runs that loop in a JobScope, so that the loop's work is not treated as a
+// part of the calling actor's handler.
 class StoreSendingScope {
  public:
   StoreSendingScope() : sending_(std::in_place) {}

@@ -6,8 +6,9 @@
 namespace goakt::internal {
 
 // A timer on which one thread sleeps, and whose deadline other threads can change without waking
-// that thread. A condition variable cannot do that. It uses real time. Apart from the wait, no two
-// calls may run concurrently.
+// that thread. (With a condition variable, the thread would have to wake up to see the new
+// deadline.) The timer uses real time, even if the system has a fake clock. One thread may be in
+// wait() while another calls set() or clear(); all other calls must be serialized by the caller.
 class KernelTimer {
  public:
   KernelTimer() = default;

@@ -25,7 +25,7 @@ namespace goakt::internal {
 //
 // There are several timing wheels, each with its own lock, so that concurrent asks, which each set
 // a timeout, do not contend for one mutex. Setting and cancelling a timer takes constant time.
-// After a warm-up it does not allocate, if the function has at most 80 bytes.
+// The entries are reused, so a timer needs no allocation if its function has at most 80 bytes.
 class Timers {
  public:
   using Id = std::uint64_t;  // never 0

@@ -26,10 +26,13 @@ struct alignas(64) TimerEntry {
 
 static_assert(sizeof(TimerEntry) == 128);
 
-// A hierarchical timing wheel with four levels of 256 slots, which cover 2^32 ticks. Later entries
-// are in an additional list. The level of an entry is the highest digit (base 256) in which its
-// tick differs from the current one, so entries of one tick keep the order in which they were
-// inserted. Not thread-safe.
+// A hierarchical timing wheel, which stores timers by the tick at which they are due. Its four
+// levels of 256 slots cover 2^32 ticks; timers beyond that range are kept in an overflow list.
+//
+// To place a timer, its tick and the current tick are compared as numbers in base 256. The highest
+// digit in which they differ selects the level, and the timer's value of that digit selects the
+// slot. Timers with the same tick are therefore always in the same slot, and keep the order in
+// which they were inserted. Not thread-safe.
 class TimingWheel {
  public:
   static constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();

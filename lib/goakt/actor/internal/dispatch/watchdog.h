@@ -21,14 +21,17 @@ namespace goakt::internal {
 // A thread that watches the workers, to limit the harm of handlers that do not return. While
 // workers run actors, it checks them periodically:
 //
-// - If a worker is in the same turn of an actor at two checks, the actors in its queue are made
-//   available to other workers. A turn that exceeds the time limit is reported once.
-// - If I/O has been waiting for a whole period, it wakes a worker. If no worker is idle, it polls
-//   the sockets and runs the I/O jobs itself. It never runs an actor.
-// - It reports a worker as stalled when a single handler has occupied it for the stall timeout.
-//   Time in which the worker waited for a processor, or the process was stopped, does not count.
-// - It passes each check to the WorkMeter as a sample. Work that ends before the first check is
-//   counted by its duration, and is attributed to no actor.
+// - If a worker is still in the same turn (one uninterrupted run of an actor) as at the previous
+//   check, the watchdog makes the actors in that worker's run queue available to other workers. It
+//   reports a turn once if the turn exceeds SystemOptions::stall_warning.
+// - If I/O has been waiting for a whole period between checks, it wakes a worker. If no worker is
+//   idle, it polls the sockets and runs the I/O jobs itself. It never runs an actor.
+// - It reports a worker as stalled when one handler has occupied it for
+//   SystemOptions::stall_timeout. Time in which the worker waited for a processor, or the process
+//   was stopped, does not count.
+// - It gives the WorkMeter a sample of what the workers are running. If the workers become idle
+//   again before the first check, the meter gets only the duration of their work, and attributes it
+//   to no actor.
 //
 // While the pool is idle, the thread sleeps on a timer that workers set when they begin work and
 // clear when they finish. Work that takes less than a period therefore does not wake it. The

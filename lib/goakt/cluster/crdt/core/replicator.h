@@ -87,8 +87,9 @@ struct SyncResult {
 // sends to which peers, and merges the changes of peers into the local Store.
 //
 // It is a state machine without I/O, and reads the time from the clock of the Store. After each
-// input, and after StoreOptions::on_changed has been called, the caller must call advance() and
-// take the outputs and results. Not thread-safe.
+// input, and whenever the Store has reported a change through StoreOptions::on_changed, the caller
+// must call advance(). The caller then collects the messages to send with take_outputs(), and the
+// results of sync() calls with take_results(). Not thread-safe.
 class Replicator {
  public:
   using Message = google::protobuf::Message;
@@ -143,9 +144,11 @@ class Replicator {
     std::uint64_t answered = 0;
   };
 
-  // The replication work that is pending for one key of replicated data: publishing local changes,
-  // or reading the value from GoAkt (Go) nodes. To limit traffic, the Replicator waits between two
-  // transmissions of a key, and this struct remembers what to do afterwards.
+  // The replication work that is pending for one key of replicated data. To limit traffic, the
+  // Replicator pauses between two transmissions of a key, and this struct records what to do when
+  // the pause ends. The Replicator may have to publish local changes. It may also have to read a
+  // whole set from the GoAkt (Go) nodes that changed it, because their deltas cannot express
+  // removals.
   struct Work {
     bool must_publish = false;
     // The Go nodes from which to read the whole value.

@@ -17,8 +17,8 @@ class Replica;
 }
 
 // Periodically saves the replicated data of an actor system to a file. A dedicated thread replaces
-// the file atomically once per interval. An error is reported as a problem of the system's Replica,
-// and does not stop the node. The actor system must outlive this object.
+// the file atomically once per interval. If that fails, the node keeps running, and the error is
+// reported to operators through Replica::report. The actor system must outlive this object.
 class SnapshotFile {
  public:
   // Merges the file into the data. A file that cannot be restored in full is renamed to

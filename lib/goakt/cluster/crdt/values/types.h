@@ -86,8 +86,8 @@ class GOAKT_API AnyType {
   Writer own_;
 };
 
-// The CRTP base of the replicated data types, which ties each class to its Type. `Self` is the
-// derived class.
+// The CRTP base of the replicated data types. It associates the derived class `Self` with the
+// enumerator of Type that identifies that data type in GoAkt's protocol.
 template <class Self, Type type>
 class Typed : public AnyType {
  public:

@@ -58,8 +58,9 @@ struct Writer {
 // Applications use the classes of types.h instead.
 //
 // Copies share their state until one of them changes, so copying takes constant time. Different
-// copies may be used on different threads. Calling a function for another type is an assertion
-// failure.
+// copies may be used on different threads. This one class has the operations of all CRDT types.
+// Calling an operation that does not apply to the value's type(), such as increment() on a set, is
+// an assertion failure.
 class GOAKT_API Value {
  public:
   // How deeply maps may be nested in a value that is decoded.

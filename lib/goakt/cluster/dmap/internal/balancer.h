@@ -13,13 +13,14 @@
 
 namespace goakt::dmap::internal {
 
-// Moves the entries of the distributed map to the members to which the routing table assigns them.
-// It repeats this until no entry is misplaced, and then reports completion to the coordinator, the
-// member that computes the routing table.
+// Moves entries of the distributed map to the members that should hold them according to the
+// routing table. It repeats this until no entry is misplaced, and then reports completion to the
+// coordinator, the member that computes the routing table.
 //
-// Between C++ members, an entry is sent only once to each member that lacks it. The owner of a
-// partition first collects the partition's entries, and then passes them on to the backup members.
-// Both steps compare the copies before they transfer anything.
+// The owner of a partition first collects the partition's entries from other members, and then
+// passes them on to the members that keep its backups. In both steps, C++ members compare their
+// copies of the partition before they transfer anything, so an entry is sent only once to each
+// member that lacks it.
 class Balancer {
  public:
   // `on_balanced` is called with the signature of each routing table for which there is nothing

@@ -33,9 +33,9 @@ enum class Purpose : std::uint8_t {
   give_away,
 };
 
-// Fetches the entries of the partitions that this member of the distributed map owns from other
-// members that still hold them. This is needed after a change of the routing table: until a new
-// owner has collected a partition, it may lack entries or have outdated versions.
+// Fetches entries of the distributed map that belong on this member but are still held by other
+// members. This is needed when a new routing table makes this member the owner of a partition.
+// Until the member has collected that partition, it may lack entries or have outdated versions.
 class Collector {
  public:
   explicit Collector(Core& core) : core_(core) {}

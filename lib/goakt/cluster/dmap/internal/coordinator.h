@@ -25,8 +25,9 @@ namespace goakt::dmap::internal {
 //
 // Each new table begins a rebalancing "epoch", which ends when all members have reported that they
 // have moved their entries to the right members. GoAkt (Go) nodes announce that a member has joined
-// or left only at the end of the corresponding epoch. The Coordinator therefore repeats an epoch
-// that a later one has interrupted.
+// or left only at the end of the epoch that this change began. If a newer table interrupts such an
+// epoch and the cluster has Go nodes, the Coordinator therefore runs another epoch for the same
+// change later, so that the announcement is not lost.
 class Coordinator {
  public:
   // `install` replaces the own routing table. `publish` sends an event to all members.

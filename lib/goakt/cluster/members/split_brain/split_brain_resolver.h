@@ -34,17 +34,20 @@ struct SplitBrainOptions {
 //
 // Members exchange heartbeats. A node is active while it gets responses from all members, or from a
 // group of members that wins under the configured strategy. Otherwise it pauses its actors, and
-// resumes them only when all members respond again.
+// resumes them only when all members respond again, or when the store lease shows that it is on the
+// winning side.
 //
-// The winning side fences a member that gossip has lost, once that side has sent the member no
-// response for longer than the timeout. By then the member must have paused. Fencing lets other
-// nodes take over the names of its actors, and the member stops those actors when it learns that it
-// was fenced. No fence is needed for a member that has left, or whose machine refuses connections,
-// because its process has ended.
+// When gossip has lost a member, the winning side fences it, which lets other nodes take over the
+// names of its actors. A response keeps a member active only for SplitBrainOptions::timeout, so the
+// winning side first waits until it has sent the member no response for longer than that. By then
+// the member must have paused its actors, and it stops them when it learns that it was fenced. No
+// fence is needed for a member that has left, or whose machine refuses connections, because its
+// process has ended.
 //
 // A firewall can also refuse connections, in which case both sides wrongly continue. When they meet
-// again, the side that would have won tells the other side to stop. The losing side gives no such
-// order, and also stops by itself.
+// again, only the side that wins under the strategy sends fences, because otherwise each side would
+// stop the other. The losing side stops its actors even without a fence if it may have taken over
+// names from the other side.
 //
 // The states of a node are:
 //

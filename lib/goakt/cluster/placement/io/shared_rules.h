@@ -31,8 +31,11 @@ using RulesBackup =
 //
 // The Store can lose changes of this entry: when two clusters merge, the distributed map keeps only
 // the later version, and etcd can be restored from a backup. Each member therefore merges what it
-// reads into its copy, and writes back whatever the Store lacks. It merges with the RulesBackup in
-// the same way, so a single operation both saves and restores the rules.
+// reads into its copy, and writes back whatever the Store lacks.
+//
+// So that the rules survive a restart of the whole cluster, each member also keeps them in the
+// database or in a file (see RulesBackup). That backup and the local copy are merged in both
+// directions too, so a single operation both saves and restores the rules.
 class GOAKT_INTERNAL_API SharedRules {
  public:
   using Change = std::function<bool(PlacementRules&)>;

@@ -34,10 +34,12 @@ struct LeaseChange {
   std::vector<Counter> unrenewed = {};
 };
 
-// An option that makes a request for the store lease cheaper. The database has a table with one row
-// per node. With this option, the request reads only the rows of the given processes, and removes
-// none. The option is ignored if the epoch, the server or the number of rows differs from the
-// values given here.
+// An option that makes a LeaseRequest cheaper. Normally, that request reads the whole table of
+// nodes, and removes the rows of nodes that are gone. With this option, it reads only the rows of
+// `processes`, and removes none.
+//
+// The other members describe what the sender has last seen. If the epoch of the lease record, the
+// database server or the number of rows has changed since then, the option is ignored.
 struct LeaseSample {
   Epoch epoch = {};
   std::uint64_t server = 0;                   // see LeaseView

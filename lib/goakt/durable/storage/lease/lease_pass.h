@@ -9,10 +9,11 @@
 
 namespace goakt::storage {
 
-// The fencing credentials that a member of a cluster sends with each database request. The database
-// refuses the request if the record of the store lease does not list the member's `ticket`. It also
-// refuses the request if `epoch` is higher than the epoch of that record, because the database must
-// then have been rewound to an earlier state.
+// The fencing credentials that a member of a cluster sends with each database request. The `ticket`
+// is a random number that identifies the member, and the database refuses the request unless the
+// record of the store lease lists that number. The `epoch` is the latest version of that record
+// that the member has seen. If the stored record is older, the database must have been rewound to
+// an earlier state, so it refuses the request in that case too.
 struct LeasePass {
   Ticket ticket = 0;
   std::int64_t epoch = 0;  // the highest number that the node has seen

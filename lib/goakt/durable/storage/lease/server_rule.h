@@ -28,7 +28,8 @@ struct Timeline {
   }
 };
 
-// Identifies a PostgreSQL server and the state of its store. It is read when a session is opened.
+// Identifies a PostgreSQL server and the state of its store. It is read from the server whenever a
+// database session is opened.
 struct ServerIdentity {
   std::uint64_t store = 0;  // a hash of the store's id
   // Is the same for all clients of a running server, and changes with a restart or a restore.

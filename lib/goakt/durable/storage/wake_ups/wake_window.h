@@ -10,13 +10,15 @@
 
 namespace goakt::storage {
 
-// An adaptive limit on how many grains may be in the process of being woken for due messages. The
-// limit is the number of wake-ups that have succeeded within a recent period, `horizon`, plus a
-// small constant. Not thread-safe.
+// An adaptive limit on the number of wake-ups in flight. (A wake-up makes a durable grain fetch its
+// due messages, and activates the grain if necessary.) The limit is a small constant plus the
+// number of wake-ups that have succeeded within a recent period, called the horizon. Not
+// thread-safe.
 //
-// By Little's law, a wake-up then takes about one `horizon`, however fast or slow the node is. A
-// grain that is activated by a caller's message waits in the same queues (for the workers, the
-// registry and the database), so wake-ups delay it by no more than that period.
+// The limit is thus about the throughput multiplied by the horizon, so by Little's law a wake-up
+// takes about one horizon, however fast or slow the node is. This protects the grains that callers
+// activate. They wait in the same queues as wake-ups do (for the workers, the registry and the
+// database), and are therefore delayed by no more than about one horizon.
 class WakeWindow {
  public:
   // The share of background work that no load takes away.

@@ -36,8 +36,8 @@ class SharedState {
   std::string token_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// Sends requests to etcd's JSON gateway, one at a time, over a persistent connection. Belongs to
-// one thread, except cancel().
+// Sends requests to etcd's JSON gateway, one at a time, over a persistent connection. Only one
+// thread may use the object, but any thread may call cancel().
 class Gateway {
  public:
   // `silence` is the time without data after which an endpoint counts as unreachable. For

@@ -59,17 +59,17 @@ struct ServerOptions {
 };
 
 // An HTTP/1.1 server (RFC 9110 and 9112) that listens on one socket. Each connection gets its own
-// event loop, but neither connections nor requests occupy a thread. The requests of one connection
-// are handled one at a time: the handler gets the next request after the previous one has been
-// answered.
+// net::Loop, which is a queue of callbacks and not a thread, so an open connection or a pending
+// request occupies no thread. The requests of one connection are handled one at a time: the handler
+// gets the next request after the previous one has been answered.
 class GOAKT_INTERNAL_API Server {
  public:
   // Gets one request when its body has arrived. It is destroyed without a call if the rest of the
   // request is invalid or does not arrive.
   using Handler = net::Function<void(Request&& request, Responder responder)>;
 
-  // The decision of an HTTP server's user to accept a request, made before the body is read. It
-  // gives the handler for the request, and the maximum size of its body.
+  // The value that the Admit callback returns to accept a request, before the request's body is
+  // read. It gives the handler for the request, and the maximum size of the body.
   struct Admitted {
     Handler handler;
     std::size_t max_body = SIZE_MAX;  // in bytes; the limit of the server applies too

@@ -11,9 +11,10 @@
 
 namespace goakt::remote {
 
-// The base class that delivers asks from a peer to local actors, one at a time, and waits for their
-// replies. There is a subclass for each protocol, which sends the response and keeps the
-// HandlerContext alive while an ask is open.
+// The base class of objects that deliver an ask from a peer to a local actor and wait for the
+// reply. An object handles one ask at a time, and can be reused for the next. There is a subclass
+// for each remoting protocol, which sends the response and keeps the HandlerContext alive while an
+// ask is open.
 class IncomingAsk : public RemoteAskHandler {
  public:
   struct Terms {

@@ -10,8 +10,9 @@
 
 namespace goakt::remote {
 
-// Waits for a local actor's reply to an ask that another node has requested, and sends the reply to
-// that node. The ask owns this object.
+// Waits for the reply to an ask that this node makes on behalf of another node or a client, and
+// sends that reply as the response to their request. Create the object with `new`; it deletes
+// itself in on_reply().
 class PendingAsk final : public RemoteAskHandler {
  public:
   // Sends the response for a reply, or returns the error to send.

@@ -17,11 +17,12 @@ class Remoting;
 namespace goakt::admin {
 
 // The state that one periodic health check passes to the next: the number of the round, and the
-// previous findings. It determines which ports of other members the next check probes.
+// previous findings. The next check uses it to decide which ports of other members to probe.
 //
-// To save connections, a check probes only a few members, in rotation. It also probes the ports
-// that the previous check or the LinkMonitor has found closed. While the LinkMonitor is probing,
-// the check skips the rotation.
+// To keep its cost independent of the size of the cluster, each check probes only a few members,
+// which take turns. In addition, it probes every port that the previous check or the LinkMonitor
+// could not reach. While the LinkMonitor is probing all ports anyway, the check probes only the
+// remoting port of the members whose turn it is.
 struct PeriodicCheck {
   std::size_t round = 0;
   Findings previous;

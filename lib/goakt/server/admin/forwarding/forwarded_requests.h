@@ -29,13 +29,13 @@ class RequestPipeline;
 class StreamPump;
 
 // Handles the admin requests that other members and datacenters forward to this node (see
-// forwarder.h). These include requests to convert a message for a member with an older application
-// (see server/common/gateway/converter.h). It also verifies the bearer tokens of clients on the
-// remoting port.
+// forwarder.h). A member that runs an older version of the application also sends such requests to
+// have a message converted from or to JSON (see server/common/gateway/converter.h). In addition,
+// this class verifies the bearer tokens of clients that connect to the remoting port.
 //
-// If this node trusts its peers, a request keeps the role that the forwarding node has assigned to
-// the caller. Otherwise the request has at most the role viewer, because any local user could pose
-// as a peer and claim a higher role.
+// If only trusted nodes can connect to this node (see node::Remoting::trusts_nodes), a request
+// keeps the role that the forwarding node has assigned to the caller. Otherwise the request has at
+// most the role viewer, because any local user could pose as a peer and claim a higher role.
 class ForwardedRequests {
  public:
   // The node must have remoting. All three must outlive this object.

@@ -19,16 +19,17 @@ bool is_leaving(const operations::LocalNode& node);
 // `name` is empty, means this node or is unknown.
 std::optional<std::string> find_peer(const std::string& name, const operations::LocalNode& node);
 
-// Forwards an admin request to the node that should handle it. The query parameters `dc`, `node`
-// and `nodes` choose that node. Without them, the Target of the request's route does, for example
-// the node on which an actor runs. For another datacenter, see datacenter_relay.h.
+// Forwards an admin request to the node that should handle it. A client can choose that node with
+// the query parameters `dc`, `node` and `nodes`. Otherwise the Target of the request's route
+// determines the node; for example, a request about an actor goes to the node that runs the actor.
+// Requests for another datacenter are sent by a DatacenterRelay.
 //
-// Another goaktd of the cluster receives the whole request and runs the same route. That is not
-// possible for a GoAkt (Go) node, or for a change on a member that does not trust its peers. For
-// those cases a route may have a fallback (remoting_adapter.h), which uses only the ordinary
-// requests of remoting.
+// Normally the whole request is sent to the other node, which runs the same route. That is not
+// possible if the other node runs GoAkt (Go), or if the request makes a change and the other node
+// does not trust its peers. For those cases a route may have a fallback (remoting_adapter.h), which
+// uses only the ordinary requests of remoting.
 //
-// All requests must have been matched to their routes. Thread-safe.
+// Router::match() must have been called for each request. Thread-safe.
 class Forwarder {
  public:
   // The references must outlive it. For `trusts_nodes`, see node::Remoting.

@@ -11,10 +11,11 @@
 
 namespace goakt::admin {
 
-// Keeps the responses to admin requests that have an Idempotency-Key for ten minutes, so that a
-// client can safely retry a change whose response was lost. A key is valid for one caller and one
-// path. The number and the size of the responses are limited, and the oldest are removed first.
-// Messages to actors do not use this store; see CallKey. Thread-safe.
+// Stores the responses to admin requests that carry an Idempotency-Key header, so that a client can
+// safely retry a change whose response was lost. A key is valid for one caller and one path. A
+// response is kept for ten minutes, but the oldest ones are removed earlier if the store exceeds
+// its limit on entries or bytes. Messages to actors do not use this store; see CallKey.
+// Thread-safe.
 class IdempotencyStore {
  public:
   static constexpr Duration kKept = std::chrono::minutes(10);

@@ -19,7 +19,8 @@ namespace goakt::admin {
 inline constexpr std::chrono::milliseconds kLargeRingPause{20};
 inline constexpr std::chrono::milliseconds kSmallRingPause{5};
 
-// Describes a streaming response that follows a SequenceRing, such as the node's log: where it
+// Describes a streaming response that sends each new element of a SequenceRing to the client. Such
+// a ring holds the node's most recent log lines, for example. The fields say where the stream
 // begins, how it reads new elements, and how it prints them.
 template <class T>
 struct FollowedRing {
@@ -38,8 +39,8 @@ template <class T>
 StreamPump::Source ring_source(FollowedRing<T> ring) {
   constexpr std::size_t kPageSize = 1'024;
 
-  // The position of a streaming HTTP response within the elements, such as log lines, that it has
-  // read but not completely sent. Large elements are sent in several batches.
+  // The page of elements that was last read from the ring, and the number of them that have been
+  // printed. It is kept between the calls of the source, because a page may not fit into one batch.
   struct Progress {
     RingPage<T> page;
     std::size_t printed = 0;

@@ -55,8 +55,8 @@ struct Switch {
   bool operator==(const Switch&) const = default;
 };
 
-// The state of a last-writer-wins register. The write with the greatest time and writer wins; the
-// content breaks the tie only if a writer has used the same time twice.
+// The state of a last-writer-wins register. The write with the latest time wins. If the times are
+// equal, the greater writer id wins, and if the ids are equal too, the greater content wins.
 struct LastWrite {
   struct Write {
     std::int64_t nanos = 0;

@@ -19,10 +19,10 @@ namespace goakt::storage::postgres {
 // server. Thread-safe.
 //
 // While PostgreSQL runs a statement, it does not notice that the client has disconnected. A session
-// whose statement has timed out therefore still counts against the limit. It stops counting when
-// its response arrives, or when the pool finds by a query that the current primary server is not
-// running the statement, as after a lost connection or a failover. If no session is free for that
-// query, the pool opens an additional one.
+// whose statement has timed out therefore counts against the limit until its response arrives. The
+// response may never arrive, as after a lost connection or a failover, so the pool also asks the
+// current primary server whether it is still running the statement. If it is not, the session stops
+// counting. If no session is free for asking the server, the pool opens an additional one.
 class SessionPool {
  public:
   SessionPool(std::shared_ptr<Store> store, std::size_t capacity)
