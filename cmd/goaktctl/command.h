@@ -56,9 +56,11 @@ std::string_view long_name(std::string_view names);
 // Returns the long names of the flags, for Command::alternatives.
 std::vector<std::string_view> long_names(const std::vector<Flag>& flags);
 
-// The declaration of a goaktctl command. The parser, the help, the man pages, the reference and
-// shell completion are all generated from it. Its string views must refer to literals, or to
-// strings that the function `run` has captured.
+// The declaration of a goaktctl command. The parser, the help, the man pages, the command reference
+// and shell completion are all generated from these declarations.
+//
+// A Command does not own the text of its string views. They must refer to literals, or to strings
+// that the closure in the member `run` keeps alive.
 struct Command {
   std::string_view noun = {};     // "schedule"
   std::string_view verb = {};     // "list"; empty for commands of one word ("ls")

@@ -15,8 +15,8 @@ struct Context;
 
 enum class SettingKind : std::uint8_t { text, list, duration, number, toggle, count };
 
-// Describes one global setting of goaktctl. It names the three ways to set it: a flag, an
-// environment variable, and a key in a context.
+// Describes one global setting of goaktctl, including the names under which the user can set it: as
+// a flag, as an environment variable, and as a key in a context.
 struct SettingRow {
   const char* flags;     // "-o,--output"
   const char* key;       // "output"

@@ -12,7 +12,8 @@
 
 namespace goakt::controlplane {
 
-// The options of the control plane that keeps the records of datacenters in etcd.
+// The options for using etcd as the control plane, in which each datacenter publishes its endpoints
+// and its state for the other datacenters.
 struct EtcdOptions {
   // The endpoints, credentials and timeouts of the connection to etcd.
   etcd::Options client;

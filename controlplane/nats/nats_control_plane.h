@@ -11,7 +11,8 @@
 
 namespace goakt::controlplane {
 
-// The options of the control plane that keeps the records of datacenters in NATS.
+// The options for using NATS as the control plane, in which each datacenter publishes its endpoints
+// and its state for the other datacenters.
 struct NatsOptions {
   // The servers, credentials and timeouts of the connection to NATS.
   nats::Options client;

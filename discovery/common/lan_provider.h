@@ -12,8 +12,9 @@
 
 namespace goakt::discovery {
 
-// The decoded content of a discovery datagram: an announcement of nodes, their departure, or a
-// query.
+// The decoded content of a datagram with which nodes discover each other on a local network. A
+// datagram can announce that nodes are present, announce that nodes are leaving, or ask which nodes
+// exist.
 struct LanMessage {
   // The gossip addresses of nodes of this cluster, perhaps that of this node.
   std::vector<std::string> nodes = {};

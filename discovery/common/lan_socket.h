@@ -9,8 +9,8 @@
 
 namespace goakt::discovery {
 
-// A UDP socket for datagrams to all hosts of the local networks, IPv4 only. Other programs may use
-// the same port. send() is thread-safe.
+// A UDP socket that sends and receives broadcast or multicast datagrams on the local networks. It
+// supports only IPv4. Other programs may use the same port. send() is thread-safe.
 class LanSocket {
  public:
   // Sends to a broadcast address. 255.255.255.255 stands for the broadcast address of each network

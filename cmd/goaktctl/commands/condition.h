@@ -12,9 +12,11 @@ namespace goaktctl {
 
 using goakt::Json;
 
-// A condition for which `goaktctl wait` waits. It is either a keyword ("running", "gone"), a
-// comparison of a field of the observed JSON object ("metrics.mailbox>=10", "state!=suspended",
-// "name~^a"), or the path of a field that must exist.
+// A condition for which `goaktctl wait` waits. The command polls a JSON object, such as the status
+// of an actor, and tests the condition against it. A condition has one of three forms:
+// - a keyword ("running", "gone");
+// - a comparison of a field with a value ("metrics.mailbox>=10", "state!=suspended", "name~^a");
+// - the path of a field that must exist.
 class Condition {
  public:
   // Returns nothing and an error if the text is not a condition. `words` are those that make sense

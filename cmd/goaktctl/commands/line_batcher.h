@@ -15,9 +15,9 @@ struct Batch {
   std::size_t lines = 0;
 };
 
-// Splits a stream of bytes into batches of complete lines. A batch exceeds the byte limit only if
-// it consists of a single line. Does no I/O; the caller decides when to take a batch that is not
-// full.
+// Splits a stream of bytes into batches of complete lines, with a maximum number of lines and bytes
+// per batch. A line is never split: if it is longer than the byte limit, it forms a batch of its
+// own. Does no I/O; the caller decides when to take a batch that is not full.
 class LineBatcher {
  public:
   struct Limits {

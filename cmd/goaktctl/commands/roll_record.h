@@ -19,9 +19,10 @@ tl::unexpected<goakt::admin::CallFailure> roll_failure(int exit, std::string_vie
                                                        std::string_view detail,
                                                        std::string_view hint = {});
 
-// Records how far a rolling restart has come, by naming the node that is being restarted. That is
-// enough, because nodes are restarted in a fixed order, from the youngest process to the oldest.
-// Every process that is older than the process of this node still has to be restarted.
+// The progress of a rolling restart (a "roll"). It names only the node that is being restarted. No
+// list of the remaining nodes is needed, because nodes are restarted in a fixed order, from the
+// youngest process to the oldest. The remaining nodes are thus those whose processes started before
+// `birthdate`.
 struct RollPosition {
   // The only node that the roll may have taken out of service.
   std::string node;
@@ -43,9 +44,10 @@ struct RollPosition {
 // kept in the cluster, and every change is a compare-and-set, so two runs of goaktctl cannot both
 // advance it.
 //
-// For compatibility with release 3.0, it is stored in the placement rules as a cordon for a node
-// name that cannot exist. Nodes of that release preserve such a cordon, but would refuse a new
-// section in the rules.
+// The progress is stored in the cluster's placement rules, the document that lists the cordoned
+// nodes. It takes the form of a cordon for a node name that cannot exist. The reason is
+// compatibility: nodes of release 3.0 preserve such a cordon, but would refuse a new section in the
+// document.
 class RollRecord {
  public:
   explicit RollRecord(Session& session) : session_(session) {}

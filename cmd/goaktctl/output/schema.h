@@ -50,8 +50,9 @@ struct Field {
   std::string preferred_path = {};
 };
 
-// Describes one type of JSON object of the admin API: its columns and its identifying field.
-// Tables, the output format `-o name` and shell completion all use this description.
+// Describes how goaktctl presents one type of JSON object of the admin API, such as an actor. It
+// lists the table columns for that type, and names the field that identifies an object. Tables, the
+// output format `-o name` and shell completion all use this description.
 struct Schema {
   std::string kind;  // the member "kind" of its JSON: "Actor"
   std::string noun;  // what `-o name` prints before the slash: "actor"

@@ -15,9 +15,10 @@ struct Column {
   bool state = false;  // words such as "running" and "failed", which may be colored
 };
 
-// Formats text in aligned columns. To fit a given width, it first shortens long cells in the
-// middle, so that one long name does not hide the other columns. If the table is still too wide, it
-// drops the columns with the lowest weight. The first column, which holds the name, is always kept.
+// Formats text as a table with aligned columns. To fit a given width, it first cuts text out of the
+// middle of long cells, so that one long name does not hide the other columns. If the table is
+// still too wide, it drops the least important columns (those with the lowest Column::weight). The
+// first column, which holds the name of each object, is always kept.
 class Table {
  public:
   explicit Table(std::vector<Column> columns) : columns_(std::move(columns)) {}

@@ -4,8 +4,9 @@
 
 namespace goaktctl {
 
-// Takes over the terminal: switches to its alternate screen and hides the cursor. The destructor
-// and the signal handlers restore it. There can be one instance at a time.
+// Takes over the terminal for full-screen output: switches to the alternate screen and hides the
+// cursor. The terminal is restored when this object is destroyed, or when goaktctl is interrupted
+// by a signal. Only one instance may exist at a time.
 class Terminal {
  public:
   Terminal();

@@ -73,8 +73,8 @@ class GOAKT_API Context {
 //   };
 //
 // An actor without `handles` overrides receive() instead. To keep state in a database, derive from
-// Durable. The members that a class redeclares or overrides must be public, so that the compiler
-// can check their signatures.
+// Durable. If your class redeclares or overrides a member of Actor, such as `handles` or
+// pre_start(), that member must be public, so that the compiler can check its signature.
 //
 // The runtime owns the object and calls it from one thread at a time, so its members need no locks.
 // Handlers share the worker threads and must not block: wait with co_await, or use

@@ -90,9 +90,11 @@ struct DeadLetterQuery {
   std::size_t limit = 1'000;  // maximum number; the newest are selected
 };
 
-// The event that is published when an actor needs the attention of an operator. The causes are a
-// mailbox above its soft limit, an actor that occupies a thread for too long, a failure in
-// post_stop, and a late reply.
+// The event that is published when an actor needs the attention of an operator. The causes are:
+// - The mailbox holds more messages than SystemOptions::mailbox_soft_limit.
+// - A handler occupies its thread, or waits in a co_await, for too long.
+// - The runtime has logged a failure of the actor, for example in post_stop or during a restart.
+// - The actor has replied to an ask that had already ended.
 struct ActorWarning {
   std::string actor_path;  // The actor's address, as in Pid::path().
   WallTime at;             // The system's wall clock at the event.
@@ -223,8 +225,8 @@ struct SubscribeOptions {
   std::function<void(const Event&)> callback = {};
 };
 
-// The queue of events for one subscriber of an EventStream. If it is full, the oldest event is
-// dropped and counted. Thread-safe.
+// The queue of events for one subscriber of an EventStream. When the queue is full, the oldest
+// event is dropped and counted. Thread-safe.
 class GOAKT_API Subscriber : public std::enable_shared_from_this<Subscriber> {
  public:
   // Creates a queue that no stream fills yet. Programs call ActorSystem::subscribe instead.

@@ -9,9 +9,10 @@
 
 namespace goakt {
 
-// The base class of a service that all actors of a system share, such as a pool of database
-// connections. Register it with Plugin::extension or SystemOptions::extensions. Actors then look it
-// up through their context, by its class or its id. It must be thread-safe.
+// The base class of an extension: a service that all actors of a system share, such as a pool of
+// database connections. Register an extension with Plugin::extension or SystemOptions::extensions.
+// Actors then ask their context for it, giving either the extension's class or its id. An extension
+// must be thread-safe.
 class GOAKT_API Extension {
  public:
   Extension() = default;

@@ -106,8 +106,8 @@ inline constexpr bool kIsDeferredReply = false;
 template <class T>
 inline constexpr bool kIsDeferredReply<Deferred<T>> = true;
 
-// A type trait that is true if a handler replies with a stream. `Value` is then the type of the
-// stream's elements, and otherwise R.
+// A type trait that is true if the reply type R of a handler is a stream (SourceRef). For a stream,
+// `Value` is the type of the elements. For any other reply, `Value` is R itself.
 template <class R>
 struct ReplyContent : std::false_type {
   using Value = R;

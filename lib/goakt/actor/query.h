@@ -127,9 +127,9 @@ class QueryValue {
 //   booked.order_by("departure").limit(20);
 //   auto page = co_await ctx.query<Booking>(booked);
 //
-// A query without conditions selects all grains that have a state. It is validated only when it
-// runs; a field that is not indexed, for example, then gives invalid_argument. Each setter returns
-// this object. Value type.
+// A query without conditions selects all grains of the kind that have a stored state. Queries are
+// validated only when they run. For example, a query on a field that is not indexed then fails with
+// invalid_argument. Each setter returns this object. Value type.
 class Query {
  public:
   // The highest value for limit().

@@ -107,8 +107,8 @@ class [[nodiscard]] PendingOffload : public PendingReply {
   Result<R> await_resume() { return reply_as<R>(take()); }
 };
 
-// An awaitable for a page of results of a query. The string `kind` that is passed to the
-// constructor must outlive it.
+// The non-template base class of PendingPageOf, the awaitable for one page of the results of a
+// query. The string `kind` that is passed to the constructor must outlive this object.
 class GOAKT_API PendingPage : public PendingReply {
  public:
   PendingPage(ReceiveContext& ctx, std::string_view kind, const Query& query);
@@ -168,11 +168,13 @@ using OffloadedReply = typename OffloadedReplyOf<R>::type;
 //     co_return co_await ctx.ask<Price>("prices", m, 2s);
 //   }
 //
-// A receiver `to` is a Pid, a name, a GrainId or a Ref. With a typed address such as GrainOf, a
-// message that the receiver does not handle is a compile-time error.
+// The methods that send take the receiver as the parameter `to`, which is a Pid, a name, a GrainId
+// or a Ref. With a typed address such as GrainOf, sending a message that the receiver does not
+// handle is a compile-time error.
 //
-// Sending never fails the sender: a message that cannot be delivered becomes a dead letter. If any
-// other method that returns void has an error, the actor fails, as if the handler had called err().
+// Sending never makes the sender fail: a message that cannot be delivered becomes a dead letter.
+// The other methods that return void report an error by making the actor fail, as if the handler
+// had called err().
 //
 // The context is valid until the handler returns or, for a coroutine, ends. Not thread-safe: do not
 // pass it to another thread or to an offloaded function.

@@ -24,16 +24,17 @@ class GrainOf;
 template <class A>
 class PidOf;
 
-// The address of an actor: a handle, a name or a grain id. Every function that sends, watches or
-// schedules accepts one. Use it to store a receiver whose form does not matter:
+// The address of an actor, in one of three forms: a handle, a name or a grain id. Every function
+// that sends, watches or schedules accepts a Ref. Use it to store an address that may have any of
+// these forms:
 //
 //   goakt::Ref by_name = "billing";
 //   goakt::Ref by_id = goakt::GrainId("cart", "4711");
 //   ctx.tell(by_id, message);
 //
 // Constructing a Ref never fails; sending to an invalid address does. Two addresses are equal if
-// they have the same form and value, so a name differs from the handle of the actor that has it.
-// Value type.
+// they have the same form and value. A name and a handle are therefore never equal, even if they
+// refer to the same actor. Value type.
 class GOAKT_API Ref {
  public:
   // An empty handle.
@@ -83,8 +84,8 @@ class GOAKT_API Ref {
   std::variant<Pid, std::string, GrainId> target_;
 };
 
-// The address of an actor of class A. A message that A does not handle is a compile-time error, and
-// an ask returns the type of A's reply.
+// The typed address of an actor of class A. Sending a message that A does not handle is a
+// compile-time error. The result type of an ask is deduced from A's handler for the message.
 template <class A>
 class RefOf : public Ref {
  public:

@@ -51,9 +51,9 @@ class Tracer {
   virtual void record(SpanRecord span) noexcept = 0;
 };
 
-// An operation in a trace, which lasts until end() or the destruction of this object. Its methods
-// have no effect unless the trace is sampled and the system has a tracer. Move-only; use it on one
-// thread at a time.
+// A tracing span, which represents one operation within a trace. The span lasts until end() is
+// called or this object is destroyed. Its methods have no effect unless the trace is sampled and
+// the actor system has a Tracer. Move-only; use it on one thread at a time.
 class GOAKT_API Span {
  public:
   // Creates a span that belongs to no trace.

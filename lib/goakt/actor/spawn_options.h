@@ -27,8 +27,9 @@ enum class ReentrancyMode : std::uint8_t {
 };
 
 // Determines whether an actor handles other messages while it waits for the reply to a
-// ReceiveContext::request, or while one of its coroutine handlers is suspended. For a coroutine
-// handler, the mode `off` has the same effect as `stash_non_reentrant`.
+// ReceiveContext::request, or while one of its coroutine handlers is suspended. In the mode `off`,
+// ReceiveContext::request fails, but coroutine handlers can still suspend. User messages then wait
+// until the handler has finished, as in the mode `stash_non_reentrant`.
 struct Reentrancy {
   ReentrancyMode mode = ReentrancyMode::off;  // the default for the actor's requests
   int max_in_flight = 0;                      // no limit if zero or negative
@@ -93,15 +94,16 @@ struct Delivery {
   DeliveryOptions options = {};  // of this end
 };
 
-// The options of an actor, such as its supervisor, its mailbox and its passivation. Registered
-// kinds, SpawnOnOptions and GrainOptions also contain this struct.
+// The options of an actor, such as its supervisor, its mailbox and its passivation. The same struct
+// is used when a kind is registered, and as a part of SpawnOnOptions and GrainOptions.
 //
 //   auto pid = system.spawn<Greeter>("greeter", {.mailbox = goakt::Mailbox::bounded(1'024)});
 //
-// An option that has its default value counts as not set. It is then taken from the registered
-// kind, if the actor is spawned by its kind, and otherwise from the system. `role` and `reentrancy`
-// are inherited from the parent. An option that does not apply is refused with invalid_argument.
-// See docs/actors/spawning.md.
+// An option that has its default value counts as not set. If the actor is spawned by its kind, such
+// an option is taken from the registration of the kind. An option that is still not set is taken
+// from the system's defaults, except that a child inherits `role` and `reentrancy` from its parent.
+// An option that cannot apply to the actor, such as `delivery` for a grain, is refused with
+// invalid_argument. See docs/actors/spawning.md.
 struct SpawnOptions {
   // When the actor is stopped to free its memory; see SystemOptions::passivation_timeout.
   std::optional<Passivation> passivation = {};
@@ -158,12 +160,13 @@ struct DatacenterSelector {
   bool empty() const { return name.empty() && region.empty() && zone.empty() && labels.empty(); }
 };
 
-// A spawn option that makes an actor a cluster singleton. The cluster keeps one instance of it
-// running until it is explicitly stopped. A singleton is never passivated, and it is relocatable.
+// A spawn option that makes an actor a cluster singleton. The cluster keeps one instance of the
+// actor running until it is explicitly stopped. A singleton is never passivated, and it is
+// relocatable.
 //
-// It starts on the oldest active member that has its kind and its role, unless placement rules
-// choose another node. If that node is drained or stops, the singleton moves. If the node fails,
-// the singleton is started again elsewhere.
+// Unless placement rules choose another node, the singleton starts on the oldest active member that
+// has registered the actor's kind and has the required role, if any. If that node is drained or
+// stops, the singleton moves. If the node fails, the singleton is started again elsewhere.
 //
 // The fields of this struct control how a failed spawn is retried.
 struct Singleton {

@@ -54,13 +54,14 @@ struct ShutdownRecovery {
 
 // User code that runs when an actor system stops. The hooks run one at a time, each on its own
 // thread. Each hook belongs to a ShutdownPhase, and in the phases before after_actors_stop the
-// actors are still running. A hook cannot prevent the stop, and ActorSystem::stop reports its
-// error.
+// actors are still running. A hook cannot prevent the stop. If a hook fails, ActorSystem::stop
+// reports the error.
 //
 // The hooks that run before the actors stop may use 80% of the shutdown timeout. Those that run
-// afterwards get the remaining time, but at least 10%. After an exception or when the time is up,
-// the remaining hooks are skipped. A hook that exceeds its time keeps running on its thread. The
-// system's destructor waits two seconds for it; after that the hook must not use the system.
+// afterwards get the remaining time, but at least 10% of the timeout. If a hook throws an exception
+// or the time is up, the remaining hooks are skipped. A hook that exceeds its time keeps running on
+// its thread. The system's destructor waits two seconds for it; after that the hook must not use
+// the system.
 class GOAKT_API ShutdownHook {
  public:
   ShutdownHook() = default;

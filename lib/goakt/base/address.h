@@ -15,13 +15,14 @@ namespace goakt {
 //   goakt://SYSTEM@HOST:PORT/NAME
 //   goakt://SYSTEM@HOST:PORT/PARENT/NAME
 //
-// The addresses of this library and of GoAkt up to 4.5 have only the direct parent. Those of GoAkt
-// 4.6 have all ancestors, so PARENT may be a path such as a/b. An IPv6 address is in brackets, a
-// form that GoAkt can neither write nor parse.
+// In this library and in GoAkt up to 4.5, PARENT is only the actor's direct parent. GoAkt 4.6 lists
+// all ancestors, so PARENT may be a path such as a/b. If HOST is an IPv6 address, it is written in
+// brackets. GoAkt can neither write nor parse that form.
 //
-// The incarnation distinguishes successive actors of the same name. It is not part of the text and
-// is transmitted separately. A default-constructed address is GoAkt's NoSender. Constructors do not
-// check their arguments; use validate(). Immutable value.
+// An Address also holds an incarnation, which distinguishes successive actors of the same name. The
+// incarnation is not part of the text and is transmitted separately. A default-constructed Address
+// means that a message has no sender (NoSender in GoAkt). Constructors do not check their
+// arguments; use validate(). Immutable value.
 class GOAKT_INTERNAL_API Address {
  public:
   struct Parts {

@@ -39,8 +39,8 @@ constexpr std::chrono::time_point<Clock, Duration> time_after(
   return std::chrono::time_point<Clock, Duration>(saturated_sum(time.time_since_epoch(), duration));
 }
 
-// A time as whole seconds, rounded down, and the remaining nanoseconds. std::chrono::floor would
-// overflow for the earliest times.
+// Splits a wall-clock time into whole seconds, rounded down, and the remaining nanoseconds. Use it
+// instead of std::chrono::floor, which overflows for times close to WallTime::min().
 struct SplitTime {
   std::chrono::sys_seconds whole;
   Duration rest;

@@ -28,9 +28,10 @@ concept MultipleOf = std::convertible_to<std::chrono::duration<std::int64_t, Per
 
 }  // namespace internal
 
-// A duration in the unit `Unit`, with saturating conversions from coarser units: any value beyond
-// kLongestTimespan becomes kLongestTimespan. With the conversions of std::chrono, 400 years or
-// hours::max() would overflow into a negative number of nanoseconds.
+// A duration in the unit `Unit` that cannot overflow when it is converted from a coarser unit.
+// Instead, any value beyond kLongestTimespan (100 years) becomes kLongestTimespan. With the
+// conversions of std::chrono, 400 years or hours::max() would overflow into a negative number of
+// nanoseconds.
 template <class Unit>
 class TimespanIn : public Unit {
  public:

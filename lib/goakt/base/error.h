@@ -10,15 +10,16 @@
 
 namespace goakt {
 
-// The error in a Result: a code with an optional message, a hint for the operator, a type name and
-// a wrapped cause. Test for a cause with is():
+// The error in a Result. Every error has an ErrorCode. It may also have a message, a hint that
+// tells the operator what to do, a type name that supervisor rules can match, and another Error
+// that it wraps as its cause. is() tests whether the error or any of its causes has a given code:
 //
 //   auto items = system.ask(cart, shop::Get(), 2s);
 //   if (!items && items.error().is(goakt::ErrorCode::request_timeout))
 //     std::cerr << items.error().message() << '\n';
 //
-// Create errors of your own with goakt::fail() or user(). docs/reference/errors.md lists the codes,
-// and says when a retry is safe. Move-only: use clone() to copy. Not thread-safe.
+// Create errors of your own with goakt::fail() or Error::user(). docs/reference/errors.md lists the
+// codes, and says when a retry is safe. Move-only: use clone() to copy. Not thread-safe.
 class GOAKT_API Error {
  public:
   // Makes an error whose message is the text of the code. Does not allocate.

@@ -156,8 +156,9 @@ struct LogOptions {
 //
 //   log.warn("peer suspected", {{"node", address}, {"since", 2100ms}});
 //
-// A small handle: copy it freely. Thread-safe. A log call below the level costs one atomic load.
-// Loggers made by named() and with() share the sink and the levels of the original.
+// A Logger is a small handle, so copy it freely. A log call whose level is disabled costs one
+// atomic load. Loggers made by named() and with() write to the same LogSink as the original logger,
+// and share its log level settings. Thread-safe.
 class GOAKT_API Logger {
  public:
   // A logger that discards everything. enabled() is nevertheless true for fatal and panic, as in

@@ -83,9 +83,10 @@ class GOAKT_SCOPED_CAPABILITY MutexLock {
 
 // A condition variable for Mutex. Thread-safe.
 //
-// Every wait releases the mutex of `lock` while it blocks and holds it again when it returns; it
-// requires that the mutex is held. A predicate runs with the mutex held. The compiler cannot see
-// that, so a predicate that reads guarded data says so:
+// Every wait function requires that `lock` holds its mutex. The function releases the mutex while
+// it blocks, and acquires it again before it returns. A predicate runs with the mutex held, but
+// Clang's thread safety analysis cannot infer that. A predicate that reads guarded data must
+// therefore be annotated with GOAKT_REQUIRES:
 //
 //   changed_.wait_for(lock, timeout, [this]() GOAKT_REQUIRES(mutex_) { return done_; });
 class CondVar {

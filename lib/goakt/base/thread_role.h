@@ -35,8 +35,10 @@ GOAKT_INTERNAL_API int stack_signal();
 // Returns true if name_thread() has given the role `control` to the calling thread.
 bool is_control_thread();
 
-// A guard that restricts what the calling thread may block on. While it exists, the thread has the
-// given ThreadRole, or its previous role if that is stricter.
+// A guard that temporarily restricts what the calling thread may block on. The restrictions are
+// expressed as a ThreadRole (see above), such as `shared`, with which a send to a full mailbox
+// fails instead of waiting. While the guard exists, the thread has the given role, unless its
+// previous role is stricter.
 class RoleScope {
  public:
   explicit RoleScope(ThreadRole role)

@@ -146,15 +146,15 @@ class GOAKT_API DurableActor : public Actor {
 // `GrainOf<Cart>("4711")`. A durable grain cannot be spawned. Its state is stored under the id
 // KIND/NAME, so `kind` must never change. Each activation loads the state before pre_start.
 //
-// Each message is one transaction. Replies and other outgoing messages are held until the
-// transaction commits. If a handler rejects its message or throws after a change, the transaction
-// is rolled back and its outgoing messages are discarded. Other data members of the class are
-// neither stored nor rolled back.
+// Each message is handled in one transaction. A call that adds to this transaction is called a
+// change. The following functions make changes: change(), erase(), send(), produce(), record(),
+// those that set or cancel reminders and activities, and those that defer, complete or reject a
+// reply. They throw an Error if they are called outside a handler. A handler may co_await only
+// before its first change; a later co_await throws an Error.
 //
-// These functions are changes, which means that they add to the transaction: change(), erase(),
-// send(), produce(), record(), those that set or cancel reminders and activities, and those that
-// defer, complete or reject a reply. They throw an Error if they are called outside a handler. A
-// handler may co_await only before its first change; a later co_await throws an Error.
+// Replies and other outgoing messages are held until the transaction commits. If a handler rejects
+// its message or throws after a change, the transaction is rolled back and its outgoing messages
+// are discarded. Data members that you add to the class are neither stored nor rolled back.
 //
 // One handler runs at a time, so the class needs no locks. A durable grain cannot be reentrant or
 // have a stash. See docs/actors/durable-state.md.

@@ -87,12 +87,13 @@ struct ConnectionOptions {
 //
 // Call all methods on the thread of the connection's event loop, except for post() and the
 // destructor, which are thread-safe. Destroying the handle closes the connection at once, without
-// calling ConnectionHandler::on_close. If another thread destroys it, a callback that is already
-// running may still finish.
+// calling ConnectionHandler::on_close. If another thread destroys the handle, a callback that is
+// already running may still finish.
 //
-// A started connection keeps its handler alive, and the handler usually owns the Connection. Both
-// are destroyed after on_close, which reports the error of a connection exactly once. An idle
-// connection has no buffers.
+// A started connection keeps its ConnectionHandler alive. When the connection ends, it calls
+// on_close exactly once, with the error if there was one, and then releases the handler. The
+// handler usually owns the Connection, so both are destroyed at that point. An idle connection
+// holds no buffers.
 class GOAKT_INTERNAL_API Connection {
  public:
   Connection();

@@ -44,9 +44,9 @@ struct LinkOptions {
 // The threads that use a link. With `one`, its connections and timers run on that thread, too.
 enum class Threads : std::uint8_t { one, any };
 
-// The base class of a connection pool for one peer and one kind of work, such as requests. A link
-// connects when work is submitted, and queues the work until a connection is ready. It backs off
-// while connecting fails, and closes idle connections.
+// The base class of a link, which is a pool of connections to one peer for one kind of work, such
+// as requests. A link connects when work is submitted, and queues the work until a connection is
+// ready. It backs off while connecting fails, and closes idle connections.
 //
 // `Connection` must be a LinkConnection. `Work` must have a `deadline`, and a size() in bytes. A
 // subclass implements the protocol, and must be owned by a std::shared_ptr.

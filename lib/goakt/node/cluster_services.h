@@ -63,14 +63,16 @@ GOAKT_INTERNAL_API void report_membership(ActorSystem& system,
 GOAKT_INTERNAL_API void report_peers(remote::Client& client, const cluster::ClusterView& view,
                                      const Logger& log);
 
-// Creates, connects and stops the components that register and place the actors of a node in the
-// cluster: the registry, the directory, the placers, the mover, the relocator and the balancer of
-// grains.
+// Creates, connects and stops the components with which a node takes part in placing actors in the
+// cluster. These components register actors in the actor registry and look them up, choose the
+// members for new actors and grains, move running actors, relocate the actors of lost nodes, and
+// balance grains between the members.
 //
-// It has no threads or sockets, and waits only on the clock of the actor system, so goaktd and the
-// nodes of a TestCluster can both run it. One thread must call open(), start_placement() and
-// start_moves(), in this order; afterwards, the class is thread-safe. These functions add their
-// shutdown steps to the node's Stages, which must be stopped before this object is destroyed.
+// This class has no threads or sockets, and waits only on the clock of the actor system, so goaktd
+// and the simulated nodes of a TestCluster can both run it. One thread must call open(),
+// start_placement() and start_moves(), in this order; afterwards, the class is thread-safe. These
+// functions add shutdown steps to `stages`, the node's list of startup and shutdown steps. Stop
+// that list before this object is destroyed.
 class GOAKT_INTERNAL_API ClusterServices {
  public:
   // The dependencies of ClusterServices that differ between a real node and a simulated one.

@@ -28,11 +28,12 @@ class RpcClient;
 
 namespace goakt::node {
 
-// Persists and replicates the crash log, which lists the actors that have crashed a process and is
-// the basis of quarantine (docs/design/020-crashing-actors.md). This class adds a crash of the
-// current process to the log, writes the log to a file and to the cluster's store, and sends it to
-// the other members. It acts only when the log or the membership changes, so an idle cluster causes
-// no work. Thread-safe.
+// Persists and replicates the crash log, which lists the actors that have crashed a process. Nodes
+// use this log to decide which actors to quarantine (docs/design/020-crashing-actors.md).
+//
+// When the current process crashes, this class records the crash in the log. It writes the log to a
+// file and to the cluster's key-value store, and sends it to the other members. It acts only when
+// the log or the membership changes, so an idle cluster causes no work. Thread-safe.
 class GOAKT_INTERNAL_API CrashLogStore {
  public:
   // The components that a CrashLogStore needs in order to share this node's record of crashes with
@@ -68,8 +69,9 @@ class GOAKT_INTERNAL_API CrashLogStore {
  private:
   using Step = std::function<void()>;
 
-  // Two optional callbacks that wait for a change of the crash log to be saved. One is called when
-  // the log has been stored, and the other when it has also been sent to the other members.
+  // Two optional callbacks that report the progress of publishing a change of the crash log. The
+  // first is called after the log has been written to the file and the key-value store, and the
+  // second after it has also been sent to the other members.
   struct Waiting {
     // Called when the file and the store have the log, or have failed.
     Step on_stored = {};

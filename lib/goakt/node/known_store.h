@@ -11,9 +11,10 @@
 
 namespace goakt::node {
 
-// Remembers the id of the database in which a node keeps its durable state. If the database URL or
-// path is wrong, the node can thus refuse it, and does not start its grains with empty states. The
-// id comes from the setting state.store-id, or else from a file in data.dir. Thread-safe.
+// Remembers the id of the database in which a node keeps its durable state. If a wrong URL or path
+// leads to another database, the node can then refuse that database instead of starting its grains
+// with empty states. The id comes from the setting state.store-id, or else from a file in data.dir.
+// Thread-safe.
 class KnownStore {
  public:
   // Reads data.dir, but writes nothing.

@@ -33,10 +33,11 @@ namespace goakt::node {
 
 class ProcessFile;
 
-// Keeps a cluster member's store lease renewed. The protocol is in cluster::StoreLease; this class
-// provides its database connection and its thread. It also makes the state of the lease available
-// to the node's database requests, to discovery and to the admin API. The const functions are
-// thread-safe. Call the others only on the thread that starts or stops the node.
+// Keeps a cluster member's store lease renewed. cluster::StoreLease implements the protocol, and
+// this class gives it a database connection and a thread. This class also attaches the member's
+// fencing credentials to the node's database requests, and reports the state of the lease to
+// discovery and to the admin API. The const functions are thread-safe. Call the others only on the
+// thread that starts or stops the node.
 class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
  public:
   // Requires config::Topology::has_store_lease. Does not connect yet.

@@ -47,9 +47,9 @@ inline Stage only_if(bool is_needed, Stage stage) {
   return is_needed ? std::move(stage) : Stage();
 }
 
-// The startup stages that a node has run. It stops them in the reverse order. One list of stages
-// thus defines the startup, the shutdown, and the cleanup after a startup that has failed at any
-// point. Not thread-safe.
+// Runs the stages of a node's startup, remembers them, and later stops them in the reverse order.
+// One list of stages thus defines the startup, the shutdown, and the cleanup after a startup that
+// has failed at any point. Not thread-safe.
 class GOAKT_INTERNAL_API Stages {
  public:
   explicit Stages(Logger log) : log_(std::move(log)) {}

@@ -96,9 +96,10 @@ struct SettingsSection {
   std::function<Result<std::function<void()>>(const config::Settings&)> read;
 };
 
-// The catalog of everything that plugins and the program have registered with a node: kinds,
-// dependency types, serializers, settings, extensions, hooks, metrics and adapters. Fill it before
-// the node starts. After that, all threads may read it.
+// The catalog of everything that plugins, or a program that embeds the node, have registered with a
+// node: kinds, dependency types, serializers, settings, extensions, hooks, metrics, and the
+// factories of discovery providers and control planes (Adapters). Fill it before the node starts.
+// After that, all threads may read it.
 class GOAKT_API Kinds {
  public:
   // Without adapters.

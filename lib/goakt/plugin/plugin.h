@@ -268,9 +268,10 @@ class GOAKT_API Plugin {
   Status status_;
 };
 
-// The name and the build of a plugin, stored as plain data in the plugin's shared library. goaktd
-// searches the file for this struct before it loads the library, because loading an incompatible
-// build would already run its static constructors.
+// Identifies a plugin and describes how it was built, so that goaktd can check that it is
+// compatible. The struct is stored as plain data in the plugin's shared library. goaktd searches
+// the file for it before loading the library, because loading would already run the static
+// constructors of an incompatible plugin.
 struct PluginInfo {
   // The version of this layout and of the plugin's entry point.
   static constexpr std::uint32_t kApi = 2;

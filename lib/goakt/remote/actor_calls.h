@@ -72,7 +72,8 @@ struct GOAKT_INTERNAL_API GetKind {
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request for the role of a remote actor. The response is empty if the actor has no role.
+// A request for a remote actor's SpawnOptions::role, which is the role that a member must have in
+// order to run the actor. The response is empty if the actor requires no role.
 struct GOAKT_INTERNAL_API GetRole {
   using Response = std::string;
   std::string name;

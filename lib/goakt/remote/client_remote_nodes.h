@@ -11,8 +11,9 @@ namespace goakt::remote {
 
 class Client;
 
-// Gives actors handles to actors on other nodes, by implementing the extension RemoteNodes. It also
-// gives internal code access to the node's remoting client. Thread-safe.
+// Implements the extension RemoteNodes, through which an actor obtains a handle to an actor on
+// another node. This class also gives internal code access to the node's remoting client.
+// Thread-safe.
 class GOAKT_INTERNAL_API ClientRemoteNodes final : public RemoteNodes {
  public:
   // Returns null while the system has no remoting.

@@ -60,8 +60,8 @@ struct GOAKT_INTERNAL_API FindExempt {
 };
 
 // A request that asks another goaktd to describe some of its top-level actors and their
-// descendants, so that moves of these actors can be planned. The node must have
-// Abilities::moves_trees.
+// descendants, so that moves of these actors can be planned. Send it only to a node that can move
+// an actor together with its descendants (Abilities::moves_trees).
 struct GOAKT_INTERNAL_API DescribeTrees {
   using Response = std::vector<wire::TreeSummary>;
 

@@ -36,8 +36,9 @@ struct Request {
   const TellSource* source = nullptr;
 };
 
-// The interface through which a Responder writes the response to one request to its connection.
-// Call either write() or abort(), exactly once. Thread-safe.
+// The interface through which the response to one remoting request is written to the connection on
+// which the request arrived. Request handlers use it indirectly, through a Responder. Call either
+// write() or abort(), exactly once. Thread-safe.
 class ResponseWriter {
  public:
   ResponseWriter() = default;

@@ -32,9 +32,9 @@ struct ServerOptions {
   Logger logger = {};
 };
 
-// The listener of a node's remoting. It accepts connections from other nodes, gives each connection
-// its own event loop, and hands it to a Service. The event loops must be stopped before the Service
-// is destroyed. Thread-safe.
+// The listener of a node's remoting. It accepts connections from other nodes and gives each
+// connection its own event loop. It then hands the connection to a remote::Service, which handles
+// the requests. The event loops must be stopped before the Service is destroyed. Thread-safe.
 class GOAKT_INTERNAL_API Server {
  public:
   // Binds the port before a service exists, because the addresses of a node's actors contain it.

@@ -25,7 +25,7 @@ struct SocketDialerOptions {
 };
 
 // Opens TCP connections to other nodes for remoting. Each connection gets a new event loop from the
-// LoopGroup that is passed to the constructor, which must outlive this object.
+// LoopGroup that is passed to the constructor. That LoopGroup must outlive this object.
 class GOAKT_INTERNAL_API SocketDialer final : public Dialer {
  public:
   SocketDialer(const net::LoopGroup& loops, SocketDialerOptions options);

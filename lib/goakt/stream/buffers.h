@@ -21,8 +21,8 @@ namespace goakt {
 
 namespace internal {
 
-// The weight function for batches that are limited by their number of elements: every element
-// weighs 1.
+// The default weight function of batched(), which groups the elements of a stream into batches of a
+// limited total weight. Every element weighs 1, so the limit is a number of elements.
 struct WeighsOne {
   std::size_t operator()(const auto&) const { return 1; }
 };

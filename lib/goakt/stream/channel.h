@@ -225,9 +225,9 @@ class Channel : public ChannelBase {
 
 namespace internal {
 
-// A guard that holds the channels into which one coroutine writes. Its destructor closes them with
-// request_canceled. Their readers thus do not wait for ever if the coroutine is cancelled or never
-// starts.
+// A guard for the channels into which one coroutine writes. Destroying the guard closes the
+// channels with request_canceled, so that their readers do not wait for ever if the coroutine is
+// cancelled or never starts.
 struct GOAKT_API Inlets {
   Inlets() = default;
   Inlets(const Inlets&) = delete;

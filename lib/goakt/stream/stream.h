@@ -161,7 +161,8 @@ inline constexpr internal::CurrentContext current_context;
 // built inside the `co_await` expression, g++ 12 would destroy its lambdas twice. The functions
 // that you pass to map, flat_map, map_async and for_each may take a ReceiveContext as a second
 // parameter. An operator fails with invalid_argument if its argument `count`, `capacity` or
-// `breadth` is zero, except that take(0) and a count of zero outputs are allowed.
+// `breadth` is zero. The exceptions are take() and the operators with several outputs, such as
+// broadcast(), which accept a count of zero.
 //
 // To write a source, write a coroutine that returns a Stream. It may await whatever a handler may,
 // and ends with `co_return Status()` or an error. It must take its parameters by value, because it

@@ -37,7 +37,8 @@ namespace internal {
 class Selector;
 
 // The C++ promise object of a coroutine that produces a Stream. It tracks the state of that
-// coroutine:
+// coroutine. In the diagram, "poll" means that the reader asks for an element, and "next" means
+// that the reader takes the element:
 //
 //   idle --poll--> running --co_yield--> yielded --next--> idle
 //                     \--co_return or an exception--> ended

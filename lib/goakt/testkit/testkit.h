@@ -96,13 +96,14 @@ auto sent_by(const Caller& caller, M&& message) {
 //   CHECK(kit.ask(cart, shop::Get()).articles_size() == 1);
 //
 // All actors run on the test's thread, in an order that depends only on the seed, so the seed
-// reproduces a failure. They run only while a method of the kit or of a probe waits. When they are
-// idle, the clock jumps to the next timer, so no test sleeps.
+// reproduces a failure. The actors run only while the test waits in a method of the kit or of a
+// TestProbe, which is a mock actor. When all actors are idle, the clock jumps to the next timer, so
+// no test sleeps.
 //
 // All methods throw TestFailure if they fail. If an actor fails, the next method that runs the
 // system throws TestFailure too, unless the test expects that failure.
 //
-// Not thread-safe. The kit must outlive its probes and asks.
+// Not thread-safe. The kit must outlive the TestProbe and TestAsk objects that it has created.
 class GOAKT_API TestKit {
  public:
   // Creates and starts the system, overriding the clock and the seed in `options`. Without an

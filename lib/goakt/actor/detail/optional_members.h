@@ -116,8 +116,10 @@ std::vector<const MessageType*> exposed_types(const MessageList<M...>*) {
   return {&message_type<M>()...};
 }
 
-// Turns an `authorize` function into a type, so that two functions can be compared at compile time.
-// Comparing their addresses is not a constant expression under sanitizers.
+// A helper for detecting at compile time whether an actor class declares its own `authorize`
+// function or inherits Actor::authorize. It turns a function pointer into a type, so that the two
+// functions can be compared as types. Comparing the pointers directly is not a constant expression
+// in builds with sanitizers.
 template <Exposure::Authorize>
 struct AuthorizeTag {};
 

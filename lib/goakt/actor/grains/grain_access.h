@@ -36,8 +36,8 @@ struct GrainKindMetric {
 };
 
 // The interface through which the cluster, remoting and the admin API inspect and control the
-// grains of this node. To send them messages, use RemoteAccess. Thread-safe, and no function
-// blocks.
+// grains of this node. To send messages to these grains, use RemoteAccess instead. Thread-safe, and
+// no function blocks.
 class GOAKT_INTERNAL_API GrainAccess {
  public:
   // One page of a paginated list of active grains, with the cursor for the next page.

@@ -35,11 +35,11 @@ enum class GrainEnd : std::uint8_t {
   start_failed,
 };
 
-// The interface that locates a grain in the cluster, and chooses a node for a grain that is not
-// active. Implemented by cluster/.
+// The interface through which the runtime finds the node on which a grain is active, and chooses a
+// node for a grain that is not active. The cluster implements it (GrainPlacer).
 //
-// No call blocks. Each calls its `done` exactly once, on any thread, possibly before it returns.
-// Thread-safe.
+// No function blocks. A function that takes a callback `done` calls it exactly once, on any thread,
+// possibly before the function returns. Thread-safe.
 class GrainDirectory {
  public:
   // The grain on another node; nothing if this node has it.

@@ -25,11 +25,13 @@ namespace goakt::internal {
 
 // Routes messages to grains, and activates grains on demand (docs/design/024-grains.md).
 //
-// An active grain is an ordinary actor, and senders deliver to its mailbox directly. A message for
-// a grain that is not active on this node waits in a queue for that grain's id, until the
-// GrainDirectory has located or activated the grain. Messages that are still in the mailbox when a
-// grain is deactivated go to the same queue. Invariant: while a grain accepts messages, its queue
-// is empty, so no message is overtaken. Thread-safe.
+// An active grain is an ordinary actor, and senders deliver to its mailbox directly. If a grain is
+// not active on this node, this class keeps its messages in a waiting queue, one per grain id. They
+// stay there until the GrainDirectory has found the grain in the cluster or has activated it. When
+// a grain is deactivated, the messages left in its mailbox also move to its waiting queue.
+//
+// Invariant: while a grain's mailbox accepts messages, its waiting queue is empty, so a new message
+// cannot overtake an older one. Thread-safe.
 class Grains final : public GrainHooks {
  public:
   explicit Grains(System& system) : system_(system) {}

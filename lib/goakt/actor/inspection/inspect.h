@@ -127,8 +127,8 @@ struct SlowHandler {
 // Returns those of all stalled workers, and then at most 100 that wait. Needs no worker.
 GOAKT_INTERNAL_API std::vector<SlowHandler> slow_handlers(const ActorSystem& system);
 
-// The latest measurement of the process's memory, and the limit that follows from
-// SystemOptions::memory. The sizes are zero before the first measurement.
+// The memory use of the process at the latest measurement, and the memory limit in effect (see
+// SystemOptions::memory). Both are in bytes, and both are zero before the first measurement.
 struct MemoryStatus {
   std::uint64_t limit = 0;
   std::uint64_t in_use = 0;
@@ -137,8 +137,9 @@ struct MemoryStatus {
 
 GOAKT_INTERNAL_API MemoryStatus inspect_memory(const ActorSystem& system);
 
-// The number of dead letters with one cause, since the system has started. The cause is a word such
-// as "dead", "unhandled", or "refused" if a handler has rejected the message.
+// The number of dead letters that have had one particular cause since the actor system started. The
+// cause is a short label such as "dead" or "unhandled". The label "refused" covers all causes that
+// have no label of their own, for example that a handler has rejected the message.
 struct DeadLetterCount {
   std::string_view cause;
   std::uint64_t count = 0;

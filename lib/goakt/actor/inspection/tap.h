@@ -23,7 +23,8 @@ class Grains;
 struct TappedTable;
 }  // namespace internal
 
-// The record of one message that an actor has handled while a Tap was attached to it.
+// The record of one message that an actor has handled. A Tap (see below) creates these records
+// while it observes the actor.
 struct TappedMessage {
   WallTime time;
   std::string type;

@@ -20,9 +20,10 @@
 // messages that were accepted earlier, such as those of a stash, and no sender gets a place then.
 namespace goakt::internal {
 
-// Enforces the capacity of a bounded mailbox by counting its free places. A sender takes a place
-// before it adds a message. The thread that runs the actor frees the place when it removes the
-// message. PostStart and stashed messages do not count.
+// Enforces the capacity of a bounded mailbox by counting its free places, each of which holds one
+// message. A sender takes a place before it adds a message. The thread that runs the actor frees
+// the place when it removes the message. Stashed messages and the runtime's PostStart message
+// occupy no place.
 //
 // The actor and its senders share the ownership of this object, because a sender that waits for a
 // free place may outlive the actor.

@@ -82,8 +82,9 @@ void cancel_async(Cell& cell);
 void run_async_here(Cell& cell);
 
 // The state of one ask that an actor has made with ReceiveContext::request. It is
-// reference-counted: the actor holds a reference until the ask ends, and so does each RequestCall.
-// Apart from the count, only the thread that is running the actor may use its members.
+// reference-counted: the actor holds a reference until the ask ends, and so does each RequestCall,
+// the application's handle to the ask. Any thread may change the reference count, but only the
+// thread that is running the actor may use the other members.
 struct RequestRecord {
   static void* operator new(std::size_t size) { return pool::allocate_block(size); }
 

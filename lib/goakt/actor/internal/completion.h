@@ -19,9 +19,10 @@ class System;
 using CompletionPtr = std::shared_ptr<Completion<>>;
 
 // Ensures that a caller who waits for an operation on an actor, such as a stop, always gets a
-// result. The control message that requests the operation carries this object. If the actor is
-// gone, that message is dropped, and the destructor finishes the caller's Completion. The result is
-// then the error `when_gone`, or success if `when_gone` is not set.
+// result. The caller waits on a Completion, which works like a future. The control message that
+// requests the operation carries that Completion in a Waiter. If the actor is gone, the message is
+// dropped, and the Waiter's destructor finishes the Completion. The result is then the error
+// `when_gone`, or success if `when_gone` is not set.
 class Waiter {
  public:
   explicit Waiter(CompletionPtr completion, std::optional<ErrorCode> when_gone = {})

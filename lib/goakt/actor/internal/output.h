@@ -24,8 +24,9 @@ struct Reply {
   Result<Message> result;
 };
 
-// A message that a handler has sent, together with its receiver. If the message is an ask and is
-// discarded, the ask fails.
+// A message that a handler has sent, together with its receiver. A durable grain keeps the message
+// in this form until its transaction commits, and discards it if the commit fails. If a discarded
+// message is an ask, the ask fails.
 struct Outgoing {
   Ref to;
   Message message;
@@ -42,10 +43,10 @@ struct Dispatch {
 // Output that is no message, such as the start of a task.
 using Action = std::function<void()>;
 
-// A marker that tells a Gate that a handler of a durable grain has caused an immediate side effect,
-// such as spawning an actor. Such an effect cannot be held back until the commit. If the
-// transaction then fails, the sender of the message must not be told that the message had no
-// effect.
+// A marker which records that a handler of a durable grain has caused an immediate side effect,
+// such as spawning an actor. The Gate (see below) holds the handler's other output back until the
+// commit, but it cannot hold back such an effect. If the transaction then fails, the sender of the
+// handled message must not be told that the message had no effect.
 struct Immediate {
   void operator()() const {}
 };

@@ -11,9 +11,9 @@
 
 namespace goakt::internal {
 
-// The deadline after which the user actors of a node must handle no messages, because the node's
-// lease may have expired and other nodes may take over those actors
-// (docs/design/029-threads-of-the-cluster.md).
+// Pauses the user actors of a node when the node's lease may have expired, because other nodes may
+// then take over those actors (docs/design/029-threads-of-the-cluster.md). It holds the deadline
+// after which the actors must handle no messages.
 //
 // Each turn of an actor compares the deadline with the clock. The pause therefore begins even if
 // the thread that renews the lease is stuck, or if the whole process was frozen. Thread-safe.

@@ -11,8 +11,8 @@
 
 namespace goakt::internal {
 
-// A set of actors that keeps the order of insertion. Small sets are searched; larger ones have an
-// index, so that every operation takes constant time on average.
+// A set of actors that keeps the order of insertion. A small set is searched linearly. A larger one
+// has a hash index, so that every operation takes constant time on average.
 class PidSet {
  public:
   bool empty() const { return size_ == 0; }

@@ -20,8 +20,8 @@ namespace goakt::internal {
 class System;
 
 // Runs actors on the thread that owns this object, one turn after the other. In a turn, an actor
-// handles a batch of its messages. The Runner keeps the context for handlers between turns, so that
-// a turn with one message costs little more than its handler.
+// handles a batch of its messages. The Runner reuses one ReceiveContext for the handlers of all its
+// turns, so that a turn with one message costs little more than the handler itself.
 class Runner {
  public:
   explicit Runner(TurnState& state) : state_(state), ctx_(ReceiveAccess::make(Pid())) {}

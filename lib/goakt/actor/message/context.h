@@ -40,9 +40,10 @@ class HttpRequestId {
   std::uint8_t size_ = 0;
 };
 
-// The part of a MessageContext that applies to a single message, such as its idempotency key. These
-// attributes stay with the message when it is stashed, forwarded or copied. Unlike the values of
-// the context, they are not inherited by the messages that its handler sends.
+// The metadata that applies to a single message only, such as its idempotency key. It is stored in
+// the message's MessageContext (see below), and stays with the message when that is stashed,
+// forwarded or copied. The messages that a handler sends inherit the key-value pairs of the
+// context, such as trace ids, but do not inherit these attributes.
 struct MessageAttributes {
   std::string idempotency_key = {};  // set by Message::with_idempotency_key
   Caller caller = {};                // set by an HTTP port, or by Message::with_caller

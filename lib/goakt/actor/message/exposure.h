@@ -33,9 +33,9 @@ constexpr MessageList<M...> messages() {
 
 namespace internal {
 
-// The type of the defaults that the base class Actor gives to its static members `handles` and
-// `exposes`. If one of these members has this type in a derived class, compile-time checks know
-// that the class has not declared its own.
+// A marker type that means "not declared". The base class Actor defines its static members
+// `handles` and `exposes` with this type. If one of them still has this type in a derived class,
+// compile-time checks can tell that the derived class has not declared its own.
 struct NotDeclared {};
 
 // The access rules of an actor class for HTTP callers, in type-erased form: the values of its

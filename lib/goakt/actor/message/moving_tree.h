@@ -51,9 +51,9 @@ inline bool is_descendant_path(std::string_view path, std::string_view top) {
   return false;
 }
 
-// Describes a top-level actor and its descendants that are about to move to another node.
-// TreeMove::review receives this description when the actors have no handlers in progress but have
-// not stopped yet, so that the move can still be refused.
+// Describes a top-level actor and its descendants that are about to move to another node. The
+// runtime passes this description to the callback TreeMove::review, which can still refuse the
+// move. At that point, the actors have no handlers in progress, but have not stopped yet.
 struct MovingTree {
   // The top-level actor, and the size of its snapshot.
   std::string name;

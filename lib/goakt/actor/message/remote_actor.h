@@ -17,8 +17,9 @@ struct RemoteActor {
   std::shared_ptr<RemoteRoute> route;
 };
 
-// The result of looking up a remote actor in this node's cache of addresses: the actor's address,
-// if it is cached, and whether that address was confirmed recently.
+// The result of looking up a remote actor in this node's cache of addresses. It contains the
+// actor's address, if one is cached. It also says whether the actor registry or the actor's node
+// has recently confirmed that the actor is still at that address.
 struct CachedActor {
   // Null if it has nothing.
   std::shared_ptr<const RemoteActor> actor = {};

@@ -15,13 +15,12 @@
 
 namespace goakt::internal {
 
-// Helps to restore the descendants of an actor that has moved to this node. It keeps the
-// description and the state snapshot of each descendant until that descendant has been started
-// here.
+// Restores the descendants of the actors that have moved to this node. It keeps the path, the kind
+// and the state snapshot of each descendant until that descendant has been started here.
 //
-// Normally, a descendant starts when its parent spawns it again. But some descendants were spawned
-// from outside their parent, for example by an operator. The runtime starts those itself, as soon
-// as their parent has started.
+// Normally, a descendant starts when its parent spawns it again. But some descendants were not
+// spawned by their parent's code but from outside, for example by an operator. This class starts
+// those itself, as soon as their parent has started.
 //
 // Thread-safe, but a function that takes a Cell must be called by the thread that is running that
 // actor.
@@ -52,9 +51,11 @@ class ArrivedTrees {
   void forget(const Cell& top);
 
  private:
-  // Identifies an actor during the period in which it keeps its children: until it stops, or until
-  // a restart stops the children. A descendant that has not been started yet becomes obsolete when
-  // this period ends for its nearest started ancestor.
+  // A handle to an actor, together with its restart count. It is used to detect that the actor has
+  // since stopped its children, because it has stopped or restarted. Each descendant that still
+  // waits to be started holds the Life of its nearest started ancestor. If that ancestor stops its
+  // children, the waiting descendant is obsolete, because a running one would have been stopped
+  // too.
   struct Life {
     static Life of(Cell& cell);
 

@@ -13,9 +13,10 @@ class System;
 // Registers the names of this node's top-level actors in the actor registry (Directory), and
 // resolves names to actors.
 //
-// If the actor runs on this node, its name is normally resolved locally, without the registry. That
-// shortcut is not taken while earlier messages to the same name may still be on their way, because
-// a new message could overtake them.
+// A message that is sent by name to an actor on this node is normally delivered directly, without
+// the Directory. An actor that has just started or moved here is an exception: earlier messages to
+// its name may still wait for a lookup, or travel through its former node. For a while, new
+// messages therefore also go through the Directory, so that they cannot overtake the earlier ones.
 class ClusterNames final : public NameHooks {
  public:
   ClusterNames(System& system, Directory& directory) : system_(system), directory_(directory) {}

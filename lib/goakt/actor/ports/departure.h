@@ -25,8 +25,9 @@
 //     cancel_move → as the second half of a restart
 namespace goakt::internal {
 
-// The state of an actor that is stopping in order to move to another node. The code that moves the
-// actor waits on this object, and gets a snapshot of the actor's state as the result.
+// Tracks the progress of an actor that is stopping in order to move to another node. The code that
+// has begun the move waits for this object to complete. The result is the snapshot that the actor
+// has saved of its state.
 struct Departure final : Completion<ActorSnapshot>, Attachment {
   using Completion::Completion;
 

@@ -19,12 +19,12 @@ namespace goakt {
 class RemoteRoute;
 
 // The interface to the cluster's actor registry, which records the node that owns the name of each
-// top-level actor. The names of children are local to their parents, and are not registered. Nodes
-// also use the registry to agree on which of them sends each run of a schedule that they share. The
-// folder cluster/ implements it.
+// top-level actor. The names of children are local to their parents, and are not registered. If
+// several nodes have set the same cron schedule, they also use the registry to agree on which node
+// sends each scheduled message. The folder cluster/ implements this interface.
 //
-// No call blocks. Each calls its `done` exactly once, on any thread, possibly before it returns.
-// Thread-safe.
+// No method blocks. A method that takes a callback `done` calls it exactly once, on any thread,
+// possibly before the method returns. Thread-safe.
 class Directory {
  public:
   Directory() = default;

@@ -34,8 +34,9 @@ inline constexpr Duration kSnapshotLifetime = std::chrono::minutes(5);
 // Creates a child that was spawned from outside, from its kind and its options.
 using MakeChild = std::function<Result<PreparedSpawn>(const Descendant& child)>;
 
-// The data with which an actor starts on its new node after a move: its snapshot, its descendants,
-// and the registry record that it replaces.
+// The data with which an actor starts on its new node after a move. It contains the snapshot of the
+// actor's state and the list of its descendants. It also contains the actor's old record in the
+// actor registry, which the new node must replace.
 struct Arrival {
   ActorSnapshot snapshot = {};
   // For the Directory: the record that the actor replaces, its store, and its version there.

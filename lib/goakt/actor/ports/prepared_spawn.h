@@ -6,8 +6,8 @@
 
 namespace goakt {
 
-// Everything that is needed to spawn an actor of a registered kind: the description of the actor,
-// and its spawn options.
+// Everything that is needed to spawn an actor of a registered kind: an ActorSpec, which holds the
+// actor's C++ object and its message handlers, and the spawn options.
 struct PreparedSpawn {
   internal::ActorSpec spec;
   SpawnOptions options;

@@ -131,9 +131,10 @@ struct ClusterPorts {
   std::shared_ptr<polling::Poller> poller = {};
 };
 
-// The interface through which remoting and the cluster use an actor system: it sends, forwards and
-// rejects messages on behalf of other nodes. Thread-safe and cheap to copy. It must not be used
-// after the system has been destroyed. Its methods for topics are defined in the folder topics/.
+// The interface through which remoting and the cluster use an actor system, mainly to send, forward
+// and reject messages on behalf of other nodes. Thread-safe and cheap to copy. It must not be used
+// after the system has been destroyed. The methods that concern publish-subscribe topics are
+// implemented in the folder topics/.
 class GOAKT_INTERNAL_API RemoteAccess {
  public:
   // As ActorSystem::create, for a member of a cluster.

@@ -35,9 +35,10 @@ enum class RemoteCommand : std::uint8_t {
   flush,
 };
 
-// Creates the handles through which one system refers to the actors of other nodes, and carries
-// commands and death watches between the nodes. Thread-safe and cheap to copy. It must not be used
-// after the system has been destroyed.
+// Creates the handles through which an actor system refers to the actors of other nodes. It also
+// sends commands, such as a stop or a restart, to those actors, and begins and ends death watches
+// between nodes. Thread-safe and cheap to copy. It must not be used after the system has been
+// destroyed.
 class GOAKT_INTERNAL_API RemoteHandles {
  public:
   explicit RemoteHandles(ActorSystem& system);

@@ -8,7 +8,8 @@
 
 namespace goakt {
 
-// Describes one actor of a tree, for planning the move of that tree to another node. Plain value.
+// One entry in the result of inventory_of(), which lists an actor and its descendants. The list is
+// used to plan their move to another node. Plain value.
 struct TreeMember {
   // Begins with the name of the actor at which the inventory begins, as in "orders/inventory".
   std::string path;

@@ -8,10 +8,10 @@
 
 namespace goakt {
 
-// A guard that records for which top-level actor the calling thread is working. It is for code that
-// does not run as a handler, such as the actor's constructor or an offloaded task. If that code
-// crashes the process, the crash is attributed to the actor. The strings that are passed to the
-// guard's constructor must outlive the guard.
+// A scope guard that marks the calling thread as running code of a given top-level actor. If that
+// code crashes the process, the crash is attributed to the actor. The guard is needed for code that
+// does not run as a handler, such as the actor's constructor or an offloaded task. The strings that
+// are passed to the guard's constructor must outlive the guard.
 class GOAKT_INTERNAL_API Construction {
  public:
   Construction(std::string_view its_name, std::string_view its_kind);

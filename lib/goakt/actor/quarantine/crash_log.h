@@ -25,7 +25,8 @@ inline constexpr Duration kHoldOff = std::chrono::minutes(1);
 // No process notes the same resumed work for this long, so other nodes do not wait for older notes.
 inline constexpr Duration kLongestResumption = std::chrono::seconds(20);
 
-// Identifies one process of a node, by its address and its start time.
+// Identifies one operating-system process of a node, by the node's address and the time at which
+// the process started. A node that is restarted thus has a new NodeProcess.
 struct NodeProcess {
   std::string node;            // its remoting address
   std::int64_t birthdate = 0;  // in nanoseconds since 1970
@@ -65,10 +66,12 @@ struct ActorFilter {
   std::size_t bit_of(std::string_view actor) const { return stable_hash(actor) % bits.size(); }
 };
 
-// The entry of one process in the CrashLog. A crashing process records the suspected actor here
-// just before it dies, but a process that is killed by SIGKILL has no chance to do so. A process
-// therefore also records risky work in advance, such as resuming a durable grain whose work was
-// interrupted. It clears that record when it has survived the work.
+// The entry of one process in the CrashLog, which is the cluster's record of crashes. Just before a
+// crashing process dies, it records here the actor that is suspected of causing the crash.
+//
+// A process that is killed by SIGKILL, for example for lack of memory, has no chance to do so. A
+// process therefore also records risky work before it begins, such as resuming a durable grain
+// whose work was interrupted. If the process survives the work, it removes the work from its entry.
 struct CrashNote {
   NodeProcess process;
   // Counts its changes, and `time` is that of the last one.
@@ -125,8 +128,9 @@ struct Verdict {
   GOAKT_INTERNAL_API Error error() const;
 };
 
-// Records the crashes of a cluster's processes, and the actors that were running in them. Copies
-// that have been changed independently can be merged in any order. Plain value.
+// Records which processes of a cluster have crashed, and which actors are suspected of causing the
+// crashes. Each node keeps its own copy of this log. Copies that have been changed independently
+// can be merged in any order. Plain value.
 class GOAKT_INTERNAL_API CrashLog {
  public:
   static constexpr std::size_t kMaxNotes = 256;

@@ -20,24 +20,26 @@ namespace goakt {
 
 class ActorSystem;
 
-// Keeps actors and messages that have crashed a process from running again, based on the node's
-// CrashLog. The runtime consults this class before it runs an actor. CrashLogStore
-// (node/crash_log_store.h) persists the log and shares it with other nodes. Thread-safe, and no
-// function blocks.
+// Keeps actors and messages that have crashed a process from running again. The runtime consults
+// this class before it runs an actor.
+//
+// The decisions are based on this node's copy of the CrashLog, which records the crashes in the
+// cluster and the suspected actors. CrashLogStore (node/crash_log_store.h) persists that log and
+// shares it with other nodes. Thread-safe, and no function blocks.
 class GOAKT_INTERNAL_API Quarantine {
  public:
   using Done = std::function<void()>;
 
-  // Describes risky work that is about to begin. The work is noted in the crash log in advance,
-  // because it might cause a SIGKILL, after which the process can record nothing. See CrashNote for
-  // the meaning of the fields.
+  // Describes work that is about to begin and might get the process killed, such as resuming a
+  // durable grain whose work was interrupted. The work is noted in the CrashLog in advance, because
+  // a process can record nothing after a SIGKILL. See CrashNote for the meaning of the fields.
   struct Attempt {
     std::optional<Blame> blame = {};
     ActorFilter resumed = {};
   };
 
-  // The callbacks through which the node stores the crash log and shares it. None of them may
-  // block.
+  // The callbacks that persist this node's CrashLog (the record of crashes and suspected actors)
+  // and send it to the other nodes. CrashLogStore provides them. None of them may block.
   struct StoreHooks {
     std::string here;  // the remoting address of this node
     // Called after each change of the log.

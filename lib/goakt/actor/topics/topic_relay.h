@@ -25,8 +25,9 @@ struct Publication {
   bool is_repeated = false;
 };
 
-// Connects the topics of this node with those of the other nodes of a cluster. Implemented by
-// cluster/. No call but count_nodes() blocks. Thread-safe.
+// The interface through which this node exchanges published messages with the other nodes of its
+// cluster. The class RemoteTopics in cluster/topics/ implements it. Only count_nodes() may block.
+// Thread-safe.
 class TopicRelay {
  public:
   TopicRelay() = default;

@@ -18,8 +18,9 @@ struct TopicRecord;
 }
 
 // Records the messages that are published to a topic, for as long as this object exists. It is
-// meant for diagnostic tools, and counts as a subscriber of the topic, but not as a user actor. At
-// most 1,024 messages are kept; older ones are dropped and counted. Thread-safe.
+// meant for diagnostic tools. It receives the messages through an internal actor, which counts as a
+// subscriber of the topic, but not as one of the application's actors. At most 1,024 messages are
+// kept; older ones are dropped and counted. Thread-safe.
 class GOAKT_INTERNAL_API TopicTail {
  public:
   // Error: actor_system_not_started.

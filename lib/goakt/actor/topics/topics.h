@@ -21,9 +21,9 @@ namespace goakt::internal {
 
 class System;
 
-// The subscriptions of a node's actors, and the delivery of published messages to them. A publisher
-// delivers on its own thread, so that its messages stay in order. Thread-safe, except where a
-// method says otherwise.
+// Keeps track of which actors of this node subscribe to each topic, and delivers published messages
+// to them. The thread that publishes a message also puts it into the subscribers' mailboxes, so the
+// messages of one publisher stay in order. Thread-safe, except where a method says otherwise.
 class Topics final : public Feature {
  public:
   explicit Topics(System& system);

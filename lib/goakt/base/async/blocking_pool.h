@@ -14,11 +14,13 @@
 
 namespace goakt {
 
-// Runs tasks that may block, on threads that start when they are needed and end when they have been
-// idle for a while. Give each kind of work a pool of its own, so that it cannot delay the others.
+// A thread pool for tasks that may block. Its threads start when they are needed, and end when they
+// have been idle for a while. Give each kind of work a pool of its own, so that one kind cannot
+// delay another.
 //
-// Tasks wait in order while all threads are busy, and also while the operating system refuses
-// another thread; the pool then keeps trying. The caller must bound the queue. Thread-safe.
+// Tasks wait in a FIFO queue while all threads are busy. They also wait if the operating system
+// refuses to create a thread, in which case the pool retries the creation. The queue is unbounded,
+// so the caller must limit how many tasks it submits. Thread-safe.
 class GOAKT_INTERNAL_API BlockingPool {
  public:
   // `name` is that of the threads, such as "goakt-state".

@@ -17,8 +17,9 @@ namespace goakt::polling {
 
 class Poller;
 
-// The interface of a piece of I/O work, such as an event loop. A Scheduler calls run() whenever the
-// job is ready. Each call, known as a turn, must be short and must not block.
+// The interface of a piece of I/O work, such as an event loop, that has no thread of its own.
+// Whenever the job is ready, meaning that it has work to do, a thread of a Scheduler (see below)
+// calls run(). Each such call is known as a turn. A turn must be short and must not block.
 class Job {
  public:
   // Runs one turn. Returns true if the job is still ready. Otherwise it may have been destroyed.
@@ -28,8 +29,9 @@ class Job {
   ~Job() = default;
 };
 
-// The interface of a set of threads that wait on a Poller for I/O, and run the Jobs that become
-// ready.
+// The interface of a set of threads that perform I/O, such as the workers of an actor system. The
+// threads use a Poller (see below) to wait for events of sockets and timers, and then run the Jobs
+// that handle those events.
 class Scheduler {
  public:
   using Lend = void (*)(Poller& poller, const Job* job);

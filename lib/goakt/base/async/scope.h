@@ -14,8 +14,9 @@
 namespace goakt::coro {
 
 // A future for coroutines: `co_await` waits for the result of an operation that is in progress.
-// Destroying it does not cancel the operation. It must not outlive the coroutines of its Scope, so
-// keep it in a local variable of a coroutine.
+// Destroying a Pending does not cancel the operation. A Pending must not outlive the coroutines
+// that use it, which a Scope (see below) owns and may destroy. Therefore keep it in a local
+// variable of a coroutine.
 template <class T>
 class [[nodiscard]] Pending {
  public:

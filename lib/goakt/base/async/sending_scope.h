@@ -20,11 +20,12 @@ class Poller;
 //   }
 //   wait_for_response();
 //
-// If the code in the scope gives work to an idle event loop, no other thread is woken. Instead, the
-// destructor runs that loop on the calling thread. Because the work is delayed until then, the code
-// in the scope must not block. The thread must also hold no lock that it would not hold while it
-// waits for the response. The scope has an effect only on threads whose ThreadRole is
-// `application`.
+// Normally, giving work to an idle event loop wakes another thread to run the loop. Within a
+// SendingScope, no thread is woken, and the destructor runs the loop on the calling thread instead.
+// Because the work is delayed until then, the code in the scope must not block. The thread may hold
+// a lock in the scope only if it could also safely hold that lock while waiting for the response.
+// The scope has an effect only on threads with ThreadRole::application, that is, threads on which
+// no unrelated work depends.
 class GOAKT_INTERNAL_API SendingScope {
  public:
   SendingScope();

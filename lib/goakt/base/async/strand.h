@@ -20,24 +20,27 @@
 
 namespace goakt::coro {
 
-// Runs the coroutines of a protocol one at a time, so that they need no mutex although many threads
-// provide their inputs.
+// Runs the coroutines that implement a protocol one at a time, so that they need no mutex even
+// though the events that drive them come from many threads.
 //
 // An input is a function that handles an event, such as a received message, and may come from any
 // thread. The strand runs one input at a time, followed by the coroutines that the input has woken.
-// Outputs, such as requests and callbacks, are collected meanwhile. They run afterwards, in order
-// and outside the strand, so they may enter the strand again.
+// An output is a function that calls other code, for example to send a request or to invoke a
+// callback. Inputs and coroutines only queue outputs. The outputs run afterwards, in order and
+// outside the strand, so they may enter the strand again.
 //
-// Timers and the results of asynchronous calls are inputs too. They are passed to an Executor, so
-// the thread that delivers a result never waits for the strand. If the executor was made by
-// Executor::inlined() and the strand is free, the delivering thread runs the input itself. To avoid
-// holding up that thread, a coroutine calls yield() before a long step, and so continues on the
-// executor's own thread.
+// Expired timers and the results of asynchronous calls are inputs too. They are queued on the
+// strand's Executor, which runs them on its own thread, so the thread that delivers a result never
+// waits for the strand. As an exception, the delivering thread runs the input itself if the strand
+// is free and the executor was made by Executor::inlined(). To avoid holding up the delivering
+// thread, a coroutine calls yield() before a long step, and so continues on the executor's thread.
 class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
  public:
   // A guard that gives the calling thread exclusive access to a Strand. The code within the guard
-  // may wake coroutines and queue outputs, such as callbacks. The destructor then runs them. If the
-  // code does neither, the destructor runs nothing, and the caller may safely hold any mutex.
+  // may wake coroutines and queue outputs, such as callbacks. The destructor then runs those
+  // coroutines and outputs on the calling thread, so the caller must not hold a mutex that they
+  // need. If the code neither wakes a coroutine nor queues an output, the destructor runs nothing,
+  // and the caller may safely hold any mutex.
   class GOAKT_INTERNAL_API Inside {
    public:
     explicit Inside(Strand& strand) : Inside(strand, std::unique_lock(strand.mutex_)) {}

@@ -16,10 +16,11 @@ namespace goakt {
 
 class TaskQueue;
 
-// A thread for timed work. It runs either the tasks of an Executor, which several strands can
-// share, or one periodic function. If the operating system refuses to create the thread, the
-// creation is retried, and the work waits until the thread exists. Declare a TaskThread after the
-// members that its work uses, so that the thread is stopped before they are destroyed. Thread-safe.
+// A thread for delayed or periodic work. It either runs the tasks that are scheduled through its
+// Executor handle, or calls one function periodically. Several strands can share the Executor. If
+// the operating system refuses to create the thread, the creation is retried, and the work waits
+// until the thread exists. In a class, declare a TaskThread after the data members that its work
+// uses, so that the thread is stopped before they are destroyed. Thread-safe.
 class GOAKT_INTERNAL_API TaskThread {
  public:
   // Does one round of periodic work, and returns the pause before the next.

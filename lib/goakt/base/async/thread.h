@@ -30,7 +30,8 @@ void retry_thread_start(std::function<void()> retry);
 
 // A guard for creating threads that must not receive signals. While the guard exists, the calling
 // thread blocks signals, and any thread that it creates inherits this signal mask. The signals that
-// report program errors, such as SIGSEGV, and the diagnostic stack_signal() are not blocked.
+// report program errors, such as SIGSEGV, are not blocked. Neither is stack_signal(), which makes a
+// thread record its stack trace for diagnostics.
 class BlockedSignals {
  public:
   BlockedSignals();

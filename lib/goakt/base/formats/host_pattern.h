@@ -17,8 +17,8 @@ using IpAddress = std::array<std::uint8_t, 16>;
 // Parses "10.0.0.4" or "::1".
 GOAKT_INTERNAL_API std::optional<IpAddress> parse_ip_address(std::string_view text);
 
-// A pattern that matches servers by host name, IP address or network. It is one entry in a list
-// such as the allowed hosts. Examples:
+// A pattern that matches servers by host name, IP address or network. It is used in settings that
+// list hosts, such as the hosts that activities are allowed to call. Examples:
 //
 //   pay.example     *.example     10.0.0.4     ::1     10.0.0.0/8     fd00::/8
 //

@@ -21,9 +21,9 @@ namespace goakt {
 //   const Json body = {{"name", "order-7"}, {"labels", {{"team", "shop"}}}};
 //   body.text("labels.team");  // "shop"
 //
-// Members are found by dotted paths. Reading is lenient: a member that is missing or has another
-// type reads as empty, because a newer node may send something else. Use this class instead of
-// the JSON library, whose header adds seconds to the compile time of each file.
+// Members are found by dotted paths. Reading is lenient: a member that is missing or has an
+// unexpected type reads as empty, because the JSON may come from a node of a newer version. Use
+// this class instead of nlohmann/json, whose header adds seconds to the compile time of each file.
 class GOAKT_INTERNAL_API Json {
  public:
   struct Entry;   // a member in an initializer list

@@ -6,8 +6,8 @@
 
 namespace goakt {
 
-// Measures of how busy the worker threads of a node have been in the last few seconds. Both figures
-// are moving averages. Plain value.
+// Says how busy the worker threads of a node have been in the last few seconds. Both `load` and
+// `utilization` are moving averages. Plain value.
 struct NodeWork {
   // A node is saturated from this utilization on.
   static constexpr double kSaturation = 0.8;

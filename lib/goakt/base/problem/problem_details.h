@@ -21,20 +21,21 @@ struct FieldError {
   std::string detail;
 };
 
-// Represents an untrusted client of the API for applications: an end user, or a caller without
-// valid credentials. Such a client must not see the internal details of errors, so it gets only
-// what ProblemDetails::shown_to() returns.
+// Represents an untrusted client of the HTTP API through which applications call actors. Such a
+// client is an end user, or a caller without valid credentials. It must not see the internal
+// details of errors, so ProblemDetails::shown_to() withholds those details and logs them instead.
 struct Outsider {
   Logger log;              // gets the texts that are withheld
   std::string request_id;  // by which an operator finds them
 };
 
-// The reason why a request has failed, as a problem document (RFC 9457). Its code, which is listed
-// in base/problem/problem.h, determines the HTTP status and the exit code of goaktctl. Its detail
-// describes the particular case.
+// The reason why a request has failed, as a problem document (RFC 9457). It has a code, a detail
+// text that describes the particular case, and optionally a hint that suggests a remedy. The code
+// determines the HTTP status and the exit code of goaktctl. base/problem/problem.h lists the codes.
 //
-// An untrusted client (Outsider) gets a fixed text in place of the detail and the hint, unless the
-// problem is marked as safe to disclose, or is a rejection by the application's handler.
+// An untrusted client (Outsider) gets a fixed text in place of the detail, and no hint, unless the
+// problem is marked as safe to disclose. If the application's handler has rejected the request with
+// a text that is meant for the caller, the client gets that text instead of the fixed one.
 class GOAKT_INTERNAL_API ProblemDetails {
  public:
   // The problem is disclosed if its code blames the request, as invalid_argument and forbidden do.

@@ -27,8 +27,9 @@ namespace goakt::crdt::internal {
 // node.
 struct LocalChanges {};
 
-// One pending call of Replicated::sync. The caller sends this object to the replicator actor in a
-// shared_ptr, and the replicator stores the result in it and wakes the caller. Thread-safe.
+// One pending call of Replicated::sync, which exchanges a key with the other members and waits
+// until enough of them have responded. The caller sends this object to the replicator actor in a
+// shared_ptr. The replicator stores the result in the object and wakes the caller. Thread-safe.
 class SyncCall {
  public:
   SyncCall(std::string synced, Level awaited, Duration limit, Waker caller)

@@ -101,14 +101,14 @@ struct Changed {
 };
 
 // A handle to one key of replicated data (a CRDT), which reads and updates this node's copy. T is
-// one of the types of values/types.h. Updates reach the other members in the background, where they
-// are merged with theirs.
+// one of the types of values/types.h. Updates are sent to the other members in the background, and
+// each member merges them into its own copy.
 //
 //   const crdt::Replicated<crdt::Set<std::string>> online(ctx.system(), "online");
 //   Status added = online.update([&](auto& users) { users.add(user); });
 //
-// A handle is cheap to copy. Creating one looks the key up, so keep it for frequent calls. It must
-// not be used after the end of its actor system. Thread-safe.
+// A handle is cheap to copy. Creating a handle looks the key up, so keep the handle if you use it
+// often. It must not be used after the end of its actor system. Thread-safe.
 template <class T>
 class Replicated {
  public:

@@ -34,13 +34,14 @@ struct DatacentersOptions {
   Logger log = {};
 };
 
-// A node's connection to the control plane. It runs a Controller on a dedicated thread, and answers
-// questions about the known datacenters from a local copy of their records, without blocking.
-// Thread-safe, except for start() and stop().
+// A node's connection to the control plane. A dedicated thread runs the Controller, which decides
+// what to read and write there, and executes its requests. Queries about the known datacenters are
+// answered from a local copy of their records, so they do not block. Thread-safe, except for
+// start() and stop().
 class GOAKT_INTERNAL_API Datacenters {
  public:
-  // The callbacks through which Datacenters reads the local members and reports changes. They are
-  // called on the thread that runs the Controller, until stop() returns.
+  // The callbacks through which this class obtains the members of the local datacenter, and reports
+  // that a datacenter has changed. They are called on the dedicated thread, until stop() returns.
   struct Hooks {
     std::function<Members()> members;
     // A datacenter has appeared, or has another state or other endpoints. The state is "gone" if it

@@ -48,12 +48,12 @@ struct GrainRouting {
   }
 };
 
-// Decides in which datacenter a grain runs (docs/design/064-standby-datacenters.md). The first of
-// these rules that applies gives the datacenter:
+// Decides in which datacenter a grain runs (docs/design/064-standby-datacenters.md). The router
+// chooses the first of the following that applies:
 //
 //   - the datacenter that is named in the grain's id;
-//   - for a durable grain, the datacenter that currently serves the PostgreSQL store;
-//   - if the local datacenter has been evacuated, its successor, as long as the successor responds;
+//   - for a durable grain, the datacenter that currently owns the PostgreSQL store;
+//   - the datacenter to which the local one has been evacuated, as long as it responds;
 //   - the local datacenter.
 //
 // For a remote datacenter, the router also finds a gateway: a member of that datacenter that

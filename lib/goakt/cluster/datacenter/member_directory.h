@@ -38,8 +38,8 @@ struct SearchResult {
 // Tracks which members of other datacenters are reachable, and caches the status that they report.
 // Each node has one MemberDirectory.
 //
-// The control plane provides only the addresses of these members. It may also be down, and is slow
-// to notice a crash, so this class contacts the members directly. To find a reachable member, it
+// This class contacts the members directly, because the control plane provides only their
+// addresses, may be down, and is slow to notice a crash. To find a reachable member, the directory
 // tries one after the other, and keeps waiting for a slow member while it tries the next. An
 // operation fails with the error `unreachable` if no member responds. Thread-safe.
 class GOAKT_INTERNAL_API MemberDirectory : public std::enable_shared_from_this<MemberDirectory> {

@@ -14,10 +14,9 @@
 namespace goakt::discovery {
 
 // Converts the addresses that one discovery provider returns into IP endpoints, by looking up host
-// names in DNS. The addresses are untrusted input, so the resolver limits its number of threads,
-// its memory use and the duration of each call. A lookup that outlasts the call continues in the
-// background, and until it finishes, the previous result for that host name is used. Only cancel()
-// is thread-safe.
+// names in DNS. The addresses are untrusted input, so the resolver limits its threads, its memory
+// and the time for which resolve() blocks. A lookup that takes longer continues in the background.
+// Until it finishes, the previous result for that host name is used. Only cancel() is thread-safe.
 class AddressResolver {
  public:
   struct Resolved {

@@ -8,8 +8,9 @@
 namespace goakt::dmap {
 
 // Identifies a group of related entries in the distributed map, such as the registry records of all
-// grains on one node. A member keeps track of the groups in each partition and of their checksums,
-// so it can report them without reading the entries.
+// grains on one node. For each partition, a member keeps track of which groups are present, and
+// maintains a checksum of each group. It can therefore answer a request for a checksum, or skip a
+// group in a listing, without reading the entries.
 struct EntryGroup {
   // All keys of the group begin with it. Refers to a constant.
   std::string_view prefix;

@@ -21,8 +21,9 @@ enum class TableReason : std::uint8_t { bootstrap, node_join, node_left, node_up
 // Returns the name that events use, for example "node-join".
 GOAKT_INTERNAL_API std::string_view to_string(TableReason reason) noexcept;
 
-// Says which member of the distributed map has published a cluster event, and when. The time is in
-// nanoseconds since 1970.
+// Says which member of the distributed map has published an event, and when. Such events announce
+// that a member has joined or left, or that a rebalancing of the partitions has begun or ended. The
+// time is in nanoseconds since 1970.
 struct EventSource {
   std::string name;
   std::int64_t timestamp = 0;

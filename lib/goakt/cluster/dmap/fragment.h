@@ -15,9 +15,10 @@
 
 namespace goakt::dmap {
 
-// The storage for the entries that one named map has in one partition of the distributed map. An
-// entry is identified by its key. Each `hash` parameter must be hash_key() of that key; different
-// keys may have the same hash.
+// Stores entries of the distributed map. The distributed map can hold several maps, each with its
+// own name, and a Fragment has the entries of one such map in one partition. An entry is identified
+// by its key. Each `hash` parameter must be hash_key() of that key; different keys may have the
+// same hash.
 //
 // The entries lie one after the other in a single block of memory, and a hash table holds their
 // offsets. The table is ordered by hash, so an interrupted scan can continue even if entries have

@@ -16,8 +16,9 @@ namespace goakt::dmap {
 // Whether a copy of a partition is the one that decides, or a backup of it.
 enum class CopyKind : std::uint8_t { primary = 1, backup = 2 };
 
-// A batch of entries that one member of the distributed map sends to another. All entries belong to
-// the same named map and partition. This is the argument of the command internal.node.movefragment.
+// A batch of entries that one member of the distributed map sends to another, as the argument of
+// the command internal.node.movefragment. The distributed map can hold several maps, each with its
+// own name. All entries of a batch belong to the same map and the same partition.
 struct GOAKT_INTERNAL_API FragmentPack {
   std::uint64_t partition = 0;
   CopyKind kind = CopyKind::primary;

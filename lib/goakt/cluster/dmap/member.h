@@ -56,10 +56,10 @@ struct MapStatus {
 // This class has no socket, thread or clock of its own. Its user reports membership changes, passes
 // in requests, and calls tick(). docs/protocols/distributed-map.md describes the protocol.
 //
-// Besides Olric's commands, a Member implements the following ones, which cluster::Store needs. The
-// version of an entry is its timestamp, or 0 if the entry does not exist. If the owner of a
-// partition is a Go node, it rejects these commands as unknown, and this member falls back to
-// Olric's commands, which are not atomic.
+// Besides Olric's commands, a Member implements the following ones, which the actor registry needs
+// (see cluster::Store). The version of an entry is its timestamp, or 0 if the entry does not exist.
+// If the owner of a partition is a Go node, it rejects these commands as unknown, and this member
+// falls back to Olric's commands, which are not atomic.
 //
 //   goaktd.write MAP KEY VERSION VALUE [PX milliseconds]
 //   goaktd.remove MAP KEY VERSION
@@ -70,12 +70,14 @@ struct MapStatus {
 //       Sets the expiry and keeps the version. reply: 1, or 0 if there is no entry
 //   goaktd.list MAP PARTITION PREFIX [AFTER [OMITTED [OWNER]]]
 //       reply: the encoded entries whose keys begin with PREFIX and are greater than AFTER, ordered
-//       by key. If they have kListPageBytes or more, further ones may follow. OMITTED is a list of
-//       EntryGroup labels, each 8 bytes in big-endian order. If it is not empty, the reply may be
-//       limited to the groups that have this PREFIX and another label.
+//       by key. A reply of kListPageBytes or more may be incomplete; continue with AFTER set to its
+//       last key. OMITTED is a list of EntryGroup labels, each 8 bytes in big-endian order. If it
+//       is not empty, the reply may be limited to the groups that have this PREFIX and whose label
+//       is not in the list.
 //   goaktd.checksum MAP PARTITION LABEL [OWNER]
 //       reply: the checksum of all entries whose EntryGroup has this label, as text; null if the
-//       owner does not group entries; the error INCOMPLETE while it collects them from others
+//       owner does not group entries; the error INCOMPLETE while the owner is still collecting the
+//       partition's entries from other members
 //
 // Members written in C++ also use these among each other:
 //
@@ -84,9 +86,9 @@ struct MapStatus {
 //                                member reply with the error NOTOWNER instead of forwarding the
 //                                command again. Otherwise, members with different routing tables
 //                                could wait for each other.
-//   goaktd.ping                  distinguishes them from members written in Go; reply: see MapClock
-//   goaktd.epoch                 reply: the signature of the routing table, after the end of all
-//                                writes that have begun with an earlier one
+//   goaktd.ping                  tells C++ members from Go members; reply: see MapClock
+//   goaktd.epoch                 reply: the signature (a hash) of the routing table, once all
+//                                writes that began under an earlier table have ended
 //   goaktd.maps PARTITION        reply: the names of maps with entries in this partition
 //   goaktd.compare MAP PARTITION PRIMARY|BACKUP READ|WRITE ENTRIES CHECKSUM
 //                                reply: null if the copy has this checksum, else the checksums of

@@ -12,9 +12,9 @@ namespace goakt::dmap {
 // Identifies a member of the distributed map. Gossip distributes this record as the member's
 // metadata, so its encoding must not exceed 512 bytes.
 //
-// A member whose record is invalid must be ignored. Olric, the Go implementation of the map, would
-// give it the birthdate 0, and would therefore make it the coordinator, which is always the oldest
-// member.
+// A member whose record cannot be decoded must be ignored. Olric, the Go implementation of the map,
+// would assume that such a member started at time 0. It would then regard the member as the oldest
+// one, and make it the coordinator.
 struct GOAKT_INTERNAL_API MemberRecord {
   // HOST:PORT on which its distributed map listens.
   std::string name;

@@ -9,8 +9,9 @@
 
 namespace goakt::dmap {
 
-// Distributes partitions over members by consistent hashing with bounded loads: no member owns more
-// than 1.25 times the average. All members compute the same result from the same names.
+// Distributes the partitions of the distributed map over its members by consistent hashing with
+// bounded loads: no member owns more than 1.25 times the average number of partitions. Given the
+// same member names, all members compute the same result.
 class GOAKT_INTERNAL_API Ring {
  public:
   // There must be at least one name, and no name twice. Their order has no influence on the

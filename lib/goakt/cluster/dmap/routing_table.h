@@ -12,7 +12,8 @@
 
 namespace goakt::dmap {
 
-// The members that have copies of a partition.
+// One row of the routing table: the members that have copies of one partition of the distributed
+// map.
 struct Route {
   // The last one is the owner. Earlier ones have owned the partition and may still have entries.
   // Never empty in a valid table.

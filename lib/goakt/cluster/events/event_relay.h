@@ -25,12 +25,13 @@ namespace goakt::cluster {
 
 class CurrentView;
 
-// Notifies other goaktd members when a durable grain that they watch has committed events on this
-// node (docs/design/048-live-clients.md).
+// Notifies other goaktd members when a durable grain has committed events on this node. Clients
+// that follow the grain's events on those members then need not wait until the database is next
+// polled (docs/design/048-live-clients.md).
 //
-// At most one notification per member is in flight. Grains that commit in the meantime are batched
-// into the next one. A lost notification is not resent, because the readers of events also poll the
-// database. Thread-safe.
+// At most one notification per member is in flight. The ids of grains that commit in the meantime
+// are batched into the next notification. A lost notification is not resent, because polling finds
+// the events anyway. Thread-safe.
 class GOAKT_INTERNAL_API EventRelay final : public storage::EventWatchers::Relay,
                                             public std::enable_shared_from_this<EventRelay> {
  public:
@@ -55,8 +56,9 @@ class GOAKT_INTERNAL_API EventRelay final : public storage::EventWatchers::Relay
   void forget_filter_of(std::string_view node) override;
 
  private:
-  // The state of the notifications to one member. It is kept while a notification is in progress,
-  // and until the member's filter, which says what grains it watches, has expired.
+  // The state of the notifications to one member. It includes the member's filter, which lists the
+  // grains whose events are being followed there. The state is kept while a notification is in
+  // progress, and until the filter has expired.
   struct Receiver {
     bool wants(const std::string& id, TimePoint now) const;
 

@@ -19,14 +19,14 @@ namespace goakt::cluster {
 
 // Prepares the failover of the actors and grains of GoAkt (Go) nodes that have left or failed.
 //
-// Relocation restarts the actors whose registry records belong to a session that has ended. That
-// does not cover Go nodes: they have no sessions, and a Go node that shuts down sends its actors'
-// records to other members and then removes them from the registry. This class therefore computes
-// the following changes to the registry:
-// - The record of an actor is written with a session that has ended, so that Relocation treats it
-//   like an actor of a goaktd node.
-// - The record of an eager grain, which must be reactivated without waiting for a message, is
-//   marked for activate_eager_grains().
+// The class Relocation restarts the actors whose registry records belong to a session that has
+// ended. It would miss the actors of Go nodes, for two reasons. Go nodes have no sessions, and a Go
+// node that shuts down removes its records from the registry after it has sent them to other
+// members. This class therefore computes the following changes to the registry:
+// - Each actor gets a record that names an ended session, so that Relocation treats it like an
+//   actor of a lost goaktd node.
+// - The record of an eager grain is marked, so that activate_eager_grains() activates the grain
+//   again without waiting for a message.
 // - The record of any other grain is removed, so that the grain's next message activates it.
 //
 // Thread-safe.

@@ -6,9 +6,10 @@
 
 namespace goakt::gossip {
 
-// A member's estimate of its own health (Lifeguard's local health awareness): 0 is healthy. Missed
-// responses increase the score and slow down its probes, so that an overloaded member does not
-// suspect all others.
+// A member's estimate of its own health, as in the Lifeguard extensions of the gossip protocol
+// SWIM. A score of 0 means healthy, and missed responses increase the score. With a higher score,
+// the member probes less often and waits longer for responses, so that it does not suspect healthy
+// members merely because it is overloaded itself.
 class Awareness {
  public:
   explicit Awareness(unsigned max_multiplier) : max_(static_cast<int>(max_multiplier) - 1) {}

@@ -13,9 +13,10 @@
 
 namespace goakt::gossip {
 
-// Messages to broadcast by gossip; memberlist's TransmitLimitedQueue. Each message is transmitted a
-// limited number of times. Messages with the fewest transmissions come first, then the longest,
-// then the newest. A message about a member replaces the queued one about the same member.
+// The queue of the messages that a member broadcasts by gossip. It corresponds to
+// TransmitLimitedQueue in HashiCorp's memberlist. Each message is transmitted a limited number of
+// times. Messages with the fewest transmissions come first, then the longest, then the newest. A
+// message about a member replaces the queued one about the same member.
 class GOAKT_INTERNAL_API BroadcastQueue {
  public:
   using Finished = std::function<void()>;
@@ -57,9 +58,9 @@ class GOAKT_INTERNAL_API BroadcastQueue {
   void clear();
 
  private:
-  // A search key for the BroadcastQueue, which is used to fill the remaining space of a packet. It
-  // finds the first message that has the given priority, has been transmitted `sent` times, and has
-  // at most `size` bytes.
+  // A search key with which the BroadcastQueue finds a message that fits into the remaining space
+  // of a packet. It matches the first message that has the given priority, has been transmitted
+  // `sent` times, and has at most `size` bytes.
   struct Budget {
     Priority priority;
     unsigned sent;

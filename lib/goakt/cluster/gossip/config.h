@@ -20,8 +20,8 @@ inline constexpr std::size_t kMaxName = 1024;
 // Maximum size of the label of packets in bytes; same as memberlist's LabelMaxSize.
 inline constexpr std::size_t kMaxLabel = 255;
 
-// Configuration of one member. The fields correspond to those of memberlist's Config, and the
-// defaults are its defaults for a LAN.
+// The gossip settings of one member. The fields correspond to those of Config in HashiCorp's
+// memberlist library, and the defaults are those that memberlist uses for a LAN.
 struct GOAKT_INTERNAL_API Config {
   // The member's name, unique in the cluster.
   std::string name;

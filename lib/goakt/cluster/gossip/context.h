@@ -13,7 +13,7 @@
 
 namespace goakt::gossip {
 
-// The statistics of one Memberlist, as totals since it was started.
+// The gossip statistics of one member, as totals since gossip was started.
 struct Counters {
   std::uint64_t packets_in = 0;
   std::uint64_t packets_out = 0;

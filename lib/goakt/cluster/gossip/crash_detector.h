@@ -19,9 +19,9 @@ namespace goakt::gossip {
 //
 // The evidence is a refused connection: a host refuses connections to a port on which no process
 // listens, whereas a paused process, a lost host or a lost network causes no refusal. When this
-// node's connection to a member is refused, it asks other members to try as well. Each of them that
-// is also refused declares the member dead, so two members have always observed the crash. If there
-// is no other member to ask, one observation is enough.
+// node's connection to a member is refused, the node asks other members to connect as well. Any of
+// them whose connection is also refused declares the member dead. A crash is thus confirmed by two
+// observers, unless there is no other member to ask; in that case one observation is enough.
 class GOAKT_INTERNAL_API CrashDetector {
  public:
   CrashDetector(Context& context, Membership& membership, PacketSender& packets,

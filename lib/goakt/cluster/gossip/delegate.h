@@ -9,8 +9,9 @@
 namespace goakt::gossip {
 
 // Callbacks through which an application takes part in the gossip protocol, like the delegates of
-// HashiCorp's memberlist. The Memberlist calls them while it handles an input, so they must neither
-// block nor call back into it. GoAkt (Go) nodes use none of these callbacks.
+// HashiCorp's memberlist library. Our Memberlist class, the state machine of the protocol, invokes
+// them while it handles an event. They must therefore neither block nor call the Memberlist. GoAkt
+// (Go) nodes use none of these callbacks.
 class Delegate {
  public:
   Delegate() = default;

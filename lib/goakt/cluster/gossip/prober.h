@@ -10,9 +10,10 @@
 
 namespace goakt::gossip {
 
-// SWIM's failure detector. It pings one member at a time. If the member does not respond, it sends
-// indirect pings through other members and a ping over TCP; if these fail as well, it suspects the
-// member. It also responds to pings, and relays the indirect pings of other members.
+// SWIM's failure detector. The Prober pings one member at a time. If that member does not respond,
+// the Prober sends indirect pings through other members, and a ping over TCP. If these fail as
+// well, the member becomes suspect. The Prober also responds to pings, and relays the indirect
+// pings of other members.
 class Prober {
  public:
   Prober(Context& context, Membership& membership, PacketSender& packets, StreamSessions& streams)

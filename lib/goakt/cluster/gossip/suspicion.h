@@ -11,9 +11,10 @@
 
 namespace goakt::gossip {
 
-// The timer that runs while gossip suspects a member of having failed. When it expires, the member
-// is declared dead. The more other members confirm the suspicion, the sooner it expires. Its limits
-// depend on the size of the cluster when the suspicion began.
+// The timer that runs while gossip suspects a member of having failed. When the timer expires, the
+// member is declared dead. Each confirmation of the suspicion by another member shortens the
+// timeout, down to a minimum. The initial timeout and the minimum (SuspicionTimes) are computed
+// from the size of the cluster when the suspicion begins.
 class Suspicion {
  public:
   Suspicion(TimePoint start, const SuspicionTimes& times, std::string from)

@@ -9,15 +9,15 @@
 
 namespace goakt::cluster {
 
-// Detects that a node in a standby datacenter is connected to a copy of the state database that no
-// longer receives changes from the original. That is the case if the datacenter that owns the store
-// reports that it renews the store lease, but the renewals do not appear in the database that this
-// node reads.
+// Detects that a node in a standby datacenter is connected to a stale copy of the store's database,
+// one that no longer receives changes from the original. The datacenter that owns the store reports
+// whether it is renewing the store lease. If it is, but the renewals do not appear in the database
+// that this node reads, then that database is a stale copy.
 //
-// Once a copy has been detected, is_copy() stays true even if the owning datacenter stops
-// reporting, because that says nothing about the database. It becomes false when this node sees new
-// renewals, which means that the node has reached another server, or when its datacenter is no
-// longer a standby. Not thread-safe.
+// Once a copy has been detected, is_copy() stays true even if the owner stops reporting, because
+// the owner's silence says nothing about the database. It becomes false when this node sees
+// renewals again, which means that the node has reached another server. It also becomes false when
+// the node's datacenter is no longer a standby. Not thread-safe.
 class GOAKT_INTERNAL_API CopyDetector {
  public:
   // A member's confirmation may be as old as `max_age`.

@@ -19,14 +19,16 @@
 
 namespace goakt::cluster {
 
-// Decides which changes this node makes to the store lease, the record in PostgreSQL of the cluster
-// and the nodes that may use a store. It decides when the node adds itself to the record, when it
-// takes the store over for its cluster, which other nodes it removes, when it becomes the arbiter
-// that decides a network partition, and when the store passes to another datacenter.
+// Decides which changes this node makes to the store lease. The lease is a record in PostgreSQL
+// that names the cluster and the nodes that may use a store. This class decides when the node adds
+// itself to the record, when it takes the store over for its cluster, which other nodes it removes,
+// when it becomes the arbiter of a network partition, and when the store passes to another
+// datacenter.
 //
-// Each change is computed from the latest record and the node's ClusterReport, without any memory
-// of earlier changes. A change whose response was lost therefore needs no special handling: the
-// next record shows what is left to do. Not thread-safe.
+// Each change is computed from the latest record and from the node's description of its own cluster
+// (ClusterReport), without any memory of earlier changes. If the database's response to a change is
+// lost, no special handling is needed, because the next record shows what is left to do. Not
+// thread-safe.
 class LeasePolicy {
  public:
   // StoreLeaseOptions describes the arguments.

@@ -41,9 +41,9 @@ struct StoreLeaseOptions {
 // Keeps this node listed in the store lease, for as long as the node belongs to the one cluster
 // that may use the PostgreSQL store (docs/design/063-the-store-lease.md).
 //
-// It renews the node's entry and reads the lease once a second. It makes an additional request
-// whenever LeasePolicy wants to change the lease. The callbacks that are passed to it must not
-// block. Thread-safe.
+// This class renews the node's entry and reads the lease once a second. LeasePolicy decides on all
+// other changes of the lease, and this class sends them to the database in additional requests.
+// Callbacks that are passed to a StoreLease must not block. Thread-safe.
 class GOAKT_INTERNAL_API StoreLease {
  public:
   // Lists the members that have a session in the actor registry. In a cluster without a split-brain

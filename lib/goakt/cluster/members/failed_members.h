@@ -77,9 +77,11 @@ class GOAKT_INTERNAL_API FailedMembers {
   // The id and the birthdate.
   using Process = std::pair<std::string, std::int64_t>;
 
-  // The last known liveness of one member, and the size of the cluster before that member was
-  // suspected of having failed. The size includes members that are listed as failed, so if the
-  // cluster later grows beyond it, FailedMembers concludes that a new node has replaced the member.
+  // What FailedMembers remembers about one member between two calls of observe(). The liveness is
+  // kept in order to detect a failure or a return. The cluster size is kept in order to detect a
+  // replacement. It is the number of members, both running and failed, at the last time when this
+  // member was alive and not suspect. If the member fails and that number then grows, FailedMembers
+  // concludes that a new node has replaced the member.
   struct Seen {
     Liveness liveness = Liveness::alive;
     // These are from the last one in which it was not suspect: a member that has joined afterwards

@@ -16,7 +16,7 @@ namespace goakt::cluster {
 // kSeedGrace has elapsed since other nodes were found. Not thread-safe.
 class GOAKT_INTERNAL_API FirstSearch {
  public:
-  // The results that a starting node's search for other members has had so far.
+  // What a starting node has found so far in its search for other members.
   struct Findings {
     bool has_peers = false;
     // It can neither join these nor begin a cluster, because links are broken.

@@ -53,8 +53,11 @@ enum class NameUse : std::uint8_t { none, claiming, held };
 // have this form, and are sent as application messages of the gossip protocol.
 struct Heartbeat {
   // A notice in a Heartbeat that a process has been fenced, which means that other nodes may take
-  // over the names of its actors. The process must stop those actors. It then increments its term
-  // (Heartbeat::term) and may rejoin, because a fence has no effect on terms after `term`.
+  // over the names of its actors. The fenced process must stop those actors.
+  //
+  // Each process has a term (Heartbeat::term), a counter that it increases whenever it learns that
+  // it has been fenced. A notice applies only to terms up to `term`, so the process can rejoin the
+  // cluster with its new term.
   struct Fence {
     ProcessKey process = 0;
     std::uint64_t term = 0;

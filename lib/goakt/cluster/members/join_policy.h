@@ -16,17 +16,17 @@ namespace goakt::cluster {
 
 // Decides which addresses a node contacts in order to join other members, and when.
 //
-// The node contacts each seed at whose address no member is present. It makes kQuickAttempts
+// The node contacts each seed that is not the address of a current member. It makes kQuickAttempts
 // attempts one second apart, as the Go library Olric does, and then backs off to one attempt every
-// 12 seconds. It never gives up, however many members are present. A seed that starts late is
-// therefore joined, and the two sides of a network partition merge however long the partition
-// lasted. Failed members are contacted in the same way for a day, because the other side of a
-// partition may contain no seed.
+// 12 seconds. It never gives up, even if it has already found other members. A seed that starts
+// late is therefore joined, and the two sides of a network partition merge no matter how long the
+// partition lasted. Failed members are contacted in the same way for a day, because the other side
+// of a partition may contain no seed.
 //
 // The list of seeds is untrusted and may be very long. At most kMaxSeedAttempts attempts are
-// therefore in progress at a time, and at most that many begin per second. If more are due, half of
-// the attempts go to the most recently listed seeds that have not been tried yet, and the rest to
-// random seeds. These limits do not apply to failed members.
+// therefore in progress at a time, and at most that many begin per second. If more seeds need to be
+// contacted, half of the attempts go to the most recently listed seeds that have not been tried
+// yet, and the rest to random seeds. These limits do not apply to failed members.
 //
 // Addresses are compared as text, so the caller must write equal addresses in the same way. Not
 // thread-safe.

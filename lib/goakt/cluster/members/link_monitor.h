@@ -65,17 +65,18 @@ struct LinkMonitorOptions {
 // resolver tolerate a broken link, so they would not react to one. The monitor therefore turns such
 // a partial failure into the complete failure of one node, which they do handle. It has two duties:
 //
-// - It checks joins. A node may join a cluster only after it and each member have connected to all
-//   of each other's ports. For a node behind NAT, the monitor also verifies that the right node
-//   answers at each port.
-// - It probes the ports of the other members, except those with recent traffic, and shares the
-//   results with those members. The Authority evaluates the results. If it decides in several
-//   successive rounds that this node must leave, the monitor silences this node's gossip and
-//   heartbeats until the node passes the join check again.
+// - It checks joins. A node may join a cluster only after it has connected to all ports of every
+//   member, and every member has connected to all of the node's ports. For a node behind NAT, the
+//   monitor also verifies that the right node answers at each port.
+// - It probes the ports of the other members, unless recent traffic shows that the link works, and
+//   shares the results with the other members. The Authority evaluates the results after each round
+//   of probes. If the Authority decides in several successive rounds that this node must leave, the
+//   monitor silences this node's gossip and heartbeats until the node passes the join check again.
 //
 // Both duties are suspended while the cluster has GoAkt (Go) members. The monitor's messages also
-// say which PostgreSQL server a node uses, and two nodes join only if ServerCheck accepts their
-// servers. Thread-safe; only isolated_nodes(), broken_links() and close() may block.
+// say which PostgreSQL server a node uses, so that nodes that write to different servers do not
+// join each other (see ServerCheck). Thread-safe; only isolated_nodes(), broken_links() and close()
+// may block.
 class GOAKT_INTERNAL_API LinkMonitor {
  public:
   using Done = std::function<void(Status)>;

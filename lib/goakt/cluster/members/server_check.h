@@ -12,8 +12,8 @@
 namespace goakt::cluster {
 
 // Identifies the PostgreSQL server that a node has last reached. Nodes exchange these reports to
-// check that they use the same server. The numbers come from storage::ServerIdentity, and 0 means
-// none.
+// check that they use the same server. See storage::ServerIdentity for the meaning of the ids. A
+// field is 0 if the node has no value for it.
 struct ServerReport {
   std::uint64_t store = 0;
   std::uint64_t server = 0;

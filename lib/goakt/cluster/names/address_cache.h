@@ -14,9 +14,10 @@
 
 namespace goakt::cluster {
 
-// A cache from actor names to their addresses and routes. Lookup fills it when it has resolved a
-// name, and the threads that send messages read it. Thread-safe; threads that send to different
-// names rarely contend for a lock.
+// Caches the addresses of actors by name, each with the RemoteRoute through which messages are sent
+// to that address. The class Lookup adds an entry when it has resolved a name, and the threads that
+// send messages read the entries. Thread-safe; threads that send to different names rarely contend
+// for a lock.
 class GOAKT_INTERNAL_API AddressCache {
  public:
   // A validity flag for all cached addresses of the actors on one node. Their cache entries share

@@ -41,12 +41,12 @@ struct MovingName {
 //             registering ──> (lost)
 //
 // A name is `registering` while its record is written again, for example because the node has a new
-// session or the store has lost the record. The name is lost if another node has taken it
+// session or the registry has lost the record. The name is lost if another node has taken it
 // meanwhile.
 //
 // In every state except `held`, exactly one coroutine works on the name, and only that coroutine
 // may change its state or erase it. A name in the state `held` has no coroutine, and causes no
-// requests to the store.
+// requests to the registry.
 class GOAKT_INTERNAL_API Claims {
  public:
   // The longest name of an actor in a cluster: keys have at most 255 bytes, as in GoAkt.
@@ -181,9 +181,10 @@ class GOAKT_INTERNAL_API Claims {
     RecordChecksums::Share share = {};
   };
 
-  // The cleanup state of a name for which the outcome of a registry write is unknown. The registry
-  // may have, or may still receive, a record that says that the actor runs on this node, although
-  // it does not.
+  // Tracks a name for which the outcome of a registry write is unknown, for example after a
+  // timeout. Such a write may leave a record that places the actor on this node, although the actor
+  // does not run here. The write may also take effect late, so Claims reads the name's record
+  // several times, and corrects it if necessary.
   struct InDoubt {
     // The number of reads that have found no such record.
     int reads = 0;

@@ -13,23 +13,26 @@
 namespace goakt::cluster {
 
 // Maintains this node's lease: an entry in the registry's store that proves that the node's session
-// is alive. The entry expires unless it is renewed, and other nodes may take over this node's actor
-// names only when it is gone.
+// is alive. The entry expires unless it is renewed. Other nodes may take over this node's actor
+// names only when the entry is gone.
 //
 //   starting ──> held ──> confirmed        (any state) ──> ended
 //                ↑  ↓        │
 //               lapsed <─────┘
 //
-// The lease lapses if no renewal has succeeded shortly before the entry could expire, or if the
-// entry is found to be missing. After the next successful request, the lease is held again: by the
-// same session if the entry still exists, and otherwise by a new session. Either case begins a new
-// Term. Actors run only after the class Session has confirmed the current term.
+// The lease lapses when the entry is about to expire because no renewal has succeeded, or when the
+// entry is found to be missing. After the next successful request to the store, the lease is held
+// again: by the same session if the entry still exists, and otherwise by a new session. In either
+// case, a new term (Lease::Term) begins. Actors run only after the class Session has confirmed the
+// current term, which it does once this node's actor names are registered.
 //
-// The lease has its own strand on the control executor, so a renewal never waits behind
-// registrations or lookups of names. Thread-safe.
+// The lease has its own strand on the executor `control`. Names are registered and looked up on
+// another executor, so that work never delays a renewal. Thread-safe.
 class Lease {
  public:
-  // One uninterrupted period during which this node holds its lease.
+  // The period from acquiring or regaining the lease until the lease next lapses. A session can
+  // span several terms, because the session continues after a lapse if the lease's entry has not
+  // expired.
   struct Term {
     std::uint64_t number = 0;
     NodeSession session = {};

@@ -24,15 +24,17 @@ namespace goakt::cluster {
 // AddressCache, and then in the registry's store. Concurrent lookups of the same name share their
 // requests.
 //
-// A name stays cached until the actor's node denies having it, the store reports that its record
-// was removed, or the session of the actor's node ends. If a cached address was last confirmed more
-// than cache_time() ago, the actor's node is asked to confirm it before it is returned; this does
-// not involve the store. The names of a departed node are not resolved while that node's session is
-// being ended.
+// An address stays cached until the actor's node denies having the actor, the store reports that
+// the actor's record was removed, or the session of the actor's node ends. If a cached address was
+// last confirmed more than cache_time() ago, a lookup first asks the actor's node to confirm it;
+// this does not involve the store.
+//
+// If Options::trusts_gossip is set, a departed node's session is about to be ended. A lookup that
+// reads a record of such a node therefore fails with relocation_in_progress.
 class GOAKT_INTERNAL_API Lookup {
  public:
-  // The options for resolving actor names, such as the limit on concurrent lookups. RegistryOptions
-  // documents the members.
+  // The options for resolving actor names, such as the limit on concurrent lookups. The fields are
+  // documented in RegistryOptions.
   struct Options {
     std::size_t max_lookups;
     bool trusts_gossip;

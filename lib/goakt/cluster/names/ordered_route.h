@@ -31,9 +31,9 @@ namespace goakt::cluster {
 // In direct mode, each message is passed on by the thread that sends it. The route switches to
 // holding if the name's address is not cached, or if new messages could overtake those that were
 // sent to the actor's former node. It then queues the messages while one coroutine looks for the
-// actor. A route that forwards messages for an actor that has left this node searches with an
-// ActorLocator, which is more persistent than a lookup, because those messages have already been
-// accepted.
+// actor. Some routes forward messages for an actor that has left this node. Those messages have
+// already been accepted, so such a route searches with an ActorLocator, which keeps trying where an
+// ordinary lookup would give up.
 //
 // A subclass connects the route to actors and the network: NamedRoute does so in a node, and
 // another subclass in the simulator. The type Receiver is a possibly empty reference to an actor on

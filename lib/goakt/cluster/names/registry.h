@@ -90,8 +90,9 @@ struct RegistryOptions {
 // any thread.
 //
 // A node claims a name before it starts the actor, and releases the name after the actor has
-// stopped. A claim is an entry in the Store that identifies the node's session. Another node
-// replaces the entry only if that session has ended, or if the actor moves to that node.
+// stopped. A claim is an entry in the cluster's key-value store (Store), and identifies the node's
+// session. Another node replaces the entry only if that session has ended, or if the actor moves to
+// that node.
 //
 // Every call returns at once. Its callback `done` is called exactly once, on any thread, possibly
 // before the call returns. A slow callback would delay all claims and lookups, so `done` must obey

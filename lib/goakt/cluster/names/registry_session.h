@@ -26,9 +26,9 @@ namespace goakt::cluster {
 // The node is active while it holds its lease and all of its actor names are registered for the
 // current session.
 //
-// To detect a loss of data, each new session also reads the identity of the registry's Store, which
-// is a unique value in one of its entries. This node then regards the Store as being in one of
-// these states:
+// To detect a loss of data, each new session also reads the identity of the registry's Store. The
+// identity is a unique value that is kept in one of the Store's entries. This node then regards the
+// Store as being in one of these states:
 //
 //   unknown ──> open
 //      └──> founding ──> open

@@ -18,9 +18,10 @@
 
 namespace goakt::cluster {
 
-// Tries to create a RunClaim in the cluster's Store for each due run of a cluster-wide schedule,
-// oldest run first. Only a limited number of these requests is in flight at a time, so many due
-// runs cannot hold up other requests to the Store for long. Thread-safe.
+// Decides whether this node sends the message for a due run of a cluster-wide schedule. For each
+// such run, oldest first, it tries to create an entry (RunClaim) in the cluster's Store, and the
+// node that succeeds sends the message. The number of requests in flight is limited, so a backlog
+// of runs cannot hold up other requests to the Store for long. Thread-safe.
 class GOAKT_INTERNAL_API RunClaimer {
  public:
   // Together they fit into one request to etcd.

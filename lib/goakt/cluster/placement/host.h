@@ -13,8 +13,9 @@
 
 namespace goakt::cluster {
 
-// A member as a candidate for the placement of actors. It extends Member with the member's answer
-// to a query: the kinds that it can run, and its number of actors. Plain value.
+// A member as a candidate for the placement of actors. It extends Member with what the member has
+// reported when it was asked for its load: the kinds that it can run, and its number of actors.
+// Plain value.
 struct GOAKT_INTERNAL_API Host : Member {
   std::vector<std::string> kinds = {};
   // The number of actors that it runs.

@@ -17,13 +17,15 @@ namespace goakt::cluster {
 
 // The list of eager grains that have lost their node and must be activated again
 // (docs/design/040-spreading-grains.md). An eager grain is one that is reactivated without waiting
-// for its next message. A grain stays in the list until the Relocator has seen it respond, or has
-// found that its registry record was removed.
+// for its next message. A grain stays in the list until the Relocator, which attempts the
+// activations, has had a response from the grain or has found that the grain's registry record was
+// removed.
 //
-// Each node lists the grains that it has had to deactivate itself. The member that coordinates
-// relocation also lists the grains of nodes that are gone. Several nodes may list the same grain.
-// The list need not survive a crash, because the grain's record stays in the registry until a new
-// activation replaces it, so the coordinating member finds the grain again.
+// Each node lists the eager grains that have had to leave it, or have failed to start on it. The
+// member that coordinates relocation also lists the grains of nodes that are gone. Several nodes
+// may list the same grain. The list need not survive a crash, because the grain's record stays in
+// the registry until a new activation replaces it, so the coordinating member finds the grain
+// again.
 //
 // Thread-safe. It has its own mutex, because worker threads must not wait for the Relocator's
 // tasks.

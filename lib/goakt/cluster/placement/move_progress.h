@@ -21,8 +21,8 @@
 
 namespace goakt::cluster {
 
-// A group of actors that move together from one member to another. Either all of the names are
-// those of grains (GrainId::text()), or none is.
+// A group of actors that move together from one member to another. A batch contains either only
+// spawned actors or only grains. A grain is named by its GrainId::text().
 struct MoveBatch {
   MemberId from;
   MemberId to;
@@ -62,10 +62,10 @@ GOAKT_INTERNAL_API std::string_view to_string(MoveOutcome::Kind kind);
 GOAKT_INTERNAL_API Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit,
                                       const std::function<std::string(const MemberId&)>& name_of);
 
-// Tracks the progress of execute(), which carries out planned actor moves, and implements its retry
-// policy. It divides each plan into batches, and counts the attempts for each actor. Both the
-// attempts and the rounds of planning are limited, so an execution always ends. It does no I/O, and
-// is not thread-safe.
+// Tracks the progress of execute(), which carries out planned actor moves, and decides when a
+// failed move is retried. An execution proceeds in rounds, each with a new plan. This class divides
+// each plan into batches, and counts the attempts for each actor. Both the attempts and the rounds
+// are limited, so an execution always ends. It does no I/O, and is not thread-safe.
 class GOAKT_INTERNAL_API MoveProgress {
  public:
   // For each actor. Attempt n + 1 follows attempt n after n times kMoveRetryDelay.

@@ -16,15 +16,17 @@
 
 namespace goakt::cluster {
 
-// Cleans up the registry records of grains whose nodes have failed. It removes the records of
-// ordinary grains: a new message would replace such a record, but may never come. It reports eager
-// grains, which must be reactivated without waiting for a message. While the cluster has a GoAkt
-// (Go) member, DepartedGoNodes handles the grains of Go nodes instead.
+// Cleans up the registry records of grains whose nodes have failed. The record of an ordinary grain
+// is removed: the grain's next message would replace the record, but that message may never come.
+// An eager grain must be reactivated without waiting for a message, so it is passed to the callback
+// `activate`. While the cluster has a GoAkt (Go) member, DepartedGoNodes handles the grains of Go
+// nodes instead.
 //
-// The cleanup is done in sweeps. A sweep reads the grain records page by page, and asks the Store
-// to omit those of live sessions. One sweep begins after each node failure. Later sweeps find the
-// records that were written late, or that were being moved at the time. The more records of
-// live nodes a sweep had to read, the longer the next sweep is delayed.
+// The cleanup is done in sweeps, each of which reads the grain records page by page. One sweep
+// begins after each node failure. Later sweeps find the records that were written late, or that
+// were being moved at the time. A sweep asks the Store to omit the records of live nodes, but the
+// Store may return them anyway. The more such records a sweep has read, the longer the next sweep
+// is delayed.
 //
 // It runs in the strand of the Relocator, on the member that coordinates relocation.
 class OrphanedGrains {

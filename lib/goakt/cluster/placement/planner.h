@@ -18,8 +18,9 @@
 
 namespace goakt::cluster {
 
-// A goal for the planner: move work off a member. It covers the member's actors in the Inventory,
-// and its grains of the given kinds.
+// A goal for the planner: move work off a member. The goal applies to those of the member's actors
+// that the planner's input (Inventory) lists, and to the member's grains of the kinds in
+// `grain_kinds`.
 struct Vacate {
   MemberId member = {};
   // Set instead of `member`: the actors of all members leave for the datacenter with this name, to
@@ -43,9 +44,10 @@ struct Vacate {
 };
 
 // A goal for the planner: balance the cluster with as few moves as possible. Afterwards, the actors
-// and grains in the Inventory obey the placement rules, and each kind is spread according to the
-// weights of the members. Only active members take part. Nothing moves to a member with an older
-// version of the application, unless it is pinned to that member.
+// and grains in the planner's input (Inventory) obey the placement rules, and each kind is spread
+// according to the weights of the members. Only members in the state NodeState::active take part.
+// Nothing moves to a member with an older version of the application, unless it is pinned to that
+// member.
 struct Balance {
   RebalanceOptions options = {};
   // Fewer grains move only if some run against a preference.
@@ -55,8 +57,9 @@ struct Balance {
 };
 
 // A goal for the planner: move the busiest actors and grains from overloaded members to members
-// with less load. Unlike other goals, it is not planned again after its moves, because the load
-// figures in the Inventory are some seconds old and would not yet reflect them.
+// with less load. Other goals are planned again after their moves have been made, but this goal is
+// planned only once. The load figures that the members report are some seconds old, so they would
+// not yet reflect the moves.
 struct Shed {
   // An operator has asked for it, so spawned actors move too, and these options apply.
   std::optional<RebalanceOptions> options = {};

@@ -27,16 +27,16 @@ namespace goakt::cluster {
 // An actor needs relocation while its registry record refers to a session that has ended, and the
 // member that restarts the actor replaces that record. All lasting state is thus in the registry,
 // so any member can begin or continue a relocation at any time. If two members start the same
-// actor, only one instance keeps running. This class remembers only its open requests and its
-// failed attempts.
+// actor, only one instance keeps running. This class remembers only the unanswered requests to
+// start actors, and the failed attempts.
 //
 // If a start fails, the record stays. The actor is tried again, on another member if possible,
 // after the caller has read that record again and passed it to update(). The interval between the
 // caller's reads thus serves as the back-off, and an actor is not restarted if a new actor has
 // taken its name meanwhile.
 //
-// An actor that may not be started because it has caused a crash is reported in the same way as one
-// that no member can start.
+// An actor that is in quarantine or in a hold-off after a crash is not started. It is reported as a
+// Failure, like an actor that no member can start.
 //
 // This class does no I/O: the caller reads the registry, queries the members and sends the
 // requests. Not thread-safe.
@@ -145,8 +145,8 @@ class GOAKT_INTERNAL_API Relocation {
     bool has_just_failed = false;
   };
 
-  // A request to restart actors of a departed node that has been sent to a member, and has not been
-  // answered yet.
+  // An unanswered request in which this node has asked a member to restart actors of a departed
+  // node.
   struct Request {
     NodeAddress target;
     TimePoint sent_at;

@@ -27,7 +27,8 @@
 namespace goakt::cluster {
 
 // Tells operators which actors are still waiting to be relocated, and why. Only the member that
-// coordinates relocation has the full picture; every other member reports only its own grains.
+// coordinates relocation has the full picture; every other member reports only the eager grains
+// that it has tried and failed to reactivate.
 struct RelocatorStatus {
   // The number of actors and eager grains without a node, and some of them, each with the reason.
   std::size_t waiting = 0;
@@ -41,8 +42,8 @@ struct RelocatorStatus {
   std::string error = {};
 };
 
-// The dependencies and options of a Relocator. Its functions are called on the relocator's
-// executor.
+// The dependencies and options of a Relocator. The callbacks in this struct are called on the
+// Relocator's executor.
 struct RelocatorOptions {
   std::function<ClusterView()> view;
   std::function<std::shared_ptr<const PlacementRules>()> rules;
@@ -87,13 +88,13 @@ struct RelocatorOptions {
 //
 // If some of the coordinator's network links are broken, it may be unable to start an actor, and no
 // other member would notice. With etcd as the registry, the other members therefore act as a
-// fallback. Each reads the registry once per standby_delay(), and starts the missing actors if two
-// successive reads have found the same ones. Such a member reports only the actors that it has
-// started. With the distributed map, no fallback is needed, because a member with broken links
-// isolates itself.
+// fallback. Each reads the registry periodically (see standby_delay()), and starts the missing
+// actors if two successive reads have found the same ones. Such a member reports only the actors
+// that it has started. With the distributed map, no fallback is needed, because a member with
+// broken links withdraws from the cluster by muting its gossip.
 //
-// On every node, this class also activates the grains in MissingGrains, and reports the node's
-// singletons to the other members.
+// On every node, this class also activates the eager grains that are waiting for a node
+// (MissingGrains), and reports the node's singletons to the other members.
 //
 // One coroutine reads the registry and passes the records to Relocation, which plans the requests.
 // Each request has its own coroutine, so a slow start does not delay the others. The coroutines run

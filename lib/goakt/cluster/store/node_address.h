@@ -12,8 +12,8 @@
 namespace goakt::cluster {
 
 // The HOST:PORT on which a node accepts remoting connections, as it appears in the addresses of the
-// node's actors. It is a separate type from MemberId, which is also a HOST:PORT but has a different
-// port. Plain value; the text is not validated.
+// node's actors. MemberId is also a HOST:PORT, but has the port of the node's distributed map, so
+// the two are separate types. Plain value; the text is not validated.
 class NodeAddress {
  public:
   NodeAddress() = default;

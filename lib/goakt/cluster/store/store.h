@@ -79,7 +79,8 @@ struct Partitioning {
 // A hash of the session that a record of an actor or grain names (owner_label.h).
 using OwnerLabel = std::uint64_t;
 
-// A request to list the entries of one partition of a Store whose keys have a given prefix.
+// A request to list entries of a Store. It selects, within one partition, the entries whose keys
+// have a given prefix.
 struct StoreScan {
   std::string prefix = {};
   // The caller does not need the records of these sessions, so an engine omits them if that saves
@@ -131,16 +132,17 @@ class StoreWatch {
 // registry, counters and locks. The implementations are EtcdStore and MapStore. Conditional writes
 // are atomic per key. Whether reads are linearizable depends on the implementation.
 //
-// Every call returns immediately. It calls `done` exactly once, on any thread, possibly before it
-// returns, so the caller must hold no mutex that `done` needs. `done` must not block. The
-// destructor completes all open calls with an error.
+// Every operation returns immediately, and calls its callback `done` exactly once. The callback may
+// run on any thread, even before the operation returns, so the caller must hold no mutex that
+// `done` needs. `done` must not block. The destructor completes all pending operations with an
+// error.
 //
 // The errors are `unreachable` (nothing was changed), `request_timeout` (a write may have been
 // applied, or may still be), and `invalid_argument` (the implementation rejects the request).
 //
 // A write is retried after a lost connection. If the retry finds exactly the value that it was to
 // write, the write counts as applied. A value that decides which node owns something must therefore
-// be unique to its writer.
+// be unique to its writer. Otherwise a node could mistake another node's write for its own.
 //
 // Thread-safe.
 class GOAKT_INTERNAL_API Store {

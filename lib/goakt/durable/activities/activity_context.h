@@ -45,7 +45,8 @@ namespace internal {
 class ActivityKind;
 class Attempt;
 
-// Identifies one attempt of an activity, and carries its deadline and its message context.
+// Identifies one attempt of an activity. It also carries the attempt's deadline and its
+// MessageContext, which has propagated values such as trace ids.
 struct AttemptInfo {
   std::string id;
   std::string name;
@@ -83,8 +84,9 @@ class [[nodiscard]] PendingCall : public PendingReply {
 
 }  // namespace internal
 
-// The context of one attempt of an activity: its idempotency key, its deadline and an HTTP client.
-// It is the second parameter of `run`:
+// The context of one attempt of an activity. It provides the activity's idempotency key, the
+// attempt's deadline and an HTTP client. An activity class receives it as the second parameter of
+// its function `run`:
 //
 //   goakt::Task<goakt::Result<pay::Receipt>> run(const pay::Request& request,
 //                                                goakt::ActivityContext& ctx) {
@@ -93,7 +95,7 @@ class [[nodiscard]] PendingCall : public PendingReply {
 //   }
 //
 // An error, an exception or a timeout fails the attempt, which is then retried as ActivityOptions
-// specifies. Valid until `run` has ended. Not thread-safe.
+// specifies. The context is valid until `run` has ended. Not thread-safe.
 class GOAKT_API ActivityContext {
  public:
   ActivityContext(const ActivityContext&) = delete;

@@ -99,8 +99,9 @@ class ActivityKind {
   ActivityMetric metric() const;
 
  private:
-  // Describes the consecutive failed attempts of one kind of activity since its external service
-  // last responded: when they began, when the latest one was, and its error.
+  // Describes an unbroken series of failed attempts of one kind of activity: the times of the first
+  // and the latest failure, and the latest error. The series ends when the external service accepts
+  // or definitively refuses a request.
   struct Failures {
     TimePoint first;
     TimePoint last = {};

@@ -24,8 +24,8 @@ ActivityAccepted acceptance_in(const Error& error);
 // Returns the delay of retry_after(), or zero.
 Duration retry_after_in(const Error& error);
 
-// The details of an activity's failed HTTP request. They are meant for operators, and are kept
-// separate because they must not appear in error messages.
+// The details of an activity's failed HTTP request, which are stored for operators. They are
+// attached to the Error but left out of its message, because that message reaches logs and grains.
 struct HttpDetails {
   std::string request;  // "POST https://pay.example:443/charges"
   int status = 0;       // 0 without a response

@@ -27,9 +27,9 @@ struct Cell;
 // Returns the message of the row of a new activity, whose id follows from the nonce.
 storage::Value new_activity(std::string_view kind, std::string_view nonce, storage::Value request);
 
-// The result or final failure of an activity that is passed directly to the grain's handler,
-// without first being stored in the database. Until that handler commits, the database still shows
-// the activity as running.
+// An activity's outcome (its result or final failure) on its way directly to the grain's handler.
+// The outcome is not stored in the database first, so the database shows the activity as running
+// until that handler commits.
 struct UnstoredOutcome {
   storage::DueMessage row;  // that it would become, except for the number
 
@@ -39,26 +39,28 @@ struct UnstoredOutcome {
 
 // Runs the activities of one durable grain (docs/design/050-activities.md).
 //
-// Each activity has a row in the database, with a due time at which the grain must look at the
-// activity again. The in-memory state of this object may therefore be lost at any time. In this
-// diagram of an activity's states, each arrow is a transaction of the grain that replaces the row:
+// Each activity has a row in the database, with a due time at which the grain must check the
+// activity again. It is therefore safe to lose the in-memory state of this object at any time.
+//
+// The diagram shows the states of an activity. An activity is `waiting` while the concurrency limit
+// of its kind leaves no slot free. Each arrow is a transaction of the grain that replaces the row:
 //
 //   started or due ---> waiting ---> running ---> outcome
 //        ^    |                       ^   |
 //        |    `------ a free slot ----'   | failure
 //        `-------- after a back-off ------'
 //
-// While an activity waits for a concurrency slot or runs, its due time acts as a lease: whenever
-// the row becomes due, this object moves the due time further ahead. If this object has been lost,
-// for example in a crash, the grain's next activation finds the due row and continues the activity.
+// While an activity waits for a slot or runs, its due time acts as a lease: whenever the row
+// becomes due, this object moves the due time further ahead. If this object has been lost, for
+// example in a crash, the grain's next activation finds the due row and continues the activity.
 //
 // The outcome of an activity (its result or final failure) usually goes straight to the grain's
 // handler, whose transaction removes the row. If the handler cannot run at once, the outcome is
 // stored in place of the row, as an ordinary reminder.
 //
-// Invariant: each activity or outcome that this object holds corresponds to the row with the same
-// name, as of the grain's latest transaction. The activity or outcome is dropped from memory when a
-// transaction removes that row, and whenever it is uncertain what the database contains.
+// Invariant: for each activity or outcome that this object holds, a row with the activity's name
+// exists as of the grain's latest transaction. The activity or outcome is dropped from memory when
+// a transaction removes that row, and whenever the contents of the database are uncertain.
 //
 // Only the thread that is running the grain may use this object.
 class GrainActivities : public std::enable_shared_from_this<GrainActivities> {

@@ -35,9 +35,11 @@ struct FollowedEvent {
 //      |                           |
 //      +--the cursor is refused----+--an event fails--> stopped --the retry is due--> reading
 //
-// One save to the database can cover the handlers of many events, and should write the position
-// only once. When the position advances, this object therefore only records that the stored
-// position is to be removed. Just before the save is sent, renew() adds the latest position to it.
+// The position is stored in a database row. One save can commit the changes of many events, but
+// should write that row only once. The row is therefore replaced in two steps. When the position
+// first advances, this object only adds the removal of the old row to the pending changes. Just
+// before the save is sent, renew() sees that removal, and appends a new row with the latest
+// position to the same save.
 //
 // Only the thread that is running the projection may use this object.
 class FeedFollower : public std::enable_shared_from_this<FeedFollower> {

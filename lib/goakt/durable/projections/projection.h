@@ -88,7 +88,7 @@ std::vector<FollowedType> followed_in(const HandlerList<F...>&) {
 }  // namespace internal
 
 // Base class of projections: durable grains that build a read model from the events that other
-// grains record. A projection gets each event of type M for which it has a handler of Recorded<M>,
+// grains record. If a projection has a handler for Recorded<M>, it receives every event of type M,
 // in the order of the feed:
 //
 //   class Revenue final : public goakt::Projection<shop::Total> {
@@ -100,14 +100,15 @@ std::vector<FollowedType> followed_in(const HandlerList<F...>&) {
 //     static constexpr auto handles = goakt::handlers(&Revenue::paid);
 //   };
 //
-// Register it with Plugin::grain. It then starts automatically, on one node, with the oldest stored
-// event. Its position in the feed is committed together with its changes, so each event takes
-// effect exactly once. If a handler throws or rejects an event, the projection stops at that event
-// and retries it.
+// Register the class with Plugin::grain. The projection then starts automatically, on one node,
+// with the oldest stored event. Its position in the feed is committed together with its changes, so
+// each event takes effect exactly once. If a handler throws or rejects an event, the projection
+// stops at that event and retries it.
 //
-// erase() keeps the position. upgrade_message() is called for events that have no handler or cannot
-// be parsed. In all other respects, including thread-safety, a projection is a Durable. It can
-// handle other messages too: send them to projection_of().
+// Durable::erase does not reset the position in the feed. If an event has no handler or cannot be
+// parsed, it is passed to Durable::upgrade_message, which may convert it to a type that has a
+// handler. In all other respects, including thread-safety, a projection behaves like any Durable.
+// It can also handle ordinary messages: send them to the address that projection_of() returns.
 template <class State>
 class Projection : public Durable<State> {
  public:

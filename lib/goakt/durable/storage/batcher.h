@@ -96,8 +96,9 @@ struct Batch {
   TimePoint not_before = TimePoint::min();
 };
 
-// A summary of the database requests that are stuck. A request is stuck if it has failed at least
-// once, and has been without a result for longer than the timeout.
+// A summary of the database requests that are stuck in a Batcher. A request is stuck if it has
+// failed at least once, and still has no result after the timeout that was passed to the Batcher's
+// constructor.
 struct Blockage {
   std::size_t calls = 0;
   std::string id = {};     // of the oldest one
@@ -106,11 +107,12 @@ struct Blockage {
 
 // Implements group commit for the database requests of durable grains. Whenever a connection
 // becomes free, the Batcher combines the requests that have arrived meanwhile into one batch. A
-// failed request is retried until it has a result; only loads time out. The Batcher does no I/O,
-// and is not thread-safe.
+// failed request is retried until it has a result; only a request to load a grain can time out. The
+// Batcher does no I/O, and is not thread-safe.
 //
-// Requests of different types, such as loads and saves, normally share a batch. Once they have
-// failed, they are batched by type, because a database that refuses writes may still serve reads.
+// Requests of different types, such as loads and saves, normally share a batch. Requests that have
+// failed are retried only with others of their type, because a database that refuses writes may
+// still serve reads.
 //
 // If a batch fails and one of its requests may be the cause, the batch is split into parts. The
 // parts are never combined again, because the size of the batch may itself have caused the failure.
@@ -121,9 +123,9 @@ struct Blockage {
 // - requests that were blocked by a database lock, which are retried together in one batch;
 // - the parts of a split batch.
 //
-// Free connections go in rotation to each type of ordinary request and to these separate batches.
-// However many problematic requests there are, they therefore delay a later batch by at most one
-// lock timeout or one transaction.
+// Each type of ordinary request has its own queue, and the separate batches share one more. Free
+// connections serve these queues in rotation. The separate batches therefore delay a later batch by
+// at most one lock timeout or one transaction, no matter how many of them are waiting.
 class Batcher {
  public:
   static constexpr std::size_t kMaxCalls = 1'000;

@@ -34,8 +34,9 @@ struct Reminder {
 };
 
 // An activity that a durable grain has started, as decoded from a row of the table `messages`.
-// While the activity is unfinished, the body of the row is a StoredActivity. If the activity ends
-// and its outcome cannot be handled at once, the outcome replaces that body.
+// While the activity is unfinished, the body of the row is the protobuf message StoredActivity,
+// which has the activity's request and counts its attempts. If the activity ends and the grain
+// cannot handle the result or final failure at once, that outcome replaces the body.
 struct GOAKT_INTERNAL_API Activity {
   std::string_view name = {};
 

@@ -104,8 +104,8 @@ inline constexpr std::size_t kMaxLoadedActivities = 10'000;
 inline constexpr std::size_t kMaxLoadedNames = kMaxLoadedReminders + kMaxLoadedActivities + 3;
 
 // Describes a reminder of a durable grain as it is stored in the table `messages`, but without its
-// body. Activities and the other types of work in durable_work.h that have a name are stored like
-// reminders, so this struct describes their rows too.
+// body. The storage engine treats every row that has a name as a reminder. This struct therefore
+// also describes the rows of activities, expiries and projection positions (see durable_work.h).
 struct StoredReminder {
   std::string name;             // Effect::key
   WallTime due{};               // see MessageRow::due
@@ -125,10 +125,10 @@ struct WaitingMessage {
   bool has_failed = false;  // in an earlier attempt
 };
 
-// A durable message that is the only due message of its receiving grain. To save the grain a
-// separate fetch, the database returns such a message when it loads the grain (see Loaded), or when
-// it saves the message's sender (see Prefetch). It does so only if the message is small, is not a
-// reminder, and has not failed before.
+// A durable message that is the only due message of its receiving grain. The database returns such
+// a message when it loads that grain (see Loaded), or when it saves the message's sender (see
+// Prefetch), so that the receiver needs no separate fetch. The database does so only if the message
+// is small, is not a reminder, and has not failed before.
 struct LoneMessage {
   static constexpr std::size_t kMaxSize = 8 << 10;  // of the body
 
@@ -248,9 +248,10 @@ using Verified = tl::expected<std::vector<DueMessage>, Refusal>;
 
 // A request to read the reply that a durable grain has stored under an idempotency key.
 //
-// Unlike other requests, it needs no fencing token. A reply that it finds has been committed, and
-// is valid for any activation. If it finds none, a fenced activation may handle the message, but
-// the database then refuses its save.
+// Unlike other requests, a Lookup needs no fencing token, because either result is safe for an
+// activation that has been fenced. If a reply is found, it has been committed, and is valid for any
+// activation. If none is found, the fenced activation may go on to handle the message that has this
+// key, but the database then refuses to save its changes.
 struct Lookup {
   std::string id;   // of the actor
   std::string key;  // of the message
@@ -316,8 +317,9 @@ struct DueActor {
   std::string prefetch = {};  // encoded; a poll has none
 };
 
-// Statistics about the work in a store that needs attention: durable messages and reminders that
-// are delayed or failing, and losses of data that an operator has not yet dealt with.
+// Statistics that tell an operator whether a store needs attention. They cover durable messages and
+// reminders that are delayed or failing. They also count the grains whose committed changes the
+// database has lost (Refusal::lost), until an operator acknowledges the loss.
 struct Backlog {
   // These bound the cost of reading it. Beyond them, the values can be too low.
   static constexpr std::int64_t kMaxRows = 10'000;   // that are counted
@@ -376,9 +378,10 @@ struct MessageRow {
   bool ends_scan = false;
 };
 
-// A query for stored durable messages and reminders. The results are ordered by grain id and
-// message number. With `only_reminders`, they are ordered by grain id and reminder name instead,
-// because a reminder can get a new number when it is set again.
+// A query for stored durable messages and reminders. The results are ordered by grain id, and then
+// by the sequence number that each message and reminder has (DueMessage::number). With
+// `only_reminders`, they are ordered by grain id and reminder name instead, because a reminder can
+// get a new number when it is set again.
 struct MessageQuery {
   std::string id = {};               // empty: of all actors
   std::string reminder = {};         // with `only_reminders`, only the one of that name
@@ -447,8 +450,9 @@ struct EventRows {
   std::vector<EventRow> rows = {};
 };
 
-// One connection to a database. Each call blocks, at most for the engine's timeout, and connects
-// first if necessary. Use it from one thread at a time.
+// The interface of one connection to the database that stores durable grains. Each backend (see
+// Engine) implements it. A call connects first if necessary, and blocks for at most
+// EngineOptions::timeout. Use a connection from one thread at a time.
 //
 // Errors:
 //   state_unavailable       The database cannot serve requests now. Nothing was applied.

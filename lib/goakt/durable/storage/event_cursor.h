@@ -11,8 +11,10 @@
 
 namespace goakt::storage {
 
-// The position of a reader in the events of durable grains. Applications get only its text. The
-// default cursor is before the first event ever recorded. Value type.
+// A cursor into the feed or into the history of one grain. It identifies the last event that a
+// reader has passed, so that the reader can continue after that event. Applications see a cursor
+// only as an opaque string (see text()). The default cursor is before the first event ever
+// recorded. Value type.
 struct GOAKT_INTERNAL_API EventCursor {
   // The position of that event in the feed or, in the history of one grain, its number.
   std::int64_t position = 0;

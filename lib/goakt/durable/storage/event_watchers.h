@@ -17,9 +17,11 @@
 
 namespace goakt::storage {
 
-// Notifies the readers of events on this node when a grain that they watch has committed events, so
-// that they need not wait until they next poll the database (docs/design/048-live-clients.md). A
-// notification does not contain the events; the reader fetches them from the database.
+// Lets a reader of events watch durable grains, and notifies the reader when one of those grains
+// has committed new events. The reader thus need not wait for its next poll of the database
+// (docs/design/048-live-clients.md). Each node has one EventWatchers for its local readers.
+//
+// A notification does not contain the events; the reader fetches them from the database.
 // Notifications may be lost or repeated. Thread-safe.
 class GOAKT_INTERNAL_API EventWatchers {
  public:

@@ -20,13 +20,13 @@ namespace goakt::storage {
 // Implements the time to live of one durable grain's state. It does no I/O.
 //
 // The expiry time is stored like a reminder (work::Expiry), but is never delivered to a handler.
-// Each change of the state sets it again. Whether a state has expired is decided only when the
-// state is loaded, by the clock of the database. A grain that is active at its expiry time
+// Each change of the state restarts the time to live. Whether a state has expired is decided only
+// when the state is loaded, by the clock of the database. A grain that is active at its expiry time
 // therefore reloads its state, so active and inactive grains behave alike.
 //
 // The expiry is postponed, by at most kLongestDelay, while the grain has outstanding work, which
-// the code calls "owed". Such work is an unfinished activity, or a message or reminder that was due
-// before the expiry or is waiting for a retry.
+// the code calls "owed". Unfinished activities are owed work. So are the messages and reminders
+// that were due before the expiry or are waiting for a retry.
 class Expiry {
  public:
   // It counts from the first load that finds owed work, so an outage before does not use it up. No

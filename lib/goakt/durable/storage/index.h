@@ -27,8 +27,9 @@ namespace goakt::storage {
 inline constexpr std::size_t kMaxIndexValueSize = 512;  // in bytes
 inline constexpr std::size_t kMaxStampSize = 1024;      // in bytes
 
-// An entry of an index: the name of an indexed field, and its value in one state. A repeated field
-// has several entries, and an absent field has none.
+// One entry of an index through which queries find durable grains. It consists of the name of an
+// indexed field and the value that this field has in a grain's state. A repeated protobuf field has
+// several entries, and an absent field has none.
 struct IndexEntry {
   std::string field;  // printable ASCII without spaces
   std::string value;  // any bytes; may be empty
@@ -36,7 +37,8 @@ struct IndexEntry {
   friend auto operator<=>(const IndexEntry&, const IndexEntry&) = default;
 };
 
-// All index entries of one state. It is empty for a class without indexes, and for an erased state.
+// All index entries for the state of one durable grain. There are none if the grain's class
+// declares no indexes, or if the state has been erased.
 struct Indexed {
   std::string stamp = {};                // see stamp_of()
   std::vector<IndexEntry> entries = {};  // distinct and ascending
@@ -132,9 +134,11 @@ struct IndexPage {
 };
 
 // A query for the grains of one kind whose index entries are outdated ("stale") for any of
-// `fields`. The rows are returned in the order of their ids. A result is cut short once the total
-// size of its states reaches kMaxFetchedBytes, so only an empty result proves that there are no
-// more rows.
+// `fields`. Entries are stale, for example, if the state was saved before the application declared
+// that index.
+//
+// The rows are returned in the order of their ids. A result is cut short once the total size of its
+// states reaches kMaxFetchedBytes, so only an empty result proves that there are no more rows.
 struct StaleQuery {
   std::string kind;                 // see IndexQuery::kind
   std::vector<std::string> fields;  // usually all that the kind has

@@ -17,15 +17,15 @@
 
 namespace goakt::storage {
 
-// Executes index queries and index maintenance on dedicated database connections. A query can take
-// seconds, so it must not occupy a connection that grains need for their loads and saves.
-// Thread-safe.
+// Executes index queries and backfills (the rewriting of outdated index entries) on two dedicated
+// database connections. A query can take seconds, so it must not occupy a connection that grains
+// need for their loads and saves. Thread-safe.
 //
-// A query for one page of results is first treated as quick. The waiting quick queries of one grain
-// kind are sent in one round trip with a short time limit (kSlice), and the kinds are served round
-// robin. A query that needs more than that whole limit is restarted as a slow request. Slow
-// requests, counts and index backfills together use at most one connection, so another connection
-// is always available for quick queries.
+// Requests are either quick or slow. Slow requests together use at most one connection, so they
+// never block the quick ones. Counting queries and backfills are always slow. A query for one page
+// of results is first assumed to be quick. Several quick queries of one grain kind are sent in one
+// round trip with a short time limit (kSlice), and the kinds are served round robin. If a single
+// query exceeds that limit on its own, it is restarted as a slow request.
 class IndexRequests {
  public:
   static constexpr std::size_t kConnections = 2;

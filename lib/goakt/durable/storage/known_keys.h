@@ -29,10 +29,12 @@ class KeyFilter {
 };
 
 // An approximate in-memory set of the idempotency keys that one durable grain has stored. It can
-// tell that most new keys are new, which saves a database lookup.
+// have false positives, but no false negatives. If the key of a message is not in the set, the
+// grain can therefore skip the lookup of that key in the database.
 //
-// A key is remembered for at least the retention period. To avoid a timestamp per key, the keys are
-// kept in two generations of Bloom filters, and the older generation is dropped as a whole.
+// A key stays in the set for at least the `retention` that was passed to the constructor. To avoid
+// a timestamp per key, the keys are kept in two generations of Bloom filters, and the older
+// generation is dropped as a whole.
 class KnownKeys {
  public:
   KnownKeys() = default;

@@ -9,8 +9,8 @@
 namespace goakt::storage {
 
 // One operation that a database backend must perform when a durable grain saves, such as storing a
-// message or setting a reminder. If the grain has changed the same reminder several times, those
-// changes are merged.
+// message or setting a reminder. net_effects() derives these operations from those that the grain
+// has requested (Effect), by merging repeated changes of the same reminder.
 struct NetEffect {
   const Effect* effect;
   // It sets a reminder, and also stands for the `forget` of that name before it. If the stored one

@@ -10,12 +10,13 @@
 
 namespace goakt::storage {
 
-// Decides whether waiting database requests are sent at once on a free connection, or wait until a
-// running batch has finished so that they form a larger batch. Not thread-safe.
+// Limits how many batches of requests a node sends to a busy database in parallel. It decides
+// whether waiting requests are sent at once on a free connection, or are held until a running batch
+// has finished, so that they form a larger batch. Not thread-safe.
 //
-// The decision depends on how long recent batches have taken. If their durations are close to the
-// shortest one, the time goes mostly to network or disk latency, and more batches can run in
-// parallel. If most take far longer, the database is busy, and more small batches would only add to
+// The decision depends on how long recent batches have taken. If most took about as long as the
+// fastest batch, the time goes mostly to network or disk latency, and more batches can run in
+// parallel. If most took far longer, the database is busy, and more small batches would only add to
 // its load.
 class Pacing {
  public:
@@ -36,8 +37,8 @@ class Pacing {
   void on_return(TimePoint departure);
 
  private:
-  // Tracks the recent durations of one category of database batches, and judges from them whether
-  // the database is busy.
+  // Judges whether the database is busy, from the durations of recent batches of requests. Pacing
+  // has one Gauge for batches that write, and one for batches that only read.
   class Gauge {
    public:
     void record(Duration duration, TimePoint now);

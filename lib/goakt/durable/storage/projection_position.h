@@ -15,10 +15,10 @@ namespace goakt::storage {
 
 // Records how far a projection has read the feed. Plain value.
 //
-// It is stored like a reminder of the projection's grain (see work::Position), but is never
-// delivered to a handler. It is read when the grain is loaded, and replaced when the grain saves.
-// The row becomes due only if the projection has stopped after a failure, and then triggers the
-// retry.
+// The position is stored in a database row like a reminder of the projection's grain (see
+// work::Position), but is never delivered to a handler. The row is read when the grain is loaded,
+// and replaced when the grain saves. It has a due time only if the projection has stopped after a
+// failure. At that time, the grain is woken to try again.
 struct GOAKT_INTERNAL_API ProjectionPosition {
   // Describes why a projection has stopped and cannot process its next event.
   struct Failure {

@@ -12,10 +12,10 @@
 
 namespace goakt::storage {
 
-// The schedule of a recurring reminder (an interval or a cron expression), together with the
-// planned time of one run. Each run is planned from the planned time of the previous run, not from
-// its actual time, so the runs do not drift. All times are by the clock of the database.
-// DueMessage::schedule holds the encoded form.
+// One run of a recurring reminder: its planned time, and the schedule (an interval or a cron
+// expression) from which the next run is computed. Each run is planned from the planned time of the
+// previous run, not from its actual time, so the runs do not drift. All times are by the clock of
+// the database. A Recurrence is stored with its reminder, encoded in DueMessage::schedule.
 struct GOAKT_INTERNAL_API Recurrence {
   using Time = std::chrono::sys_time<std::chrono::milliseconds>;
 

@@ -71,9 +71,10 @@ GOAKT_INTERNAL_API Result<std::int64_t> remove_empty_rows(Connection& database,
 // Erases all data of one durable grain from the database, in transactions of bounded size. If an
 // erasure is interrupted, running a new one completes it.
 //
-// The grain's stored messages are erased first, because handling them would write new data. The
-// last messages are removed in the same transaction as the state, so nothing remains that could
-// activate the grain.
+// The state and the stored messages are erased first, because the messages could activate the grain
+// and make it write new data. Every transaction that removes messages also removes the state, since
+// the grain may have saved a new state in the meantime. The events and the replies that are stored
+// under idempotency keys are erased afterwards.
 class GOAKT_INTERNAL_API Erasure {
  public:
   static constexpr std::size_t kRowsPerStep = 250;

@@ -50,13 +50,13 @@ struct ClientMetrics {
   std::vector<std::string> retaining_projections;
 };
 
-// A node's client of the state database. It sends the requests of all of the node's durable grains
-// in batches, and polls the database for due messages. Thread-safe.
+// A node's client of the database that stores durable grains. It sends the requests of all of the
+// node's durable grains in batches, and polls the database for due messages. Thread-safe.
 //
 // The Client also decides whether the database is down, meaning that no request succeeds. A failed
-// background request, such as a poll, does not prove an outage, because background requests use
-// different tables and privileges from those of grains. When no request has succeeded for a moment,
-// the Client therefore sends a Probe to test the database.
+// background request, such as a poll, does not prove an outage, because background requests need
+// other tables and privileges than the requests of grains do. When no request has succeeded for a
+// moment, the Client therefore tests the database with a request that has no effect (Probe).
 class GOAKT_INTERNAL_API Client {
  public:
   static constexpr auto kPollInterval = DueMessagePoller::kPollInterval;

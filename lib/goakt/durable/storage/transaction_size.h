@@ -4,9 +4,10 @@
 
 namespace goakt::storage {
 
-// The size of a database transaction, measured in bytes and in effects (see Effect). Both are
-// limited, because a larger transaction takes longer, and other grains may have to wait for it.
-// Plain value.
+// The size of a database transaction, measured in bytes and in effects. An effect is an operation
+// that accompanies the write of a state, such as storing a durable message (see Effect). Both
+// measures are limited, because a larger transaction takes longer, and other grains may have to
+// wait for it. Plain value.
 struct TransactionSize {
   // Neither the messages of one actor nor the saves of several are combined beyond these.
   static constexpr std::size_t kMaxBytes = 4 << 20;

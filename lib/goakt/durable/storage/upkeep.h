@@ -34,7 +34,7 @@ struct Snapshot {
   }
 };
 
-// A server that streams the changes of a PostgreSQL primary.
+// The status of one streaming replica, as the PostgreSQL primary reports it.
 struct Replica {
   std::string name;  // its application_name
   // A role without pg_monitor sees neither of these.
@@ -59,8 +59,9 @@ struct TransactionIdAge {
   bool is_near_wraparound() const { return age >= 1'500'000'000; }
 };
 
-// The health statistics of a store: table sizes, the oldest snapshot, replication, and the age of
-// transaction ids.
+// The health statistics of a store. They include the sizes of its tables. For PostgreSQL, they also
+// include the oldest MVCC snapshot, the status of replication, and the distance from transaction id
+// wraparound.
 struct Vitals {
   std::vector<TableSize> tables = {};            // in the order of their names
   std::optional<Snapshot> oldest_snapshot = {};  // only of PostgreSQL

@@ -13,13 +13,13 @@ class Connection;
 struct Batch;
 
 // Finds out whether the database accepts this node's writes. A database that responds may still
-// refuse writes, for example because its disk is full or the node has lost a privilege. The user of
-// this class performs the I/O. Not thread-safe.
+// refuse writes, for example because its disk is full or the node has lost a privilege. Not
+// thread-safe.
 //
-// When requests of grains fail, this class asks for a trial write to a dedicated row, and only the
-// results of such trials decide whether writes are refused. A single failing grain therefore cannot
-// take its node out of service. The trials are repeated until one succeeds, so the node detects
-// that writes work again even if all of its grains have moved away.
+// When the database requests of grains keep failing, this class asks its owner to make a trial
+// write to a dedicated row. The node concludes that writes are refused only if such trials fail, so
+// a single failing grain cannot take its node out of service. The trials are repeated until one
+// succeeds. The node thus detects that writes work again even if all of its grains have moved away.
 class WriteCheck {
  public:
   // All nodes use this row, so interrupted trials leave at most one.

@@ -14,9 +14,10 @@
 namespace goakt::internal {
 
 // A serialized copy of a durable grain's state, as it was after the last message that was not
-// rolled back. The copy has two uses. A rollback restores the live state from it. An audit compares
-// it with the live state, to detect a write through a reference that the application has wrongly
-// kept from an earlier call of change().
+// rolled back. The copy has two uses. A rollback restores the live state from the copy. An audit
+// compares the copy with the live state, to detect changes that the runtime was not told about.
+// Such a change occurs if the application wrongly keeps the mutable reference that
+// Durable::change() returns, and writes through it in a later handler.
 //
 // An audit must compare the whole state, so a large state is audited less often. Only the thread
 // that is running the grain may use this object.

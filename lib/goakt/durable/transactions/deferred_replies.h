@@ -37,13 +37,13 @@ struct DeferredCall {
   auto operator<=>(const DeferredCall&) const = default;
 };
 
-// Manages the asks to one durable grain whose replies have been deferred to a later handler
-// (docs/design/023-durable-state.md).
+// Manages the deferred replies of one durable grain (docs/design/023-durable-state.md). A handler
+// can defer its reply to an ask, so that the handler of a later message supplies the reply.
 //
 // The transaction that defers a reply stores a placeholder under the idempotency key of the ask,
-// and the transaction that completes the reply overwrites the placeholder. The list of waiting
-// callers is kept only in memory. If that list is lost, for example in a crash, a caller that
-// retries its ask finds the placeholder in the database, and waits again.
+// and the transaction that supplies the reply overwrites the placeholder. The callers that wait for
+// these replies are recorded only in memory. If that record is lost, for example in a crash, a
+// caller that retries its ask finds the placeholder in the database, and waits again.
 //
 // Only the thread that is running the grain may use this object.
 class DeferredReplies {

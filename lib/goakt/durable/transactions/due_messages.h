@@ -21,9 +21,11 @@ namespace goakt::internal {
 using DueSource = std::variant<storage::DueMessage, UnstoredOutcome, FollowedEvent>;
 
 // Processes the stored work of one durable grain as it becomes due: durable messages, reminders,
-// activities and the like (docs/design/073-typed-durable-work.md). Each type of work is implemented
-// by its own class. DueMessages dispatches each item to that class, and passes the result of the
-// grain's handler back to it. The transaction itself is managed through the Host interface.
+// activities and the like (docs/design/073-typed-durable-work.md). DueMessages turns each item into
+// a message for the grain's handler, where one is needed, and delegates the details to a helper
+// class for that type of work, such as Reminders. After the handler has run, DueMessages adds a
+// change to the handler's transaction that removes the item, or postpones it for a retry.
+// Committing the transaction is left to the owner of this object, which implements Host.
 //
 // Only the thread that is running the grain may use this object.
 class DueMessages final : private GrainActivities::Queue {
@@ -48,9 +50,9 @@ class DueMessages final : private GrainActivities::Queue {
     std::optional<storage::Activation>& activation;
   };
 
-  // The next item of stored work that a durable grain must process. It is either a message to pass
-  // to a handler, after which the caller must call settle(), or a possibly empty set of changes to
-  // commit without running a handler.
+  // The result of take(): the next item of stored work that a durable grain must process. It is
+  // either a message for a handler, or a possibly empty set of changes to commit without running a
+  // handler. After a message has been handled, settle() must be called with its `source`.
   struct Next {
     Message message = {};
     std::optional<DueSource> source = {};

@@ -30,13 +30,15 @@
 namespace goakt::internal {
 
 // The runtime component that makes a grain durable. It turns the handling of each message into a
-// transaction, sends the database requests that the grain's storage::Activation produces, and
-// releases the grain's outgoing messages from the OutputGate after each commit. Idempotency keys,
-// deferred replies, due messages and the write budgets of users are implemented by separate
+// transaction, and passes the transaction to a storage::Activation, the state machine that decides
+// when to load and save the grain's row. This class sends the resulting requests to the database.
+// After each commit, it releases the grain's outgoing messages from the OutputGate. Idempotency
+// keys, deferred replies, due messages and the write budgets of users are implemented by separate
 // classes, which add their changes to these transactions.
 //
-// It lives as long as the grain's control block (Cell), and creates a new storage::Activation each
-// time the grain restarts. Only the thread that is running the grain may use it.
+// This object lives as long as the grain's control block (Cell), and creates a new
+// storage::Activation each time the grain restarts. Only the thread that is running the grain may
+// use this object.
 class Durability final : public Transactions, public Gate, private DueMessages::Host {
  public:
   // `kind` must outlive this object.

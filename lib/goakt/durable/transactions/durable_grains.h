@@ -19,8 +19,8 @@ namespace goakt::internal {
 class System;
 
 // The state that all durable grains of one actor system share, mainly the client of their database.
-// In a deterministic test system (one with a seed), database requests are run by the actor
-// scheduler instead of on their own threads.
+// That client normally runs its requests on a dedicated thread pool. In a deterministic test system
+// (one with a seed), the actor scheduler runs the requests instead.
 class DurableGrains final : public DurabilityHooks {
  public:
   explicit DurableGrains(System& system) : system_(system) {}

@@ -12,10 +12,11 @@
 
 namespace goakt::internal {
 
-// Enforces the time to live of a durable grain's state in a running grain. The base class,
+// Enforces the time to live of a durable grain's state while the grain is active. The base class,
 // storage::Expiry, decides whether the state has expired, but does so only when the state is
-// loaded. This class therefore restarts a grain that is active at its expiry time. It also
-// deactivates a grain at once if the grain was activated only to erase its expired state.
+// loaded. If the grain is active at the expiry time, this class therefore restarts the grain, which
+// loads the state again. This class also deactivates a grain at once if the grain was activated
+// only to erase its expired state.
 class GrainExpiry : public storage::Expiry {
  public:
   using Expiry::Expiry;

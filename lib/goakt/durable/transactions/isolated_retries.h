@@ -21,21 +21,22 @@ namespace goakt::internal {
 
 class System;
 
-// Cautiously retries the activation of durable grains that have due messages, if an earlier attempt
-// to wake them ended without a result, as after the failure of a machine
+// Wakes durable grains that have due messages, and takes precautions with a grain whose previous
+// wake-up ended without a result, as happens when a machine fails
 // (docs/design/020-crashing-actors.md). Such a grain may itself have killed its process without
-// leaving a trace. If it were simply retried, it could kill every node in turn. Other grains are
-// woken without delay.
+// leaving a trace. If its wake-up were simply retried, the grain could kill every node in turn. All
+// other grains are woken without delay.
 //
-// To find the responsible grain, the retries are made in two sorts of attempts. Each attempt is
-// noted in the node's crash log before its grains start:
+// To find the responsible grain, the retries are grouped into attempts. Before an attempt begins,
+// the node records which grains take part, in a note that survives a crash of the process. There
+// are two sorts of attempts:
 //
-//   together   The grains that await a retry and are not suspects start in parallel, while no
-//              other node makes such an attempt. If the process dies, they all become suspects.
-//   alone      One suspect starts. If the process dies meanwhile, the crash is blamed on it.
+//   together   All waiting grains that are not yet suspects start in parallel. Only one node at a
+//              time makes such an attempt. If the process dies, these grains become suspects.
+//   alone      One suspect starts. If the process dies, the crash is blamed on that grain.
 //
-// The state of this object is accessed only by tasks of the executor `workers`, and wake() must be
-// called from such a task.
+// The state of this object is accessed only by tasks of the executor that is passed to the
+// constructor, and wake() must be called from such a task.
 class IsolatedRetries {
  public:
   // `workers` must not run tasks after the end of this object.

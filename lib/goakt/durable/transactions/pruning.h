@@ -23,8 +23,9 @@ namespace goakt::internal {
 // How often a node prunes by itself, and how old the rows must be that it then considers.
 inline constexpr auto kPruneInterval = std::chrono::minutes(10);
 
-// The result of one step of a cleanup that removes the database rows of grains without a state. It
-// says how many rows were removed and kept, and where the next step begins.
+// The result of prune_page(), which examines one page of database rows and removes the empty rows
+// that inactive grains have left behind. It says how many rows were removed, how many were kept,
+// and where the next page begins.
 struct PrunedPage {
   std::int64_t removed = 0;
   std::int64_t kept = 0;

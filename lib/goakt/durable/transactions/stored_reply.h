@@ -14,10 +14,11 @@
 // What a durable actor stores under an idempotency key: a digest of the request, and its result.
 namespace goakt::internal {
 
-// A fingerprint of a message that has an idempotency key. A durable grain compares it with the hash
-// that is stored under the key, to detect that the key is reused for a different message. It
-// consists of two hashes, because release 2.0 computed the hash differently. A match with either is
-// enough.
+// A fingerprint of a message that has an idempotency key. A durable grain compares the fingerprint
+// with the hash that is stored under the key, to detect that the key is reused for a different
+// message. The fingerprint consists of two hashes, because the stored hash may have been written by
+// release 2.0, which computed it differently. The message counts as the same if either hash
+// matches.
 struct RequestDigest {
   std::uint64_t canonical;  // the same for equal messages, on all nodes
   // With the content of each Any as it was sent. Release 2.0 has stored this one.

@@ -16,9 +16,10 @@ namespace goakt::internal {
 // is a notification that the grain has due messages in the database. The grain acknowledges a
 // wake-up once it has fetched those messages.
 //
-// After a grain has been woken, the nodes that poll the database skip it for some time. If the
-// grain stopped before it had handled its due messages, they would wait for the end of that time.
-// This class therefore tracks whether any are left, and if so wakes the grain's next activation.
+// After a grain has been woken, the nodes that poll the database skip that grain for some time. If
+// the grain stopped before it had handled its due messages, these messages would be delayed until
+// that time had passed. This class therefore tracks whether due messages remain. If some do when
+// the grain stops, it sends a new wake-up, which activates the grain again.
 class WakeUps {
  public:
   // Returns true if the activation has to fetch. There is none during a load.

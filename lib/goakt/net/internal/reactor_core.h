@@ -15,10 +15,10 @@
 
 namespace goakt::net::internal {
 
-// The implementation of a Reactor, on top of Boost.Asio. The event loops of the reactor share its
-// ownership. It runs the loops on a thread of its own, unless the scheduler of an actor system is
-// attached and runs them instead. Asio's completion handlers only post tasks to loops, and never
-// own a loop.
+// The implementation of a Reactor, on top of Boost.Asio. It runs the reactor's event loops on a
+// thread of its own, unless the scheduler of an actor system is attached and runs them instead. The
+// loops share the ownership of this object. Asio's completion handlers only post tasks to loops,
+// and never own a loop.
 //
 // Include this header only in reactor.cc, readiness.cc and resolve.cc, because every file that
 // includes Asio takes seconds to compile.

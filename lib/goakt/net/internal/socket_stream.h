@@ -36,8 +36,8 @@ struct TlsPeer {
 // descriptor.
 //
 // No call blocks. If a call cannot proceed, it returns want_read or want_write, and the caller must
-// wait until the socket is readable or writable. An interrupted write() must then be repeated with
-// the same bytes, although more bytes may be appended.
+// wait until the socket is readable or writable, respectively. A write() that has returned one of
+// these results must be retried with the same bytes, although more bytes may be appended.
 class SocketStream {
  public:
   SocketStream() = default;

@@ -92,8 +92,10 @@ class Watch {
 };
 
 // A key-value bucket of NATS JetStream. Reads go to the leader of the bucket's replicas, so they
-// reflect all confirmed writes. Errors: those of Client, and `invalid_argument` for keys with
-// characters other than letters, digits and -/_=. Thread-safe.
+// reflect all confirmed writes. Thread-safe.
+//
+// The methods return the same errors as Client. They also return `invalid_argument` unless the key
+// consists only of letters, digits and the characters in "-/_=.".
 class Bucket {
  public:
   // Creates the bucket if it does not exist, with kReplicas if NATS can place that many, and

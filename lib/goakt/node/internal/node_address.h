@@ -8,8 +8,8 @@
 
 namespace goakt::node {
 
-// The IP address to which a node binds, and the one that it advertises to other nodes. They differ
-// behind NAT. The ports of both endpoints are 0.
+// The IP address to which a node binds, and the IP address that it advertises to other nodes. The
+// two differ if the node is behind NAT, for example. Each is stored as an Endpoint whose port is 0.
 struct OwnAddress {
   net::Endpoint bound;
   net::Endpoint advertised;

@@ -22,9 +22,10 @@ class MapService;
 
 namespace goakt::node {
 
-// Holds the key-value store in which a cluster keeps its actor registry, which is either etcd or
-// the built-in distributed map. It also holds the cluster::Authority, which decides which members
-// may run actors, because the implementation of the Authority depends on the choice of store.
+// Holds the key-value store in which a cluster keeps its actor registry. This store is either etcd
+// or the built-in distributed map. The struct also holds the cluster::Authority, which decides
+// which members may run actors, because each store needs a different implementation of the
+// Authority.
 struct SharedStore {
   // Null if the members share none: each has its own names.
   std::shared_ptr<operations::MeteredStore> store = nullptr;

@@ -16,8 +16,11 @@
 namespace goakt::node {
 
 // Pauses all actors of this node when a deadline passes. This ensures that they no longer run here
-// when other nodes take them over, for example after a network partition. There is one deadline for
-// each Reason, and the earliest applies. Thread-safe.
+// when other nodes take them over, for example after a network partition.
+//
+// There is one deadline for each Reason, and the earliest applies. The `store` deadline advances
+// whenever the node renews its lease in the actor registry, and the `split_brain` deadline advances
+// while enough other members respond. The `halted` deadline pauses the node for good. Thread-safe.
 class ActorPause {
  public:
   enum class Reason : std::uint8_t { store, split_brain, halted };

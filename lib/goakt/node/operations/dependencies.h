@@ -33,8 +33,8 @@ namespace goakt::operations {
 
 class Operations;
 
-// The components that drains and rebalances use, in goaktd and in a TestCluster. They must outlive
-// those operations.
+// The components that are needed to run a drain or a rebalance, both in goaktd and in a
+// TestCluster. The components must outlive those operations.
 struct Dependencies {
   ActorSystem& system;
   const Kinds& kinds;

@@ -40,13 +40,15 @@ struct DrainRequest {
   bool keeps_cordoned = true;
 };
 
-// Cordons, uncordons and drains this node, which moves it through these states:
+// Cordons, uncordons and drains this node. These operations take the node through the following
+// states:
 //
 //   active <-> cordoned <-> draining -> drained -> leaving
 //
-// Calls block until the other members know the new state, for a second at most. They fail with
-// drain_in_progress during a drain, and with wrong_state once the node is leaving. Thread-safe,
-// except that the coroutines must run on the strand of the OperationRunner.
+// A call that changes the state blocks until the other members know the new state, for a second at
+// most. It fails with drain_in_progress during a drain, and with wrong_state once the node is
+// leaving. Thread-safe, except that the member functions that are coroutines must run on the strand
+// of the OperationRunner that is passed to the constructor.
 class GOAKT_INTERNAL_API Drainer {
  public:
   // The arguments must outlive it, and the runner must be closed before it is destroyed.

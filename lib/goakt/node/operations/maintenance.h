@@ -15,8 +15,9 @@
 namespace goakt::operations {
 
 // The entry point for the operations with which operators take a member out of service and control
-// where actors run. It owns the Drainer and the Rebalancer, starts moves of actors, and keeps this
-// node's copy of the placement rules current. Thread-safe.
+// where actors run. It owns the Drainer and the Rebalancer, and starts moves of actors. It also
+// keeps this node's copy of the placement rules current; these are the cluster-wide rules that
+// operators have set, such as cordons and node weights. Thread-safe.
 class GOAKT_INTERNAL_API Maintenance {
  public:
   // Reads the rules and the states of the members.

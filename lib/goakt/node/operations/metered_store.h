@@ -18,8 +18,8 @@
 
 namespace goakt::operations {
 
-// A decorator for a cluster::Store. It forwards each call, and records its duration and whether it
-// has failed. Thread-safe.
+// Collects metrics for the cluster's key-value store. It is a decorator for a cluster::Store: it
+// forwards each call, and records how long the call took and whether it failed. Thread-safe.
 class GOAKT_INTERNAL_API MeteredStore final : public cluster::Store {
  public:
   // Statistics of the finished calls of one store operation, such as "get", including the failed
@@ -69,8 +69,9 @@ class GOAKT_INTERNAL_API MeteredStore final : public cluster::Store {
   // The indexes of Meter::calls.
   enum Call : std::uint8_t { kGet, kList, kWrite, kRenew };
 
-  // The statistics of a MeteredStore, for all its operations. The callbacks of open calls share the
-  // ownership of this object, because they may run after the MeteredStore has been destroyed.
+  // The statistics of a MeteredStore, for all its operations. The completion callbacks of calls in
+  // flight share the ownership of this object, because they may run after the MeteredStore has been
+  // destroyed.
   struct Meter {
     Mutex mutex;
     AllCalls calls GOAKT_GUARDED_BY(mutex) = {{{"get"}, {"list"}, {"write"}, {"renew"}}};

@@ -11,8 +11,9 @@
 
 namespace goakt::operations {
 
-// Optional callbacks that customize how run_moves() finishes. A drain and an evacuation use them,
-// for example to run a last step after all actors have moved.
+// Optional arguments of run_moves(), the function that moves a set of actors to other members. They
+// customize how the function finishes and what it reports. For example, a drain uses them to run a
+// last step after all actors have moved.
 struct MoveEnding {
   // Returns true if this node, which is the only source, no longer has the actor.
   std::function<bool(const std::string& name)> has_left = {};

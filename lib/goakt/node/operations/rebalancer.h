@@ -21,22 +21,22 @@ namespace goakt::operations {
 // What a rebalance levels: with a cluster::Balance, or with one round of cluster::Shed.
 enum class RebalanceBy : std::uint8_t { count, work };
 
-// Two options of a rebalance: how load is measured, and whether moves must be lossless. Only the
-// member that runs the rebalance knows them. They are not stored with the other options in
-// cluster::RebalanceClaim, because a node of release 3.0 would drop them when it rewrites that
-// record.
+// Two options of a rebalance: how load is measured, and whether an actor must stay where it is if a
+// move would lose something, such as its state. Only the member that runs the rebalance knows these
+// two options. The other options are stored in the cluster-wide record cluster::RebalanceClaim.
+// These two are not, because a node of release 3.0 would drop them when it rewrites that record.
 struct RebalanceMode {
   RebalanceBy measure = RebalanceBy::count;
   bool requires_lossless = false;
 };
 
 // Runs rebalances, which move actors between members to even out their load. Only one rebalance
-// runs in a cluster at a time, which the shared record cluster::RebalanceClaim ensures.
+// runs in a cluster at a time, because it must hold a cluster-wide lock, cluster::RebalanceClaim.
 //
 // If the member that runs a rebalance fails or stops making progress, another member waits for
-// cluster::standby_delay, and then continues the rebalance as a new operation. A rebalance with a
-// non-default RebalanceMode cannot be continued, because the record does not contain the mode. In
-// that case the other member only removes the record.
+// cluster::standby_delay(), and then continues the rebalance as a new operation, with the options
+// that are stored in the lock. The options in RebalanceMode are not stored there. If they differ
+// from their defaults, the other member therefore only releases the lock.
 //
 // Thread-safe, except that tick() and stop() must run on the strand of the OperationRunner.
 class GOAKT_INTERNAL_API Rebalancer {

@@ -23,13 +23,14 @@ GOAKT_INTERNAL_API std::optional<WallTime> next_run(const cluster::ScheduleRule&
 // this node has no name.
 GOAKT_INTERNAL_API Result<Zone> zone_to_store(Zone zone);
 
-// Sends the messages of the schedules that operators have created, which are stored with the
-// placement rules (docs/design/056-stored-schedules.md).
+// Sends the messages that operators have scheduled for later or recurring delivery. The schedules
+// are stored in the cluster-wide placement rules (docs/design/056-stored-schedules.md).
 //
-// No single member owns a schedule, so no failure can stop it. Every member computes the same due
-// times, and at each of them the members race in the actor registry for the right to send the
-// message. For a recurring schedule, the winner is the member that first claims that time. For a
-// one-time schedule, it is the member that removes the schedule.
+// No single member owns a schedule, so the failure of a member does not stop it. Every member
+// computes the same due times, and at each due time the members compete for the right to send the
+// message, by writing to the actor registry. For a recurring schedule, the winner is the member
+// that first claims that due time. For a one-time schedule, it is the member that removes the
+// schedule.
 class GOAKT_INTERNAL_API StoredSchedules {
  public:
   // Both must outlive it.

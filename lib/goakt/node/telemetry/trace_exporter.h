@@ -23,8 +23,9 @@ namespace goakt::telemetry {
 // ends so. Error: invalid_argument.
 [[nodiscard]] GOAKT_INTERNAL_API Result<http::Address> parse_collector_url(std::string_view url);
 
-// Sends spans to a collector by OTLP over HTTP, in batches, from a thread of its own. While the
-// collector is slow or down, the queue fills, and further spans are dropped. Thread-safe.
+// Sends trace spans to an OpenTelemetry collector, using OTLP over HTTP. Spans wait in a bounded
+// queue, and a dedicated thread sends them in batches. While the collector is slow or down, the
+// queue fills, and further spans are dropped. Thread-safe.
 class GOAKT_INTERNAL_API TraceExporter final : public Tracer {
  public:
   static constexpr std::size_t kMaxQueued = 8'192;

@@ -32,7 +32,8 @@ class ActivityContext;
 // and 302 only for GET and HEAD. When a redirect leads to a different server, the client removes
 // all headers that could contain a credential.
 //
-// If `run` returns one of these errors, the activity is retried unless the error is final:
+// A request can fail with the following errors. If `run` returns one of them, the activity is
+// retried, except for the errors that are listed as final:
 //
 //   unreachable       DNS, the connection or the certificate check has failed
 //   connection_lost   the connection has ended before the response was complete

@@ -45,8 +45,8 @@ namespace goakt::schema {
 // How an application has encoded a message.
 enum class Encoding : std::uint8_t { json, binary };
 
-// A message of an application that has been parsed and validated, and an estimate of its size in
-// memory.
+// The result of validated_message(), which parses and validates a message from an untrusted sender.
+// It holds the message and an estimate of the message's size in memory.
 struct Validated {
   Message message;
   std::size_t size;
@@ -71,8 +71,9 @@ enum class Defaults : std::uint8_t { omitted, printed };
 [[nodiscard]] GOAKT_INTERNAL_API std::string json_from_message(
     const MessageTypes& types, const Message& message, Defaults defaults = Defaults::printed);
 
-// Says whether a message contains fields or names that this node's version of its type does not
-// define. A newer version of the type may define them.
+// Says whether a protobuf message contains fields, types or enumerators that this node's schema
+// does not define. Such parts cannot be printed properly as JSON. They may come from a newer
+// version of the schema.
 struct UnknownParts {
   bool has_fields = false;  // whose numbers are not reserved; the JSON lacks them
   bool has_names = false;   // of types or enumerators; the JSON has their bytes or numbers instead

@@ -32,8 +32,9 @@ enum class Serializer : std::uint8_t {
 // The type of an internal message whose payload parse_tell_batch() reads.
 inline constexpr std::string_view kTellBatchType = "goakt.duplex.TellBatch";
 
-// A request, a tell or a reply in the duplex protocol. Its string views point into the received
-// frame and into the connection's string tables.
+// A request, a tell or a reply in the duplex protocol. Its string views point either into the
+// received frame or into the connection's InboundTables, which store strings that the peer uses
+// repeatedly, such as addresses.
 struct Message {
   FrameType kind = FrameType::data;  // or reply
   std::uint64_t correlation = 0;     // 0 for a tell

@@ -13,9 +13,10 @@
 
 namespace goakt::remote {
 
-// The first handler of an accepted remoting connection. It tells from the first byte whether the
-// peer speaks the duplex or the legacy protocol, performs the duplex handshake if necessary, and
-// creates the matching session. After that, it passes all events of the connection to the session.
+// The first handler of an accepted remoting connection. It detects from the first byte whether the
+// peer speaks the duplex or the legacy protocol, and performs the duplex handshake if necessary. It
+// then creates the object that serves that protocol, a DuplexSession or a legacy Session, and
+// passes all further events of the connection to that object.
 //
 // It runs on the connection's thread; post() is thread-safe.
 class Acceptor final : public net::ConnectionHandler,

@@ -23,9 +23,11 @@ inline constexpr std::string_view kResentTellType = "goaktd.v1.ResentTellRequest
 static_assert(kResentTellType.size() <= wire::kTellType.size());
 
 // The sending node's queue of tells for one remote actor whose mailbox is full. The actor's node
-// returns the tells that do not fit into the mailbox, and they wait here until they are sent again,
-// one frame at a time. The tells are numbered from 1, so that TellOrder can hold back a later
-// request until they have been delivered. Not thread-safe.
+// sends back the tells that do not fit into the mailbox. They wait here until they are sent again,
+// one frame at a time.
+//
+// The tells are numbered from 1. TellOrder uses these numbers to keep a later request for the same
+// actor from overtaking the tells. Not thread-safe.
 class Backlog {
  public:
   // The peer parks at most this number of the tells.

@@ -17,13 +17,15 @@ namespace goakt::remote {
 // What a connection carries. The values are its lane in the duplex protocol.
 enum class Traffic : std::uint8_t { requests = 0, tells = 1, asks = 2 };
 
-// The base class of an outgoing remoting connection. It gives the duplex protocol and the legacy
-// protocol the same interface. Asks and responses are passed as duplex::Message values. Tells and
-// other requests are passed as encoded frames (remote/wire/frame.h), which both protocols can send
-// unchanged.
+// The base class of an outgoing remoting connection. It lets callers use the duplex protocol and
+// the legacy protocol through one interface. Asks and responses are passed as duplex::Message
+// values. Tells and other requests are passed as encoded frames (remote/wire/frame.h), which both
+// protocols can send unchanged.
 //
-// Call all methods except post() and is_duplex() on the connection's thread. retire() waits for the
-// requests in flight, unless the connection carries tells.
+// retire() closes the connection once the requests in flight have finished. A connection that
+// carries tells is closed at once instead, because the wait for tells might never end.
+//
+// Call all methods except post() and is_duplex() on the connection's thread.
 class ClientConnection : public net::LinkConnection,
                          public std::enable_shared_from_this<ClientConnection> {
  public:

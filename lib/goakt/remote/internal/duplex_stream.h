@@ -29,8 +29,9 @@ inline Status send_hello(Transport& transport, duplex::FrameType type, const dup
   return transport.send(net::Bytes::own(std::move(frame)));
 }
 
-// Writes the outgoing bytes of a duplex::Channel to its connection. It reuses its buffers, which
-// avoids returning memory to the kernel and requesting it again for each burst of tells.
+// Takes the outgoing bytes from a duplex::Channel, which implements the protocol without I/O, and
+// writes them to the connection's transport. The write buffers are reused. Otherwise each burst of
+// tells would request memory from the kernel and return it afterwards.
 class DuplexOutput {
  public:
   // Messages stay in the channel's queue while the transport is congested, so that small ones can

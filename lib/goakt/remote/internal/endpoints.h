@@ -18,12 +18,12 @@ namespace goakt::remote {
 
 class RemoteEndpoint;
 
-// The table of a remote::Client's peers. It holds one RemoteEndpoint for each peer, which sends the
-// messages to that peer, and it caches the handles of remote actors.
+// The table of the peers to which a remote::Client sends messages. For each peer, it holds the
+// RemoteEndpoint object that does the sending. It also caches the handles of remote actors.
 //
-// If a RemoteEndpoint is idle, its connections are closed and its buffers are freed. Later it is
-// removed from the table. Handles to the peer's actors stay valid, and their next use creates a new
-// RemoteEndpoint. Thread-safe.
+// When a RemoteEndpoint is idle, its connections are closed and its buffers are freed. If it stays
+// idle, it is removed from the table. Handles to the peer's actors stay valid, and their next use
+// creates a new RemoteEndpoint. Thread-safe.
 class Endpoints final : public std::enable_shared_from_this<Endpoints> {
  public:
   Endpoints(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer, ClientOptions options);

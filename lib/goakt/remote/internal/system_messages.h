@@ -22,16 +22,17 @@ namespace goakt::remote {
 
 // Delivers the messages of death watch (watch, unwatch and Terminated) to one peer. Thread-safe.
 //
-// If the peer is a goaktd, the messages arrive once and in order: they are numbered, and each batch
-// is sent again until the peer acknowledges it. An undelivered message is dropped when its lifetime
-// ends, unless the peer is still a member of the cluster. If the peer is not a goaktd, each message
-// is sent once, as a plain request or tell.
+// If the peer is a goaktd, the messages arrive once and in order: they are numbered and sent in
+// batches, and each batch is sent again until the peer acknowledges it. The caller of send() gives
+// each message a lifetime. A message that is still undelivered after that time is dropped, unless
+// the peer is a member of the cluster. If the peer is not a goaktd, each message is sent once, as a
+// plain request or tell.
 //
 // At most one batch is in flight, which gives this object the following states:
 //
 //   idle ──> sending ──> idle
 //              │  ^
-//              v  │  after a pause, or with the next message
+//              v  │  retry after a pause, or when another message is queued
 //             failed
 class SystemMessages final : public std::enable_shared_from_this<SystemMessages> {
  public:

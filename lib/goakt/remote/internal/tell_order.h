@@ -19,9 +19,10 @@ namespace goakt::remote {
 // happen because tells and requests use different connections. This class holds the request back
 // until the peer has acknowledged those tells.
 //
-// The tells for a peer are numbered from 1, and are acknowledged in that order. If a mailbox is
-// full, the peer returns the tell, which then gets a new number in a Backlog. From then on, this
-// class waits for the new number instead of the old one. Not thread-safe.
+// The tells for a peer are numbered from 1, and are acknowledged in that order, so a held request
+// waits for a certain number. If the actor's mailbox is full, the peer sends the tell back. The
+// tell then enters a Backlog, the queue of tells to resend to that actor, which has its own
+// numbering. From then on, the request waits for the tell's number in the Backlog. Not thread-safe.
 class TellOrder {
  public:
   struct Request {

@@ -34,8 +34,8 @@ struct TellSource {
   std::uint64_t attempt = 0;
 };
 
-// The table of this node's TellStreams. A TellStream is removed when its last connection closes, so
-// the table cannot grow without limit. Thread-safe.
+// The table that holds one TellStream for each goaktd that sends tells to this node. A TellStream
+// is removed when its last connection closes, so the table cannot grow without limit. Thread-safe.
 class TellStreams {
  public:
   explicit TellStreams(const RemoteAccess& runtime) : runtime_(runtime) {}

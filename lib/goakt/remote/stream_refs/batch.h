@@ -14,9 +14,10 @@ namespace goakt::stream_refs {
 
 using Elements = std::vector<Message>;
 
-// Collects the stream elements that a Writer will send in its next message. If the reader is on
-// another node, each element is serialized when it is added. The size of the batch is then always
-// known, and the connection's thread only has to copy bytes.
+// Collects the stream elements that a Writer, the actor at the sending end of a stream, will send
+// in its next message. If the receiving end is on another node, each element is serialized when it
+// is added. The size of the batch is then always known, and the connection's thread only has to
+// copy bytes.
 class Batch {
  public:
   static constexpr std::size_t kMaxElements = 256;

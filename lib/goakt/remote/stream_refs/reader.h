@@ -11,9 +11,10 @@
 
 namespace goakt::stream_refs {
 
-// The actor that receives a stream from a Writer, and buffers the elements for the actor that
-// consumes them. For back-pressure, it requests only a limited number of batches beyond those that
-// the consumer has taken.
+// The actor at the receiving end of a stream that may cross nodes. It receives batches of elements
+// from a Writer, the actor at the sending end, and buffers them for the actor that consumes the
+// stream. For back-pressure, it requests only a limited number of batches beyond those that the
+// consumer has taken.
 class Reader final : public StreamEnd {
  public:
   // The buffer through which a Reader passes the received stream elements to the actor that

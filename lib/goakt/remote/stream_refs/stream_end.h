@@ -20,15 +20,16 @@ class Client;
 
 namespace goakt::stream_refs {
 
-// The base class of Writer and Reader, the two actors that carry a stream between nodes. A
-// StreamRef names one of the two, and the other one subscribes to it.
+// The base class of Writer and Reader, the two actors that carry a stream between nodes. One of the
+// two is created first, and a StreamRef holds its address. The other uses that StreamRef to
+// subscribe to the first.
 //
 //   unconnected --subscription--> open --own last word--> closing --peer's last word--> closed
 //
 // Each end sends one final message, its "last word": Complete, Cancel or Error. An end stops only
 // after it has also received the last word of its peer, so that no message of the stream becomes a
-// dead letter. A GoAkt (Go) peer does not answer a final message, so every state also has a
-// timeout.
+// dead letter. A GoAkt (Go) peer does not answer a final message, so this wait has a timeout. The
+// wait for the subscription has a timeout too.
 class StreamEnd : public Actor {
  public:
   // A message that makes the actor at one end of a stream between nodes begin its work. It is the

@@ -77,12 +77,12 @@ template <class Request>
 class Call;
 
 // The interface for sending requests to other nodes. remote::Client implements it over the network,
-// and the simulators in memory. Thread-safe.
+// and tests implement it in memory. Thread-safe.
 //
-// A call can fail with the error that the other node returns, converted by from_remote(), such as
-// address_not_found for an actor that does not exist. It can also fail with unreachable,
-// connection_lost, request_timeout and invalid_response. A request that has timed out may still be
-// executed.
+// A call can fail with an error that the other node returns, such as address_not_found for an actor
+// that does not exist. from_remote() converts these errors from their wire form. A call can also
+// fail with unreachable, connection_lost, request_timeout or invalid_response. A request that has
+// timed out may still be executed.
 class GOAKT_INTERNAL_API RpcClient {
  public:
   virtual ~RpcClient() = default;

@@ -34,7 +34,7 @@
 // of bytes is sent as a byte string.
 namespace goakt::wire {
 
-// Maps one data member of a C++ struct to its field name in the serialized form.
+// Maps one data member of a C++ struct to its field name in CBOR or JSON.
 template <class Struct, class T>
 struct Field {
   std::string_view name;  // as in the tag of the Go struct

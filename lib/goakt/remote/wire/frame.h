@@ -57,11 +57,12 @@ enum class FrameKind : std::uint8_t { request, response };
 // Parses one complete frame. Error: invalid_remote_message; the connection must then be closed.
 [[nodiscard]] GOAKT_INTERNAL_API Result<Frame> parse_frame(std::string_view bytes, FrameKind kind);
 
-// Writes a frame whose body the caller appends piece by piece:
+// Writes a frame directly into a buffer, when the size of its body is not known in advance. The
+// constructor writes the header, the caller appends the body, and close() fills in the length:
 //
-//   OpenFrame frame(out, name);
-//   ...append to out...
-//   frame.close(limit)
+//   OpenFrame frame(out, type_name);
+//   ...append the body to out...
+//   frame.close(max_frame_size)
 class GOAKT_INTERNAL_API OpenFrame {
  public:
   // Begins a plain frame.

@@ -26,9 +26,9 @@ inline constexpr std::string_view kOverridesCordonHeader = "goaktd-overrides-cor
 // placement of a GoAkt (Go) node.
 inline constexpr std::uint64_t kCordonedLoad = std::uint64_t{1} << 62;
 
-// A request to look up an actor, which may run on any member of the receiving node's cluster. If
-// `datacenter` is set, a goaktd in a different datacenter responds with
-// datacenter_record_not_found.
+// A request for the address of an actor. The actor may run on any member of the receiving node's
+// cluster. If `datacenter` is set and the receiver is a goaktd that does not belong to that
+// datacenter, the request fails with datacenter_record_not_found.
 struct GOAKT_INTERNAL_API FindActor {
   using Response = Address;
   std::string name;
@@ -36,10 +36,10 @@ struct GOAKT_INTERNAL_API FindActor {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that asks a node whether it runs the named actor; see LocalActors::has_actor. It is
-// sent on the same connection as tells, so a response also shows that tells reach the node. The
-// request fails with relocation_in_progress while the actor is starting or paused, and on a GoAkt
-// (Go) node also while the actor is suspended.
+// A request that asks a node whether it runs the named actor; see LocalActors::has_actor. The
+// request uses the same connection as tells, so a response also proves that tells can reach the
+// node. It fails with relocation_in_progress while the actor is starting, or while the node has
+// paused all its actors. On a GoAkt (Go) node, it also fails while the actor is suspended.
 struct GOAKT_INTERNAL_API HasActor {
   using Response = bool;
   std::string name;
@@ -95,13 +95,13 @@ struct GOAKT_INTERNAL_API GetGrainLoads {
 };
 
 // A request for the load of another goaktd. The response contains the grain counts of that node, as
-// for GetGrainLoads, and its WorkReport, which says how busy it is. A node of release 3.0 sends an
-// empty report.
+// for GetGrainLoads, and a WorkReport. The report says how busy the node's workers are, and lists
+// the actors that cause the most work. A node of release 3.0 sends an empty report.
 //
-// The report comes from another node, so it is sanitized. Load and utilization are clamped by
-// plausible_work(), and the number of workers is capped at kMaxWorkers. The list of the busiest
-// actors is sorted, and duplicates are removed. If the work of those actors adds up to more than
-// the node's total, it is scaled down.
+// The report comes from another node, so it is sanitized. Its load and utilization are clamped by
+// plausible_work(), and the number of workers is capped at kMaxWorkers. The list of actors is
+// sorted, and duplicates are removed. If the figures of the listed actors add up to more than the
+// node's total, they are scaled down.
 struct GOAKT_INTERNAL_API GetWork {
   static constexpr std::size_t kMaxWorkers = 4'096;
 
@@ -132,8 +132,8 @@ struct GOAKT_INTERNAL_API HandOverGrains {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Names an actor or a grain of a departed node that a member was asked to restart but could not,
-// and gives the reason.
+// One failure in the response to a Relocate request. It names an actor or a grain that the member
+// could not restart, and gives the reason.
 struct NotRelocated {
   std::string name;  // the id of a grain
   std::string reason;
@@ -202,8 +202,8 @@ struct GOAKT_INTERNAL_API AnnounceLeave {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that makes a goaktd remove these actor names from its cache, so that it looks them up
-// again.
+// A request that makes a goaktd discard the cached locations of the named actors, so that it looks
+// them up again. A node sends it after it has moved those actors.
 struct GOAKT_INTERNAL_API ForgetNames {
   using Response = void;
   std::vector<std::string> names;
@@ -241,8 +241,9 @@ struct GOAKT_INTERNAL_API ReportSingletons {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that sends the encoded MemberStatus of this node to another goaktd. The response is the
-// status of that node.
+// A request with which two goaktd members exchange their MemberStatus, which says, for example,
+// whether a member is cordoned or draining. The request contains the encoded status of the sender,
+// and the response contains that of the receiver.
 struct GOAKT_INTERNAL_API ExchangeStatus {
   using Response = std::string;
   std::string status;

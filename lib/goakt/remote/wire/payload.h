@@ -21,9 +21,9 @@ class MessageLite;
 // have other layouts.
 namespace goakt::wire {
 
-// A message whose serialized size is known, and which write() serializes directly into the buffer
-// that is sent. It refers to the message, which must neither change nor be destroyed before
-// write().
+// A message that is ready to be serialized for another node. Its serialized size is already known,
+// so write() can serialize it directly into the send buffer. This object only refers to the
+// message, which must neither change nor be destroyed before write() is called.
 class GOAKT_INTERNAL_API OutgoingPayload {
  public:
   // Bytes that already are a payload: a sentinel or a forwarded one. raw_view() does not copy them.

@@ -44,8 +44,9 @@ struct StreamRequest {
                field("Total", &StreamRequest::batches));
 };
 
-// A message that carries several elements of a stream. It is sent only between goaktd nodes. A
-// batch without elements is a heartbeat, and is not counted when batches are numbered.
+// A message that carries several elements of a stream from the writing end to the reading end. It
+// is sent only between goaktd nodes. Batches are numbered, so that the reader notices when one is
+// lost. A batch without elements is a heartbeat, and does not advance the numbering.
 struct StreamBatch {
   std::string stream;
   std::uint64_t number = 0;                 // of the batches before it
@@ -85,8 +86,9 @@ struct StreamCancel {
   static constexpr auto fields = describe(field("StreamID", &StreamCancel::stream));
 };
 
-// A placeholder for a stream element from a GoAkt (Go) node that this node cannot decode. It takes
-// the place of the element, so that the loss is noticed. It is never sent to another node.
+// A placeholder for a stream element that a GoAkt (Go) node has sent, but that this node cannot
+// decode. The stream's reader receives the placeholder instead of the element, and thus notices the
+// loss. The placeholder is never sent to another node.
 struct UndecodableElement {
   std::string reason;
 };

@@ -7,8 +7,9 @@
 
 namespace goakt::wire {
 
-// A fixed-size summary of a top-level actor and its descendants, with what is needed to plan their
-// move to another node. Plain value.
+// A summary of a top-level actor and its descendants, which is used to plan their move to another
+// node. It says, for example, how many descendants cannot save a snapshot and would lose their
+// state. Its size does not grow with the number of descendants. Plain value.
 struct TreeSummary {
   // Counts the descendants of an actor that have some property, and lists the paths of the first
   // few as examples.

@@ -17,7 +17,8 @@ class TlsContext;
 
 namespace goakt::admin {
 
-// Counts the requests of the admin API for /metrics, and limits concurrent streams. Thread-safe.
+// The request metrics of the admin API, which the route /metrics reports. This class also holds the
+// quota that limits how many streaming responses may be open at once. Thread-safe.
 class AdminMetrics {
  public:
   explicit AdminMetrics(std::size_t max_streams) : streams(Limit::admin_streams, max_streams) {}

@@ -33,8 +33,9 @@ namespace goakt::api {
 std::size_t max_api_connections(const config::Settings& settings);
 
 // Decides whether a request to the HTTP API for applications is admitted, using only the request's
-// headers. The request needs valid credentials, and its caller must be within its limits. Whether
-// the caller may reach a particular grain is decided later. Thread-safe, and never blocks.
+// headers. The request needs valid credentials, and its caller must not exceed the limits on
+// request rate and on concurrent requests. Whether the caller may reach a particular grain is
+// decided later. Thread-safe, and never blocks.
 class AdmissionControl {
  public:
   // `health` must outlive it. Errors: those of server::Authenticator.

@@ -26,8 +26,9 @@ class LocalNode;
 namespace goakt::api {
 
 // Handles the calls to actors and grains that arrive through the HTTP API for applications. It
-// applies the quotas, and then runs the steps of server::MessageCall asynchronously, so that a slow
-// call neither occupies a thread nor delays other calls. Thread-safe.
+// limits the number and the size of the calls in flight. For each admitted call, it parses the
+// message, finds the receiver and sends the message (see server::MessageCall). These steps are
+// asynchronous, so that a slow call neither occupies a thread nor delays other calls. Thread-safe.
 class Calls {
  public:
   static constexpr std::chrono::milliseconds kMaxTimeout{60'000};

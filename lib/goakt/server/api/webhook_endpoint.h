@@ -20,8 +20,9 @@ class Calls;
 // The path of each webhook begins with this text, which its name follows.
 inline constexpr std::string_view kWebhookPrefix = "/v1/webhooks/";
 
-// Handles the HTTP requests for one webhook. It runs the application's code to verify each request,
-// and then sends the resulting message like any other call to a grain.
+// Handles the HTTP requests for one webhook. For each request, it runs a function of the
+// application, which verifies the request and may turn it into a message for a grain. That message
+// is then sent like any other call to a grain.
 //
 // Anybody can send unverified requests. To contain a flood of them, each webhook has its own
 // threads, its own request quota, and its own limit on log lines. Thread-safe.

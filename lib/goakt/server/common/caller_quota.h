@@ -37,8 +37,9 @@ struct Claimant {
 
 // Divides the capacity of a resource, such as the number of concurrent requests, among the callers
 // of an HTTP port (docs/design/067-quotas.md). The capacity is counted in units called places. A
-// small request takes one place, and a large request takes several, according to its size. The
-// limits are, in quarters of the capacity:
+// small request takes one place, and a large request takes several, according to its size. Each
+// caller has a priority (see Claimant). The table shows how many quarters of the capacity callers
+// may hold:
 //
 //   priority    one caller    all callers of this and lower priorities
 //   low         2             3
@@ -48,9 +49,9 @@ struct Claimant {
 // A single caller thus always leaves a quarter for other callers, and each priority leaves a
 // quarter for the next higher one. The fifth quarter is a reserve beyond the nominal capacity.
 //
-// A stricter limit keeps a few callers of low priority from shutting out the many others. If such a
-// caller already has a request open, its large request is admitted only if the caller then holds at
-// most a sixteenth of the capacity. Thread-safe.
+// Large requests of low priority have a stricter limit, so that a few callers cannot shut out all
+// others. If a low-priority caller already has a request open, a further large request is admitted
+// only if the caller's total stays within a sixteenth of the capacity. Thread-safe.
 class CallerQuota {
  public:
   // The places have equal parts of `bytes`.

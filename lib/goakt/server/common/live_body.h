@@ -16,13 +16,14 @@ namespace goakt::server {
 // Encoded objects that the bodies of many clients share.
 using SharedText = std::shared_ptr<const std::string>;
 
-// The body of a streaming HTTP response. It sends JSON objects in the format of an ObjectWriter, as
-// fast as the client reads them, and needs no thread of its own. It also sends heartbeats, and ends
-// the body under the conditions that ObjectWriter describes.
+// A handle through which a producer writes JSON objects to a streaming HTTP response. The objects
+// are sent as fast as the client reads them, without a dedicated thread. An ObjectWriter formats
+// them as NDJSON or server-sent events, and adds heartbeats. The body ends automatically in the
+// cases that ObjectWriter lists, for example when the client's credential expires.
 //
 // This move-only handle may be used on any thread, and may outlive the server. No method blocks,
-// and none has an effect after the body has ended. Destroying the handle ends the body without a
-// final object.
+// and none has an effect after the body has ended. Destroying the handle ends the body,
+// without the final object that would tell the client the reason.
 class LiveBody {
  public:
   // The bytes that a producer may be ahead of the connection.

@@ -22,10 +22,13 @@ bool wants_to_follow(const Request& request);
 // message, whose reply may be a stream. Problem: invalid_argument.
 OrProblem<std::optional<Duration>> max_age_of(const Request& request);
 
-// Writes a response body of JSON objects that are sent when they occur: one per line (NDJSON), or
-// as server-sent events if the client accepts those. A heartbeat is written after 15 seconds
-// without an object. The body ends with an object of the type "end": after the request's `maxAge`,
-// when its credential has expired or was revoked, or when the node stops.
+// Formats the body of a streaming HTTP response, which is a sequence of JSON objects. It writes one
+// object per line (NDJSON), or server-sent events if the client accepts those. A heartbeat is
+// written after 15 seconds without an object.
+//
+// The body ends when the time in the request's parameter `maxAge` has elapsed, when the client's
+// credential expires or is revoked, or when the node stops. A final object of the type "end" gives
+// the reason.
 class ObjectWriter {
  public:
   static constexpr std::chrono::seconds kHeartbeat{15};

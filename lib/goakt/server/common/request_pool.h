@@ -16,10 +16,11 @@ bool is_local_probe(const Request& request);
 // A thread pool for HTTP requests whose handlers may block. Each HTTP listener has one, and there
 // is one for requests that other nodes forward.
 //
-// A handler may block for a long time, so a CallerQuota limits how many requests each caller has in
-// the pool. An operator's administrative changes are counted separately, with the highest priority,
-// so that an operator can still stop a stuck actor while asks to it fill the pool. Health probes
-// have separate threads. Thread-safe.
+// A handler may block for a long time, so the pool limits the number of requests of each caller
+// (see CallerQuota). An operator's administrative changes, such as stopping an actor, have a
+// separate quota and the highest priority. The operator can therefore stop a stuck actor even if
+// the pool is full of asks that wait for that actor. Health probes have separate threads.
+// Thread-safe.
 class RequestPool {
  public:
   static constexpr std::size_t kCapacity = 128;

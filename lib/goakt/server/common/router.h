@@ -23,8 +23,9 @@ using Handler = std::function<HandlerResult(const Request&)>;
 // at any time and on any thread.
 using AsyncHandler = std::function<void(Request&&, http::server::Responder)>;
 
-// A change that a request asks for, and that has been validated but not made yet. Calling `run`
-// makes the change. The other fields describe it, for the response to a dry run.
+// A change that a request to the admin API asks for, such as stopping an actor. The change has been
+// validated, but is not made until `run` is called. The other fields describe the change, for the
+// response to a dry run.
 struct PlannedChange {
   std::string action;   // "actor.stop"
   std::string target;   // "order-7"

@@ -14,10 +14,10 @@ namespace goakt::server {
 
 class Authenticator;
 
-// One HTTP listener of the admin API or of the API for applications. An asynchronous route starts
-// directly on the event loop of its connection. Every other request is passed to the callback
-// `handle` on a thread pool, so that callback may block and must be thread-safe. A streaming
-// response occupies no thread of the pool.
+// One HTTP listener of the admin API or of the API for applications. If the route of a request has
+// a non-blocking handler (AsyncHandler), that handler runs directly on the event loop of the
+// connection. Every other request is passed to the callback `handle` on a thread pool, so that
+// callback may block and must be thread-safe. A streaming response occupies no thread of the pool.
 class HttpServer {
  public:
   struct Options {

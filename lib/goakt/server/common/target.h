@@ -5,9 +5,10 @@
 
 namespace goakt::server {
 
-// Describes the object that an admin route operates on, such as an actor or a grain, and where a
-// request names that object. The request is forwarded to the node that has the object. A client can
-// choose other nodes with the query parameters `dc`, `node` and `nodes`.
+// Determines which node serves the requests for a route of the admin API. It gives the kind of
+// object that the route operates on, such as an actor or a grain, and the part of the request that
+// contains the object's name. The request is forwarded to the node that has the object. A client
+// can choose other nodes with the query parameters `dc`, `node` and `nodes`.
 struct Target {
   enum class Kind : std::uint8_t { this_node, node, actor, grain, operation, datacenter };
   enum class Place : std::uint8_t { path, query, body };

@@ -21,9 +21,10 @@ namespace goakt::daemon {
 // Call it once, before any actor runs.
 void handle_fatal_signals(LogFormat format, const std::string& log_file);
 
-// A thread that finishes the handling of a fatal signal, because a signal handler cannot safely do
-// so itself. It records the crash in the crash log, and flushes the node's log. At most one
-// instance may exist.
+// A thread that finishes the handling of a fatal signal, by doing the work that is unsafe in a
+// signal handler. If an actor was running, the thread adds that actor to the crash log
+// (node::CrashLogStore), the persistent list of the actors that have crashed a process. It then
+// flushes the node's ordinary log. At most one instance may exist.
 class CrashReporter {
  public:
   // `store` must outlive it.

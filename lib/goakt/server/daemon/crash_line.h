@@ -12,9 +12,9 @@
 
 namespace goakt::daemon {
 
-// Builds the log line that reports a fatal signal. The line has the same format as those of
-// format_log(). This class neither allocates memory nor takes any of the program's locks, so a
-// signal handler can use it. Long values are truncated.
+// Builds the log line that reports a fatal signal, in the same format as the node's other log lines
+// (see format_log()). This class neither allocates memory nor takes any of the program's locks, so
+// a signal handler can use it. Long values are truncated.
 class CrashLine {
  public:
   void begin(LogFormat format, WallTime time);

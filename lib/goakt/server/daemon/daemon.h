@@ -12,8 +12,9 @@ namespace goakt::daemon {
 // Registers the kinds that are compiled into a program.
 using Registrar = std::function<void(Plugin&)>;
 
-// Describes the code that is linked into an executable that runs a node: discovery providers,
-// control planes, the program's own actors, and the demo kinds. Each field may be empty.
+// Tells a node which components are linked into its executable: discovery providers, control
+// planes, the program's own actors, and the built-in example actors, such as demo.echo. Each field
+// may be empty.
 struct Program {
   Adapters adapters = {};
   std::string name = {};  // of `body`, as that of a plugin

@@ -8,9 +8,9 @@
 
 namespace goakt::daemon {
 
-// Edits the file admin.token-file. Each change replaces the whole file while its directory is
-// locked, so that concurrent changes by several processes are all kept. Comments in the file are
-// preserved.
+// Edits the file that lists the bearer tokens of the admin API (the setting admin.token-file). Each
+// change locks the directory and replaces the whole file, so no change is lost if several processes
+// edit the file concurrently. Comments in the file are preserved.
 class TokenFile {
  public:
   explicit TokenFile(std::string path) : path_(std::move(path)) {}

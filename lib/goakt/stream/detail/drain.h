@@ -15,12 +15,12 @@ class StreamBase;
 
 namespace goakt::internal {
 
-// The interface of a stream source that holds elements which a graceful shutdown must not lose,
-// such as one output of a broadcast.
+// An interface that lets a stream source deliver its buffered elements when its pipeline is shut
+// down gracefully (see Drain). For example, each output of a broadcast has such elements.
 //
-// A graceful shutdown (see Drain) normally destroys the coroutine of a source. If that coroutine
-// has a shared_ptr to a Drainable among its parameters, the shutdown calls drain() instead. The
-// coroutine then yields its remaining elements, and ends.
+// A graceful shutdown normally destroys the coroutine of a source. If that coroutine has a
+// shared_ptr to a Drainable among its parameters, the shutdown calls drain() instead. The coroutine
+// then yields its remaining elements, and ends.
 class GOAKT_API Drainable {
  public:
   virtual ~Drainable() = default;

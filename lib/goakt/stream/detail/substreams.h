@@ -28,8 +28,9 @@ Task<Status> hand_to_reader(ReceiveContext& ctx, const Channel<T>& channel, T& e
   co_return co_await channel.wait_for_room(ctx);
 }
 
-// The output side of a stream operator that splits its input into substreams. It passes each new
-// substream to the reader through a channel.
+// The output side of a stream operator that splits its input into substreams, such as group_by.
+// Such an operator returns a stream of streams. open() creates a substream, and passes it through a
+// channel to the reader of that outer stream.
 template <class T>
 struct Substreams {
   using OutletPtr = std::shared_ptr<Outlet<T>>;

@@ -10,7 +10,8 @@
 
 namespace goakt::internal {
 
-// The counters of the named streams of one system. An entry is never removed.
+// The metrics of the streams of one actor system, by the name of the stream, such as the name that
+// was passed to ActorSystem::run. An entry is never removed.
 struct StreamTable final : Feature {
   Mutex mutex;
   std::map<std::string, StreamCounters, std::less<>> by_name GOAKT_GUARDED_BY(mutex);

@@ -11,8 +11,8 @@
 
 namespace goakt {
 
-// A handle that resumes the coroutine that awaits a Wakeup. Any thread may use it, even after the
-// wait has ended.
+// A handle that signals a Wakeup, which is a one-shot event, and thereby resumes the coroutine that
+// awaits that event. Any thread may use the handle, even after the wait has ended.
 class GOAKT_API Waker {
  public:
   Waker() = default;
@@ -69,8 +69,8 @@ class GOAKT_API Wakeup : private internal::PendingReply {
   Waker waker_;
 };
 
-// The coroutines that wait for one condition. It is not thread-safe, so protect it with the mutex
-// that protects the condition.
+// A list of the coroutines that wait for one condition, much like a condition variable. The list is
+// not thread-safe, so protect it with the mutex that protects the condition.
 class GOAKT_API WaitList {
  public:
   // Adds a wait. One that ends in another way need not be removed.

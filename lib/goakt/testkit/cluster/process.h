@@ -75,12 +75,13 @@ struct Site {
 // Returns HOST:PORT of the node's remoting.
 std::string address_of(Machine machine);
 
-// One run of a node of a TestCluster, from its start to its crash or stop. It runs goaktd's
-// node::ClusterServices on a simulated network, database, membership and clock.
+// One run of a node of a TestCluster, from its start to its crash or stop. It uses goaktd's real
+// code for registering and placing actors (node::ClusterServices), but the network, the database,
+// the membership and the clock are simulated.
 //
-// It must exist until the simulation's World is closed, because pending events refer to it, and the
-// test may still hold handles to its actors. The functions that return a Status advance the
-// simulation while they wait.
+// This object must exist until the scheduler of the simulation (World) is closed, because pending
+// events refer to the object, and the test may still hold handles to its actors. The functions that
+// return a Status advance the simulation while they wait.
 class GOAKT_INTERNAL_API Process {
  public:
   // `site` must outlive it.

@@ -15,9 +15,9 @@
 
 namespace goakt::testkit {
 
-// The simulated etcd and database of a TestCluster, which never fail. All requests and responses
-// between one node and one of these servers travel through one Channel, so closing that channel
-// drops those in flight.
+// The simulated etcd server and database server of a TestCluster. The servers themselves never
+// fail. All requests and responses between one node and one server travel through one simulated
+// network link (Channel), so closing that link drops the requests and responses that are in flight.
 class Servers {
  public:
   using LeaseExchange = std::function<void(storage::LeaseRequest, Callback<storage::LeaseView>)>;

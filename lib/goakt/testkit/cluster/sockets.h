@@ -12,8 +12,8 @@
 
 namespace goakt::testkit {
 
-// The simulated TCP connections of one node of a TestCluster. Their bytes travel through the
-// channels of a World.
+// The simulated TCP connections of one node of a TestCluster. Their bytes travel over simulated
+// network links (Channel), which add latency and are subject to network partitions.
 class Sockets final : public remote::Dialer, public std::enable_shared_from_this<Sockets> {
  public:
   // The processes that accept connections, by HOST:PORT.

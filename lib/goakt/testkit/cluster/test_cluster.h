@@ -68,12 +68,15 @@ struct TestDrainOptions {
 //
 // The nodes run goaktd's code for remoting, the actor registry, placement, drains and relocation
 // over a simulated network. They share an etcd and a database in memory. Everything runs on the
-// test's thread and on one fake clock, and the seed determines all scheduling and latencies.
+// test's thread and on one fake clock. The seed, which is the first argument of the constructor,
+// determines all scheduling and latencies.
 //
-// The nodes are numbered from 0. Each is a TestKit, and all nodes run whenever a kit or the cluster
-// waits. All methods throw TestFailure if they fail, or if an actor on any node fails unexpectedly.
+// The nodes are numbered from 0, and node() returns the TestKit that controls a node. Whenever a
+// method of the cluster or of any kit waits, the actors of all nodes run. All methods throw
+// TestFailure if they fail, or if an actor on any node fails unexpectedly.
 //
-// Not thread-safe; do not call it from its actors. It must outlive its probes and asks.
+// Not thread-safe. Actors must not call the cluster's methods. The cluster must outlive the
+// TestProbe and TestAsk objects that its kits have created.
 class GOAKT_API TestCluster {
  public:
   // Starts the nodes in the order of their numbers, and then runs their start hooks.

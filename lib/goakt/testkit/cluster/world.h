@@ -56,8 +56,9 @@ class ConnectionFaults {
 };
 
 // The scheduler of a deterministic simulation. It runs the actors of several actor systems, and the
-// network events between them, on one fake clock. If several are due, a seeded random generator
-// chooses which runs next. Running an actor takes no simulated time.
+// network events between those systems, on one fake clock. If more than one system or event is
+// ready to run, a seeded random generator chooses among them. Running an actor takes no simulated
+// time.
 class GOAKT_INTERNAL_API World {
  public:
   using Task = net::Function<void()>;

@@ -10,7 +10,8 @@
 namespace goakt::storage {
 
 // Stands in for the database server that keeps the store lease, in tests that use the in-memory
-// storage engine. It holds one MemoryLease, which all connections of the engine share. Thread-safe.
+// storage engine. All connections of the engine share one server, and therefore see the same fake
+// lease (MemoryLease). Thread-safe.
 class MemoryLeaseServer : public std::enable_shared_from_this<MemoryLeaseServer> {
  public:
   // A null clock stands for the real one.

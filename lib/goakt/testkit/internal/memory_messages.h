@@ -52,7 +52,7 @@ class MemoryMessages {
   enum class Queue : std::uint8_t { reminders, sent, retries, dead_letters };
 
   // The key by which the in-memory test database sorts durable messages: by receiver, then by
-  // queue, due time and message number.
+  // category (Queue, such as reminders or retries), then by due time and message number.
   struct Place {
     std::string id;
     Queue queue;

@@ -90,14 +90,15 @@ enum MaskReason : std::uint8_t {
   kMaskUnconfirmed = 64,  // too much of a durable actor's work waits for the database
 };
 
-// The runtime's control block of one actor, which occupies three cache lines. A handle (Pid) is a
-// pointer to a cell plus a generation number. The memory of a cell is not freed while the system
-// exists, and its generation changes when it is reused. A stale handle therefore always reads a
-// valid cell, and notices that the generation differs.
+// The runtime's control block of one actor. A handle (Pid) is a pointer to a cell plus a generation
+// number. The memory of a cell is not freed while the system exists, and the generation changes
+// when the cell is reused. A stale handle therefore always reads a valid cell, and notices that the
+// generation differs.
 //
-// The first cache line is read by every sender, and rarely changes. The second one is written all
-// the time: senders update the inbox in it, and its other members belong to the runner, which is
-// the thread that is running the actor. The third line serves inspection and the tree of actors.
+// A cell occupies three cache lines. The first is read by every sender, and rarely changes. The
+// second is written all the time: senders update the inbox in it, and its other members belong to
+// the runner, which is the thread that is running the actor. The third holds the actor's name, its
+// start time, and the links to its children and siblings.
 struct alignas(64) Cell {
   // -- Line 1: read-mostly
   std::atomic<std::uint32_t> flags{0};

@@ -14,8 +14,8 @@ namespace goakt::internal {
 // so a name can have several entries; lookup.h chooses among them.
 //
 // It is a sharded hash table with linear probing and 12 bytes per slot. Each shard keeps its
-// entries sorted by hash, so a paginated list of actors needs no second index, and can continue
-// after the table has grown. Thread-safe.
+// entries sorted by hash. A paginated listing of the actors can therefore use the last hash that it
+// has visited as its position. That position stays valid when the table grows. Thread-safe.
 class NameTable {
  public:
   NameTable();

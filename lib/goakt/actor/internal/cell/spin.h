@@ -16,8 +16,8 @@ inline void spin_pause() {
 #endif
 }
 
-// A lock for critical sections of a few instructions. One byte, so that it fits where a mutex does
-// not. Never call user code while holding it.
+// A lock for critical sections of a few instructions. It occupies one byte, so it fits where a
+// mutex does not. Never call user code while holding it.
 class GOAKT_CAPABILITY("mutex") SpinLock {
  public:
   void lock() GOAKT_ACQUIRE() {

@@ -21,11 +21,12 @@
 
 namespace goakt::internal {
 
-// Assigns each actor to a thread pool: the workers, the runtime's own threads, or the threads that
-// may block.
+// Owns the thread pools of an actor system, and queues each actor on the pool that is to run it.
+// Most actors run on the workers. The runtime's own actors have a separate pool, and actors that
+// may block run on pools whose threads are allowed to block. Thread-safe.
 //
-// In a deterministic test, which passes a seed, there are no pools. All actors then run on the
-// thread that calls run_one(), in an order that depends only on the seed. Thread-safe.
+// In a deterministic test, which passes a seed, the pools are not used. All actors then run on the
+// thread that calls run_one(), in an order that depends only on the seed.
 class Dispatcher {
  public:
   struct Options {

@@ -30,11 +30,11 @@ class JobScope {
   const ThreadState outer_ = this_thread;
 };
 
-// A scope guard in which a thread begins a request whose response it will wait for, such as a
-// lookup in the actor registry or an ask to another node. Like the SendingScope that it wraps, it
-// lets the calling thread run the event loop that sends the request, which saves waking another
-// thread. In addition, it runs that loop in a JobScope, so that the loop's work is not treated as a
-// part of the calling actor's handler.
+// A scope guard for code that begins a request and will then wait for the response, such as a
+// lookup in the actor registry or an ask to another node. It wraps a SendingScope: at the end of
+// the scope, the calling thread itself may run the event loop that sends the request, which saves
+// waking an I/O thread. The caller may be in an actor's handler, so this guard runs the event loop
+// inside a JobScope. That keeps the loop's work from being treated as a part of the handler.
 class StoreSendingScope {
  public:
   StoreSendingScope() : sending_(std::in_place) {}

@@ -16,14 +16,14 @@ struct Worker;
 // batches. A tell from such a thread thus needs no atomic read-modify-write, and never contends
 // with a worker for the cache line of an inbox.
 //
-// There is one producer, the owning thread, and one consumer at a time, the holder of `draining_`,
-// so the messages of a thread keep their order. The worker that drained a lane last keeps draining
-// it, and other workers step in only if it makes no progress. If the ring stays full, the producer
-// drains it itself. A lane therefore never drops a message, and does not limit the size of a
-// mailbox.
+// The thread that owns the lane is its only producer. There is one consumer at a time, namely the
+// thread that holds `draining_`. The producer's messages therefore keep their order. The worker
+// that drained a lane last keeps draining it, and other workers step in only if that worker makes
+// no progress. If the ring stays full, the producer drains the ring itself. A lane therefore never
+// drops a message, and does not limit the size of a mailbox.
 //
-// While an envelope is in the ring, its member `next` holds the receiver: the address of its Cell
-// and the low half of its generation.
+// While an envelope is in the ring, its member `next` identifies the receiver: it holds the address
+// of the receiver's Cell and the low half of that cell's generation number.
 class alignas(64) SubmissionLane {
  public:
   static constexpr std::uint32_t kCapacity = 4096;

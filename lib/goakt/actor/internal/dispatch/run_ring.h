@@ -6,8 +6,9 @@
 
 namespace goakt::internal {
 
-// A run queue of one worker, for actors or jobs: a bounded FIFO ring. Only the worker that owns it
-// pushes; any thread may take from the head.
+// A bounded FIFO ring in which one worker queues the actors or the I/O jobs that are ready to run.
+// Only the worker that owns the ring may push. Any thread may take items from the head, so that
+// idle workers can steal work.
 template <class Item>
 class RunRing {
  public:

@@ -22,24 +22,24 @@ namespace goakt::internal {
 // workers run actors, it checks them periodically:
 //
 // - If a worker is still in the same turn (one uninterrupted run of an actor) as at the previous
-//   check, the watchdog makes the actors in that worker's run queue available to other workers. It
-//   reports a turn once if the turn exceeds SystemOptions::stall_warning.
-// - If I/O has been waiting for a whole period between checks, it wakes a worker. If no worker is
-//   idle, it polls the sockets and runs the I/O jobs itself. It never runs an actor.
-// - It reports a worker as stalled when one handler has occupied it for
+//   check, the watchdog makes the actors in that worker's run queue available to other workers. A
+//   turn that exceeds SystemOptions::stall_warning is reported once, as a warning.
+// - If I/O has been waiting for a whole period between checks, the watchdog wakes a worker. If no
+//   worker is idle, it polls the sockets and runs the I/O jobs itself. It never runs an actor.
+// - It lists a worker as stalled when one handler has occupied that worker for
 //   SystemOptions::stall_timeout. Time in which the worker waited for a processor, or the process
 //   was stopped, does not count.
-// - It gives the WorkMeter a sample of what the workers are running. If the workers become idle
-//   again before the first check, the meter gets only the duration of their work, and attributes it
-//   to no actor.
+// - It gives a sample of what the workers are running to the WorkMeter, which computes the load of
+//   the pool. If a burst of work ends before any check has sampled it, the meter gets only the
+//   duration of that work, and attributes it to no actor.
 //
 // While the pool is idle, the thread sleeps on a timer that workers set when they begin work and
 // clear when they finish. Work that takes less than a period therefore does not wake it. The
 // watchdog uses real time, even if the system has a fake clock. Thread-safe.
 class Watchdog {
  public:
-  // A report of an actor that has occupied a worker for longer than the time limit. It identifies
-  // the actor and the type of the message that is being handled.
+  // A report of an actor that has occupied a worker for longer than SystemOptions::stall_warning or
+  // stall_timeout. It identifies the actor and the type of the message that is being handled.
   struct Stall {
     Cell* cell;
     std::uint32_t generation;

@@ -95,20 +95,20 @@ struct ThreadState {
 
 extern constinit thread_local ThreadState this_thread __attribute__((tls_model("initial-exec")));
 
-// A fixed set of threads that run actors, with work stealing. The workers also drain the
-// SubmissionLanes, through which other threads send messages, and poll the sockets.
+// A fixed set of threads that run actors, with work stealing. The workers also poll the sockets and
+// drain the SubmissionLanes, which are the queues through which other threads send messages.
 //
-// A worker that has no work searches for some, for a few microseconds if its Pace predicts more
-// work, and then sleeps in the kernel. A thread that publishes work wakes one sleeping worker,
-// unless another worker is already searching.
+// A worker that runs out of work searches for more, and then sleeps in the kernel. If its recent
+// activity predicts more work (see Pace), it keeps searching for a few microseconds. A thread that
+// queues work wakes one sleeping worker, unless another worker is already searching.
 //
 // Each lane is drained by the worker that drained it last, so that one producer does not keep two
 // workers awake. That worker could be held up by a long handler. While some workers are busy, one
 // sleeping worker therefore wakes periodically, and drains the lanes that have made no progress.
 //
-// One idle worker at a time sleeps in the poller, waiting for sockets. When events arrive, it runs
-// the resulting work itself, and wakes another worker only if more than one actor or job is ready.
-// If its Pace predicts more work, it polls for a few microseconds before it blocks.
+// One idle worker at a time sleeps by waiting for socket events in the Poller. When events arrive,
+// that worker runs the resulting work itself, and wakes another worker only if more than one actor
+// or I/O job is ready. If it expects more work, it polls for a few microseconds before it blocks.
 //
 // Thread-safe, except where a method says otherwise.
 class WorkerPool final : private polling::Scheduler {

@@ -34,7 +34,8 @@ namespace goakt::crdt::core {
 
 inline constexpr std::string_view kTopic = "goakt.crdt.deltas";
 
-// Another cluster member that runs a Replicator, with which this node exchanges replicated data.
+// Another cluster member with which this node exchanges replicated data. Each such member runs its
+// own Replicator (see below), which implements the replication protocol.
 struct Peer {
   // Of the replicator: goakt://SYSTEM@HOST:PORT/GoAktReplicator.
   std::string address;
@@ -60,8 +61,9 @@ struct ReplicatorOptions {
   std::size_t part_size = std::size_t{1} << 20;
 };
 
-// A protobuf message that the Replicator wants its caller to send. The caller must send messages
-// for the same address in the order in which it has received them.
+// A protobuf message that must be sent to other nodes. The Replicator (see below) does no I/O, so
+// it returns such messages from take_outputs(), and its caller sends them. Messages to the same
+// address must be sent in the order in which take_outputs() has returned them.
 struct Output {
   enum class Kind : std::uint8_t { publish, tell, ask };
 
@@ -84,12 +86,15 @@ struct SyncResult {
 };
 
 // The replication protocol for replicated data (CRDTs). It decides which local changes this node
-// sends to which peers, and merges the changes of peers into the local Store.
+// sends to which peers. It also merges the changes of peers into the Store, which is this node's
+// in-memory copy of the data.
 //
-// It is a state machine without I/O, and reads the time from the clock of the Store. After each
-// input, and whenever the Store has reported a change through StoreOptions::on_changed, the caller
-// must call advance(). The caller then collects the messages to send with take_outputs(), and the
-// results of sync() calls with take_results(). Not thread-safe.
+// The Replicator is a state machine without I/O, and reads the time from the clock of the Store.
+// The caller passes in events through functions such as receive() and set_peers(). After each such
+// call, and whenever the Store has reported a change through StoreOptions::on_changed, the caller
+// must call advance(). The caller then collects the messages to send with take_outputs().
+// take_results() returns the results of sync(), which replicates one key to a majority or to all of
+// the members. Not thread-safe.
 class Replicator {
  public:
   using Message = google::protobuf::Message;
@@ -146,9 +151,9 @@ class Replicator {
 
   // The replication work that is pending for one key of replicated data. To limit traffic, the
   // Replicator pauses between two transmissions of a key, and this struct records what to do when
-  // the pause ends. The Replicator may have to publish local changes. It may also have to read a
-  // whole set from the GoAkt (Go) nodes that changed it, because their deltas cannot express
-  // removals.
+  // the pause ends. The Replicator may have to publish local changes. If the key's value is a set
+  // that GoAkt (Go) nodes have changed, the Replicator must also fetch the whole set from those
+  // nodes, because the deltas that GoAkt sends cannot express the removal of elements.
   struct Work {
     bool must_publish = false;
     // The Go nodes from which to read the whole value.

@@ -14,9 +14,9 @@ namespace goakt::crdt::internal {
 // This is needed for nodes that do not announce their replicator: members that run GoAkt (Go), and
 // the nodes of other datacenters.
 //
-// GoAkt logs an error for each lookup or message that finds no actor, so such a node is asked for
-// the list of its system actors instead. This class does no I/O: its caller sends the requests. Not
-// thread-safe.
+// Looking the replicator up by its name is avoided, because GoAkt logs an error for each lookup or
+// message that finds no actor. Instead, each of these nodes is asked for the list of its system
+// actors. This class does no I/O: its caller sends the requests. Not thread-safe.
 class ReplicatorFinder {
  public:
   struct Node {

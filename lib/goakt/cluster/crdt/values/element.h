@@ -33,10 +33,11 @@ enum class GoInt : std::int64_t {};
 using PrintMessage =
     std::function<std::optional<Json>(std::string_view type_name, std::string_view bytes)>;
 
-// A member of a set, a key of a map or the content of a register, in its encoded form. The encoding
-// consists of a type name and the value, which is either a protobuf message or CBOR. Because
-// elements are kept encoded, a node can hold and pass on elements of types that it does not know.
-// Elements are equal if their bytes are equal.
+// An application value in the encoded form in which replicated data stores it. Elements are used
+// for the contents of sets and registers, and for the keys of maps. The encoding consists of a type
+// name and the value, which is either a protobuf message or CBOR. Because elements are kept
+// encoded, a node can hold and pass on elements of types that it does not know. Elements are equal
+// if their bytes are equal.
 class GOAKT_API Element {
  public:
   // Creates the empty element, which has no type and differs from all others.

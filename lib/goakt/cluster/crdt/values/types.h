@@ -61,8 +61,10 @@ class GOAKT_API AnyType {
   Value value_;
 
  private:
-  // A scope guard for one update of replicated data. It lends a stored Value and a Writer to a
-  // typed object, such as a Counter, so that the update can change the value without copying it.
+  // A scope guard that lets an update change replicated data without copying it. During the update,
+  // a typed object such as a Counter borrows the stored, untyped Value. The Loan gives that object
+  // the Writer, which identifies the updating replica, and moves the Value back when the update
+  // ends.
   class Loan {
    public:
     Loan(AnyType& borrower, Value& home, Writer& writer) : borrower_(borrower), home_(home) {

@@ -37,8 +37,8 @@ struct MissingReplicas {
 };
 
 // A subscription to changes of the records in the control plane, as returned by
-// ControlPlane::watch. The destructor ends the subscription, and waits for a running call of the
-// listener to return.
+// ControlPlane::watch. The destructor ends the subscription. If the callback that was passed to
+// watch() is running, the destructor waits for it to return.
 class Watch {
  public:
   Watch() = default;

@@ -29,7 +29,8 @@ struct ControllerOptions {
   double jitter = 0.1;
 };
 
-// The members of the local datacenter, as this node sees them. This is an input of the Controller.
+// The members of the local datacenter, as this node sees them. On the leader, the Controller writes
+// their addresses into the datacenter's record in the control plane.
 struct Members {
   // HOST:PORT of the remoting of those that are present, this node first.
   std::vector<std::string> endpoints = {};
@@ -64,7 +65,8 @@ struct Snapshot {
 // keeps the record of the local datacenter up to date with the current members, and renews the
 // record's lease. The rules are explained in docs/design/013-datacenters.md.
 //
-// It does no I/O: the caller executes its requests, one at a time. Not thread-safe.
+// The Controller does no I/O. It returns requests, which the caller executes one at a time. Not
+// thread-safe.
 class Controller {
  public:
   // `ttl` is the duration of leases. `clock` must outlive the controller.

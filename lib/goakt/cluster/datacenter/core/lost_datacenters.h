@@ -14,13 +14,14 @@ namespace goakt::datacenter {
 
 // Remembers which other datacenters have failed, meaning that their records in the control plane
 // have expired without an orderly stop. The control plane itself forgets an expired record. The
-// leader of each datacenter therefore publishes this list in the labels of its own record, where
-// nodes that start later can read it.
+// leader of each datacenter therefore lists the failed datacenters in the labels of its own record,
+// so that nodes that start later also learn of the failures.
 //
-// A datacenter counts as failed if its record is still missing a whole lease period after it was
-// last written, and the control plane has been available for a whole lease period. A live
-// datacenter would have written its record again by then. Any new record with the same id clears
-// the failure, so an operator can dismiss a failure by writing an inactive record. Not thread-safe.
+// A datacenter whose record is missing counts as failed once a whole lease period has passed since
+// the record was last written, provided that the control plane has been available for at least that
+// period. A live datacenter would have written its record again by then. Any new record with the
+// same id clears the failure, so an operator can dismiss a failure by writing an inactive record.
+// Not thread-safe.
 class LostDatacenters {
  public:
   // These limit the size of the labels. The oldest losses are dropped first.

@@ -9,8 +9,8 @@
 
 namespace goakt::datacenter {
 
-// Describes one call of the ControlPlane interface. The Controller returns these descriptions, and
-// its caller makes the calls.
+// Describes one call of the ControlPlane interface. The Controller decides which calls are needed,
+// but does no I/O. It therefore returns a Request for each call, and its caller executes it.
 struct Request {
   enum class Kind : std::uint8_t {
     list,

@@ -14,8 +14,8 @@
 
 namespace goakt::dmap::internal {
 
-// Identifies a set of entries on another member of the distributed map: those that belong to one
-// named map, in that member's primary or backup copy of one partition.
+// Identifies a set of entries that another member of the distributed map holds. These are the
+// entries of the map with the name `map`, in that member's primary or backup copy of one partition.
 struct RemoteCopy {
   MemberRecord member;
   std::size_t partition = 0;

@@ -17,17 +17,17 @@
 namespace goakt::dmap::internal {
 
 // Computes the routing table of the distributed map, which assigns partitions to members, and sends
-// it to all members. It is active only while this member is the oldest one.
+// it to all members. The Coordinator is active only while this member is the oldest one.
 //
 // Before the Coordinator computes a table, each member reports which partitions it owns or has
 // entries of. The table can therefore list every member that may still accept writes for a
 // partition, and a new owner can wait until those members have stopped accepting them.
 //
 // Each new table begins a rebalancing "epoch", which ends when all members have reported that they
-// have moved their entries to the right members. GoAkt (Go) nodes announce that a member has joined
-// or left only at the end of the epoch that this change began. If a newer table interrupts such an
-// epoch and the cluster has Go nodes, the Coordinator therefore runs another epoch for the same
-// change later, so that the announcement is not lost.
+// have moved their entries to the right members. When a member joins or leaves, GoAkt (Go) nodes
+// announce the change only at the end of the resulting epoch. If a newer table interrupts that
+// epoch, the announcement would be lost. In a cluster with Go nodes, the Coordinator therefore runs
+// another epoch for the same change later.
 class Coordinator {
  public:
   // `install` replaces the own routing table. `publish` sends an event to all members.

@@ -60,8 +60,8 @@ enum class Writer : std::uint8_t { client, member };
 // Limits the timeout of a request whose late reply would do harm.
 inline constexpr Duration kPromptTimeout = std::chrono::seconds(3);
 
-// The state that the components of a Member share: the live members, the routing table and the
-// stored entries.
+// The state that the components of one member of the distributed map (the class Member) share: the
+// list of live members, the routing table and the stored entries.
 class Core {
  public:
   Core(const Config& map_config, MemberRecord record, Peers& connections, Clock& time);

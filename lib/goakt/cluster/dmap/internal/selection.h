@@ -18,8 +18,10 @@ namespace goakt::dmap::internal {
 // `other_size` entries.
 std::string bucket_checksums(const Fragment& fragment, std::size_t other_size);
 
-// A set of hash buckets. A Fragment groups its entries into such buckets, so that two copies of a
-// partition need to exchange only the buckets in which they differ. Plain value.
+// Selects the entries that one member must send to another when their copies of a partition differ.
+// The members divide the entries into buckets by the hashes of their keys, and compare the
+// checksums of the buckets. A Selection is a set of these buckets, usually those that differ. Plain
+// value.
 class Selection {
  public:
   static Selection all() { return Selection("1"); }

@@ -52,10 +52,10 @@ struct MemberlistServiceOptions {
   std::function<void(const StreamRejected&)> on_rejected = {};
 };
 
-// Runs a Memberlist on real sockets, on a thread of its own, so that a busy process does not appear
-// dead to other members.
+// Runs a Memberlist, the state machine of the gossip protocol, on real sockets. The service has a
+// thread of its own, so that a busy process does not appear dead to other members.
 //
-// Thread-safe. The results of asynchronous calls are passed to `done` exactly once, on the
+// Thread-safe. An asynchronous call passes its result to its `done` callback exactly once, on the
 // service's thread, unless the service was stopped before the call.
 class GOAKT_INTERNAL_API MemberlistService {
  public:

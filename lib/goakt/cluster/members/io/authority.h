@@ -25,8 +25,8 @@ struct RegistryOptions;
 // this themselves; they only report their observations to the Authority.
 //
 // There are two implementations. With EtcdAuthority, a member may run actors while it has a session
-// in etcd. With MapAuthority, a majority of the members or the database decides. All other code
-// uses only this interface. Thread-safe.
+// in etcd. With MapAuthority, the split-brain resolver decides, either by counting members or by
+// means of a lease in the database. All other code uses only this interface. Thread-safe.
 class GOAKT_INTERNAL_API Authority {
  public:
   virtual ~Authority() = default;

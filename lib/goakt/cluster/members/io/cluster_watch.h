@@ -15,12 +15,12 @@ namespace goakt::cluster {
 
 class CurrentView;
 
-// Provides the cluster's membership to the application: it backs ActorSystem::cluster_state and the
-// state changes that are published on kClusterTopic.
+// Provides the cluster's membership to the application. read() supplies the result of
+// ActorSystem::cluster_state, and publish() sends changes to the subscribers of kClusterTopic.
 //
-// If read() has returned a state that differs from the last published one, another publication is
-// guaranteed to follow. A subscriber that also calls read() therefore always ends up with the
-// current state, even if a change was undone between two publications. Thread-safe.
+// Changes are published only periodically, so read() can return a state that is undone before the
+// next publication. That publication takes place nevertheless, even if it repeats the previous one.
+// A subscriber that also calls read() therefore always ends up with the current state. Thread-safe.
 class ClusterWatch {
  public:
   // Until follow(), the state is that of this view.

@@ -19,12 +19,13 @@ class Client;
 
 namespace goakt::cluster {
 
-// Keeps the MemberStatus of this node, and exchanges it with the other members. The statuses of all
-// members are published in the ClusterView, where other code reads them.
+// Keeps the status that this node reports about itself (MemberStatus), such as whether it is
+// draining and which kinds of grains it can run, and exchanges statuses with the other members. The
+// statuses of all members are published in the ClusterView, where other code reads them.
 //
 // Two members exchange their statuses when they first meet and after each change, so a cluster in
-// which nothing changes sends nothing. The same messages also carry the list of failed members.
-// Thread-safe.
+// which nothing changes sends nothing. The same messages also carry the list of failed members (see
+// FailedMembers). Thread-safe.
 class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<MemberStates> {
  public:
   MemberStates(std::shared_ptr<CurrentView> view, Clock& clock);
@@ -51,8 +52,9 @@ class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<Memb
       remote::Client& client, const std::function<void()>& done = [] {});
 
  private:
-  // The progress of the status exchange with one other member. It applies to one process of that
-  // member, which `birthdate` identifies.
+  // Records which versions of their statuses this node and one other member have received from each
+  // other. The record is valid only until that member restarts; `birthdate`, the member's start
+  // time, identifies the run to which it applies.
   struct Exchange {
     std::int64_t birthdate = 0;
     // The sequence numbers of its status that this node has, and of this node's that it has.

@@ -100,12 +100,13 @@ inline constexpr std::size_t kStoreIdLength = 8;
 // invalid_argument.
 [[nodiscard]] GOAKT_INTERNAL_API Status check_node(const NodeMeta& node);
 
-// Maintains this node's membership in the cluster. It runs the gossip protocol and the LinkMonitor,
-// and reports the members that they find to the node's Authority. Other code reads the members from
-// CurrentView, not from this class.
+// Maintains this node's membership in the cluster. This class runs the gossip protocol, which finds
+// the members, and the LinkMonitor, which detects broken network links between them. It reports
+// their observations to the node's Authority. Other code reads the members from CurrentView, not
+// from this class.
 //
-// For as long as it runs, it also tries to contact failed members, and seeds at whose address no
-// member is present (see JoinPolicy). Thread-safe.
+// For as long as it runs, this class also keeps trying to contact failed members, and those seeds
+// that are not currently members (see JoinPolicy). Thread-safe.
 class GOAKT_INTERNAL_API Membership {
  public:
   // Starts gossip: other members can join this one, which contacts the seeds. Call join() next.

@@ -7,10 +7,10 @@
 
 namespace goakt::cluster {
 
-// The rules of the SplitBrainResolver that depend on the configured strategy. This base class
-// implements the strategies that only count members, such as "keep-majority". Its two subclasses
-// implement the strategies in which the side of the node that holds a lease wins; that node is
-// called the arbiter. All functions run in the resolver's strand.
+// The strategy by which the SplitBrainResolver chooses the side of a network partition that
+// continues. This base class implements the strategies that only count members, such as
+// "keep-majority". Its two subclasses use a lease, in the database or in etcd. The node that holds
+// the lease is called the arbiter, and its side wins. All functions run in the resolver's strand.
 class GOAKT_INTERNAL_API Arbitration {
  public:
   explicit Arbitration(const ResolverNode& node) : node_(node) {}

@@ -25,8 +25,8 @@ struct LeaseFacts {
   TimePoint removed_at = TimePoint::min();
 };
 
-// A node's description of its own cluster, from which LeasePolicy decides how to change the store
-// lease. The sets of processes do not contain the node itself.
+// A node's description of its own cluster. LeasePolicy decides from this description how the node
+// changes the store lease. The fields that are sets of processes never include the node itself.
 struct ClusterReport {
   enum class Role : std::uint8_t {
     // It has lost a split or its session, so it must not keep another cluster from the store.

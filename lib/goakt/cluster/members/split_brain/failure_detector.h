@@ -8,9 +8,9 @@
 namespace goakt::cluster {
 
 // The part of the SplitBrainResolver that finds out which members are reachable. It exchanges
-// heartbeats with the other members, and records the results and gossip's reports in the
-// VoterTable. It makes no decisions: it neither fences a member nor changes the state of this node.
-// It runs in the resolver's strand.
+// heartbeats with the other members. It records the results, together with what gossip reports, in
+// the resolver's table of members (VoterTable). It makes no decisions: it neither fences a member
+// nor changes the state of this node. It runs in the resolver's strand.
 class FailureDetector {
  public:
   // The network operations that the FailureDetector needs. Nodes are addressed by their gossip

@@ -20,11 +20,12 @@
 namespace goakt::cluster {
 
 // Delays the registration of actor names while the distributed map may lack entries, for example
-// after a network partition. A registration proceeds once all members have confirmed that they do
-// not use the name.
+// after a network partition. A name that seems free may then still be in use. A registration
+// proceeds once the other members have confirmed that they do not use the name, or once the map can
+// be trusted again. It fails if a member uses the name, or after a timeout.
 //
-// The SplitBrainResolver owns this object and runs it in its strand. The questions to the other
-// members are sent in the resolver's heartbeats.
+// The SplitBrainResolver owns this object and runs it in its strand. This node asks the other
+// members about a name in the resolver's heartbeat messages.
 class NameAdmissions {
  public:
   // A request to register an actor name, which waits until the other members have confirmed that

@@ -37,12 +37,12 @@ struct SplitBrainOptions {
 // resumes them only when all members respond again, or when the store lease shows that it is on the
 // winning side.
 //
-// When gossip has lost a member, the winning side fences it, which lets other nodes take over the
-// names of its actors. A response keeps a member active only for SplitBrainOptions::timeout, so the
-// winning side first waits until it has sent the member no response for longer than that. By then
-// the member must have paused its actors, and it stops them when it learns that it was fenced. No
-// fence is needed for a member that has left, or whose machine refuses connections, because its
-// process has ended.
+// When gossip has lost a member, the winning side fences that member, so that other nodes may take
+// over the names of its actors. Before fencing, the winning side waits until its last response to
+// the member is older than SplitBrainOptions::timeout. Responses are valid only for that time, so
+// the member must have paused its actors by then. When the member learns that it was fenced, it
+// stops its actors and waits to rejoin, in the state `down`. No fence is needed for a member that
+// has left, or whose machine refuses connections, because its process has ended.
 //
 // A firewall can also refuse connections, in which case both sides wrongly continue. When they meet
 // again, only the side that wins under the strategy sends fences, because otherwise each side would

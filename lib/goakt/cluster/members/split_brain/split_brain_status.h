@@ -12,8 +12,8 @@
 
 namespace goakt::cluster {
 
-// The status of the split-brain resolver: the state of this node, and which other members are
-// unreachable or may not run actors.
+// The status of the split-brain resolver. It gives the state of this node, and lists the members
+// that are unreachable or are not allowed to run actors.
 struct SplitBrainStatus {
   ResolverState state = ResolverState::joining;
   // The ids of the members that do not respond and may still run actors.

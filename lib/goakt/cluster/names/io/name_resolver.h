@@ -27,8 +27,8 @@ namespace goakt::cluster {
 // respond, which is not clear from a timeout alone.
 Error explain_store_error(Error error);
 
-// A reference to a local or remote actor, which may be empty. Unlike a Pid, it refers to a remote
-// actor without occupying an entry of a HandleTable.
+// A possibly empty reference to a local or remote actor. A Pid for a remote actor occupies an entry
+// in a table of limited size (HandleTable), which a Receiver does not.
 struct Receiver {
   Pid local = {};
   std::shared_ptr<const RemoteActor> remote = {};

@@ -16,9 +16,10 @@
 
 namespace goakt::cluster {
 
-// Delivers the messages for one actor name in order. It is the implementation of OrderedRoute that
-// uses the real actors of this node and remoting. If an ask finds no actor at a cached address, it
-// is sent once more, to the actor's current address.
+// Delivers messages in order to whichever actor currently has a given name. The base class
+// OrderedRoute keeps the order, and this class connects it to the actor system and to remoting. If
+// an ask finds no actor at a cached address, the ask is sent once more, to the actor's current
+// address.
 class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiver> {
  public:
   // Error: invalid_argument if no actor can have that name.

@@ -14,9 +14,9 @@
 
 namespace goakt::cluster {
 
-// The table of the NamedRoute objects of this node, with one for each actor name to which the node
-// is sending messages. A route is needed only to keep messages in order, so it is created by the
-// first message and evicted when it is idle. Thread-safe.
+// Holds one route (NamedRoute) for each actor name to which this node is sending messages. A route
+// keeps the messages for its name in order, and is needed only while they are being sent. It is
+// therefore created for the first message, and evicted when it is idle. Thread-safe.
 class Routes : public std::enable_shared_from_this<Routes> {
  public:
   explicit Routes(std::shared_ptr<NameResolver> resolver);

@@ -21,8 +21,9 @@ class ActorSystem;
 
 namespace goakt::cluster {
 
-// The Placer that spawns an actor on a suitable member of the local cluster. It runs spawn_actor()
-// on the calling thread, and connects that function to remoting and the actor system. Thread-safe.
+// Spawns an actor on a suitable member of the local cluster. The function spawn_actor() chooses the
+// member; this class runs that function on the calling thread, and connects it to remoting and the
+// actor system. Thread-safe.
 class GOAKT_INTERNAL_API ActorPlacer final : public Placer {
  public:
   // Spawns a top-level actor on this node. Error: actor_already_exists if the name is taken.

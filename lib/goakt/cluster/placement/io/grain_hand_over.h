@@ -25,8 +25,9 @@ namespace goakt::cluster {
 // Moves active grains from this node to other members (docs/design/040-spreading-grains.md). This
 // is done for a drain or a rebalance, and when this node has lost its connection to the database.
 //
-// A grain is moved by an ordinary deactivation. Its unhandled messages are queued again, and
-// GrainPlacer then finds the node on which they activate it. Thread-safe; no function blocks.
+// A grain is moved by an ordinary deactivation. The messages that the grain has not handled are
+// queued again. They then activate the grain on the node that GrainPlacer chooses. Thread-safe; no
+// function blocks.
 class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<GrainHandOver> {
  public:
   // Gets the number of grains that were activated on another member.

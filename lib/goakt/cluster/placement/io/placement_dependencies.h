@@ -29,9 +29,9 @@ class Registry;
 class SharedRules;
 class Store;
 
-// The cluster components on which a member's placement classes depend, such as ActorPlacer,
-// GrainPlacer, ActorMover and RelocationService. In a cluster without a registry, only `view` and
-// `client` are set.
+// The cluster components that are passed to a member's placement classes. Those classes include
+// ActorPlacer, GrainPlacer, ActorMover and RelocationService. In a cluster without a registry, only
+// `view` and `client` are set.
 struct PlacementDependencies {
   std::shared_ptr<const CurrentView> view;
   std::shared_ptr<remote::Client> client;

@@ -26,8 +26,9 @@ PlacementRules stored_rules(std::string_view text);
 using RulesBackup =
     std::function<void(std::shared_ptr<const PlacementRules>, Callback<PlacementRules>)>;
 
-// Reads and writes the cluster's PlacementRules, which are one entry in the cluster's Store. It
-// also keeps a local copy, because spawning an actor must not wait for the Store. Thread-safe.
+// Reads and writes the placement settings that operators have made, such as cordons
+// (PlacementRules). They are one entry in the cluster's Store. This class also keeps a local copy,
+// because spawning an actor must not wait for the Store. Thread-safe.
 //
 // The Store can lose changes of this entry: when two clusters merge, the distributed map keeps only
 // the later version, and etcd can be restored from a backup. Each member therefore merges what it

@@ -12,8 +12,8 @@
 
 namespace goakt::cluster {
 
-// An actor that has a record in the registry but runs on no node. It is waiting to be relocated,
-// which will not happen while it is in quarantine.
+// An actor that has a record in the registry but runs on no node, because it is waiting to be
+// relocated. If the actor is in quarantine, it is not relocated until the quarantine ends.
 struct WaitingActor {
   ActorRecord record;
   StoreEntry entry;

@@ -34,12 +34,14 @@ struct LeaseChange {
   std::vector<Counter> unrenewed = {};
 };
 
-// An option that makes a LeaseRequest cheaper. Normally, that request reads the whole table of
-// nodes, and removes the rows of nodes that are gone. With this option, it reads only the rows of
-// `processes`, and removes none.
+// An option that makes a LeaseRequest cheaper. The database has one row (LeaseRow) for each node
+// that takes part in the store lease. Normally, a LeaseRequest reads all of these rows, and removes
+// those of nodes that are gone. With this option, it reads only the rows of `processes`, and
+// removes none.
 //
-// The other members describe what the sender has last seen. If the epoch of the lease record, the
-// database server or the number of rows has changed since then, the option is ignored.
+// The fields `epoch`, `server` and `nodes` say which version of the LeaseRecord, which database
+// server and how many rows the sender has last seen. If any of them has changed, the database
+// ignores the option.
 struct LeaseSample {
   Epoch epoch = {};
   std::uint64_t server = 0;                   // see LeaseView
@@ -48,8 +50,8 @@ struct LeaseSample {
 };
 
 // The request that each node sends to the database once a second to maintain the store lease. It
-// writes the node's row in the table of nodes. It can also renew the node's lease, and change the
-// LeaseRecord.
+// writes the row in which the node describes itself to other nodes (LeaseRow). It can also renew
+// the node's lease, and change the record of who may use the store (LeaseRecord).
 struct LeaseRequest {
   LeaseNode node = {};  // is inserted or replaced
   bool renews = false;  // increments the counter of the row

@@ -31,8 +31,9 @@ struct LeasePass {
   LeasePass as_of(TimePoint now) const { return now < expires ? *this : LeasePass{.epoch = epoch}; }
 };
 
-// A thread-safe holder of a node's current LeasePass, from which all of the node's database
-// connections read it (see Engine::for_member).
+// Shares a node's current fencing credentials (LeasePass) among all of the node's database
+// connections. A connection reads the credentials from this object for each request (see
+// Engine::for_member). Thread-safe.
 class SharedLeasePass : public Guarded<LeasePass> {
  public:
   SharedLeasePass() : Guarded(LeasePass()) {}

@@ -28,8 +28,9 @@ struct Timeline {
   }
 };
 
-// Identifies a PostgreSQL server and the state of its store. It is read from the server whenever a
-// database session is opened.
+// Identifies a PostgreSQL server, and describes the store lease as that server has recorded it. A
+// node uses this information to tell the current primary from a former primary or a restored copy
+// (see ServerRule). It is read from the server whenever a database session is opened.
 struct ServerIdentity {
   std::uint64_t store = 0;  // a hash of the store's id
   // Is the same for all clients of a running server, and changes with a restart or a restore.

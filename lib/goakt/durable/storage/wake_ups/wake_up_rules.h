@@ -48,9 +48,10 @@ struct Outlook {
 GOAKT_INTERNAL_API std::optional<StoredWakeUp> next_wake_up(const Outlook& outlook,
                                                             const StoredWakeUp& for_due);
 
-// The backend-independent algorithm that answers a Poll: it selects the durable grains to wake
-// because they have due messages. A database backend derives from this class to provide access to
-// its table of wake-ups, and uses one object for one transaction.
+// Selects the durable grains that a node must wake because they have due messages. This is the part
+// of a Poll (the node's periodic query for such grains) that the SQLite and in-memory backends
+// share. Each backend derives from this class to provide access to its table of wake-ups. An object
+// is used within a single database transaction.
 class GOAKT_INTERNAL_API DueWakeUps {
  public:
   enum class Order : std::uint8_t { newest_reminders, oldest };

@@ -15,10 +15,11 @@ namespace goakt::storage {
 // number of wake-ups that have succeeded within a recent period, called the horizon. Not
 // thread-safe.
 //
-// The limit is thus about the throughput multiplied by the horizon, so by Little's law a wake-up
-// takes about one horizon, however fast or slow the node is. This protects the grains that callers
-// activate. They wait in the same queues as wake-ups do (for the workers, the registry and the
-// database), and are therefore delayed by no more than about one horizon.
+// The limit thus roughly equals the throughput multiplied by the horizon. By Little's law, a
+// wake-up then takes about one horizon, however fast or slow the node is. The purpose is to protect
+// ordinary requests that activate a grain. Such requests wait in the same queues as wake-ups (for
+// the workers, the registry and the database), so the limit keeps wake-ups from delaying them by
+// more than about one horizon.
 class WakeWindow {
  public:
   // The share of background work that no load takes away.

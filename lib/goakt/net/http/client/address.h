@@ -9,11 +9,12 @@
 
 namespace goakt::http {
 
-// The parsed URL of an HTTP server from a setting or a flag: either a Unix socket, or a host and
-// port with an optional path and query.
+// The parsed URL of an HTTP server, as given in a setting or a command-line flag. It names either a
+// Unix socket, or a host and port with an optional path and query.
 //
-// goaktctl does not load libcurl, so this struct has its own parser. The parser refuses URLs with a
-// user or a fragment, because different parsers could disagree about those.
+// This struct has its own parser instead of using libcurl's, because goaktctl needs it and does not
+// load libcurl. The parser refuses URLs with a user name or a fragment, because different parsers
+// could interpret such URLs differently.
 struct GOAKT_INTERNAL_API Address {
   // Path of the Unix socket. Empty for TCP.
   std::string unix_path;

@@ -12,7 +12,9 @@ inline constexpr std::chrono::milliseconds kBriefConnect{300};
 
 // Decides whether a failed HTTP request is tried on another server, and with which connect timeout.
 // One object serves one request. In a first round, each server is tried with the short timeout
-// kBriefConnect. If any attempt has hit that timeout, a second round follows with the full timeout.
+// kBriefConnect, so that an unresponsive server hardly delays the request. If all servers fail and
+// any attempt has hit that timeout, a second round follows with the longer timeout that was passed
+// to the constructor.
 class Failover {
  public:
   Failover(std::size_t servers, std::chrono::milliseconds connect_timeout)

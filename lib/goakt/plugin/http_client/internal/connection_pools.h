@@ -13,13 +13,14 @@
 
 namespace goakt::http_client {
 
-// The pools of keep-alive connections of the HTTP client for activities. There is a separate pool
-// for each combination of a server and its resolved IP addresses. This ensures that a request never
-// reuses a connection to an address that its ActivityOptions::destinations do not allow.
+// The pools of keep-alive connections that the HTTP client for activities uses. There is a separate
+// pool for each combination of a server and its resolved IP addresses. This ensures that a request
+// never reuses a connection to an address that ActivityOptions::destinations forbids for the
+// request's activity.
 //
-// libcurl offers no way to close one particular connection. To close old connections, this class
-// therefore retires a whole pool: the pool gets no further requests, and its connections close when
-// its last request has ended. Not thread-safe.
+// Connections are replaced after kMaxAge, but libcurl offers no way to close one particular
+// connection. This class therefore retires a whole pool: the pool gets no further requests, and its
+// connections close when its last request has ended. Not thread-safe.
 class ConnectionPools {
  public:
   // A load balancer that gets new servers sends them only new connections.

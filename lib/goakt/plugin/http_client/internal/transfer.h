@@ -19,8 +19,9 @@ namespace goakt::http_client {
 // server has accepted a request that changes something.
 Error mark_if_accepted(Error error, std::string_view method, const HttpResponse& response);
 
-// One HTTP request of an activity, with its limits and its error handling. Any thread may prepare
-// it. After that, only the thread of the TransferLoop may use it, until it has finished.
+// One HTTP request of an activity, as libcurl performs it. This class enforces the limits of the
+// request and handles its errors. Any thread may create a Transfer with prepare(). From then until
+// the request has finished, only the thread that performs all requests (TransferLoop) may use it.
 class Transfer final : public http::CurlRequest {
  public:
   // Error: invalid_argument.

@@ -12,9 +12,10 @@
 namespace goakt::remote {
 
 // The base class of objects that deliver an ask from a peer to a local actor and wait for the
-// reply. An object handles one ask at a time, and can be reused for the next. There is a subclass
-// for each remoting protocol, which sends the response and keeps the HandlerContext alive while an
-// ask is open.
+// reply. An object handles one ask at a time, and can be reused for the next.
+//
+// Each remoting protocol has its own subclass. The subclass sends the response to the peer. It must
+// also keep the HandlerContext that it passes to the constructor alive until the ask has ended.
 class IncomingAsk : public RemoteAskHandler {
  public:
   struct Terms {

@@ -18,13 +18,14 @@
 namespace goakt::reliable {
 
 // The state machine of a producer in reliable delivery (docs/protocols/reliable-delivery.md),
-// without I/O.
+// without I/O. This class calls its consumers "workers".
 //
-// Messages wait in one queue, and are distributed round robin to the consumers, here called
-// workers, that have asked for more. Each worker has its own session and sequence numbers. When a
-// worker is removed, its unconfirmed messages return to the front of the queue. A point-to-point
-// flow has a single worker, which is removed only when a new consumer registers in its place. Not
-// thread-safe.
+// Messages wait in one queue, and are distributed round robin to the workers that have asked for
+// more. Each worker has its own sequence numbers, and a session id that identifies this numbering.
+// When a worker is removed, its unconfirmed messages return to the front of the queue.
+//
+// A flow without Options::is_work_pulling is point-to-point. It has a single worker, which is
+// removed only when a new consumer registers in its place. Not thread-safe.
 class Producer {
  public:
   // Same as GoAkt.

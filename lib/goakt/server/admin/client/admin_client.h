@@ -58,8 +58,9 @@ struct Call {
 //   has restarted within that time refuses the retry.
 //
 // If all endpoints fail, the client returns the first error response that it has received. If no
-// node has responded at all, it returns the first connection error. A failed write has the exit
-// code kExitNotApplied if it has certainly not been executed, and otherwise kExitOutcomeUnknown.
+// node has responded at all, it returns the first connection error. Each failure includes an exit
+// code for command-line tools. For a write, that code is kExitNotApplied if the write has certainly
+// not been executed, and otherwise kExitOutcomeUnknown.
 //
 // The client sends its timeout, in milliseconds, in the header Request-Timeout. A node that
 // forwards the request can thus report a slow peer before the client gives up.

@@ -9,7 +9,8 @@
 
 namespace goakt::admin {
 
-// The addresses of the admin API that a client tries, in that order.
+// The addresses at which a client tries to reach the admin API, in the order in which it tries
+// them.
 struct Endpoints {
   std::vector<http::Address> addresses;
   bool configured = false;            // given by the user, not the default list

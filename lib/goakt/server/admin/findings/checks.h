@@ -17,12 +17,13 @@ class Remoting;
 namespace goakt::admin {
 
 // The state that one periodic health check passes to the next: the number of the round, and the
-// previous findings. The next check uses it to decide which ports of other members to probe.
+// previous findings. The next check uses this state to decide which ports of other members to
+// probe.
 //
-// To keep its cost independent of the size of the cluster, each check probes only a few members,
-// which take turns. In addition, it probes every port that the previous check or the LinkMonitor
-// could not reach. While the LinkMonitor is probing all ports anyway, the check probes only the
-// remoting port of the members whose turn it is.
+// Each check probes only a few members, which take turns, so that the cost does not grow with the
+// cluster. It also probes every port that was unreachable for the previous check or for the
+// LinkMonitor, the component that detects broken links between members. While the LinkMonitor is
+// active, it covers all ports, so a member whose turn it is has only its remoting port probed.
 struct PeriodicCheck {
   std::size_t round = 0;
   Findings previous;

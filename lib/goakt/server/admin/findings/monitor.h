@@ -50,8 +50,9 @@ class FindingMonitor {
   void add_metrics(metrics::Exposition& out) const;
 
  private:
-  // Counts the requests that a node has refused because one of its limits was reached. It also
-  // records when a health check last saw that count rise.
+  // The number of times that this node has refused work because one particular limit was reached,
+  // and the time at which a health check last saw that number rise. The limit is reported as a
+  // finding only if that time is recent.
   struct Refusals {
     std::uint64_t count = 0;
     TimePoint noticed_at{};

@@ -25,10 +25,11 @@ OrProblem<std::string> find_target_datacenter(const Request& request,
 // Forwards admin requests to a member of another datacenter. That member handles them like requests
 // from its own clients, except that it never forwards them to yet another datacenter. Thread-safe.
 //
-// A change cannot be retried after a lost connection, because it may have been made. The relay
-// therefore first sends harmless probes to find a member that responds, and then sends the request
-// once. Successive requests go to the same member, because cursors, event ids and idempotency keys
-// are valid only on one node.
+// A request that makes a change cannot be retried after a lost connection, because it may already
+// have taken effect. The relay therefore first sends harmless probes to find a member that
+// responds, and then sends the request once. Successive requests go to the same member, because
+// cursors, event ids and idempotency keys are valid only on the node that has issued or stored
+// them.
 class DatacenterRelay {
  public:
   // The references must outlive it.

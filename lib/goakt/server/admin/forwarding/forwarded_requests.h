@@ -29,9 +29,10 @@ class RequestPipeline;
 class StreamPump;
 
 // Handles the admin requests that other members and datacenters forward to this node (see
-// forwarder.h). A member that runs an older version of the application also sends such requests to
-// have a message converted from or to JSON (see server/common/gateway/converter.h). In addition,
-// this class verifies the bearer tokens of clients that connect to the remoting port.
+// forwarder.h). Members with an older version of the application also use this path: they ask this
+// node to convert a message from or to JSON if they do not know all its fields (see
+// server/common/gateway/converter.h). In addition, this class verifies the bearer tokens of clients
+// that connect to the remoting port.
 //
 // If only trusted nodes can connect to this node (see node::Remoting::trusts_nodes), a request
 // keeps the role that the forwarding node has assigned to the caller. Otherwise the request has at

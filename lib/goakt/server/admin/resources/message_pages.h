@@ -14,7 +14,8 @@
 // The list of the durable messages, reminders and activities that wait in the database.
 namespace goakt::admin {
 
-// The id of a durable message, written as ACTOR/NUMBER, where ACTOR is KIND/NAME.
+// The id of a durable message or a reminder, written as ACTOR/NUMBER. ACTOR is the id of the
+// receiving grain (KIND/NAME), and NUMBER is the sequence number of the message.
 struct MessageId {
   std::string actor;
   std::int64_t number = 0;
@@ -23,10 +24,11 @@ struct MessageId {
 };
 
 // A position in the paginated list of durable messages, after which the next page begins. The list
-// is ordered by actor. For each actor, the messages that it has sent come before its reminders.
+// is ordered by the receiving grain. For each grain, the messages that were sent to it come before
+// its reminders.
 //
-// Reminders are ordered by name, because their number changes whenever they recur. If they were
-// ordered by number, a reminder could appear on two pages.
+// Messages are ordered by sequence number, but reminders by name. A reminder gets a new sequence
+// number whenever it recurs, so ordering by that number could put it on two pages.
 struct MessagePlace {
   std::string actor = {};     // empty before the first row
   std::string reminder = {};  // empty for a sent message

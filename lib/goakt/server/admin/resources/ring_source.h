@@ -39,8 +39,9 @@ template <class T>
 StreamPump::Source ring_source(FollowedRing<T> ring) {
   constexpr std::size_t kPageSize = 1'024;
 
-  // The page of elements that was last read from the ring, and the number of them that have been
-  // printed. It is kept between the calls of the source, because a page may not fit into one batch.
+  // The page of elements that was last read from the ring, and how many of those elements have been
+  // printed. A page may not fit into one batch, so the function that ring_source() returns keeps
+  // this state between its calls.
   struct Progress {
     RingPage<T> page;
     std::size_t printed = 0;

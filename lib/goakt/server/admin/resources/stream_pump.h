@@ -16,8 +16,9 @@
 
 namespace goakt::admin {
 
-// A batch of JSON objects that will be sent to the client of a streaming response. The StreamPump
-// passes it to the response's source function, which adds the new objects.
+// A batch of JSON objects that will be sent to the client of a streaming response. Each such
+// response has a function that produces its objects (StreamPump::Source). That function receives a
+// batch in each call, and adds the new objects to it.
 struct StreamBatch {
   // See ObjectWriter::encode.
   void put(const Json& object, std::string_view id = {}, std::string_view type = {});

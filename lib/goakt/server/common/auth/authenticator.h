@@ -41,9 +41,9 @@ struct PortPolicy {
 };
 
 // Determines who has sent an HTTP request, and which role that caller has. It considers the
-// listener on which the request arrived, the client certificate, and the bearer token, which is
-// either listed in the token file or a JSON Web Token. The admin API and the API for applications
-// each have an instance. Thread-safe, and never blocks.
+// listener on which the request arrived, the client certificate, and the bearer token. A bearer
+// token is either a JSON Web Token or one of the static tokens in the configured token file. The
+// admin API and the API for applications each have an instance. Thread-safe, and never blocks.
 class Authenticator {
  public:
   struct Outcome {

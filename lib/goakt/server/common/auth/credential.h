@@ -14,13 +14,15 @@ namespace goakt::server {
 // The token, rule or key for which a caller was admitted. It expires when that is removed.
 using RevocationToken = std::weak_ptr<const void>;
 
-// Lets the server revoke the credentials of open requests when the configuration or a key set is
-// reloaded, without keeping a list of those requests.
+// Lets the server revoke the credentials of open requests without keeping a list of those requests.
+// A credential can become invalid when the server reloads its configuration, or the key set with
+// which it verifies JSON Web Tokens.
 //
 // One instance belongs to one version of the configuration or key set. It owns a small object for
-// each valid credential. A request holds a weak pointer to that object, called a revocation token.
-// On a reload, the new instance takes over the objects of the credentials that are still valid. The
-// other objects are destroyed with the old instance, so their weak pointers expire.
+// each valid credential. A request holds a weak pointer to that object; this pointer is called a
+// revocation token. On a reload, the new instance takes over the objects of the credentials that
+// are still valid. The other objects are destroyed with the old instance, so their weak pointers
+// expire.
 class RevocationTokens {
  public:
   // Returns the revocation token that `text` describes, which is the one of `previous` if that has

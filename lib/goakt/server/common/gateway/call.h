@@ -17,8 +17,9 @@
 
 namespace goakt::server {
 
-// The idempotency key of an HTTP call, with its age and the caller that has sent it. The key is
-// attached to the message. Only durable grains accept messages with a key.
+// The idempotency key of an HTTP call, together with the caller and, for a retry, the time since
+// the first attempt. The key is attached to the message that the call sends. Only durable grains
+// accept messages with a key.
 struct CallKey {
   std::string text;                    // empty if there is none
   std::chrono::milliseconds age = {};  // of a repetition: the time since the first attempt

@@ -34,7 +34,9 @@ struct JsonStyle {
   bool is_lossless = false;
 };
 
-// Says who sends a message through the HTTP API for applications, and to which grain or actor.
+// The sender and the receiver of a message that has arrived through the HTTP API for applications.
+// When this node asks a member with a newer version of the application to parse the message, it
+// passes these along, so that the member can apply its own authorization rules.
 struct Applicant {
   Caller caller;
   std::string receiver;  // the name of the grain or actor
@@ -44,12 +46,13 @@ struct Applicant {
 bool has_newer_member(const operations::LocalNode& node);
 
 // Converts protobuf messages from and to JSON. During a rolling update of the application, this
-// node may not know all fields of a message. It then asks a member with a newer cluster.app-version
-// to convert it (docs/design/039-updates-of-an-application.md). A conversion has no side effects,
-// so it can be retried, and the other member need not trust this node.
+// node may not know all fields of a message. In that case, the conversion is delegated to a member
+// with a newer cluster.app-version (docs/design/039-updates-of-an-application.md). A conversion has
+// no side effects, so it can be retried, and the other member need not trust this node.
 //
-// Only the functions whose names begin with "await" block. The others call `done` once, on any
-// thread, possibly before they return. The class is cheap to create, and thread-safe.
+// Only the functions whose names begin with "await" block. The other functions call their callback
+// `done` once, on any thread, possibly before they return. The class is cheap to create, and
+// thread-safe.
 class Converter {
  public:
   // How long a conversion on other members may take.

@@ -30,12 +30,13 @@ namespace goakt::server {
 // (docs/design/048-live-clients.md).
 //
 // Followers that have reached the same event form a group, and the next page of events is read and
-// encoded once for the whole group. A follower whose connection cannot take more data stays behind
-// at its position. No events are buffered for it; they are read again when its connection has
-// drained. Events always come from the database. Notifications and periodic polling only trigger a
-// read, so they can neither reorder nor duplicate an event.
+// encoded once for the whole group. If the connection of a follower cannot take more data, that
+// follower falls behind its group. The events that it misses are not buffered; they are read again
+// when the connection can take more. Events always come from the database. Notifications and
+// periodic polling only trigger a read, so they can neither reorder nor duplicate an event.
 //
-// Call it on its event loop, which must stop before this object is destroyed.
+// Call all methods on the event loop that was passed to the constructor. That loop must stop before
+// this object is destroyed.
 class Followers {
  public:
   // The next query of a follower. It has a cursor.

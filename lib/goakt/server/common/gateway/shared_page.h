@@ -11,8 +11,9 @@
 
 namespace goakt::server {
 
-// A page of events that is sent to many clients. It is encoded only once for each output format. A
-// client that is not allowed to see all its events gets a separate encoding. Not thread-safe.
+// A page of events of durable grains that is sent to many HTTP clients. The page is encoded only
+// once for each output format, and the clients share the text. A client that may see only some of
+// the events gets a separate encoding. Not thread-safe.
 class SharedPage {
  public:
   // The texts count against `unsent` until the last connection has sent them.

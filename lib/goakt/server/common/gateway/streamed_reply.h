@@ -16,7 +16,8 @@ class ActorSystem;
 // elements in place of the reference. No function blocks.
 namespace goakt::server {
 
-// The JSON format in which the elements of a streamed reply are sent over HTTP.
+// The JSON format in which the elements of a stream are sent to an HTTP client, when an actor has
+// replied to that client's ask with a stream.
 struct ElementFormat {
   enum class Shape : std::uint8_t {
     bare,     // MESSAGE

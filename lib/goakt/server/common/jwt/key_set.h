@@ -13,11 +13,11 @@
 
 namespace goakt::server {
 
-// The keys that verify the tokens of an issuer: a JSON Web Key Set (RFC 7517). Immutable.
+// The keys that verify the JSON Web Tokens of one issuer: a JSON Web Key Set (RFC 7517). Immutable.
 //
 // The key, and not the token's header, determines which signature algorithms are accepted. A forged
-// header therefore can neither choose the algorithm "none", nor have a public key used as an HMAC
-// secret. Keys and URLs in a header are ignored.
+// header therefore can neither choose the algorithm "none", nor cause a public key to be used as an
+// HMAC secret. Keys and URLs in a header are ignored.
 class KeySet {
  public:
   static constexpr std::size_t kMaxBytes = 1 << 20;

@@ -77,14 +77,15 @@ struct LastWrite {
 // removal affects only the writes that the removing replica has seen.
 //
 // Each write is identified by a "dot", which is the id of its writer and a sequence number of that
-// writer. Each entry holds the dots of its writes that have not been replaced or removed. A version
-// vector (the "clock") covers all dots that this replica has seen. If the clock covers a dot that
-// no entry holds, that write has been removed.
+// writer. The state has one entry for each element of the set or key of the map. An entry holds the
+// dots of those writes to it that have not been replaced or removed. A version vector (the "clock")
+// covers all dots that this replica has seen. If the clock covers a dot that no entry holds, that
+// write has been removed.
 //
 // In a map, each dot carries the value that its write produced, and readers see the merge of these
-// values. GoAkt keeps only one value per key, which would make the result of a removal depend on
-// the order of merges. A multi-value register is stored as a map with a single entry, whose key is
-// the empty Element and whose values are registers.
+// values. This differs from GoAkt, which keeps only one value per key. With one value, the result
+// of a removal would depend on the order of merges. A multi-value register is stored as a map with
+// a single entry, whose key is the empty Element and whose values are registers.
 class Dotted {
  public:
   struct Dot {

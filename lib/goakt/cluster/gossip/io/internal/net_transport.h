@@ -21,12 +21,13 @@ namespace goakt::gossip {
 
 struct MemberlistServiceOptions;
 
-// The sockets of one Memberlist: UDP for packets and TCP for streams, both on the same port. In
-// clusters with TLS, packets use TCP connections as well (tcp_frame.h).
+// Performs the network I/O for one Memberlist, the state machine of the gossip protocol, which does
+// no I/O itself. This class executes the network operations that the Memberlist requests, and
+// passes received data to the Memberlist.
 //
-// The Memberlist does no I/O itself. This class performs the network operations that the Memberlist
-// requests, and passes received data to it. Use it only on the thread of its event loop. The loop
-// must stop before this object is destroyed.
+// It uses UDP for packets and TCP for streams, both on the same port. In clusters with TLS, packets
+// use TCP connections as well (tcp_frame.h). Use this object only on the thread of its event loop.
+// The loop must stop before this object is destroyed.
 class NetTransport {
  public:
   // `on_input` is called after each input to the Memberlist, which may have new outputs then.

@@ -12,9 +12,9 @@
 
 namespace goakt::gossip {
 
-// Sends gossip packets in a cluster with TLS in the way that GoAkt (Go) does, with a new TCP
-// connection for each packet (tcp_frame.h). As with UDP, lost packets are not reported. Call it
-// only on the thread of its event loop.
+// Sends each gossip packet over a new TCP connection (tcp_frame.h). A cluster with TLS cannot use
+// UDP, and this is how GoAkt (Go) nodes exchange packets there. As with UDP, lost packets are not
+// reported. Use this object only on the thread of its event loop.
 class PacketDialer {
  public:
   PacketDialer(const net::Loop& loop, net::ConnectOptions options)

@@ -11,9 +11,10 @@
 
 namespace goakt::gossip {
 
-// Sends gossip packets over one persistent connection per member. The connection is opened by the
-// first packet, and reopened by the next packet after it has ended. As with UDP, lost packets are
-// not reported. Call on the loop's thread only.
+// Sends gossip packets over one persistent TCP connection per member, in a cluster with TLS. A
+// connection is opened when the first packet is sent. If the connection ends, it is opened again
+// for the next packet. As with UDP, lost packets are not reported. Use this object only on the
+// thread of its event loop.
 class PacketLinks {
  public:
   PacketLinks(const net::Loop& loop, net::ConnectOptions options);

@@ -14,12 +14,12 @@
 
 namespace goakt::cluster {
 
-// Tries to join seeds and to reconnect to failed members, on a dedicated thread and at the times
-// that JoinPolicy chooses. It also reports when a starting node has searched long enough (see
-// FirstSearch).
+// Contacts seeds in order to join their cluster, and tries to reconnect to failed members. It does
+// so on a dedicated thread, at the times that JoinPolicy chooses. It also reports when a starting
+// node has searched long enough for other members (see FirstSearch).
 //
-// It is thread-safe. It holds no lock while it invokes its callbacks, so its owner may call it
-// while holding the owner's lock.
+// Thread-safe. SeedSearch holds no lock while it invokes a callback. All functions except stop()
+// may therefore be called while holding a lock that the callbacks also take.
 class SeedSearch {
  public:
   // The facts about the cluster that SeedSearch needs in order to decide whom to contact, such as

@@ -12,7 +12,8 @@ namespace goakt::storage::postgres {
 
 // The PostgreSQL implementation of LeaseConnection. It calls the stored function exchange_lease()
 // of sql/functions/lease.sql on a dedicated session. The session comes from a SessionPool of size
-// one, so that calls which have timed out do not pile up in the server.
+// one. That pool admits no new call while the server is still running one that has timed out, so
+// such calls do not pile up in the server.
 class ServerLease final : public LeaseConnection {
  public:
   ServerLease(std::shared_ptr<Store> store, Caller caller, Duration timeout)

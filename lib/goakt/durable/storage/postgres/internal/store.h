@@ -23,7 +23,8 @@
 
 namespace goakt::storage::postgres {
 
-// Identifies the actor system that makes a request, and its credentials for the store lease.
+// Identifies the actor system that sends a request to PostgreSQL. For a member of a cluster, it
+// also has the credentials (LeasePass) that prove that the store lease permits the request.
 struct Caller {
   std::string system;  // see Engine::connect
   bool is_subject_to_lease = false;

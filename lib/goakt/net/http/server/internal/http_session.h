@@ -29,8 +29,11 @@ struct Shared {
 };
 
 // The server side of one HTTP connection. Call its methods on the connection's event loop, unless
-// they are marked as thread-safe. A Responder or a Stream can keep a closed Session alive after the
-// server has been destroyed, so a closed Session never accesses the server.
+// they are marked as thread-safe.
+//
+// The handles through which a request is answered (Responder and Stream) share the ownership of the
+// Session, and may outlive the server. A Session therefore never accesses the server once its
+// connection is closed.
 class Session final : public net::ConnectionHandler, public std::enable_shared_from_this<Session> {
  public:
   // What the session waits for.

@@ -15,9 +15,10 @@ namespace goakt::http::server::internal {
 
 class Session;
 
-// The open connections (sessions) of an HTTP server. When the server is full, the table evicts
-// sessions that are waiting for their clients, to make room for new ones. Thread-safe. A request
-// that arrives in one piece takes no lock.
+// The open connections (sessions) of an HTTP server. When the server has reached its connection
+// limit, the table evicts sessions that are waiting for data from their clients, to make room for
+// new connections. Thread-safe. In the common case, where a whole request arrives in one read, the
+// session updates its entry without locking the table.
 class SessionTable {
   // By a time that is no later than the start of the session's current wait. Requests leave the
   // keys outdated, and a search for the longest wait corrects those that it meets.
