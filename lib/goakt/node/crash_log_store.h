@@ -69,9 +69,9 @@ class GOAKT_INTERNAL_API CrashLogStore {
  private:
   using Step = std::function<void()>;
 
-  // Two optional callbacks that report the progress of publishing a change of the crash log. The
-  // first is called after the log has been written to the file and the key-value store, and the
-  // second after it has also been sent to the other members.
+  // Optional callbacks for a caller that waits until a change of the CrashLog has been published.
+  // The first is called after the log has been written to this node's disk and to the store of the
+  // actor registry, and the second after it has also been sent to the other members.
   struct Waiting {
     // Called when the file and the store have the log, or have failed.
     Step on_stored = {};

@@ -20,8 +20,8 @@
 
 namespace goakt::coro {
 
-// Runs the coroutines that implement a protocol one at a time, so that they need no mutex even
-// though the events that drive them come from many threads.
+// Runs coroutines one at a time. A protocol that is written as coroutines on a strand therefore
+// needs no mutex, even though the events that drive it come from many threads.
 //
 // An input is a function that handles an event, such as a received message, and may come from any
 // thread. The strand runs one input at a time, followed by the coroutines that the input has woken.
@@ -32,8 +32,8 @@ namespace goakt::coro {
 // Expired timers and the results of asynchronous calls are inputs too. They are queued on the
 // strand's Executor, which runs them on its own thread, so the thread that delivers a result never
 // waits for the strand. As an exception, the delivering thread runs the input itself if the strand
-// is free and the executor was made by Executor::inlined(). To avoid holding up the delivering
-// thread, a coroutine calls yield() before a long step, and so continues on the executor's thread.
+// is free and the executor was made by Executor::inlined(). With such an executor, a coroutine
+// should call yield() before a long step, so that it continues on the executor's thread.
 class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
  public:
   // A guard that gives the calling thread exclusive access to a Strand. The code within the guard

@@ -82,7 +82,7 @@ struct MapStatus {
 // Members written in C++ also use these among each other:
 //
 //   goaktd.owner.COMMAND …       forwards a command that concerns one key to the owner of its
-//                                partition. Like the argument OWNER, the prefix makes any other
+//                                partition. Like the argument OWNER, this form makes any other
 //                                member reply with the error NOTOWNER instead of forwarding the
 //                                command again. Otherwise, members with different routing tables
 //                                could wait for each other.

@@ -33,8 +33,8 @@ class GOAKT_API Drainable {
 
 // Shuts stream pipelines down gracefully: it ends their sources, but lets the elements that are
 // already in flight pass through. A source is a stream at the start of a pipeline, that is, one
-// whose coroutine takes no other stream as a parameter. A source is not destroyed until its reader
-// asks for the next element, so an element that it has already yielded is never lost. Thread-safe.
+// whose coroutine takes no other stream as a parameter. A drain ends a source only when its reader
+// asks for the next element, so an element that was already yielded is never lost. Thread-safe.
 //
 // Some operators, such as flat_map, create further streams while they run. Such an operator has its
 // own Drain for those streams, which is triggered by the Drain of the outer pipeline.

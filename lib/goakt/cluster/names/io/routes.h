@@ -30,8 +30,9 @@ class Routes : public std::enable_shared_from_this<Routes> {
   bool is_in_use(const std::string& name);
 
  private:
-  // An independently locked part of the table of routes, so that threads that send to different
-  // names rarely contend. While a shard contains routes, a periodic sweep evicts the idle ones.
+  // A part of the table that has a NamedRoute for each name to which this node sends messages. Each
+  // shard has its own lock, so that threads that send to different names rarely contend. While a
+  // shard contains routes, a periodic sweep evicts the idle ones.
   struct alignas(64) Shard {
     Mutex mutex;
     std::unordered_map<std::string, std::shared_ptr<NamedRoute>> routes GOAKT_GUARDED_BY(mutex);
