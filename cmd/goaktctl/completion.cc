@@ -84,8 +84,8 @@ std::string candidate_word(const Schema& schema, const Json& item) {
   return is_misread ? goakt::name_word(noun, id) : id;
 }
 
-// Fetches candidates from the node. Errors result in an empty list and are not printed, because
-// they would disturb the command line that the user is editing.
+// Fetches candidates for shell completion, such as actor names, from a node. Errors result in an
+// empty list and are not printed, because they would disturb the command line being edited.
 class CandidateFetcher {
  public:
   explicit CandidateFetcher(const GivenFlags& given) : session_(with_quiet(given)) {

@@ -38,7 +38,8 @@ std::string line_of(const std::string& key, const std::vector<std::string>& valu
   return key + " = " + toml_value(key, values) + "\n";
 }
 
-// Collects changes of a text, whose positions are those of the original.
+// Collects edits to a text and applies them together in finish(). All positions refer to the
+// original text, so one edit does not shift the position of another.
 class TextEditor {
  public:
   explicit TextEditor(const std::string& text) : text_(text) {

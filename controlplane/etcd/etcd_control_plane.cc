@@ -17,7 +17,7 @@ namespace {
 
 using std::chrono::seconds;
 
-// Converts between ids and keys.
+// Converts a datacenter id to the etcd key of its record, and an etcd entry back to a record.
 class EtcdKeys {
  public:
   explicit EtcdKeys(std::string name_space) : prefix_(std::move(name_space)) {

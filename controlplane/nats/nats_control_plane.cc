@@ -47,8 +47,8 @@ std::optional<MissingReplicas> missing_replicas_of(const std::string& bucket,
                   wanted + " replicas, so the loss of one server can stop the control plane"};
 }
 
-// Opens the bucket when it is needed, and again after an error, because the server may have lost
-// it. Thread-safe.
+// Connects to NATS and opens the key-value bucket on first use. After an error, the next use
+// reconnects and reopens the bucket, because the server may have lost the bucket. Thread-safe.
 class LazyBucket {
  public:
   explicit LazyBucket(NatsOptions options) : options_(std::move(options)) {}

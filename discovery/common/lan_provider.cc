@@ -31,7 +31,7 @@ constexpr Duration kQuietTime = 150ms;
 // Anybody on the network can invent nodes.
 constexpr std::size_t kMaxNodes = 10'000;
 
-// Lets another thread end poll().
+// Owns a Linux eventfd, through which one thread can wake another that is blocked in poll().
 class EventFd {
  public:
   EventFd() : descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}

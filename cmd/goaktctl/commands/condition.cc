@@ -12,7 +12,7 @@ namespace goaktctl {
 
 namespace {
 
-// A POSIX extended regular expression.
+// Compiles a POSIX extended regular expression and matches strings against it.
 class Pattern {
  public:
   explicit Pattern(const std::string& text)

@@ -28,8 +28,9 @@ constexpr std::chrono::milliseconds kBatchDelay{100};
 constexpr std::size_t kReadSize = 256 * 1024;
 constexpr const char* kUncertain = " may or may not have been accepted";
 
-// Reads the input on its own thread, up to two batches ahead of the one that is in flight. Only one
-// batch is in flight at a time, because two connections would not preserve the order of the lines.
+// Reads input lines on its own thread and groups them into batches, up to two batches ahead of the
+// one being sent. The caller sends one batch at a time, because two connections would not preserve
+// the order of the lines.
 class BatchReader {
  public:
   explicit BatchReader(int input) : input_(input), thread_([this] { run(); }) {}
@@ -128,8 +129,8 @@ class BatchReader {
   std::thread thread_;
 };
 
-// Counts the results of the lines. Shows them on a terminal while lines are sent, and prints a
-// summary.
+// Counts the input lines that were accepted, were answered or failed. Shows the progress on a
+// terminal while lines are being sent, and prints a summary at the end.
 class SendProgress {
  public:
   SendProgress(const Session& session, bool is_live) : session_(session), is_live_(is_live) {}

@@ -186,7 +186,8 @@ std::string describe(const Snapshot& snapshot) {
          (members.empty() ? "" : ", members " + members);
 }
 
-// Polls an object until the conditions are met, can no longer be met, or the time is over.
+// Polls the target of `goaktctl wait`, such as an actor or a node, until the conditions are met,
+// they can no longer be met, or the timeout expires.
 class WaitLoop {
  public:
   WaitLoop(Session& session, const WaitOptions& o) : session_(session), o_(o) {}

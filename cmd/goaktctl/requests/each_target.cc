@@ -13,7 +13,8 @@ namespace {
 
 using goakt::admin::CallFailure;
 
-// Prints what has become of each target.
+// Prints the result for each target of a command that can change several objects, and determines
+// the exit code of the command.
 class TargetResults {
  public:
   TargetResults(Session& session, const EachTarget& command, const Schema& schema, bool is_list)

@@ -24,8 +24,8 @@ std::string problem_note(const Json& item) {
 constexpr std::int64_t kMaxTableRows = 10'000;
 constexpr std::int64_t kMaxWatchedRows = 1'000;
 
-// Fetches the pages of a list one after the other. If the user chose several nodes, the first page
-// has the first items of all of them; then each node continues on its own.
+// Fetches the pages of a list one after the other. If the user chose several nodes, one request
+// fetches the first page from all of them, and later pages are fetched from each node separately.
 class PageFetcher {
  public:
   PageFetcher(Session& session, Query query, const Paging& paging, std::int64_t limit)

@@ -18,7 +18,8 @@ using Clock = std::chrono::steady_clock;
 // Limits memory if a server never ends a line.
 constexpr std::size_t kMaxLineSize = 64 * 1024 * 1024;
 
-// Splits a stream into lines and parses each as an object. Other lines are ignored.
+// Splits a streamed response into lines and parses each line as JSON. Lines that are not JSON
+// objects are ignored.
 class ObjectSplitter {
  public:
   // Returns false if the stream should end.

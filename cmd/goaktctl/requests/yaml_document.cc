@@ -14,7 +14,7 @@ using goakt::Json;
 
 constexpr int kDeepestYaml = 32;
 
-// Turns the events of libyaml into a YamlDocument.
+// Parses YAML text with libyaml and builds a YamlDocument from the parser's events.
 class YamlReader {
  public:
   explicit YamlReader(std::string_view text) : text_(text) {

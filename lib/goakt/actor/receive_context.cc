@@ -192,7 +192,8 @@ void ReceiveContext::send_or_dead_letter(const Pid& to, Envelope* message) {
 
 namespace internal {
 
-// Waits until the reservation has a place, or its mailbox refuses messages.
+// Suspends a coroutine in tell_when_room until the receiver's mailbox has room for the message or
+// no longer accepts messages.
 class PendingPlace : public PendingReply {
  public:
   PendingPlace(ReceiveContext& ctx, Reservation& place) {

@@ -15,8 +15,9 @@ namespace {
 constexpr std::array<std::string_view, 7> kLevels = {"info",  "warn",  "error",  "fatal",
                                                      "panic", "debug", "invalid"};
 
-// Limits the number of lines per second from one place in the code (call site). Uses a fixed number
-// of slots: call sites that share a slot reset each other's count and may log more. Thread-safe.
+// Limits the number of log lines per second from each call site. Call sites are hashed into a fixed
+// number of slots; those that share a slot reset each other's count and may exceed the limit.
+// Thread-safe.
 class LogRateLimiter {
  public:
   // Returns the number of lines that were suppressed before this one, or nothing if this one must

@@ -24,7 +24,8 @@ std::filesystem::path target_of(const std::string& path, std::error_code& error)
   return std::filesystem::weakly_canonical(std::filesystem::absolute(path), error);
 }
 
-// A new file beside the one that it will replace. The destructor removes it unless it was renamed.
+// Creates a temporary file in the directory of the file to be replaced, so that a rename can
+// replace that file atomically. The destructor removes the temporary file unless it was renamed.
 class TemporaryFile {
  public:
   explicit TemporaryFile(const std::string& path) : path_(path + ".XXXXXX") {

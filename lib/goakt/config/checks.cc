@@ -40,7 +40,8 @@ constexpr std::pair<KeyRef, std::string_view> kServerKeys[] = {
     {kEtcdEndpoints, "etcd.username and .password"},
 };
 
-// Collects diagnostics. Rules about two keys are skipped if the value of one of them is invalid.
+// Checks settings against validation rules, and collects a diagnostic for each violation. A rule
+// that relates two keys is skipped if the value of either key is already known to be invalid.
 class Checks {
  public:
   using Names = std::set<std::string, std::less<>>;

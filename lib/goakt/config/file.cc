@@ -36,7 +36,8 @@ Result<std::string> content_of(const std::string& path) {
   return content;
 }
 
-// Collects the entries of a file of either format.
+// Collects the settings that a parser finds in one configuration file, with their locations, and
+// expands the environment variables in their values. The TOML and JSON parsers both use it.
 class Reader {
  public:
   Reader(const std::string& path, const Environment& environment, const KeyTable& table)

@@ -66,7 +66,8 @@ std::string nearest_variable(const std::string& name, const std::vector<std::str
 
 }  // namespace
 
-// Reads the sources in increasing precedence and collects all errors.
+// Builds the Settings from presets, files, environment variables and flags, in that order; a later
+// source overrides an earlier one. It collects all errors instead of stopping at the first.
 class Loader {
  public:
   explicit Loader(const Sources& sources)

@@ -16,7 +16,8 @@ namespace goakt::net {
 
 namespace internal {
 
-// One attempt to connect. Call on the loop's thread only, except for the constructor.
+// Makes one attempt to open an outgoing connection, including the TLS handshake if there is one.
+// Except for the constructor and forget(), its functions must be called on the loop's thread.
 class Dial final : public LoopResource, public std::enable_shared_from_this<Dial> {
  public:
   Dial(std::shared_ptr<LoopCore> owner, const Endpoint& to, const Endpoint& dialled,
@@ -106,7 +107,9 @@ class Dial final : public LoopResource, public std::enable_shared_from_this<Dial
   Connection connection_;  // during the TLS handshake
 };
 
-// Reads the name of a port, and compares it with the expected one.
+// Checks that an advertised address leads to the expected listener, since NAT may forward it
+// elsewhere. It reads the line in which the listener names its address and process, and compares
+// them with the PortCheck. A listener that stays silent until the timeout passes the check.
 class PortNameReader final : public ConnectionHandler {
  public:
   static constexpr std::size_t kMaxName = 128;

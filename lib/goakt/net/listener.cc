@@ -35,7 +35,8 @@ std::size_t open_file_limit() {
 
 enum class LoopsOfConnections : std::uint8_t { shared, separate };
 
-// Runs on its loop, except for open_connection().
+// Implements a Listener: it accepts connections on a listening socket and assigns each to a loop.
+// It runs on the listener's loop, except that open_connection() runs on the new connection's loop.
 class ListenerCore final : public LoopResource, public std::enable_shared_from_this<ListenerCore> {
  public:
   ListenerCore(const Loop& own, LoopsOfConnections loops, const ListenOptions& options,

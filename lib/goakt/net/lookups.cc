@@ -19,7 +19,8 @@ constexpr Duration kLookupCancelDelay = std::chrono::milliseconds(50);
 // For so long, addresses that came too late for their caller are kept for the next one.
 constexpr Duration kLateAddressLifetime = std::chrono::seconds(30);
 
-// The lookups whose results no caller has received yet. Thread-safe.
+// Runs DNS lookups in the background and keeps each one until a caller has received its result. A
+// caller can thus time out, and the next caller for that host reuses the lookup. Thread-safe.
 class ServerLookups {
  public:
   struct Lookup {

@@ -188,7 +188,8 @@ int on_new_session(SSL* ssl, SSL_SESSION* session) {
   return 1;  // takes ownership of the session
 }
 
-// Creates the OpenSSL context of TlsOptions and collects everything that is wrong with them.
+// Creates an OpenSSL context from TlsOptions, and collects all errors and warnings about the
+// options and the certificate and key files that they name.
 class TlsLoader {
  public:
   explicit TlsLoader(const TlsOptions& options, bool is_server)

@@ -52,7 +52,8 @@ namespace goakt::node {
 
 namespace {
 
-// Records when the actor system begins to stop without a request, and when it has stopped.
+// Records the shutdown of the actor system in the node's Lifecycle. A shutdown that the node has
+// not requested counts as a failure, and is reported to `on_failure`.
 class LifecycleHook final : public ShutdownHook {
  public:
   LifecycleHook(std::shared_ptr<operations::Lifecycle> lifecycle, std::function<void()> on_failure,

@@ -28,7 +28,8 @@ net::ListenOptions listen_options(const ServerOptions& options) {
 
 }  // namespace
 
-// The service of the port; null until serve() is called.
+// Holds the Service that receives the accepted connections. The pointer is null until serve() is
+// called, and connections that arrive earlier are closed. Thread-safe.
 class Server::ServiceSlot {
  public:
   std::shared_ptr<Service> get() {

@@ -37,8 +37,8 @@ Task<EventPageResult> read_event_page(ReceiveContext& ctx, storage::Client& data
   co_return std::move(*page);
 }
 
-// Tells the reader of a history whether its grain has committed events since its last read began.
-// For the feed, it only lets the time pass.
+// Wakes the reader of a grain's history when the grain has committed events since the last read
+// began, or when the next poll is due. A reader of the feed is woken only for the next poll.
 class CommitSignal {
  public:
   CommitSignal(storage::Client& database, const std::string& id) {

@@ -107,7 +107,8 @@ struct Tables : Contents {
   Mutex mutex;
 };
 
-// Each call is a transaction, because it holds the mutex.
+// Implements a database connection on in-memory tables, for tests. Each call holds the mutex of the
+// tables, and is therefore atomic like a transaction.
 class MemoryConnection final : public Connection {
  public:
   MemoryConnection(std::shared_ptr<Tables> tables, bool is_tool, PassPtr pass)

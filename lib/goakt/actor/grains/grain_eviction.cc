@@ -24,7 +24,8 @@ constexpr auto kTrimInterval = std::chrono::milliseconds(20);
 // A grain that is in constant use would be activated again at once, which frees no memory.
 constexpr auto kMinIdleForMemory = std::chrono::seconds(1);
 
-// The grains of one or more kinds at one moment.
+// Counts the active grains of one or more kinds and collects the idle ones, so that the least
+// recently used grains can be deactivated.
 class GrainCensus {
  public:
   // Grains that have been idle for less than `min_idle` are counted, but not deactivated.

@@ -38,7 +38,8 @@ struct AskCanceled {
   }
 };
 
-// Publishes which actor a blocking ask waits for while it lasts, so that ask cycles are found.
+// Records, for the duration of a blocking ask, which actor the asking actor is waiting for. The
+// runtime uses these records to detect deadlocks in which actors ask each other in a cycle.
 class BlockedActor {
  public:
   BlockedActor(Cell& self, const Awaited& awaited, std::uint64_t origin) : x_(extension_of(self)) {

@@ -40,8 +40,8 @@ void release_watched(Cell& watcher, const Pid& actor) {
   watcher.system->hooks.remote->unwatch(watcher, actor, false);
 }
 
-// A control task that registers a watcher. If the target has stopped, the task is destroyed without
-// running; its destructor then notifies the watcher.
+// Registers a watcher with a target actor when run as a task on that actor. If the target has
+// already stopped, the task is destroyed without running, and the destructor notifies the watcher.
 class WatchRequest {
  public:
   WatchRequest(const Pid& watcher, const Pid& target) : watcher_(watcher), target_(target) {}

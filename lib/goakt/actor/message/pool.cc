@@ -21,7 +21,8 @@ constexpr std::size_t kHugePage = 2 * 1024 * 1024;
 // Maximum number of full batches of recycled envelopes per type in the depot.
 constexpr std::size_t kMaxRecycledBatches = 16;
 
-// The batches that all threads share. A batch is an array of kBatchSize addresses. Thread-safe.
+// Holds the free memory blocks and recycled message envelopes that all threads share. Per-thread
+// caches take and return them in batches, which are arrays of kBatchSize pointers. Thread-safe.
 class Depot {
  public:
   // Returns a full batch. Takes an empty one in exchange, or null.

@@ -20,7 +20,7 @@ namespace internal {
 
 namespace {
 
-// Passes the result of an ask, which owns it, to the callback.
+// Passes the reply or error of an ask to a callback. The object deletes itself when the ask ends.
 class CallbackAsk final : public RemoteAskHandler {
  public:
   CallbackAsk(System& system, std::function<void(Result<Message>)> callback,

@@ -21,7 +21,8 @@ namespace goakt::internal {
 
 namespace {
 
-// The object of a cell whose actor has moved.
+// Takes the place of an actor that has moved to another node, and forwards the messages in the old
+// mailbox to the actor's new address.
 class Forwarder final : public Actor {
  public:
   Forwarder(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route)

@@ -68,8 +68,8 @@ bool finish_work(Cell& cell, const MailboxMark& mark, TimePoint force_at) {
          (!x.flow || is_forced || x.flow->is_settled());
 }
 
-// Brings a tree to rest, from the top down. A stop cannot be undone, so nothing stops before all
-// descendants are known to be able to.
+// Pauses an actor and its descendants, from the top down, in preparation for a move. Stopping an
+// actor cannot be undone, so none is stopped until all of them are known to be ready to move.
 class TreeAtRest {
  public:
   TreeAtRest(const Cell& top, TimePoint force_at) : force_at_(force_at), mark_(top) {}

@@ -29,7 +29,8 @@ struct TopicRecord {
 
 namespace {
 
-// The subscriber behind a TopicTail.
+// Subscribes to a topic on behalf of a TopicTail, and stores a copy of each published message for
+// the TopicTail to read.
 class TopicRecorder final : public Actor {
  public:
   TopicRecorder(std::shared_ptr<TopicRecord> record, std::string topic)

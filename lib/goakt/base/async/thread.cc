@@ -42,8 +42,9 @@ Result<std::thread> launch_thread(std::string_view name, ThreadRole role,
   }
 }
 
-// The thread that retries failed starts. It is needed exactly when no thread can be started, so it
-// starts before all others. They and the pending retries own it, and it ends with the last of them.
+// Runs a thread that retries failed attempts to start other threads. This thread is started before
+// all others, because it is needed just when no thread can be started. The other threads and the
+// pending retries share ownership of this object.
 class ThreadStarter {
  public:
   static Result<std::shared_ptr<ThreadStarter>> get() {

@@ -70,8 +70,9 @@ std::string escape_controls(std::string json) {
   return escaped.append(json, done);
 }
 
-// Receives the events of the library's parser. It keeps pointers to the open containers: these stay
-// valid, because a container grows only while none of its items is open.
+// Builds a Json value from the events of nlohmann's SAX parser. The builder keeps pointers to the
+// arrays and objects that are still being parsed. These pointers stay valid because a container
+// does not grow while one of its elements is being parsed.
 class JsonBuilder {
  public:
   // Gives access to the members of an object. Adding them with operator[] would take quadratic

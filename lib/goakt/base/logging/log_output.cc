@@ -34,8 +34,8 @@ Status cannot_open(const std::string& file) {
 
 }  // namespace
 
-// The queue, and the thread that writes its lines. Only that thread writes to the file, so that a
-// slow file cannot block any other.
+// Queues log lines and writes them to the log file on a dedicated thread, so that a slow file does
+// not block the threads that log. If the queue is full, the oldest line is dropped.
 class LogOutput::Writer {
  public:
   explicit Writer(const Options& options)

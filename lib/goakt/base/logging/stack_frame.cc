@@ -40,8 +40,9 @@ bool is_application_code(const void* address) {
          (info.dli_sname == nullptr || !begins_with_any(info.dli_sname, kStandardNames));
 }
 
-// The symbol tables and line tables of the files that the process has loaded, as libdw reads them.
-// It has none for a file that has since been replaced, because Linux marks its mapping as deleted.
+// Looks up the function name and source line of a code address, using libdw to read the executable
+// and the loaded shared libraries. Nothing is found for a file that was replaced after it was
+// loaded, because Linux marks the file's mapping as deleted.
 class LoadedFiles {
  public:
   LoadedFiles() {

@@ -19,7 +19,7 @@ constexpr std::chrono::milliseconds kNotifyRetryDelay{100};
 // The replicator ends a sync in time, unless it stops.
 constexpr std::chrono::seconds kSyncGrace{1};
 
-// Wakes a reader at the next change of a key.
+// Wakes a waiting reader the next time that a key of the replicated data changes.
 class ChangeSignal {
  public:
   void wake_next(Waker reader) {
@@ -41,7 +41,9 @@ class ChangeSignal {
   Waker reader_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// Runs in a child of the subscriber, and so ends with it. It never makes its mailbox grow.
+// Sends a subscribing actor a message when a key of the replicated data changes. The job runs in a
+// child of the subscriber, so it ends when the subscriber stops. It waits for the subscriber to
+// make progress after each message, so notifications do not pile up in the subscriber's mailbox.
 class Notifier final : public StreamJob {
  public:
   Notifier(Subscriptions& all, Pid subscriber, Handle handle, Handle::MakeMessage make)

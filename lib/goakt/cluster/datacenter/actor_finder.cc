@@ -33,7 +33,8 @@ struct FoundElsewhere {
   std::uint64_t changes = 0;
 };
 
-// Combines the results of several datacenters: the first actor, or else an error. Thread-safe.
+// Combines the results of concurrent searches for an actor in several datacenters. It reports the
+// first actor that is found, or an error once all searches have ended without one. Thread-safe.
 class FirstFound {
  public:
   FirstFound(std::size_t searches, Error not_found, Found done)

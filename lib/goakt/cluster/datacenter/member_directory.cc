@@ -79,7 +79,9 @@ constexpr HedgeDelays kLookupDelays{std::chrono::milliseconds(300), std::chrono:
 // others.
 constexpr HedgeDelays kPreferredDelays{std::chrono::seconds(1), Duration::zero()};
 
-// Probes the endpoints in their order. The open probes own it. Thread-safe.
+// Sends a request to the members of a datacenter, in order, until one of them responds. If a member
+// is slow, the next one is asked concurrently (a hedged request). The callbacks of the pending
+// requests keep this object alive. Thread-safe.
 class MemberSearch : public std::enable_shared_from_this<MemberSearch> {
  public:
   MemberSearch(std::weak_ptr<remote::Client> client, std::string id,

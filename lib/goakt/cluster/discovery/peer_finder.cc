@@ -81,8 +81,8 @@ Answer search(Provider& provider, AddressResolver& resolver, std::uint16_t defau
 
 }  // namespace
 
-// The search with certain providers. It may outlive the PeerFinder, but makes no callback after
-// stop().
+// Runs one fixed set of discovery providers, each on its own thread, and reports the addresses that
+// they find. This object may outlive the PeerFinder, but it invokes no callback after stop().
 class PeerFinder::Search : public std::enable_shared_from_this<Search> {
  public:
   // `known` are the addresses that were reported before, if any.

@@ -20,8 +20,9 @@ constexpr int kMaxLevels = 8;
 // Room for this many arguments or items is made at once. A peer may announce any number.
 constexpr std::int64_t kUsualItems = 8;
 
-// Reads the parts of requests and replies from the beginning of received bytes. All functions
-// return false if they fail: because bytes are missing, or for good.
+// Parses requests and replies in the Redis protocol (RESP) from a buffer of received bytes. The
+// parsing functions return false if the input is invalid or incomplete; is_incomplete() tells the
+// two cases apart.
 class RespReader {
  public:
   explicit RespReader(std::string_view bytes) noexcept : bytes_(bytes) {}

@@ -59,8 +59,8 @@ class BitReader {
   unsigned count_ = 0;
 };
 
-// Maps a prefix code and the next byte to a code. A hash table with open addressing, at most half
-// full.
+// Holds the code table of the LZW compressor, which maps a prefix code and the next byte to a code.
+// It is a hash table with open addressing, and is never more than half full.
 class Dictionary {
  public:
   // Each byte of the input adds at most one code, so a short packet has little to clear.

@@ -13,7 +13,8 @@ constexpr std::string_view kHeartbeatTag = "goaktd.heartbeat";
 constexpr std::size_t kMaxHeartbeatText = 1024;
 constexpr std::uint64_t kMaxHeartbeatList = 4096;
 
-// Reads MessagePack values. Those that are missing or invalid are zero or empty.
+// Reads the fields of a heartbeat, which are encoded in MessagePack. Once a field is missing or
+// invalid, is_valid() returns false, and that read and all later ones return zero or an empty text.
 class HeartbeatReader {
  public:
   explicit HeartbeatReader(std::string_view bytes) : reader_(bytes) {}

@@ -55,7 +55,8 @@ std::string objection_to_kind(const std::string& kind, const Member& host,
   return objection_to(host, rules.policy_of(kind));
 }
 
-// Makes one choice. Each rule narrows the hosts that are left, and moves the others behind them.
+// Chooses the node for one actor by applying the placement rules in turn. Each rule narrows the set
+// of candidate nodes, and moves the nodes that it rules out behind the remaining candidates.
 class NodeChooser {
  public:
   NodeChooser(const PlacedActor& actor, const std::vector<Host>& hosts, const PlacementRules& rules,

@@ -8,7 +8,8 @@ namespace goakt::internal {
 
 namespace {
 
-// Patterns without ports.
+// Tests whether a host name or an IP address matches any of a fixed list of patterns. The patterns
+// do not specify ports.
 class KnownHosts {
  public:
   KnownHosts(std::initializer_list<std::string_view> texts) {

@@ -78,8 +78,9 @@ std::string misreading_by(const StoredField& field, const StoredFields& current,
   return {};
 }
 
-// Walks through definitions, compares each with the stored type whose bytes it would read, and adds
-// it to the catalog. That type has another name if a nested message was renamed.
+// Adds Protobuf message types and their nested types to the catalog, and collects the changes that
+// would cause stored data to be misread. Each type is compared with the stored type whose data it
+// would read. The two types have different names if a nested message was renamed.
 class CatalogUpdate {
  public:
   explicit CatalogUpdate(TypeCatalog& catalog) : catalog_(catalog), stored_(catalog.types) {}

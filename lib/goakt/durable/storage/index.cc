@@ -9,8 +9,9 @@ namespace goakt::storage {
 
 namespace {
 
-// A polynomial over the words of its input, at a secret point. Whoever chooses the input, two of
-// `n` words collide with a probability of at most n / 2^61.
+// Computes a hash that resists deliberate collisions, by evaluating the words of the input as a
+// polynomial at a secret random point. Two different inputs of `n` words collide with a probability
+// of at most n / 2^61, even if an attacker chooses them.
 class UniversalHash {
  public:
   void add(std::string_view text) {

@@ -12,8 +12,9 @@ namespace goakt::storage {
 
 namespace {
 
-// There are at most as many threads as connections, so each request finds an idle connection. It
-// gets the one that was used last, whose caches are warm.
+// Runs database requests on a pool of threads and connections. There are at most as many threads as
+// connections, so a request always finds an idle connection. The most recently used connection is
+// chosen, because its caches are warm.
 class ConnectionPool final : public Pool {
  public:
   ConnectionPool(Engine& engine, std::string_view system, std::size_t connections)

@@ -25,8 +25,9 @@ namespace goakt::internal {
 
 namespace {
 
-// Runs a request and its response in turns of two guardians, so that the seed decides what happens
-// before, between and after them.
+// A storage::Pool for deterministic tests. It runs each database request and its completion
+// callback as messages to two different system actors, so that the test's seed determines what else
+// runs before, between and after these two steps.
 class SeededPool final : public storage::Pool {
  public:
   SeededPool(System& system, storage::Engine& engine)

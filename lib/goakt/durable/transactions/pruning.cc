@@ -21,7 +21,8 @@ namespace goakt::internal {
 
 namespace {
 
-// Lists one page of empty rows, looks up their grains, and removes the rows of the inactive ones.
+// Removes the empty database rows that inactive grains have left behind, for one page of rows. It
+// lists the rows, checks whether the grain of each row is active, and deletes the unused rows.
 class PagePruner : public std::enable_shared_from_this<PagePruner> {
  public:
   PagePruner(ActorSystem& system, Duration min_age, Callback<PrunedPage> done)

@@ -51,8 +51,8 @@ std::vector<GetCall> take_batch(std::deque<GetCall>& queue) {
   return batch;
 }
 
-// Chooses transactions that do not affect each other, because etcd checks the conditions of a whole
-// request before its first write.
+// Decides which transactions can be sent to etcd in one request. None may write a key that another
+// uses, because etcd checks all conditions of a request before it performs the first write.
 class Batch {
  public:
   // Returns false if the transaction must wait for the next request.
@@ -206,7 +206,7 @@ Result<Renewal> renew_key(Gateway& gateway, const std::string& key, LeaseId leas
   return Renewal{true, entries.front() ? entries.front()->lease : 0};
 }
 
-// One connection to etcd, whose requests are the tasks of a pool with a single thread. Thread-safe.
+// Sends requests to etcd over one connection, one at a time, on a dedicated thread. Thread-safe.
 class Channel {
  public:
   Channel(const Options& options, SharedState& shared)

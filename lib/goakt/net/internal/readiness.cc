@@ -88,7 +88,8 @@ struct WaitHandler {
   std::uint32_t round;
 };
 
-// The loop's side of a Wait, which is created when it is first needed.
+// Holds the callback that a loop runs when an asynchronous wait completes, and lets the loop cancel
+// or replace it. The state shared with Asio's handler (a Wait) is allocated on first use.
 class PendingCallback {
  public:
   explicit PendingCallback(LoopCore& loop) : loop_(loop) {}

@@ -41,7 +41,8 @@ bool add_changes(PlacementRules& copy, const PlacementRules& rules) {
   return copy != before;
 }
 
-// The copy of the rules in a reserved row of the state database. Thread-safe.
+// Maintains a backup of the cluster's placement rules in a reserved row of the database that holds
+// the durable grains. Thread-safe.
 class RulesRow {
  public:
   explicit RulesRow(std::string id) : id_(std::move(id)) {}

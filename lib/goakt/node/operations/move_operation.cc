@@ -26,7 +26,8 @@ constexpr std::chrono::seconds kRelocationTimeout{60};
 constexpr std::chrono::seconds kMissingRecordTimeout{10};
 constexpr std::chrono::milliseconds kLocateInterval{500};
 
-// Shows an execution as the progress of an operation, and keeps its journal.
+// Reports the progress of a plan that moves actors and grains to the Operation that runs the plan.
+// It also records the plan and the results of the actors' moves in the MoveJournal.
 class OperationObserver final : public cluster::PlanObserver {
  public:
   OperationObserver(Operation& operation, MoveJournal& journal)

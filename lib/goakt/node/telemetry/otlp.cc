@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t kMaxOtlpText = 1'024;
 
-// The fields of one protobuf message.
+// Encodes one protobuf message in the wire format, field by field, without generated code.
 class Fields {
  public:
   Fields& number(unsigned field, std::uint64_t value) { return varint(field << 3).varint(value); }

@@ -40,7 +40,8 @@ class FirstError final : public protobuf_compat::TextErrorCollector {
   std::string text_;
 };
 
-// Protobuf takes quadratic time to look up a long name, which a text can have in brackets.
+// Looks up the extension and Any type names that protobuf's text format puts in brackets, and
+// treats overlong names as unknown. Protobuf's own lookup takes time quadratic in a name's length.
 class ShortNameFinder final : public google::protobuf::TextFormat::Finder {
  public:
   const google::protobuf::FieldDescriptor* FindExtension(google::protobuf::Message* message,

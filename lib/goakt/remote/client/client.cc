@@ -27,8 +27,8 @@ namespace {
 
 constexpr Duration kPauseBeforeRepeat = std::chrono::milliseconds(100);
 
-// Reports every failure as `unreachable`, which an established connection never does. So that code
-// means that a request has not been sent.
+// Opens the client's connections, and reports every failure to connect as `unreachable`. An
+// established connection never reports that error code, so it proves that a request was not sent.
 class ClientDialer final : public remote::Dialer {
  public:
   ClientDialer(const net::LoopGroup& loops, remote::SocketDialerOptions options)
@@ -76,7 +76,8 @@ Status check_call(const ClientCall& call, Duration timeout) {
 
 }  // namespace
 
-// The connections and the thread of a client. Calls and `nodes` are used only on one loop.
+// Holds the connections, the thread and the node list of a Client. `nodes` and all Call objects are
+// used only on the event loop `calls_`.
 class Client::Core {
  public:
   // The system has no actors; remoting needs its timers.
@@ -162,10 +163,10 @@ class Client::Core {
   std::atomic<bool> is_closed_ = false;
 };
 
-// One call, which tries the nodes in turn while it has certainly had no effect. Once it may have
-// had one, it continues only if it just reads or has an idempotency key, and then until the
-// receiver answers or its deadline has passed: a refusal of a repetition says nothing about the
-// earlier attempts.
+// Performs one call, trying the nodes in turn as long as no attempt can have taken effect. After an
+// attempt that may have taken effect, it retries only a read or a grain message with an idempotency
+// key. It then retries until the receiver answers or the deadline passes, even if a retry is
+// refused, because a refusal does not show whether an earlier attempt took effect.
 class Client::Call : public std::enable_shared_from_this<Call> {
  public:
   Call(Core& core, ClientCall request, Duration timeout, Callback<Message> done)

@@ -6,7 +6,8 @@ namespace goakt::duplex {
 
 namespace {
 
-// A cursor that also reads references.
+// Reads the fields of an encoded message. In addition to what Cursor reads, it resolves references,
+// which are strings sent either in full or as ids in the connection's InboundTables.
 class MessageCursor : public Cursor {
  public:
   MessageCursor(std::string_view bytes, const InboundTables& tables)

@@ -43,8 +43,8 @@ Result<std::string_view> append_tells(wire::Buffer& out, const wire::Batch& tell
 
 }  // namespace
 
-// An entry in the table of open asks and requests. From open_call() until respond(), it belongs to
-// the thread that produces its response.
+// Represents an incoming ask or request in the session's table until its response is sent. From
+// open_call() until respond(), only the thread that produces the response may use the object.
 class DuplexSession::Call final : public IncomingAsk, public ResponseWriter {
  public:
   explicit Call(DuplexSession& session) : IncomingAsk(*session.options_.node), session_(session) {}

@@ -13,8 +13,9 @@ namespace goakt::remote {
 
 namespace {
 
-// The route of the handles whose endpoint was idle. The first use of such a handle connects it to
-// the endpoint again. Messages keep their order, because a peer never has two endpoints.
+// Serves as the route of remote handles whose RemoteEndpoint was released for being idle. The first
+// use of such a handle attaches it to the peer's current endpoint, which is created if necessary.
+// Messages keep their order, because a peer never has two endpoints at once.
 class DetachedRoute final : public RemoteRoute {
  public:
   explicit DetachedRoute(std::shared_ptr<Endpoints> endpoints) : endpoints_(std::move(endpoints)) {}

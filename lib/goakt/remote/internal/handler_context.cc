@@ -18,7 +18,8 @@ ServiceOptions complete(ServiceOptions options) {
   return options;
 }
 
-// The route to remote senders if the service has no client: messages become dead letters.
+// Serves as the route for messages back to a remote sender when ServiceOptions::client is not set.
+// Each message becomes a dead letter.
 class NoRoute final : public RemoteRoute {
  public:
   explicit NoRoute(const RemoteAccess& runtime) : runtime_(runtime) {}

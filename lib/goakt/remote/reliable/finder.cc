@@ -14,7 +14,7 @@ namespace goakt::reliable {
 
 namespace {
 
-// Awaits a call that reports its result on any thread.
+// Lets a coroutine await the result of a call whose callback may run on any thread.
 template <class T>
 class Answer {
  public:

@@ -32,7 +32,8 @@ namespace goakt {
 
 namespace {
 
-// A request to the database that its caller may stop waiting for.
+// Submits a request to the database and holds the result. Destroying the object abandons the
+// request, so the caller can stop waiting at any time.
 class OutboxCall {
  public:
   OutboxCall(storage::Client& database, storage::Request request)
@@ -74,13 +75,14 @@ class OutboxCall {
 
 }  // namespace
 
-// Passes the messages of one receiver in the database to the flow. It loads the receiver's row as a
-// durable grain does, so the token fences any earlier outbox of that name.
+// Passes the messages that the database stores for one outbox to the reliable delivery flow. The
+// relay loads the outbox's row as a durable grain does, which fences any earlier outbox of the same
+// name. A message goes through these states:
 //
 //   stored ---> queued ---> produced ---> settled ---> removed
 //                 `------------ taken -------'
 //
-// A fetch returns the oldest messages, including the taken ones, which it therefore skips.
+// A fetch returns the oldest messages in the database, so the relay skips those already taken.
 class Outbox::Relay {
  public:
   Relay(storage::Client& database, std::string_view name)

@@ -179,7 +179,8 @@ class CborReader {
 
 // -- JSON
 
-// Builds a Value from the events of nlohmann's parser and enforces the limits.
+// Builds a Value from the SAX events of nlohmann's JSON parser. It stops the parser if the input
+// has more than kMaxValues values or is nested deeper than kMaxDepth.
 class JsonBuilder {
  public:
   using Json = nlohmann::json;

@@ -21,7 +21,8 @@ struct SharedTextOwner {
 
 }  // namespace
 
-// The callbacks of the stream refer to it weakly, because it owns the stream.
+// Implements LiveBody by writing to the HTTP stream and tracking how many bytes are still unsent.
+// The State owns the stream, so the stream's callbacks hold only weak pointers to the State.
 class LiveBody::State : public std::enable_shared_from_this<State> {
  public:
   State(ObjectWriter writer, http::server::Stream stream)

@@ -14,7 +14,8 @@ namespace goakt::server {
 
 namespace {
 
-// The segments of a path, which is split for each request and therefore without an allocation.
+// Splits a URL path into its segments. This happens for every request, so the class does not
+// allocate memory.
 class Segments {
  public:
   explicit Segments(std::string_view path) {

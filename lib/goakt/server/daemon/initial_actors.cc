@@ -54,7 +54,8 @@ Status check_initial_grain(const SpawnRequest& grain, const Json& entry) {
           .with_hint("its options are those with which the plugin registers " + grain.kind));
 }
 
-// Starts the actors of the list and remembers those that this node does not run.
+// Starts the initial actors that the configuration lists. It remembers which actors it has skipped,
+// such as those that run on another node, so that it can skip their children too.
 class ActorStarter {
  public:
   ActorStarter(node::Node& node, const Logger& log)

@@ -25,7 +25,8 @@ tl::unexpected<Error> refuse(const std::string& path, const std::string& why,
       Error(ErrorCode::invalid_argument, "plugin " + path + ": " + why).with_hint(hint));
 }
 
-// A read-only mapping of a file. Empty if the file cannot be read; errno then has the reason.
+// Maps a file into memory for reading. If that fails, content() is empty and the constructor leaves
+// the reason in errno.
 class MappedFile {
  public:
   explicit MappedFile(const std::string& path) {

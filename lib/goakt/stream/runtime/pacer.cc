@@ -56,7 +56,8 @@ void continue_in_next_turn(const Pid& actor, std::uint64_t origin, std::uint32_t
 
 }  // namespace
 
-// A wait that nothing awaits: the runtime resumes the stream itself.
+// Suspends a stream's coroutine until a later turn of its actor, so that other work can run. It
+// uses the mechanism of a pending reply, but the runtime itself completes the wait.
 class Pacer::Postponement : PendingReply {
  public:
   // Returns false if the process can open no further wait.

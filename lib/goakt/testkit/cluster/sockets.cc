@@ -7,7 +7,7 @@
 
 namespace goakt::testkit {
 
-// One end of a connection.
+// Simulates one end of a TCP connection in a test cluster, including injected stalls and resets.
 class Sockets::End : public std::enable_shared_from_this<End> {
  public:
   End(std::shared_ptr<Sockets> owner, Machine to)

@@ -8,7 +8,9 @@ namespace goakt::internal {
 
 namespace {
 
-// The stack takes no memory until a signal uses it.
+// Installs an alternate signal stack for the current thread, unless the thread already has one, so
+// that a signal handler can run after a stack overflow. The alternate stack takes no physical
+// memory until a handler uses it.
 class SignalStack {
  public:
   SignalStack() {

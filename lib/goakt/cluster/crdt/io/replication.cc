@@ -63,7 +63,9 @@ Status sync_outcome(const SyncCall& call, const core::SyncResult& result) {
                   std::to_string(result.needed) + " are needed");
 }
 
-// Runs the core: passes it what arrives, and sends what it returns.
+// Exchanges replicated data with other nodes. This actor passes incoming messages and membership
+// changes to core::Replicator, which implements the protocol without I/O, and sends the messages
+// that core::Replicator produces.
 class ReplicatorActor final : public Actor {
  public:
   // The messages that it gets from this node, besides those of replica.h.

@@ -76,7 +76,9 @@ void encode_register(const LastWrite& last, internalpb::LWWRegisterData& out) {
   out.set_node_id(last.write->writer);
 }
 
-// Collects the dots of a peer and establishes the invariants of Dotted.
+// Builds a Dotted value from the dots that a peer has sent; a dot identifies one write by its
+// writer and a counter. The builder rejects dots that the value's vector clock does not cover,
+// keeps only each writer's latest dot in an entry, and drops empty entries.
 class DottedBuilder {
  public:
   explicit DottedBuilder(const WireTally& clock) : clock_(decode_tally(clock)) {}

@@ -48,7 +48,7 @@ bool is_listed(std::string_view key, const Arguments& arguments) {
   return key.starts_with(arguments[3]) && key > list_cursor(arguments);
 }
 
-// The reply to goaktd.list.
+// Builds the reply to the command goaktd.list: one page of entries, limited by its size in bytes.
 class ListPage {
  public:
   // Returns false if the page is full now.

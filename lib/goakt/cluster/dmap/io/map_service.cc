@@ -28,8 +28,9 @@ TimePoint deadline_after(Duration timeout) {
 
 }  // namespace
 
-// The public functions are thread-safe. All else runs on the loop's thread. The loop stops before
-// the object is destroyed, so tasks on the loop may use it.
+// Implements MapService on an event loop with its own thread. The public functions are thread-safe,
+// and all other functions run on the loop's thread. The loop stops before this object is destroyed,
+// so tasks on the loop may refer to the object.
 class MapService::Impl {
  public:
   explicit Impl(const MapServiceOptions& options)

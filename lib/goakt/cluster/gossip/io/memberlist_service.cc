@@ -30,8 +30,9 @@ constexpr auto kKeepAliveInterval = 1s;
 
 }  // namespace
 
-// The public functions are thread-safe. All else runs on the loop's thread. The loop stops before
-// the object is destroyed, so tasks on the loop may use it.
+// Implements MemberlistService on an event loop with its own thread. The public functions are
+// thread-safe, and all other functions run on the loop's thread. The loop stops before this object
+// is destroyed, so tasks on the loop may refer to the object.
 class MemberlistService::Impl {
  public:
   explicit Impl(MemberlistServiceOptions options) : options_(std::move(options)) {}

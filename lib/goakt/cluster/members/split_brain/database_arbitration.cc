@@ -6,8 +6,9 @@ namespace goakt::cluster {
 
 namespace {
 
-// Lets the store lease decide (docs/design/063-the-store-lease.md). The side of its arbiter wins, a
-// member is fenced only after its removal from the record, and only a listed node begins a cluster.
+// Decides a network partition by means of the store lease (docs/design/063-the-store-lease.md). The
+// side of the node that holds the lease wins. A member is fenced only after it has been removed
+// from the lease's list of nodes, and only a node on that list may start a new cluster.
 class DatabaseArbitration final : public Arbitration {
  public:
   using Arbitration::Arbitration;

@@ -9,8 +9,9 @@ namespace {
 
 constexpr const char* kSplitBrainLeaseKey = "goaktd.split-brain";
 
-// Lets an expiring entry in etcd decide, which at most one member holds. It is only requested
-// during a split, and never released: its expiry keeps the other side from winning, too.
+// Decides a network partition by means of a lease in etcd, which at most one member can hold. The
+// lease is requested only during a partition. It is left to expire and is never released, so that
+// the losing side cannot acquire it right after the winning side.
 class EtcdArbitration final : public Arbitration {
  public:
   EtcdArbitration(const ResolverNode& node, coro::Strand& strand, std::shared_ptr<Store> store)

@@ -97,7 +97,8 @@ coro::Task<Result<bool>> ask_in_turn(std::shared_ptr<remote::Client> client,
 
 }  // namespace
 
-// What exists while the node is a member.
+// Holds the state that the ActorDirectory needs only while this node is a member of a cluster, such
+// as the name resolver and the routes to named actors.
 class ActorDirectory::Names {
  public:
   Names(ActorSystem& system, std::shared_ptr<remote::Client> client,

@@ -14,7 +14,8 @@ namespace {
 // The handles of names are held only until a message has been sent.
 constexpr std::size_t kKeptNameHandles = 16'384;
 
-// The route of the handle of a name. It forwards to the NamedRoute, which may change.
+// The route for a handle that refers to an actor by name. It looks up the NamedRoute of that name
+// for each call and forwards the call to it, because the NamedRoute of a name can be replaced.
 class CurrentRoute final : public RemoteRoute {
  public:
   CurrentRoute(std::shared_ptr<Routes> routes, std::string name)

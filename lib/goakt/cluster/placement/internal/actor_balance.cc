@@ -11,7 +11,8 @@ namespace goakt::cluster {
 
 namespace {
 
-// Balances the actors that have one kind and one role, and therefore the same possible hosts.
+// Plans the moves that balance one group of actors over the nodes. The actors of a group have the
+// same kind and the same role, and can therefore run on the same nodes.
 class GroupBalancer {
  public:
   GroupBalancer(const PlacedActor& example, const std::vector<Host>& hosts,

@@ -82,7 +82,8 @@ struct ShedCandidate {
   double share() const { return time / from->workers; }
 };
 
-// Makes the plan of one round.
+// Plans one round of load shedding: it chooses busy actors and grains on nodes whose workers are
+// saturated, and the less loaded nodes to which they should move.
 class WorkBalancer {
  public:
   WorkBalancer(const Shed& wish, const PlacementRules& rules, const Inventory& inventory,

@@ -105,7 +105,8 @@ bool newer_peer_handles(const CurrentView& current, std::string_view kind, std::
 
 }  // namespace
 
-// What exists while the node is a member. The coroutines for a grain run on strand_of() its id.
+// Locates and activates grains for the GrainPlacer. It exists only while this node is a member of a
+// cluster. All coroutines for a grain run one at a time, on the strand that strand_of() returns.
 class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
  public:
   explicit Protocol(PlacementDependencies given)

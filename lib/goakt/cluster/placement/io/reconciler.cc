@@ -30,7 +30,8 @@ constexpr std::uint64_t kMinUnaskedMoves = 8;
 constexpr int kSpreadsPerChange = 3;
 constexpr std::uint64_t kBatchesPerSecond = 5;
 
-// Reports work that has no operation.
+// Logs the progress of the moves that the Reconciler starts by itself. No operator has requested
+// these moves, so there is no operation in which their progress could be recorded.
 class LoggedRun final : public PlanObserver {
  public:
   LoggedRun(Logger log, const Wishes& wishes)
@@ -70,7 +71,8 @@ class LoggedRun final : public PlanObserver {
   std::uint64_t moved_ = 0;
 };
 
-// Reports and remembers the moves of one round of shedding.
+// Observes one round of load shedding, in which busy grains move away from saturated members. It
+// reports each move as an event, and records each attempt in the ShedPacer.
 class ShedRound final : public PlanObserver {
  public:
   ShedRound(const PlacementDependencies& cluster, PlacementService& placement, ShedPacer& pacer)

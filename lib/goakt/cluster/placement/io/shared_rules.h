@@ -26,17 +26,18 @@ PlacementRules stored_rules(std::string_view text);
 using RulesBackup =
     std::function<void(std::shared_ptr<const PlacementRules>, Callback<PlacementRules>)>;
 
-// Reads and writes the placement settings that operators have made, such as cordons
-// (PlacementRules). They are one entry in the cluster's Store. This class also keeps a local copy,
-// because spawning an actor must not wait for the Store. Thread-safe.
+// Reads and writes the PlacementRules, which are the placement settings that operators have made,
+// such as cordons. The rules are one entry in cluster::Store, that is, in the distributed map or in
+// etcd. This class also keeps a local copy, because spawning an actor must not wait for the Store.
+// It is thread-safe.
 //
-// The Store can lose changes of this entry: when two clusters merge, the distributed map keeps only
-// the later version, and etcd can be restored from a backup. Each member therefore merges what it
-// reads into its copy, and writes back whatever the Store lacks.
+// The Store can lose changes to the rules: when two clusters merge, the distributed map keeps only
+// the later version, and etcd can be restored to an older state. Each member therefore merges what
+// it reads into its local copy, and writes back whatever the Store lacks.
 //
-// So that the rules survive a restart of the whole cluster, each member also keeps them in the
-// database or in a file (see RulesBackup). That backup and the local copy are merged in both
-// directions too, so a single operation both saves and restores the rules.
+// Each member also keeps a backup in the database or in a file (see RulesBackup), so that the rules
+// survive a restart of the whole cluster. sync_backup() merges the local copy and the backup in
+// both directions, so it both saves and restores the rules.
 class GOAKT_INTERNAL_API SharedRules {
  public:
   using Change = std::function<bool(PlacementRules&)>;

@@ -39,7 +39,8 @@ bool is_certificate_alert(std::string_view detail) {
 
 }  // namespace
 
-// One request, with the timeouts and errors of a Client.
+// Holds the state of one HTTP request. It applies the Client's timeouts and TLS settings, and
+// converts libcurl's result into a Response or an Error.
 class Client::Call final : public CurlRequest {
  public:
   Call(const Client& client, const Receiver& receive) : client_(client), receive_(receive) {
@@ -152,7 +153,7 @@ class Client::Call final : public CurlRequest {
   TimePoint last_progress_;
 };
 
-// libcurl's multi handle, which keeps the connection between requests.
+// Runs a Client's requests on a libcurl multi handle, which keeps the connection open between them.
 class Client::Multi {
  public:
   ~Multi() { curl_multi_cleanup(handle_); }

@@ -7,8 +7,9 @@
 
 namespace goakt::http_client {
 
-// libcurl opens a connection only if none is idle, so a pool has at most as many as it has had
-// requests at a time.
+// Holds the libcurl connection cache for one server and its set of IP addresses. The number of
+// connections is estimated as the peak number of concurrent requests, because libcurl opens a
+// connection only if none is idle.
 class ConnectionPools::Pool {
  public:
   Pool(std::string its_key, std::size_t& total) : key(std::move(its_key)), total_(total) {

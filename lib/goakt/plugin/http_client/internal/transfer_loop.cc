@@ -41,8 +41,9 @@ bool may_leave_name_to_proxy(const http::Url& url, const internal::Destinations&
 
 }  // namespace
 
-// The tasks that other threads have for the loop. The first one signals the descriptor,
-// which is watched for edges and so is never read.
+// Queues the tasks that other threads post to the loop. A task that finds the queue empty wakes the
+// loop through an eventfd. The eventfd is never read, because epoll watches it in edge-triggered
+// mode.
 class TransferLoop::Inbox {
  public:
   ~Inbox() { ::close(descriptor); }

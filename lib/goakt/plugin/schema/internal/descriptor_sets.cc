@@ -178,7 +178,8 @@ Result<std::string> read_file(const std::string& path, const std::string& set) {
 
 using Entries = std::map<std::string, Entry>;  // key: name of the .proto file
 
-// Adds the files of several sets to one pool.
+// Adds the .proto files of several descriptor sets to one protobuf DescriptorPool, in the order of
+// their imports. It rejects files that conflict with each other or with types already known.
 class PoolBuilder {
  public:
   PoolBuilder(const DescriptorPool& below, DescriptorPool& pool) : below_(below), pool_(pool) {}

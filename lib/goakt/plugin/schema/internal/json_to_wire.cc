@@ -184,8 +184,8 @@ std::optional<SecondsAndNanos> duration_of_text(std::string_view text) {
   return SecondsAndNanos{sign * static_cast<std::int64_t>(*seconds), sign * *nanos};
 }
 
-// What is needed of a type for each of its objects. It is computed once, so that the cost of an
-// object does not depend on the number of fields of its type.
+// Finds the fields of a protobuf message type by JSON key, and lists the required fields. It is
+// built once per type, so that converting a JSON object does not scan all fields of the type.
 class FieldIndex {
  public:
   explicit FieldIndex(const Descriptor& type) : type_(type) {
@@ -223,7 +223,8 @@ bool is_absent(const FieldDescriptor& field, const Json& json) {
   return json.is_null() && (field.is_repeated() || !has_null);
 }
 
-// Writes one message. Its functions return false at the first mistake, and error() describes it.
+// Converts one message from JSON to the protobuf wire format. Its functions return false at the
+// first error in the input, and error() then describes that error.
 class WireWriter {
  public:
   WireWriter(const MessageTypes& types, JsonSource source) : types_(types), source_(source) {}

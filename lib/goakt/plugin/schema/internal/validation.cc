@@ -57,7 +57,8 @@ bool is_deeper_than(int levels, const MessageTypes& types, const Descriptor& typ
   return packed != nullptr && is_deeper_than(levels - 1, types, *packed, content);
 }
 
-// Checks one message. Its errors quote only names from the schema, and numbers.
+// Checks one serialized protobuf message against its schema and the limits on depth and memory. Its
+// error messages contain only numbers and names from the schema, never text from the input.
 class Validator {
  public:
   Validator(const MessageTypes& types, std::size_t max_size) : types_(types), max_size_(max_size) {}

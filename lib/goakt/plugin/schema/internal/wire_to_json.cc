@@ -111,7 +111,8 @@ WireRecord last_record(const FieldDescriptor& field, WireRecords sorted) {
   return own.empty() ? default_record(field) : own.back();
 }
 
-// Writes one message. Its functions return false if the message has no JSON form.
+// Converts one message from the protobuf wire format to JSON. Its functions return false if the
+// message cannot be represented in JSON.
 class JsonPrinter {
  public:
   JsonPrinter(const MessageTypes& types, Defaults defaults) : types_(types), defaults_(defaults) {}

@@ -10,8 +10,8 @@ namespace goakt::remote {
 
 namespace {
 
-// Runs one batch and deletes itself at its end. It is owned by the thread that runs step() or,
-// while an ask is pending, by that ask.
+// Runs the asks of one incoming batch in sequence, and responds with all replies or with the first
+// error. It then deletes itself. It is owned by the pending ask, or else by the thread in step().
 class AskBatchRunner final : public IncomingAsk {
  public:
   AskBatchRunner(HandlerContext& node, AskBatch batch, Responder responder)

@@ -15,7 +15,8 @@ namespace goakt::remote {
 
 namespace {
 
-// Is owned by its ask, and deletes itself when that has ended.
+// Sends the result of a local ask to the remote actor whose AsyncRequest started the ask, as an
+// AsyncResponse. The ask owns this object, which deletes itself when the ask ends.
 class AsyncResponder final : public RemoteAskHandler {
  public:
   AsyncResponder(HandlerContext& node, const Pid& requester, std::string correlation_id)

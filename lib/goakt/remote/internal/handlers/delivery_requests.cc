@@ -34,7 +34,8 @@ struct GetController {
   }
 };
 
-// The system keeps it for longer than the client may live.
+// Gives reliable delivery access to other nodes through the remoting client. It holds only a weak
+// pointer to the client, because the actor system may keep this object after the client is gone.
 class FlowNetwork final : public reliable::Network {
  public:
   explicit FlowNetwork(const ServiceOptions& options)

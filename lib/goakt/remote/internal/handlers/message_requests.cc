@@ -44,8 +44,8 @@ void acknowledge_tells(Responder& responder, const std::vector<std::string>& mis
   responder.send(response);
 }
 
-// Delivers the messages of one request in their order. Messages that cannot be delivered become
-// dead letters.
+// Delivers the tells in one request from another node to their local receivers, in order. A message
+// that cannot be delivered becomes a dead letter.
 class TellBatchDelivery {
  public:
   // Adds the names of the cluster that this node does not have to `missing`.
@@ -198,9 +198,10 @@ wire::RemoteError replaced_connection() {
   return {RemoteCode::unavailable, "the sender has replaced this connection"};
 }
 
-// A request that waits for room in a mailbox with the overflow policy `block`, and is acknowledged
-// when all its messages have been delivered. The tells that a goaktd has sent again delay nothing
-// else; those of other peers delay the later tells of their connection.
+// Holds a request whose tells wait for room in a mailbox with the overflow policy `block`, and
+// acknowledges the request once all are delivered. A goaktd resends such tells separately, so they
+// do not delay tells to other actors. With other peers, they delay all later tells on the same
+// connection.
 class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
  public:
   // The body must be a valid batch, of which the messages before `next` have been delivered.

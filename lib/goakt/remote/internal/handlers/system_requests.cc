@@ -44,8 +44,9 @@ bool is_system_message(const wire::Frame& frame) {
   return sentinel && std::holds_alternative<wire::Terminated>(*sentinel);
 }
 
-// Handles each system message once, although its sender may repeat it, and although a request that
-// it has given up may arrive late. Thread-safe.
+// Handles system messages (watch, unwatch and Terminated) from other nodes, and detects duplicates
+// by sequence number. A duplicate arrives when the sender retries, or when a request that the
+// sender has abandoned arrives late. Thread-safe.
 class SystemInbox {
  public:
   SystemInbox(const Handlers& handlers, Clock& clock)

@@ -72,8 +72,8 @@ struct HttpConnection::Impl {
 
 namespace {
 
-// Ends a streaming request whose response has not begun in time. cpp-httplib has a single timeout
-// for all reads, but a stream may be silent for longer than its beginning may take.
+// Aborts a streaming request if the response does not begin in time. cpp-httplib has one timeout
+// for all reads, which cannot both limit the wait for the response and allow long pauses later.
 class ResponseTimeout {
  public:
   ResponseTimeout(httplib::ClientImpl& client, std::chrono::milliseconds time) {

@@ -14,8 +14,8 @@ namespace goakt::admin {
 
 namespace {
 
-// Looks for one actor or grain of this node that runs against a preference. It reads the actors
-// only if a rule could concern them.
+// Searches this node for an actor or grain that should run elsewhere according to the placement
+// rules. It checks the pinned ones, and scans all others only if a rule could apply to them.
 class MisplacedSearch {
  public:
   MisplacedSearch(const operations::LocalNode& node, const cluster::Member& self,

@@ -47,7 +47,8 @@ struct FindingKey {
   std::string subject;
 };
 
-// All observations with one key.
+// Merges the reports of one finding from different members. Reports belong to the same finding if
+// they have the same FindingKey, that is, the same check and subject.
 class MergedFinding {
  public:
   void add(const Observation& one) {

@@ -34,7 +34,8 @@ std::string first_names(const std::vector<std::string>& all) {
   return all.size() > kNamedActors ? text + " and others" : text;
 }
 
-// What the loss of one zone would do. Each function returns an empty text if it does no such harm.
+// Describes how the loss of all members in one zone would harm the cluster. Each public function
+// checks for one type of harm, and returns an empty string if that harm would not occur.
 class ZoneLoss {
  public:
   ZoneLoss(const ZoneLayout& layout, const std::set<std::string>& lost)

@@ -17,7 +17,8 @@ namespace {
 constexpr const char* kRelayedStreamPath = "/members/stream";
 constexpr std::chrono::seconds kRelayedBatchTimeout{20};
 
-// Fetches the batches of a source that another member has parked.
+// Fetches a stream from another member, one batch per request, so that this node can relay the
+// stream to its client. The destructor tells that member to close the stream.
 class RelayedSource {
  public:
   RelayedSource(remote::Client& client, HostPort member, std::string id)

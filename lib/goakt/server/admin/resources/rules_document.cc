@@ -81,7 +81,8 @@ Json section_of_rules(const std::map<std::string, Rule>& rules) {
 
 // -- Reading
 
-// Reads one document, and collects its errors.
+// Parses and validates one JSON document of placement rules. It continues after an error, so that
+// several errors can be reported together.
 class RulesReader {
  public:
   explicit RulesReader(const RulesContext& context) : context_(context) {}

@@ -173,9 +173,9 @@ tl::expected<void, ProblemDetails> await_commit(const GrainId& to, Message messa
       .map([](const Message&) {});
 }
 
-// The idempotency keys for letters that have none. A letter keeps its key until a replay has a
-// definite result. A key that is derived from the letter would not do, because the receiver would
-// repeat a rejection after its cause is removed. Thread-safe.
+// Assigns random idempotency keys for replaying dead letters that have no key. A letter keeps its
+// key until a replay has a definite result. With a key derived from the letter, the receiver would
+// repeat an earlier rejection even after the cause had been fixed. Thread-safe.
 class ReplayKeys {
  public:
   std::string key_of(const DeadLetter& letter) {

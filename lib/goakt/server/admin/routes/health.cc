@@ -19,7 +19,8 @@ namespace {
 
 using operations::Check;
 
-// Remembers when the result of each check changed, as far as requests have shown it. Thread-safe.
+// Records when each health check last changed between passing and failing. A change is noticed only
+// when a request runs the check. Thread-safe.
 class History {
  public:
   std::chrono::milliseconds since(const Check& check) {

@@ -56,7 +56,8 @@ bool is_paused(const Ref& to, const operations::LocalNode& node) {
   return address && node.is_paused(address->host_port());
 }
 
-// A call to a handle or grain, whose result this thread waits for.
+// Sends an operator's message to an actor or grain, and lets the calling thread block until the
+// result arrives.
 class OperatorCall {
  public:
   // Problems: those of MessageCall::prepare() and Converter::await_parse().

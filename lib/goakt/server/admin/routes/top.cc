@@ -72,8 +72,9 @@ struct TopOptions {
   }
 };
 
-// Ranks actors by rates, which need two samples of all actors. The second sample of one request is
-// the first one of the next, so a client that repeats the request waits only once. Thread-safe.
+// Ranks actors by message rate or another metric. Computing rates requires two samples of all
+// actors' message counts. The second sample of one request serves as the first sample of the next,
+// so a client that polls waits for a sampling interval only once. Thread-safe.
 class Sampler {
  public:
   explicit Sampler(const operations::LocalNode& node) : node_(node) {}

@@ -93,7 +93,8 @@ void forward_conversion(const operations::LocalNode& node, std::string_view kind
                        "none has responded in time");
 }
 
-// A conversion for which a thread waits.
+// Lets a thread block until another member has converted a message to or from JSON, or until a
+// timeout expires.
 template <class T>
 class AwaitedConversion {
  public:

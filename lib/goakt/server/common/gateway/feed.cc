@@ -54,7 +54,8 @@ std::chrono::milliseconds reconnect_delay() {
 
 }  // namespace
 
-// The thread, and what belongs to it.
+// Reads events from the database for HTTP requests, on a dedicated thread, and owns the state that
+// this thread uses. Waiting requests with the same query share one read.
 class Feed::Reader {
  public:
   explicit Reader(Feed& feed) : feed_(feed), events_(feed.node_, feed.types_, thread_) {}

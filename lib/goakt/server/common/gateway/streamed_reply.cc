@@ -23,8 +23,8 @@ namespace {
 // long, because a socket becomes writable only after a large part of its buffer has been read.
 constexpr std::chrono::minutes kReplyWriteTimeout{5};
 
-// Copies a stream to the body of a response. It runs in an actor of its own, so a client that does
-// not read occupies no thread.
+// Copies the elements of a streamed reply to the body of an HTTP response. The relay runs in its
+// own actor, so a client that stops reading does not block a thread.
 class ReplyRelay final : public goakt::internal::StreamJob {
  public:
   ReplyRelay(Stream<Message> elements, LiveBody body, ElementFormat format, Converter converter)

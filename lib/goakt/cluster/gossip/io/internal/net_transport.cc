@@ -25,8 +25,8 @@ constexpr std::size_t kMaxFrame = 16u << 20;
 
 }  // namespace
 
-// A connection that carries a stream, or an accepted one whose first byte will tell whether it
-// carries a stream or packets.
+// Passes the data of one TCP connection to the gossip protocol, either as a stream or as packets.
+// On an accepted connection, the first byte received determines which of the two it carries.
 class NetTransport::PeerConnection final : public net::ConnectionHandler,
                                            public std::enable_shared_from_this<PeerConnection> {
  public:

@@ -9,7 +9,8 @@ namespace goakt::gossip {
 
 namespace {
 
-// Keeps the connection open until the packet is written.
+// Keeps an outgoing connection open until one gossip packet has been written to it. Any data that
+// arrives on the connection is discarded.
 class PacketWrite final : public net::ConnectionHandler {
  public:
   explicit PacketWrite(net::Connection connection) : connection_(std::move(connection)) {}

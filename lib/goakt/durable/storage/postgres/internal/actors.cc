@@ -17,7 +17,8 @@ tl::unexpected<Refusal> refusal_named(std::string_view name) {
                                              : Refusal::fenced);
 }
 
-// Sorts the effects of a save into the last fields of the type `actor_save`; see save.sql.
+// Groups the effects of a save (such as messages, events and reminders) into one array per type of
+// effect. The arrays become trailing fields of the SQL type `actor_save`; see save.sql.
 class EffectFields {
  public:
   void add(const Effect& effect, bool replaces) {
@@ -125,10 +126,11 @@ void add_loaded_part(const Table& rows, int i, std::size_t max_keys, Loaded& act
 
 }  // namespace
 
-// The statements of one batch, which share a round trip.
+// Sends the SQL statements for one batch of requests in one round trip, and reads their results.
 //
-// The server must not hold row locks while it waits for a node, because that may hang. So all
-// writes are one statement, and whatever can have a large response follows their commit.
+// The server must not hold row locks while it waits for a node, because the node may hang.
+// Therefore all writes are combined in one statement, and any statement that can have a large
+// response runs after that statement has committed.
 class ServerConnection::Exchange {
  public:
   // For `saves_each`, see save_each() in save.sql.

@@ -32,7 +32,8 @@ std::string function_definitions(const SqlSchema& sql) {
   return types + functions;
 }
 
-// The transaction of a migration. Unless it has succeeded, the end of its session rolls it back.
+// Creates or upgrades the database schema in a single transaction. If run() fails, the transaction
+// is rolled back when the destructor closes the database connection.
 class MigrationTransaction {
  public:
   MigrationTransaction(std::unique_ptr<Session> session, std::string_view schema,

@@ -22,8 +22,9 @@ std::vector<std::string> stamps_of(Database& db, const std::string& kind) {
   }
 }
 
-// Finds the rows of one query. It chooses its own way, because statistics do not know how rare a
-// value is: it walks through the entries of one condition, and probes those of the others.
+// Executes one index query. It scans the index entries for one condition, and checks the other
+// conditions for each grain that it finds. It chooses the condition to scan itself, because
+// SQLite's statistics do not show how rare a particular value is.
 class Search {
  public:
   Search(Database& db, const IndexQuery& query)

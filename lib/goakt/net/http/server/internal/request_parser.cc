@@ -15,8 +15,8 @@ namespace beast_http = boost::beast::http;
 // The bytes of buffer that an idle connection may keep, so that short requests allocate none.
 constexpr std::size_t kKeptCapacity = 1024;
 
-// Collects one request. Beast parses it and enforces the limits. Its own message type is not used,
-// because it reserves memory for the whole body as soon as a client announces one.
+// Builds one Request from the callbacks of Beast's HTTP parser. Beast's message type is not used,
+// because it reserves memory for the whole body as soon as a client announces the body's length.
 class RequestParser::Assembler final : public beast_http::basic_parser<true> {
  public:
   explicit Assembler(const Limits& limits) : max_body(limits.body), head_left_(limits.head) {
