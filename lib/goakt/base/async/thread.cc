@@ -42,9 +42,10 @@ Result<std::thread> launch_thread(std::string_view name, ThreadRole role,
   }
 }
 
-// Runs a thread that retries failed attempts to start other threads. This thread is started before
-// all others, because it is needed just when no thread can be started. The other threads and the
-// pending retries share ownership of this object.
+// Owns a helper thread that tries again to start threads that the operating system has refused.
+// The helper is started in advance, by the first call of start_thread(), because it could not be
+// started during a shortage of threads. Every thread from start_thread() and every pending retry
+// holds a shared_ptr to this object, so the helper runs until the last of them has ended.
 class ThreadStarter {
  public:
   static Result<std::shared_ptr<ThreadStarter>> get() {

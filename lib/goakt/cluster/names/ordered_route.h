@@ -29,11 +29,13 @@ namespace goakt::cluster {
 //   direct ──> holding ──> direct
 //
 // In direct mode, each message is passed on by the thread that sends it. The route switches to
-// holding if the name's address is not cached, or if new messages could overtake those that were
-// sent to the actor's former node. It then queues the messages while one coroutine looks for the
-// actor. Some routes forward messages for an actor that has left this node. Those messages have
-// already been accepted, so such a route searches with an ActorLocator, which keeps trying where an
-// ordinary lookup would give up.
+// holding mode if the actor's address is not cached, or if new messages could overtake those that
+// were sent to the actor's former node. It then queues the messages while one coroutine looks for
+// the actor, and returns to direct mode once it has sent or rejected all of them.
+//
+// When an actor has left this node, a route also forwards the messages that still arrive here for
+// it. This node has already accepted those messages and should not lose them. Such a route
+// therefore searches with an ActorLocator, which keeps trying where an ordinary lookup gives up.
 //
 // A subclass connects the route to actors and the network: NamedRoute does so in a node, and
 // another subclass in the simulator. The type Receiver is a possibly empty reference to an actor on

@@ -55,8 +55,10 @@ std::string objection_to_kind(const std::string& kind, const Member& host,
   return objection_to(host, rules.policy_of(kind));
 }
 
-// Chooses the node for one actor by applying the placement rules in turn. Each rule narrows the set
-// of candidate nodes, and moves the nodes that it rules out behind the remaining candidates.
+// Chooses the node for one actor by applying the placement rules in turn to a list of candidates.
+// A constraint removes the nodes that violate it, and the choice fails if no node is left. A
+// preference moves the nodes that do not meet it to the end of the list, where they remain as
+// fallbacks.
 class NodeChooser {
  public:
   NodeChooser(const PlacedActor& actor, const std::vector<Host>& hosts, const PlacementRules& rules,

@@ -19,15 +19,16 @@ namespace goakt::dmap::internal {
 // Computes the routing table of the distributed map, which assigns partitions to members, and sends
 // it to all members. The Coordinator is active only while this member is the oldest one.
 //
-// Before the Coordinator computes a table, each member reports which partitions it owns or has
-// entries of. The table can therefore list every member that may still accept writes for a
-// partition, and a new owner can wait until those members have stopped accepting them.
+// Before it computes a table, the Coordinator asks each member which partitions the member owns or
+// still stores entries for. The table can therefore list every member that may still accept writes
+// for a partition, and a new owner can wait until those members have stopped accepting writes.
 //
 // Each new table begins a rebalancing "epoch", which ends when all members have reported that they
-// have moved their entries to the right members. When a member joins or leaves, GoAkt (Go) nodes
-// announce the change only at the end of the resulting epoch. If a newer table interrupts that
-// epoch, the announcement would be lost. In a cluster with Go nodes, the Coordinator therefore runs
-// another epoch for the same change later.
+// have moved their entries to the members that the table names.
+//
+// A GoAkt (Go) node reports that a member has joined or left only when the resulting epoch ends. If
+// a newer table interrupts that epoch, the node would never report the change. In a cluster with Go
+// nodes, the Coordinator therefore repeats an interrupted epoch later.
 class Coordinator {
  public:
   // `install` replaces the own routing table. `publish` sends an event to all members.
