@@ -15,13 +15,74 @@
 #include <optional>
 #include <sys/socket.h>
 #include <unistd.h>
+#include <utility>
 
 namespace goakt::admin {
 
 namespace {
 
+// Verifies a server's certificate with OpenSSL, and keeps the result for the error message. This
+// replaces the verification of cpp-httplib, which compares IP addresses without regard to their
+// length, and can therefore take a certificate for an IPv6 address for that of an IPv4 address.
+class ServerVerifier {
+ public:
+  // This object must outlive all handshakes of the context.
+  void install(SSL_CTX* context, const std::string& name, const std::string& ca_file) {
+    name_ = name;
+    lacks_authorities_ =
+        (ca_file.empty() ? ::SSL_CTX_set_default_verify_paths(context)
+                         : ::SSL_CTX_load_verify_file(context, ca_file.c_str())) != 1;
+    ::SSL_CTX_set_cert_verify_callback(context, verify, this);
+  }
+
+  bool lacks_authorities() const { return lacks_authorities_; }
+
+  // Returns why a certificate was rejected since the last call, or X509_V_OK.
+  int take_result() { return std::exchange(result_, X509_V_OK); }
+
+ private:
+  static int verify(X509_STORE_CTX* chain, void* verifier) {
+    auto& self = *static_cast<ServerVerifier*>(verifier);
+    X509_VERIFY_PARAM* const expected = ::X509_STORE_CTX_get0_param(chain);
+    const char* const name = self.name_.c_str();
+    if (::X509_VERIFY_PARAM_set1_ip_asc(expected, name) != 1 &&
+        ::X509_VERIFY_PARAM_set1_host(expected, name, 0) != 1)
+      self.result_ = X509_V_ERR_HOSTNAME_MISMATCH;
+    else if (::X509_verify_cert(chain) == 1)
+      return 1;
+    else
+      self.result_ = ::X509_STORE_CTX_get_error(chain);
+    // Only this mode ends the handshake. It is set here, so that cpp-httplib cannot override it.
+    void* const session =
+        ::X509_STORE_CTX_get_ex_data(chain, ::SSL_get_ex_data_X509_STORE_CTX_idx());
+    ::SSL_set_verify(static_cast<SSL*>(session), SSL_VERIFY_PEER, nullptr);
+    return 0;
+  }
+
+  std::string name_;
+  bool lacks_authorities_ = false;
+  int result_ = X509_V_OK;
+};
+
+// The next two are templates because cpp-httplib has changed these parts of its interface, and
+// has no version that the preprocessor can compare.
+void send_targets_unchanged(auto& client) {
+  if constexpr (requires { client.set_path_encode(false); })
+    client.set_path_encode(false);
+  else
+    client.set_url_encode(false);
+}
+
+SSL_CTX* openssl_context_of(const auto& client) {
+  if constexpr (requires { client.tls_context(); })
+    return static_cast<SSL_CTX*>(client.tls_context());
+  else
+    return client.ssl_context();
+}
+
 std::unique_ptr<httplib::ClientImpl> make_httplib_client(const http::Address& address,
-                                                         const http::Tls& tls) {
+                                                         const http::Tls& tls,
+                                                         ServerVerifier& verifier) {
   if (address.is_unix()) return std::make_unique<httplib::ClientImpl>(address.unix_path, 80);
   if (!address.tls) return std::make_unique<httplib::ClientImpl>(address.host, address.port);
   const std::string& name = tls.server_name.empty() ? address.host : tls.server_name;
@@ -32,41 +93,19 @@ std::unique_ptr<httplib::ClientImpl> make_httplib_client(const http::Address& ad
     const auto found = net::resolve_host(address.host, address.port);
     client->set_hostname_addr_map({{name, found ? found->front().ip() : address.host}});
   }
-  if (!tls.ca_file.empty()) client->set_ca_cert_path(tls.ca_file);
-  client->enable_server_certificate_verification(tls.verify);
+  client->enable_server_certificate_verification(false);
+  if (tls.verify && client->is_valid())
+    verifier.install(openssl_context_of(*client), name, tls.ca_file);
   return client;
-}
-
-// The next three are templates because cpp-httplib has changed these parts of its interface, and
-// has no version that the preprocessor can compare.
-void send_targets_unchanged(auto& client) {
-  if constexpr (requires { client.set_path_encode(false); })
-    client.set_path_encode(false);
-  else
-    client.set_url_encode(false);
-}
-
-// Returns the result of OpenSSL's verification of the server's certificate.
-long verification_of(const auto* tls_client, const auto& result) {
-  if constexpr (requires { result.ssl_backend_error(); })
-    return static_cast<long>(result.ssl_backend_error());
-  else
-    return tls_client ? tls_client->get_openssl_verify_result() : X509_V_OK;
-}
-
-template <class HttplibError>
-bool is_for_another_name(HttplibError error) {
-  if constexpr (requires { HttplibError::SSLServerHostnameVerification; })
-    return error == HttplibError::SSLServerHostnameVerification;
-  return false;
 }
 
 }  // namespace
 
 struct HttpConnection::Impl {
   Impl(const http::Address& address, const http::Tls& tls)
-      : client(make_httplib_client(address, tls)) {}
+      : client(make_httplib_client(address, tls, verifier)) {}
 
+  ServerVerifier verifier;
   std::unique_ptr<httplib::ClientImpl> client;
 };
 
@@ -130,15 +169,15 @@ int certificate_rejection() {
   return 0;
 }
 
-// Explains why the certificate of the server was rejected. `result` is that of OpenSSL's
-// verification, which does not include the name.
-tl::unexpected<Error> untrusted(const http::Address& address, long result) {
+// Explains why the certificate of the server was rejected. `result` is that of the ServerVerifier.
+tl::unexpected<Error> untrusted(const http::Address& address, int result) {
   const auto explain = [&](const std::string& why, const char* hint) {
     return unexpected(
         Error(ErrorCode::unreachable, address.to_string() + ": " + why).with_hint(hint));
   };
   switch (result) {
-    case X509_V_OK:
+    case X509_V_ERR_HOSTNAME_MISMATCH:
+    case X509_V_ERR_IP_ADDRESS_MISMATCH:
       return explain("its certificate is not trusted: it is for another name",
                      "use --server-name NAME with a name in the certificate");
     case X509_V_ERR_CERT_HAS_EXPIRED:
@@ -161,9 +200,7 @@ tl::unexpected<Error> untrusted(const http::Address& address, long result) {
   }
 }
 
-// `verification` is the result of OpenSSL's verification of the server's certificate.
-tl::unexpected<Error> failure(const http::Address& address, httplib::Error error, long verification,
-                              bool timed_out) {
+tl::unexpected<Error> failure(const http::Address& address, httplib::Error error, bool timed_out) {
   if (const int reason = address.tls ? certificate_rejection() : 0) {
     const bool has_expired = reason == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED;
     return unexpected(
@@ -174,7 +211,6 @@ tl::unexpected<Error> failure(const http::Address& address, httplib::Error error
                                      "reports an expired authority"
                                    : "use --cert and --key of a client that the server accepts"));
   }
-  if (is_for_another_name(error)) return untrusted(address, X509_V_OK);
   switch (error) {
     case httplib::Error::Connection:
       if (is_socket_forbidden(address)) {
@@ -188,11 +224,6 @@ tl::unexpected<Error> failure(const http::Address& address, httplib::Error error
       return unreachable(address, "the connection attempt timed out");
     case httplib::Error::SSLConnection:
       return unreachable(address, "the TLS handshake failed");
-    case httplib::Error::SSLLoadingCerts:
-      return unexpected(
-          Error(ErrorCode::invalid_argument, "cannot read the file of CA certificates"));
-    case httplib::Error::SSLServerVerification:
-      return untrusted(address, verification);
     default:
       break;
   }
@@ -240,6 +271,8 @@ Result<http::Response> HttpConnection::run(const http::Request& request,
   if (!impl_->client->is_valid())
     return fail(ErrorCode::invalid_argument,
                 "the client certificate and key cannot be read or do not match");
+  if (impl_->verifier.lacks_authorities())
+    return fail(ErrorCode::invalid_argument, "cannot read the file of CA certificates");
   httplib::Request out;
   out.method = request.method;
   out.path = address_.target(request.target);
@@ -286,8 +319,9 @@ Result<http::Response> HttpConnection::run(const http::Request& request,
   // cpp-httplib does not distinguish a timeout from a failed read.
   const bool nothing_received = !receive || response.status == 0;
   const bool timed_out = timeout.cancel() || (nothing_received && took >= timeouts_.request);
-  const auto* const tls_client = dynamic_cast<const httplib::SSLClient*>(impl_->client.get());
-  return failure(address_, result.error(), verification_of(tls_client, result), timed_out);
+  if (const int rejection = impl_->verifier.take_result(); rejection != X509_V_OK)
+    return untrusted(address_, rejection);
+  return failure(address_, result.error(), timed_out);
 }
 
 }  // namespace goakt::admin
