@@ -12,11 +12,10 @@
 #include <charconv>
 #include <chrono>
 #include <csignal>
-#include <cstdio>
 #include <dirent.h>
 #include <execinfo.h>
+#include <fmt/format.h>
 #include <fstream>
-#include <span>
 #include <sys/syscall.h>
 #include <thread>
 #include <unistd.h>
@@ -67,17 +66,6 @@ std::string first_line(const std::string& file) {
   return line;
 }
 
-// All frames but the first are return addresses, which may belong to the line after the call.
-void append_frames(std::string& out, std::span<void*> frames) {
-  for (std::size_t i = 1; i < frames.size(); ++i) frames[i] = static_cast<char*>(frames[i]) - 1;
-  int number = 0;
-  for (const std::string& frame : frame_texts(frames)) {
-    char text[64];
-    std::snprintf(text, sizeof text, "  #%-2d ", number++);
-    out.append(text).append(frame) += '\n';
-  }
-}
-
 // Interrupts a thread, which then stores its stack. Returns false if it does not do so in time.
 bool capture_stack(pid_t thread, int signal) {
   Capture& c = capture();
@@ -113,6 +101,50 @@ std::vector<pid_t> threads() {
   return ids;
 }
 
+struct ThreadStack {
+  std::string heading;
+  std::vector<void*> frames;  // empty if the thread has not responded
+};
+
+ThreadStack stack_of(pid_t id, int signal) {
+  const std::string folder = "/proc/self/task/" + std::to_string(id);
+  std::string state = first_line(folder + "/stat");
+  const auto paren = state.rfind(") ");
+  state = paren == std::string::npos ? "?" : state.substr(paren + 2, 1);
+  std::vector<void*> frames;
+  if (id == this_thread_id()) {
+    frames.resize(kFrames);
+    frames.resize(static_cast<std::size_t>(::backtrace(frames.data(), kFrames)));
+  } else if (capture_stack(id, signal)) {
+    Capture& c = capture();
+    // Skip the frames of the signal handler.
+    frames.assign(c.frames.begin() + std::min(2, c.count), c.frames.begin() + c.count);
+    c.phase.store(Phase::none);
+  }
+  // All frames but the first are return addresses, which may belong to the line after the call.
+  for (std::size_t i = 1; i < frames.size(); ++i) frames[i] = static_cast<char*>(frames[i]) - 1;
+  return {"thread " + std::to_string(id) + " \"" + first_line(folder + "/comm") + "\" " + state,
+          std::move(frames)};
+}
+
+// The frames of all threads are named together, because each call of frame_texts() reads the
+// symbols and the debug information again.
+std::string format_stacks(const std::vector<ThreadStack>& stacks) {
+  std::vector<void*> frames;
+  for (const ThreadStack& stack : stacks)
+    frames.insert(frames.end(), stack.frames.begin(), stack.frames.end());
+  const std::vector<std::string> texts = frame_texts(frames);
+  auto text = texts.begin();
+  std::string out;
+  for (const ThreadStack& stack : stacks) {
+    out += stack.heading + (stack.frames.empty() ? "\n  no response\n" : "\n");
+    for (std::size_t number = 0; number < stack.frames.size(); ++number)
+      out += fmt::format("  #{:<2} {}\n", number, *text++);
+    out += '\n';
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string thread_stacks() {
@@ -129,31 +161,10 @@ std::string thread_stacks() {
   action.sa_flags = SA_RESTART;
   sigemptyset(&action.sa_mask);
   if (::sigaction(signal, &action, nullptr) != 0) return "cannot install the signal handler\n";
-  std::string out;
-  Capture& c = capture();
-  for (const pid_t id : threads()) {
-    const std::string folder = "/proc/self/task/" + std::to_string(id);
-    std::string state = first_line(folder + "/stat");
-    const auto paren = state.rfind(") ");
-    state = paren == std::string::npos ? "?" : state.substr(paren + 2, 1);
-    out += "thread " + std::to_string(id) + " \"" + first_line(folder + "/comm") + "\" " + state +
-           "\n";
-    if (id == this_thread_id()) {
-      std::array<void*, kFrames> frames{};
-      const int count = ::backtrace(frames.data(), kFrames);
-      append_frames(out, std::span(frames.begin(), frames.begin() + count));
-    } else if (capture_stack(id, signal)) {
-      // Skip the frames of the signal handler.
-      append_frames(out,
-                    std::span(c.frames.begin() + std::min(2, c.count), c.frames.begin() + c.count));
-      c.phase.store(Phase::none);
-    } else {
-      out += "  no response\n";
-    }
-    out += '\n';
-  }
+  std::vector<ThreadStack> stacks;
+  for (const pid_t id : threads()) stacks.push_back(stack_of(id, signal));
   // Keep the handler installed: by default, a late signal would end the process.
-  return out;
+  return format_stacks(stacks);
 }
 
 }  // namespace goakt::telemetry
