@@ -133,7 +133,8 @@ def flags_for_nodes(path):
 def test_all_commands_accept_the_same_forms_of_a_node_and_show_its_name(folder, monkeypatch):
     monkeypatch.chdir(folder)  # for the debug bundles
     cluster = Cluster(folder, 3, "--remoting.trust-loopback=true", "--admin.rate=0")
-    with three_nodes(cluster, *([f"--node.name={name}"] for name in NAMES)) as (first, _, _):
+    with three_nodes(cluster, *([f"--node.name={name}"] for name in NAMES)) as (first, second, third):
+        second.cache_stack_frames(), third.cache_stack_frames()
         first.ctl("spawn", "sum", "--kind", "demo.counter", "--node", "n2")
         first.ctl("spawn", "other", "--kind", "demo.counter", "--node", "n3")
         forms = ["node/n2", cluster.id(1), f"127.0.0.1:{cluster.remoting[1]}"]

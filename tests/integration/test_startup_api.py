@@ -54,6 +54,7 @@ def test_a_node_whose_discovery_fails_can_be_diagnosed(folder):
         assert (itself["state"], itself["ready"], itself["leader"]) == ("starting", False, False)
         for words in (["version"], ["config", "show"], ["events"], ["logs", "--node", itself["name"]]):
             node.ctl(*words, "--retries", "0")
+        node.cache_stack_frames()
         bundle = node.try_ctl("debug", "bundle", "-f", str(folder / "bundle"), "--retries", "0", "-o", "json")
         assert {"health.json", "discovery.json", "stacks.txt"} <= {name.split("/")[-1] for name in json.loads(bundle.stdout)["files"]}
         assert status_of(node, "/metrics") == 503, "an alert depends on it"

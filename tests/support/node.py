@@ -33,6 +33,10 @@ class Client:
         remarks = result.stderr.splitlines(keepends=True)
         return result.stdout + "".join(line for line in remarks if code != 0 or not line.rstrip().endswith("(node-failed)"))
 
+    def cache_stack_frames(self):
+        """Makes later requests for stacks quick. With a sanitizer, the first one searches so many symbols that it can time out."""
+        self.ctl("debug", "stacks", f"--timeout={DEADLINE}s")
+
 
 class Node(Client):
     """A goaktd process with its socket and its log in a folder of its own.
