@@ -361,6 +361,8 @@ class TlsLoader {
     SSL_CTX_set_session_cache_mode(context_, SSL_SESS_CACHE_CLIENT | SSL_SESS_CACHE_NO_INTERNAL);
     SSL_CTX_sess_set_new_cb(context_, on_new_session);
     SSL_CTX_set_verify(context_, options_.verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, nullptr);
+    // Level 0 permits anonymous ciphers, with which a server has no certificate to verify.
+    SSL_CTX_set_security_level(context_, std::max(1, SSL_CTX_get_security_level(context_)));
     if (!options_.authorities.empty())
       return load_authorities(Source::authorities, options_.authorities);
     if (SSL_CTX_set_default_verify_paths(context_) != 1)

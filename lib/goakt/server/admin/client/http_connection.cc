@@ -33,6 +33,8 @@ class ServerVerifier {
         (ca_file.empty() ? ::SSL_CTX_set_default_verify_paths(context)
                          : ::SSL_CTX_load_verify_file(context, ca_file.c_str())) != 1;
     ::SSL_CTX_set_cert_verify_callback(context, verify, this);
+    // Level 0 permits anonymous ciphers, with which a server has no certificate to verify.
+    ::SSL_CTX_set_security_level(context, std::max(1, ::SSL_CTX_get_security_level(context)));
   }
 
   bool lacks_authorities() const { return lacks_authorities_; }
@@ -41,12 +43,16 @@ class ServerVerifier {
   int take_result() { return std::exchange(result_, X509_V_OK); }
 
  private:
+  static bool expect_name(X509_VERIFY_PARAM* expected, const std::string& name) {
+    if (::X509_VERIFY_PARAM_set1_ip_asc(expected, name.c_str()) == 1) return true;
+    ::X509_VERIFY_PARAM_set_hostflags(expected, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+    // To OpenSSL, a leading dot means any name in that domain.
+    return !name.starts_with('.') && ::X509_VERIFY_PARAM_set1_host(expected, name.c_str(), 0) == 1;
+  }
+
   static int verify(X509_STORE_CTX* chain, void* verifier) {
     auto& self = *static_cast<ServerVerifier*>(verifier);
-    X509_VERIFY_PARAM* const expected = ::X509_STORE_CTX_get0_param(chain);
-    const char* const name = self.name_.c_str();
-    if (::X509_VERIFY_PARAM_set1_ip_asc(expected, name) != 1 &&
-        ::X509_VERIFY_PARAM_set1_host(expected, name, 0) != 1)
+    if (!expect_name(::X509_STORE_CTX_get0_param(chain), self.name_))
       self.result_ = X509_V_ERR_HOSTNAME_MISMATCH;
     else if (::X509_verify_cert(chain) == 1)
       return 1;
