@@ -220,9 +220,12 @@ TEST_CASE("an operation can be cancelled until it has finished") {
   CHECK(status_of(client, get("/v1/operations/op-none")) == 404);
 }
 
+// Naming stack frames can exceed the default timeout in a sanitized build on a busy machine.
+constexpr http::Timeouts kTimeToNameFrames{.request = 1min};
+
 TEST_CASE("the debug bundle contains neither secrets nor messages") {
   Running running;
-  auto client = running.by_socket();
+  auto client = running.by_socket(kTimeToNameFrames);
   const auto done = finished(client, call(client, post("/v1/debug/bundle", R"({"since":"1h"})")));
   CHECK_MESSAGE(contains(done, "\"state\":\"succeeded\""), done);
   const auto file = call(client, get("/v1/operations/" + member(done, "id") + "/result"));
@@ -237,7 +240,7 @@ TEST_CASE("the stacks of all threads can be read while they work") {
   CHECK(contains(stacks, "thread "));
   CHECK(contains(stacks, "  #0 "));
   Running running;
-  auto client = running.by_socket();
+  auto client = running.by_socket(kTimeToNameFrames);
   const auto answer = call(client, get("/v1/debug/stacks"));
   CHECK(answer.status == 200);
   CHECK(contains(answer.body, "goakt"));

@@ -51,10 +51,8 @@ class Running {
     REQUIRE(service_->urls().size() == 2);
   }
 
-  // Stacks and debug bundles name stack frames, which can exceed the default timeout in a sanitized
-  // build on a busy machine.
-  admin::HttpConnection by_socket() const {
-    return client(0, {.request = std::chrono::minutes(1)});
+  admin::HttpConnection by_socket(http::Timeouts timeouts = {}) const {
+    return client(0, timeouts);
   }
 
   admin::HttpConnection by_port(http::Timeouts timeouts = {}) const { return client(1, timeouts); }
