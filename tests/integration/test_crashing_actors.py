@@ -8,7 +8,7 @@ import signal
 import pytest
 
 from support import build
-from support.actors import actors_of, places, wait_until_relocated
+from support.actors import actors_of, places, stick, wait_until_relocated
 from support.admin import create_actor, metric
 from support.certificates import make_certificate, tls_flags
 from support.cluster import CRASH_DETECTION, NO_DRAIN, events, rows, three_nodes, wait_for_members
@@ -69,11 +69,8 @@ def test_a_crash_is_logged_as_text(folder):
 def test_a_signal_of_another_process_blames_no_actor(folder):
     with Node(folder, PLUGIN, environment=crash_environment(folder), preexec_fn=no_core) as node:
         node.ready()
-        node.ctl("spawn", "stuck", "--kind", "ping.stuck")
-        node.ctl("send", "stuck", "--json", "{}")
-        stacks = eventually("the actor is in its handler", lambda: [
-            one for one in node.ctl("debug", "stacks").split("\n\n") if "cli_plugin.so+" in one])
-        assert ctypes.CDLL(None).tgkill(node.process.pid, int(re.search(r"thread (\d+)", stacks[0])[1]), signal.SIGSEGV) == 0
+        thread = int(re.search(r"thread (\d+)", stick(node))[1])
+        assert ctypes.CDLL(None).tgkill(node.process.pid, thread, signal.SIGSEGV) == 0
         node.ends(-signal.SIGSEGV)
         [line] = node.lines("goaktd crashed")
         assert "cli_plugin.so+" in line["stack"] and "actor" not in line

@@ -114,4 +114,4 @@ def test_all_threads_of_a_member_report_their_stacks(folder):
         for name in ("goakt-admin", "goakt-gossip", "goakt-map"):
             # On a busy machine, a thread may miss its turn.
             eventually(f"the stack of {name}", lambda name=name: any(
-                f'"{name}"' in stack and "#0" in stack for stack in node.ctl("debug", "stacks").split("\n\n")))
+                f'"{name}"' in stack and "#0" in stack for stack in node.stacks()))

@@ -77,6 +77,7 @@ def test_a_crash_is_detected_and_the_node_can_return(folder):
             first.ready(), second.ready()
             wait_for_members(first, ids)
             assert first.ctl("health") == "ok\n"
+            first.cache_stack_frames()
             # Without TLS, the log and the configuration of the other node cannot be fetched through this one.
             first.ctl("debug", "bundle", "--nodes", "all", "-f", str(first.folder / "all.tar.zst"), code=10)
             second.kill()

@@ -73,7 +73,7 @@ def with_stuck_actor(folder, *flags, **more):
 
 
 def stick(node):
+    """Makes an actor stay in its handler, and returns the stack of its thread."""
     node.ctl("spawn", "stuck", "--kind", "ping.stuck")
     node.ctl("send", "stuck", "--json", "{}")
-    eventually("the actor is in its handler",
-               lambda: "cli_plugin.so+" in node.ctl("api", "GET", "/v1/debug/stacks"))
+    return eventually("the actor is in its handler", lambda: [stack for stack in node.stacks() if "cli_plugin.so+" in stack])[0]

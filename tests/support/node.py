@@ -33,9 +33,13 @@ class Client:
         remarks = result.stderr.splitlines(keepends=True)
         return result.stdout + "".join(line for line in remarks if code != 0 or not line.rstrip().endswith("(node-failed)"))
 
+    def stacks(self):
+        """Returns the stack of each thread. With a sanitizer, the first request searches symbols for longer than the default timeout."""
+        return self.ctl("debug", "stacks", f"--timeout={DEADLINE}s").split("\n\n")
+
     def cache_stack_frames(self):
-        """Makes later requests for stacks quick. With a sanitizer, the first one searches so many symbols that it can time out."""
-        self.ctl("debug", "stacks", f"--timeout={DEADLINE}s")
+        """Makes later requests that include stacks, such as those for debug bundles, quick."""
+        self.stacks()
 
 
 class Node(Client):
