@@ -196,6 +196,8 @@ def apply_remedy(service):
     stream, replicas = re.fullmatch(r"nats stream edit (\S+) --replicas (\d)\n", service.block("Replicas", "sh")).groups()
     config = call_jetstream(service, f"STREAM.INFO.{stream}")["config"]
     call_jetstream(service, f"STREAM.UPDATE.{stream}", {**config, "num_replicas": int(replicas)})
+    # A current NATS confirms the change before the other servers have the stream.
+    eventually("each server has a replica", lambda: all(member.groups()[1:] for member in service.members))
     service.wait_until_available()
 
 
