@@ -10,6 +10,9 @@ goakt_simulation(goaktd)
 
 # The first test runs each scenario once, except for the long ones.
 goakt_command_test(NAME sim.goaktd SLOW TIMEOUT 900 COMMAND test_sim_goaktd)
+# The seed chooses the dominant grain, and when the figures of its node reach the coordinator.
+goakt_command_test(NAME sim.goaktd.indivisible-work SLOW TIMEOUT 900
+  COMMAND test_sim_goaktd --even-and-indivisible-work --from 1 --sweep 4)
 goakt_command_test(NAME sim.goaktd.fresh LONG TIMEOUT 3600 COMMAND test_sim_goaktd --sweep 120 --fresh)
 foreach(load steady random periodic)
   goakt_command_test(NAME sim.goaktd.${load}-load LONG TIMEOUT 3600 COMMAND test_sim_goaktd --${load}-load --sweep 1 --fresh)

@@ -207,7 +207,7 @@ void spread_keeps_busy_grains(Deployment& cluster) {
   }
   work::keep_busy(busy, kHandlerTime);
   late.start();
-  // The spread begins after 15 seconds, and a round of shedding at least 10 seconds later.
+  // The spread begins after 15 seconds, and a round of shedding at least 12 seconds later.
   expect_no_move(24s, busy);
   await_division(90s, busy, cluster.nodes(), 3);
   within(0s, "the grains stay", [&] { return work::restless(busy, cluster.nodes()); });

@@ -20,8 +20,10 @@ GOAKT_INTERNAL_API bool is_cluster_calm(const ClusterView& view);
 // have moved recently. The caller passes in the current time. Not thread-safe.
 class GOAKT_INTERNAL_API ShedPacer {
  public:
-  // For how long a member must have been too busy.
-  static constexpr Duration kPatience = std::chrono::seconds(10);
+  // For how long a member must have been too busy. This is four time constants of the moving
+  // averages, so less than 2 % of the work that had ended before is still reported. The planner
+  // moves nothing for so little, and grains that have been idle all this time therefore stay.
+  static constexpr Duration kPatience = std::chrono::seconds(12);
   // After a round, the smoothed figures mean nothing for this time.
   static constexpr Duration kRest = std::chrono::seconds(10);
   // A grain stays for kStay after a move, and moves at most twice within kMemory.

@@ -1,3 +1,4 @@
+#include "goakt/actor/internal/dispatch/work_meter.h"
 #include "goakt/cluster/placement/planner.h"
 #include "goakt/cluster/placement/shed_pacer.h"
 
@@ -5,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstddef>
 #include <limits>
 #include <map>
@@ -361,26 +363,26 @@ TEST_CASE_FIXTURE(Fleet, "a round is due when a saturated member has stayed abov
   const auto is_due = [&](Duration at) { return !pacer.observe(view(), start + at).empty(); };
   hosts[0].status.work = {12, 1};
   CHECK_FALSE(is_due(0s));
-  CHECK_FALSE(is_due(9s));
-  CHECK(pacer.observe(view(), start + 10s) == std::set{member_id(0)});
+  CHECK_FALSE(is_due(11s));
+  CHECK(pacer.observe(view(), start + 12s) == std::set{member_id(0)});
 
   SUBCASE("a rest") {
-    pacer.rest(start + 10s);
+    pacer.rest(start + 12s);
   }
   SUBCASE("a pause") {
     pacer.pause();
   }
   SUBCASE("a dip") {
     hosts[0].status.work = {1, 0.7};
-    CHECK_FALSE(is_due(11s));
+    CHECK_FALSE(is_due(13s));
     hosts[0].status.work = {12, 1};
   }
-  CHECK_FALSE(is_due(20s));
-  CHECK_FALSE(is_due(29s));
-  CHECK(is_due(30s));
+  CHECK_FALSE(is_due(22s));
+  CHECK_FALSE(is_due(33s));
+  CHECK(is_due(34s));
 
   hosts[1].status.work = hosts[2].status.work = {10, 0.95};
-  CHECK_FALSE(is_due(31s));
+  CHECK_FALSE(is_due(35s));
 }
 
 TEST_CASE_FIXTURE(Fleet, "a round is due for one idle member among many saturated ones") {
@@ -389,10 +391,25 @@ TEST_CASE_FIXTURE(Fleet, "a round is due for one idle member among many saturate
   ShedPacer pacer;
   const TimePoint start;
   pacer.observe(view(), start);
-  CHECK(pacer.observe(view(), start + 10s).empty());
+  CHECK(pacer.observe(view(), start + 12s).empty());
   hosts.back().status.work = {};
-  pacer.observe(view(), start + 11s);
-  CHECK(pacer.observe(view(), start + 21s).size() == 19);
+  pacer.observe(view(), start + 13s);
+  CHECK(pacer.observe(view(), start + 25s).size() == 19);
+}
+
+TEST_CASE_FIXTURE(Fleet, "work that had ended before the wait for a round moves no grain") {
+  // Four grains had shared the worker of the first member, and then a fifth took all of it.
+  const auto moves_after = [&](std::chrono::duration<double> idle) {
+    set({4, 0, 0});
+    const double rest = std::exp(-idle / goakt::internal::WorkMeter::kTimeConstant);
+    std::vector<BusyActor>& busiest = hosts[0].work.busiest;
+    for (BusyActor& grain : busiest) grain.workers *= rest;
+    busiest.insert(busiest.begin(), {cart(4), "cart", true, 1 - rest});
+    hosts[0].work.work.load = 1 + 3 * rest;
+    return shed().transfers.size();
+  };
+  CHECK(moves_after(ShedPacer::kPatience / 2) == 4);
+  CHECK(moves_after(ShedPacer::kPatience) == 0);
 }
 
 TEST_CASE("a grain stays for two minutes, and after a second move for the rest of half an hour") {
