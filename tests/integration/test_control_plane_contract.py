@@ -197,7 +197,7 @@ def apply_remedy(service):
     config = call_jetstream(service, f"STREAM.INFO.{stream}")["config"]
     call_jetstream(service, f"STREAM.UPDATE.{stream}", {**config, "num_replicas": int(replicas)})
     # A current NATS confirms the change before the other servers have the stream.
-    eventually("each server has a replica", lambda: all(member.groups()[1:] for member in service.members))
+    eventually("each server has a replica", lambda: all(member.has_stream() for member in service.members))
     service.wait_until_available()
 
 

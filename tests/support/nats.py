@@ -26,6 +26,10 @@ class Nats(Server):
         with self.host.socket() if self.host else socket.socket() as probe:
             return probe.connect_ex((self.address, self.port)) == 0
 
+    def has_stream(self):
+        _, *streams = self.groups()
+        return bool(streams)
+
     def request(self, subject, body=None):
         with socket.create_connection(("127.0.0.1", self.port), 20) as connection:
             return exchange(connection, {}, subject, body)
@@ -52,6 +56,10 @@ class NatsMember(Server):
             report = json.load(response)
         streams = [stream for account in report.get("account_details", []) for stream in account.get("stream_detail", [])]
         return [report.get("meta_cluster", {}), *(stream.get("cluster", {}) for stream in streams)]
+
+    def has_stream(self):
+        _, *streams = self.groups()
+        return bool(streams)
 
     def request(self, subject, body=None):
         with socket.create_connection(("127.0.0.1", self.port), 5) as plain:
