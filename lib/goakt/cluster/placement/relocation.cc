@@ -43,9 +43,12 @@ std::map<NodeAddress, std::size_t> Relocation::update(
     Missing& actor = missing.at(name);
     if (const auto request = requests_.find(actor.batch); request != requests_.end()) {
       if (actor.version == entry.version) continue;
-      // The target has given the record back, but another start delays its response.
+      // The target has given the record back, but its response with the error has yet to arrive.
+      // Another start in the same request can delay it for long.
       actor.placed.failed_targets.insert(actor.target_id);
-      fail(name, actor, "its start has failed on " + actor.target_name, now);
+      std::string reason = "its start has failed on " + actor.target_name;
+      if (!actor.start_error.empty()) reason += "; the last known error is: " + actor.start_error;
+      fail(name, actor, std::move(reason), now);
     }
     if (const Status allowed = check_restart(*record); !allowed) {
       actor.placed.failed_targets.clear();
@@ -133,20 +136,18 @@ std::vector<std::string> Relocation::finish(const Batch& batch,
                                             const std::vector<Failure>& failures, TimePoint now) {
   std::vector<std::string> relocated;
   if (requests_.erase(batch.id) == 0) return relocated;
-  const auto find_in_batch = [&](const std::string& name) {
-    const auto found = missing_.find(name);
-    return found != missing_.end() && found->second.batch == batch.id ? found : missing_.end();
-  };
   for (const Failure& failure : failures) {
-    const auto actor = find_in_batch(failure.name);
+    const auto actor = missing_.find(failure.name);
     if (actor == missing_.end()) continue;
+    actor->second.start_error = failure.reason;
+    if (actor->second.batch != batch.id) continue;
     actor->second.placed.failed_targets.insert(actor->second.target_id);
     actor->second.has_just_failed = true;
     fail(failure.name, actor->second, failure.reason, now);
   }
   for (const std::string& name : batch.names) {
-    const auto actor = find_in_batch(name);
-    if (actor == missing_.end()) continue;
+    const auto actor = missing_.find(name);
+    if (actor == missing_.end() || actor->second.batch != batch.id) continue;
     count_out(actor->second, /*is_relocated=*/true);
     missing_.erase(actor);
     relocated.push_back(name);

@@ -196,6 +196,28 @@ TEST_CASE("the failures of an actor are remembered although its record is claime
   CHECK(summaries[0].failures[0].reason == "down");
 }
 
+TEST_CASE("a report has the error of a start although the record comes back before the response") {
+  Cluster cluster;
+  cluster.add("x");
+  cluster.update();
+  cluster.next();
+  SUBCASE("only in the last attempt") {}
+  SUBCASE("in each attempt") {
+    cluster.give_back(0);
+    cluster.update();
+  }
+  cluster.fail_batch("the database is down");
+  cluster.update();
+  REQUIRE(cluster.next() == Chosen{{"b", {"x"}}});
+  cluster.now += kStartFailureReportDelay;
+  cluster.give_back(0);
+  cluster.update();
+  const auto summaries = cluster.relocation.take_summaries();
+  REQUIRE(summaries.size() == 1);
+  REQUIRE(summaries[0].failures.size() == 1);
+  CHECK(summaries[0].failures[0].reason.ends_with("the database is down"));
+}
+
 TEST_CASE("an actor that has failed does not return after its name was used and released") {
   Cluster cluster;
   cluster.add("x");
