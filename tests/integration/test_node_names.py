@@ -140,7 +140,8 @@ def test_all_commands_accept_the_same_forms_of_a_node_and_show_its_name(folder, 
         forms = ["node/n2", cluster.id(1), f"127.0.0.1:{cluster.remoting[1]}"]
 
         def result(line):
-            done = first.try_ctl(*line.replace("node/node/", "node/").split())  # A target of `wait` always has the prefix.
+            words = line.replace("node/node/", "node/").split()  # A target of `wait` always has the prefix.
+            done = first.complete_bundle(*words[2:]) if words[:2] == ["debug", "bundle"] else first.try_ctl(*words)
             return done.returncode, done.stdout, done.stderr
 
         for (path, _), line in LINES_WITH_NODE.items():

@@ -41,6 +41,18 @@ class Client:
         """Makes later requests that include stacks, such as those for debug bundles, quick."""
         self.stacks()
 
+    def complete_bundle(self, *words):
+        """Runs `goaktctl debug bundle`, and returns the CompletedProcess.
+
+        A sanitized library is so large that its node takes seconds to name a new stack frame, and another member does not wait
+        that long. The node remembers the frame, so with a sanitizer the command is repeated while parts are missing.
+        """
+        def attempt():
+            done = self.try_ctl("debug", "bundle", *words)
+            assert done.returncode != 10, f"parts of the bundle are missing: {done.stderr}"
+            return done
+        return eventually(attempt) if build.is_sanitized() else attempt()
+
 
 class Node(Client):
     """A goaktd process with its socket and its log in a folder of its own.
