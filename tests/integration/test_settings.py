@@ -368,10 +368,11 @@ def test_changes_for_another_datacenter_wait_for_the_interval(folder):
         return any(later - earlier > 8 for earlier, later in itertools.pairwise(arrivals.values()))
 
     arrivals = {}
-    flags = (plugin_flag(), *LONG_LEASES, "--replication.datacenters=true", "--replication.anti-entropy-interval=1h",
-             "--replication.datacenter-interval=10s")
+    flags = (plugin_flag(), *LONG_LEASES, "--replication.datacenters=true", "--replication.anti-entropy-interval=1h")
     with NatsPlane(folder) as plane, contextlib.ExitStack() as stack:
-        nyc, fra = (Site(folder, stack, plane, name, 1, *flags).start(0) for name in ("nyc", "fra"))
+        # The confirmation of a batch has the receiver's value, so batches from nyc would fetch new values between those from fra.
+        nyc, fra = (Site(folder, stack, plane, name, 1, *flags, f"--replication.datacenter-interval={interval}").start(0)
+                    for name, interval in (("nyc", "1h"), ("fra", "10s")))
         wait_for(fra, fra=1, nyc=1)
         replica = Replica(fra)
         eventually("a value arrives after the interval", has_arrived_after_a_pause, deadline=30 + DEADLINE)
