@@ -10,7 +10,7 @@ goakt_simulation(goaktd)
 
 # The first test runs each scenario once, except for the long ones.
 goakt_command_test(NAME sim.goaktd SLOW TIMEOUT 900 COMMAND test_sim_goaktd)
-# The seed chooses the dominant grain, and when the figures of its node reach the coordinator.
+# Only some seeds show whether fading work moves idle grains. With too short a wait, 1, 3 and 4 do.
 goakt_command_test(NAME sim.goaktd.indivisible-work SLOW TIMEOUT 900
   COMMAND test_sim_goaktd --even-and-indivisible-work --from 1 --sweep 4)
 goakt_command_test(NAME sim.goaktd.fresh LONG TIMEOUT 3600 COMMAND test_sim_goaktd --sweep 120 --fresh)

@@ -377,12 +377,12 @@ TEST_CASE_FIXTURE(Fleet, "a round is due when a saturated member has stayed abov
     CHECK_FALSE(is_due(13s));
     hosts[0].status.work = {12, 1};
   }
-  CHECK_FALSE(is_due(22s));
-  CHECK_FALSE(is_due(33s));
-  CHECK(is_due(34s));
+  CHECK_FALSE(is_due(20s));
+  CHECK_FALSE(is_due(31s));
+  CHECK(is_due(32s));
 
   hosts[1].status.work = hosts[2].status.work = {10, 0.95};
-  CHECK_FALSE(is_due(35s));
+  CHECK_FALSE(is_due(33s));
 }
 
 TEST_CASE_FIXTURE(Fleet, "a round is due for one idle member among many saturated ones") {
