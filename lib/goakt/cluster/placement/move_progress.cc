@@ -138,8 +138,11 @@ bool MoveProgress::finish(const MoveBatch& batch, const std::vector<Status>& res
       // The failed attempt has deactivated the grain, so that failure is its outcome.
       entry.attempts = kAttempts;
     } else if (result.error().is(ErrorCode::actor_not_found)) {
+      std::string reason = "it no longer runs on that node";
+      if (entry.outcome.kind == MoveOutcome::Kind::failed)
+        reason += "; before, " + entry.outcome.move.reason;
       entry.outcome = {MoveOutcome::Kind::gone, entry.planned};
-      entry.outcome.move.reason = "it no longer runs on that node";
+      entry.outcome.move.reason = std::move(reason);
       ++entry.attempts;
     } else if (!result.error().is(ErrorCode::request_canceled)) {
       entry.fail("moving to " + name_of_(batch.to) + ": " + result.error().message(),

@@ -139,8 +139,10 @@ std::vector<std::string> Relocation::finish(const Batch& batch,
   for (const Failure& failure : failures) {
     const auto actor = missing_.find(failure.name);
     if (actor == missing_.end()) continue;
-    actor->second.start_error = failure.reason;
-    if (actor->second.batch != batch.id) continue;
+    const bool is_latest_attempt = actor->second.batch == batch.id;
+    if (is_latest_attempt || actor->second.start_error.empty())
+      actor->second.start_error = failure.reason;
+    if (!is_latest_attempt) continue;
     actor->second.placed.failed_targets.insert(actor->second.target_id);
     actor->second.has_just_failed = true;
     fail(failure.name, actor->second, failure.reason, now);

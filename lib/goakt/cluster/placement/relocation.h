@@ -140,8 +140,8 @@ class GOAKT_INTERNAL_API Relocation {
     std::string target_name = {};
     std::optional<TimePoint> failing_since = {};
     std::string reason = {};  // of the last failure
-    // The last error with which a target has responded, even if the response came too late to
-    // affect the next attempt.
+    // The last error with which a request to start it has ended. The end of a request that a later
+    // attempt has overtaken counts only if no error is known.
     std::string start_error = {};
     bool is_reported = false;
     // It has failed since the last update(), so its record may not have been given back yet.

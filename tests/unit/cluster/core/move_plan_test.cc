@@ -257,6 +257,7 @@ TEST_CASE_FIXTURE(Fleet, "an actor that is gone after a timeout may have lost so
   });
   REQUIRE(outcomes.size() == 2);
   CHECK(outcomes[0].kind == MoveOutcome::Kind::gone);
+  CHECK(outcomes[0].move.reason.starts_with("it no longer runs on that node; before, moving to"));
   CHECK(outcomes[0].losses_if_gone.size() == 1);
   CHECK(outcomes[1].losses_if_gone.empty());
 }
