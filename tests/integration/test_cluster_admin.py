@@ -164,7 +164,8 @@ def test_trusted_members_change_each_other(folder):
         assert json.loads(second.ctl("members", "self", "-o", "json"))["logLevel"] == "debug", "log level"
         assert "would" in first.ctl("config", "reload", "--node", ids[1], "--dry-run"), "dry run"
         first.cache_stack_frames(), second.cache_stack_frames()
-        assert first.complete_bundle("--nodes", "all", "-y", "-f", f"{folder}/all.tar.zst").returncode == 0
+        bundle = first.complete_bundle("--nodes", "all", "-y", "-f", f"{folder}/all.tar.zst")
+        assert bundle.returncode == 0, bundle.stderr
         path = "/v1/nodes/" + urllib.parse.quote(ids[1], safe="")
         audited = eventually("the audit log", lambda: [line for line in second.lines("request") if line["path"] == path])
         assert [(line["caller"], line["method"], line["status"]) for line in audited] == [("socket", "PATCH", 200)]

@@ -370,7 +370,7 @@ def test_changes_for_another_datacenter_wait_for_the_interval(folder):
     arrivals = {}
     flags = (plugin_flag(), *LONG_LEASES, "--replication.datacenters=true", "--replication.anti-entropy-interval=1h")
     with NatsPlane(folder) as plane, contextlib.ExitStack() as stack:
-        # The confirmation of a batch has the receiver's value, so batches from nyc would fetch new values between those from fra.
+        # The reply to a batch carries the receiver's current value, so batches from nyc would fetch values between those from fra.
         nyc, fra = (Site(folder, stack, plane, name, 1, *flags, f"--replication.datacenter-interval={interval}").start(0)
                     for name, interval in (("nyc", "1h"), ("fra", "10s")))
         wait_for(fra, fra=1, nyc=1)

@@ -26,10 +26,6 @@ class Nats(Server):
         with self.host.socket() if self.host else socket.socket() as probe:
             return probe.connect_ex((self.address, self.port)) == 0
 
-    def has_stream(self):
-        _, *streams = self.groups()
-        return bool(streams)
-
     def request(self, subject, body=None):
         with socket.create_connection(("127.0.0.1", self.port), 20) as connection:
             return exchange(connection, {}, subject, body)

@@ -44,8 +44,8 @@ class Client:
     def complete_bundle(self, *words):
         """Runs `goaktctl debug bundle`, and returns the CompletedProcess.
 
-        A sanitized library is so large that its node takes seconds to name a new stack frame, and another member does not wait
-        that long. The node remembers the frame, so with a sanitizer the command is repeated while parts are missing.
+        A sanitized library is so large that its node takes seconds to look up a new stack frame, and another member does not wait
+        that long. The node remembers the frame, so with a sanitizer the command is repeated while it exits with 10 (partial).
         """
         def attempt():
             done = self.try_ctl("debug", "bundle", *words)
