@@ -218,6 +218,28 @@ TEST_CASE("a report has the error of a start although the record comes back befo
   CHECK(summaries[0].failures[0].reason.ends_with("the database is down"));
 }
 
+TEST_CASE("a late response does not replace the error of a newer start") {
+  Cluster cluster;
+  cluster.add("x");
+  cluster.update();
+  REQUIRE(cluster.next() == Chosen{{"a", {"x"}}});
+  const Relocation::Batch overtaken = cluster.batches[0];
+  cluster.give_back(0);
+  cluster.update();
+  REQUIRE(cluster.next() == Chosen{{"b", {"x"}}});
+  cluster.fail_batch("the newer error");
+  CHECK(cluster.relocation.finish(overtaken, {{"x", "the older error"}}, cluster.now).empty());
+  cluster.update();
+  cluster.next();
+  cluster.now += kStartFailureReportDelay;
+  cluster.give_back(0);
+  cluster.update();
+  const auto summaries = cluster.relocation.take_summaries();
+  REQUIRE(summaries.size() == 1);
+  REQUIRE(summaries[0].failures.size() == 1);
+  CHECK(summaries[0].failures[0].reason.ends_with("the newer error"));
+}
+
 TEST_CASE("an actor that has failed does not return after its name was used and released") {
   Cluster cluster;
   cluster.add("x");
