@@ -9,6 +9,8 @@ if(last STREQUAL "usr")
   string(REGEX REPLACE "/$" "" root "${root}")
   set(etc "${root}/etc/goaktd")
   set(program "/usr/${bin}/goaktd")
+  # The default of plugins.dir, which is the same for every prefix.
+  file(INSTALL DESTINATION "${CMAKE_INSTALL_PREFIX}/lib/goaktd/plugins" TYPE DIRECTORY FILES "")
 else()
   set(etc "${CMAKE_INSTALL_PREFIX}/etc/goaktd")
   set(program "${CMAKE_INSTALL_PREFIX}/${bin}/goaktd")
