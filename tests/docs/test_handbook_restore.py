@@ -15,7 +15,7 @@ SOCKET = "/var/lib/goaktd/drill.sock"
 
 
 def deposit(amount):
-    return f"""goaktctl ask bank.account/alice --type bank.Credit --json '{{"amount": {amount}}}' --jq .message.amount"""
+    return f"""goaktctl ask bank.account/ann --type bank.Credit --json '{{"amount": {amount}}}' --jq .message.amount"""
 
 
 def interfaces_of_drill(site):
