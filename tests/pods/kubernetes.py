@@ -144,9 +144,13 @@ class Kubernetes(Server):
                      f"iptables --insert INPUT --destination {pod.address} --jump DROP; ip address add {pod.address} dev cni0")
             pod.send(signal.SIGKILL)
 
+    def delete(self, *pods, flags=""):
+        """Does not wait, because kubectl 1.34 can take the successor of a pod for the pod itself, and then waits forever."""
+        self.run(f"kubectl delete pod --wait=false {flags} {' '.join(pod.name for pod in pods)}")
+
     def replace(self, *pods):
         """Does what Kubernetes does with the pods of a machine that has been removed."""
-        self.run(f"kubectl delete pod --force --grace-period=0 --wait=false {' '.join(pod.name for pod in pods)}")
+        self.delete(*pods, flags="--force --grace-period=0")
 
     @contextlib.contextmanager
     def unreachable(self, server):

@@ -114,8 +114,10 @@ def test_a_misspelt_setting_is_refused_and_without_the_check_spares_the_first_po
 
     release.upgrade(flags="", config=MISSPELT, check={"enabled": False})
     eventually("the first new pod fails", lambda: (pod := kubernetes.pods()[2]).uid != old[2].uid and pod.end)
-    kubernetes.run("kubectl delete pod bank-0")
-    eventually("the replaced pod is ready", lambda: (pod := kubernetes.pods()[0]).name == "bank-0" and pod.is_ready)
+    first = kubernetes.pods()[0]
+    assert first.uid == old[0].uid
+    kubernetes.delete(first)
+    eventually("the replaced pod is ready", lambda: (pod := kubernetes.pods()[0]).name == "bank-0" and pod.uid != first.uid and pod.is_ready)
     Bank(release).transfer()
 
 

@@ -116,7 +116,7 @@ def scaling(_run, cluster, _member):
 def full_restart(_run, cluster, _member):
     """After a deletion of all pods, new ones can meet old ones. After scaling to zero, they cannot."""
     with replacing_all(cluster):
-        cluster.kubernetes.run("kubectl delete pods --selector apps.kubernetes.io/pod-index")
+        cluster.kubernetes.delete(*cluster.kubernetes.pods())
     for replicas in (0, 3):
         cluster.kubernetes.run(f"kubectl scale statefulset bank --replicas={replicas}")
         cluster.release.ready(replicas)
