@@ -81,6 +81,13 @@ class Server {
                               [&]() GOAKT_REQUIRES(mutex_) { return searches_ >= end; }));
   }
 
+  // Returns when the first answer has been processed, which the start of a second search proves.
+  void wait_for_first_answer() {
+    MutexLock lock(mutex_);
+    REQUIRE(changed_.wait_for(lock, kTimeout,
+                              [&]() GOAKT_REQUIRES(mutex_) { return searches_ >= 2; }));
+  }
+
  private:
   mutable Mutex mutex_;
   CondVar changed_;
@@ -223,7 +230,7 @@ TEST_CASE("the addresses of several providers are combined") {
   both.providers.push_back(std::make_unique<TestProvider>(two));
   one.set({"10.0.0.1:3322"});
   PeerFinder finder(std::move(both));
-  one.wait_for_searches(1);
+  one.wait_for_first_answer();
   CHECK(reports.count() == 0);
   two.set({"10.0.0.2:3322"});
   CHECK(reports.wait_for(0) == Texts{"10.0.0.1:3322", "10.0.0.2:3322"});
