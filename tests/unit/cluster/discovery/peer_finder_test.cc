@@ -84,8 +84,8 @@ class Server {
   // Returns when the first answer has been processed, which the start of a second search proves.
   void wait_for_first_answer() {
     MutexLock lock(mutex_);
-    REQUIRE(changed_.wait_for(lock, kTimeout,
-                              [&]() GOAKT_REQUIRES(mutex_) { return searches_ >= 2; }));
+    REQUIRE(
+        changed_.wait_for(lock, kTimeout, [&]() GOAKT_REQUIRES(mutex_) { return searches_ >= 2; }));
   }
 
  private:
