@@ -76,7 +76,7 @@ TEST_CASE_FIXTURE(ServingNode, "marks: other commits do not make up for a lost o
   for (int i = 0; i < 10; ++i) replica.raise(0);
   CHECK(examine(known, replica) == Fitness::behind);
   CHECK(known.status().missing == 2);
-  CHECK_FALSE(known.check_commit());
+  CHECK_FALSE(known.check_commit(replica.id));
   // It has commits of its own, so the former primary is no way out either.
   CHECK(known.fitness_of(primary.id) == Fitness::behind);
 }
@@ -141,7 +141,7 @@ TEST_CASE_FIXTURE(ServingNode, "marks: a copy teaches a node nothing, so it rema
   CHECK(examine(drill, copy) == Fitness::copy);
   drill.merge(known.marks());
   CHECK(drill.marks() == Marks());
-  CHECK(drill.check_commit().error().is(ErrorCode::permission_denied));
+  CHECK(drill.check_commit(copy.id).error().is(ErrorCode::permission_denied));
   CHECK(drill.acceptance().forgiven.empty());
   // For a node with marks, it is only a new address.
   CHECK(examine(known, copy) == Fitness::complete);

@@ -201,9 +201,9 @@ class SimulatedConnection final : public Connection {
   Result<Responses> serve(const Requests& requests) override {
     if (!requests.changes_data())
       return call(requests.writes() ? Access::write : Access::read, &Connection::serve, requests);
-    GOAKT_CHECK(session_.known()->check_commit());
     Mark mark;
-    auto responses = guarded(Access::write, [&](PostgresServer::Data& data) {
+    auto responses = guarded(Access::write, [&](PostgresServer::Data& data) -> Result<Responses> {
+      GOAKT_CHECK(session_.known()->check_commit(session_.server().id));
       mark = data.marks.raise(session_.server().id, 1);
       return data.tables->connect()->serve(requests);
     });

@@ -28,8 +28,7 @@ std::string ServerRule::refusal(const ServerIdentity& server) const {
     // there, because its lease could then decide a split on two servers.
     const bool is_last_resort = user == User::lease && confirmed.value_or(server.id) == server.id;
     if (is_last_resort || user == User::tool) return {};
-    const std::string problem = known->assess(server.id).problem_and_remedy();
-    return problem.empty() ? "the marks of this node have changed since it was examined" : problem;
+    return known->refusal_of(server.id);
   }
   if (user != User::lease && confirmed && server.id != *confirmed)
     return "this node has not confirmed yet that its cluster uses this server";

@@ -208,11 +208,16 @@ void KnownCommits::watch(std::function<void()> listener) {
   is_watched_ = true;
 }
 
-Status KnownCommits::check_commit() const {
-  const Fitness chosen = fitness();
-  if (chosen == Fitness::complete || chosen == Fitness::unknown) return {};
-  return fail(chosen == Fitness::copy ? ErrorCode::permission_denied : ErrorCode::state_unavailable,
-              status().problem_and_remedy());
+Status KnownCommits::check_commit(ServerId server) const {
+  const Fitness found = fitness_of(server);
+  if (found == Fitness::complete) return {};
+  return fail(found == Fitness::copy ? ErrorCode::permission_denied : ErrorCode::state_unavailable,
+              refusal_of(server));
+}
+
+std::string KnownCommits::refusal_of(ServerId server) const {
+  const std::string problem = assess(server).problem_and_remedy();
+  return problem.empty() ? "the marks of this node have changed since it was examined" : problem;
 }
 
 Assessment KnownCommits::status() const {

@@ -46,12 +46,15 @@ class GOAKT_INTERNAL_API KnownCommits {
   Status examine(Uuid store, const std::function<Result<StoreHistory>()>& read);
   Fitness fitness_of(ServerId server) const;
   Assessment assess(ServerId server) const;
+  // Says why a server was not found complete, and what to do.
+  std::string refusal_of(ServerId server) const;
   // Names the best server that has responded, even if the node does not use it. When that server
   // is complete, its marks become those of the node.
   void choose(ServerId server);
 
-  // Fails unless the chosen server is complete. For a copy, the error is a rejection.
-  Status check_commit() const;
+  // Fails unless the server that would get a commit is complete. That need not be the chosen one,
+  // because a tool can reach any. For a copy, the error is a rejection.
+  Status check_commit(ServerId server) const;
   // Takes marks that a complete server has committed.
   void add(std::span<const Mark> marks);
   // Takes the result of Connection::record_visit().

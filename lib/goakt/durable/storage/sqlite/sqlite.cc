@@ -495,12 +495,13 @@ class FileConnection final : public Connection {
   template <class T, class Body>
   Result<T> commit(bool changes_data, Body body) {
     if (known_ == nullptr || !changes_data) return write<T>(body);
-    GOAKT_CHECK(known_->check_commit());
     Mark mark;
-    Result<T> result = write<T>([&](Database& db) {
+    const auto marked = [&](Database& db) -> Result<T> {
+      GOAKT_CHECK(known_->check_commit(examined_));
       mark = marks_->raise(1);
       return body(db);
-    });
+    };
+    GOAKT_TRY(Result<T> result, write<Result<T>>(marked));
     if (result) known_->add({&mark, 1});
     return result;
   }

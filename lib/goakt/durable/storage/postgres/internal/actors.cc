@@ -1,5 +1,4 @@
 #include "goakt/durable/storage/durable_work.h"
-#include "goakt/durable/storage/marks/known_commits.h"
 #include "goakt/durable/storage/net_effects.h"
 #include "goakt/durable/storage/postgres/internal/connection.h"
 #include "goakt/durable/storage/wake_ups/prefetch.h"
@@ -149,8 +148,10 @@ class ServerConnection::Exchange {
 
   Result<Responses> run(TimePoint deadline) && {
     if (statements_.empty()) return {};
-    auto results = connection_.sessions_->execute_all(connection_.caller_, std::move(statements_),
-                                                      TimeLimit::until(deadline));
+    using Marking = SessionPool::Marking;
+    auto results = connection_.sessions_->execute_all(
+        connection_.caller_, std::move(statements_), TimeLimit::until(deadline),
+        raises_mark_ ? Marking::raises_mark : Marking::none);
     for (std::size_t i = 0; i < results.size(); ++i) {
       if (!results[i]) return after_failure(std::move(results[i]).error());
       GOAKT_CHECK((this->*readers_[i])(*results[i]));
@@ -337,8 +338,6 @@ class ServerConnection::Exchange {
 };
 
 Result<Responses> ServerConnection::serve(const Requests& requests) {
-  if (options_.known_commits && requests.changes_data())
-    GOAKT_CHECK(options_.known_commits->check_commit());
   const TimePoint end = deadline();
   Result<Responses> responses = Exchange(*this, requests, /*saves_each=*/false).run(end);
   if (responses || !is_lock_timeout(responses.error()) || requests.saves.empty() ||

@@ -34,9 +34,10 @@ Status ServerConnection::note_mark(const Table& row, int column) const {
 
 Result<Table> ServerConnection::commit(Statement change) {
   if (options_.known_commits == nullptr) return std::move(execute_all(deadline(), change)[0]);
-  GOAKT_CHECK(options_.known_commits->check_commit());
-  auto results = execute_all(deadline(), std::move(change),
-                             statement(Access::write, "SELECT * FROM {schema}.mark_commit($1)"));
+  auto results = sessions_->execute_all(
+      caller_,
+      {std::move(change), statement(Access::write, "SELECT * FROM {schema}.mark_commit($1)")},
+      TimeLimit::until(deadline()), SessionPool::Marking::raises_mark);
   GOAKT_TRY(Table changed, std::move(results.front()));
   GOAKT_TRY(const Table mark, std::move(results.back()));
   GOAKT_CHECK(note_mark(mark));

@@ -30,12 +30,20 @@ void SessionPool::detach() {
 
 std::vector<Result<Table>> SessionPool::execute_all(const Caller& caller,
                                                     std::vector<Statement> statements,
-                                                    TimeLimit limit) {
+                                                    TimeLimit limit, Marking marking) {
+  KnownCommits* const known = store_->options().known_commits;
   const auto first_write = static_cast<std::size_t>(
       std::ranges::find(statements, Access::write, &Statement::access) - statements.begin());
   const bool writes = first_write < statements.size();
   std::vector<Result<Table>> results;
   Result<SessionPtr> session = acquire(caller, writes, limit);
+  if (session && marking == Marking::raises_mark) {
+    if (Status allowed = known->check_commit((*session)->server().id); !allowed) {
+      MutexLock lock(mutex_);
+      give_back(std::move(*session));
+      session = unexpected(std::move(allowed).error());
+    }
+  }
   if (!session) {
     while (results.size() < statements.size())
       results.emplace_back(unexpected(session.error().clone()));
@@ -43,8 +51,7 @@ std::vector<Result<Table>> SessionPool::execute_all(const Caller& caller,
   }
   results = run(**session, caller, std::move(statements), limit.deadline());
   // Another server may have been chosen while this one had no room for a further session.
-  if (KnownCommits* const known = store_->options().known_commits; known && results.back())
-    known->choose((*session)->server().id);
+  if (known != nullptr && results.back()) known->choose((*session)->server().id);
   MutexLock lock(mutex_);
   if (!results.back() && is_unknown_statement(results.back().error())) may_prepare_ = false;
   if (writes && !results[first_write] && (*session)->is_overdue())

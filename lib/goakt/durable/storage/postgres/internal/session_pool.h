@@ -7,6 +7,7 @@
 #include "goakt/durable/storage/postgres/internal/store.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <string>
@@ -33,11 +34,14 @@ class SessionPool {
   void attach();
   void detach();
 
+  // Statements that raise a mark go only to a server that has all known commits.
+  enum class Marking : std::uint8_t { none, raises_mark };
+
   // Calls Session::execute_all() on a free session. The statements have the placeholder of
   // in_schema(), and get the caller as their first parameter. Writes are refused while an overdue
   // one waits for the standby, because they would only join it.
   std::vector<Result<Table>> execute_all(const Caller& caller, std::vector<Statement> statements,
-                                         TimeLimit limit);
+                                         TimeLimit limit, Marking marking = Marking::none);
 
   // Returns the server of the session that has last been used.
   ServerIdentity last_server() const;
