@@ -46,7 +46,8 @@ CREATE FUNCTION guard_lease(has_pass bool, seen_epoch bigint, stored_epoch bigin
         || nullif(datacenter, ''), '') FROM {schema}.meta);
   ELSIF {schema}.serving_nodes() IS NOT NULL THEN
     RAISE SQLSTATE '55L01' USING MESSAGE = format('a cluster serves the store, with the nodes %s; join it, '
-      'or give this node its own state.postgres.schema', {schema}.serving_nodes());
+      'or give this node its own state.postgres.schema; in a fresh copy of its database, wait some seconds',
+      {schema}.serving_nodes());
   END IF;
 END $$ LANGUAGE plpgsql;
 
