@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace sim::goaktd {
 
@@ -142,24 +143,36 @@ void restart_while_cut_off(Deployment& cluster) {
   heal_network(cluster);
 }
 
-// The sessions of all members expire at once in the map, whose time is that of the oldest member.
+// The time of the map is that of its members, so a jump lets sessions expire although they are
+// renewed. That must free no name, whether or not its actor would be relocated.
 void clock_jumps(Deployment& cluster) {
   const Nodes& nodes = cluster.nodes();
   actors::spawn_assortment(nodes);
+  std::vector<actors::Actor> spawned{{"actor"}, {"odd-actor"}, {"even-actor"}};
+  std::vector<std::string> grains;
+  for (const Node* node : nodes) {
+    spawned.push_back({.name = "fixed-by-" + node->name(), .is_relocatable = false});
+    actors::spawn(*node, spawned.back());
+    if (!actors::try_visit(*node, grains.emplace_back("of-" + node->name())))
+      violation("a grain has not replied");
+  }
   await_actors(1s, nodes);
-  os::sleep_up_to(10s);
   const int starts = actors::starts();
-  note("the clock of the oldest node jumps");
-  oldest_of(nodes).host().clock_error = 1min;
-  throughout(
-      20s, "no actor starts again",
-      [&] {
-        for (const std::string name : {"actor", "odd-actor", "even-actor"})
-          actors::try_spawn(*pick(nodes), {name});
-        return actors::starts() == starts ? "" : "one has";
-      },
-      200ms);
-  within(10s, "the actors serve", [&] { return actors::unserved(nodes); });
+  for (Node* const node : {&oldest_of(nodes), pick(nodes), pick(nodes)}) {
+    os::sleep_up_to(10s);
+    const bool is_forward = node->host().clock_error == Duration() || os::random().chance(0.5);
+    note("the clock of " + node->name() + (is_forward ? " jumps forward" : " jumps back"));
+    node->host().clock_error += is_forward ? 1min : -2min;
+    throughout(
+        20s, "no actor starts again",
+        [&] {
+          for (const actors::Actor& actor : spawned) actors::try_spawn(*pick(nodes), actor);
+          for (const std::string& grain : grains) actors::try_visit(*pick(nodes), grain);
+          return actors::starts() == starts ? "" : "one has";
+        },
+        200ms);
+    within(10s, "the actors serve", [&] { return actors::unserved(nodes); });
+  }
 }
 
 void even_split(Deployment& cluster) {

@@ -120,6 +120,21 @@ class Counter final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Counter::begin, &Counter::tick);
 };
 
+class Resident final : public goakt::Actor {
+  Int64Value visit(const Int64Value& number) { return number; }
+
+ public:
+  static constexpr std::string_view kind = "resident";
+  static constexpr auto handles = goakt::handlers(&Resident::visit);
+  static constexpr auto exposes = goakt::messages<Int64Value>();
+
+  goakt::Status pre_start(goakt::Context& ctx) override {
+    note(ctx.grain().text() + " starts on " + os::address_text(os::this_process().host));
+    ++last_instance;
+    return {};
+  }
+};
+
 bool can_run(const std::vector<Node*>& nodes, const History& history) {
   return history.role.empty() || std::ranges::any_of(nodes, [&](const Node* node) {
            return role_of(node->host()) == history.role;
@@ -131,6 +146,7 @@ bool can_run(const std::vector<Node*>& nodes, const History& history) {
 void register_kinds(goakt::Plugin& plugin) {
   plugin.actor<Worker>();
   plugin.actor<Counter>();
+  plugin.grain<Resident>();
 }
 
 std::string role_of(const os::Host& host) {
@@ -145,6 +161,7 @@ bool try_spawn(const Node& through, const Actor& actor) {
   goakt::Json body;
   body.set("name", actor.name).set("kind", Worker::kind).set("longLived", true);
   if (!actor.role.empty()) body.set("role", actor.role);
+  if (!actor.is_relocatable) body.set("relocatable", false);
   if (actor.is_singleton)
     body.set("singleton", true);
   else
@@ -161,6 +178,10 @@ void spawn_assortment(const std::vector<Node*>& nodes) {
     for (const std::string type : {"singleton", "actor"})
       spawn(*nodes[os::random().below(nodes.size())],
             {role.empty() ? type : role + "-" + type, type == "singleton", role});
+}
+
+bool try_visit(const Node& through, const std::string& grain) {
+  return through.ask("/v1/grains/resident/" + grain, 0).status == 200;
 }
 
 void move_any(const Node& through, const Node& to) {

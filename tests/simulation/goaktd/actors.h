@@ -19,6 +19,7 @@ struct Actor {
   std::string name;
   bool is_singleton = false;
   std::string role = {};  // a result of role_of(), or empty
+  bool is_relocatable = true;
 };
 
 void register_kinds(goakt::Plugin& plugin);
@@ -32,6 +33,10 @@ bool try_spawn(const Node& through, const Actor& actor);
 void spawn(const Node& through, const Actor& actor);
 // Spawns a singleton and another actor for each role, and for none.
 void spawn_assortment(const std::vector<Node*>& nodes);
+
+// Calls a grain that is not durable, and returns true if it has replied. starts() counts its
+// activations.
+bool try_visit(const Node& through, const std::string& grain);
 
 // Requests a move of a random actor, which may be refused.
 void move_any(const Node& through, const Node& to);
