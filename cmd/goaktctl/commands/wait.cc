@@ -291,11 +291,8 @@ class WaitLoop {
   // Returns true if the problem says that the object is about to appear, or is on its way.
   bool is_in_transition(std::string_view code) const {
     if (code == "dc-not-found" || code == "relocation-in-progress") return true;
-    if (!o_.target.starts_with("node/")) return false;
-    // A replacement shares its name with the old member until that has failed. Release 3.0 reports
-    // a member that joins during the request as unsupported, but so is a datacenter of GoAkt (Go).
-    return code == "ambiguous-name" ||
-           (code == "peer-unsupported" && session_.datacenter().empty());
+    // A replacement shares its name with the old member until that has failed.
+    return code == "ambiguous-name" && o_.target.starts_with("node/");
   }
 
   // Returns the exit code if the request failed and waiting would not help. By default, the loop
