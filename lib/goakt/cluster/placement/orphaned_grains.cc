@@ -12,12 +12,11 @@
 
 namespace goakt::cluster {
 
-OrphanedGrains::OrphanedGrains(Store& store, std::function<void(const GrainId&)> activate)
-    : store_(store), activate_(std::move(activate)) {}
+OrphanedGrains::OrphanedGrains(Store& store, Members members,
+                               std::function<void(const GrainId&)> activate)
+    : store_(store), members_(std::move(members)), activate_(std::move(activate)) {}
 
-void OrphanedGrains::update(std::vector<NodeSession> sessions, std::vector<NodeAddress> present,
-                            bool has_go_nodes) {
-  present_ = std::move(present);
+void OrphanedGrains::update(std::vector<NodeSession> sessions, bool has_go_nodes) {
   has_go_nodes_ = has_go_nodes;
   set_sessions(std::move(sessions));
   for (Watched& one : watched_) {
@@ -33,7 +32,7 @@ void OrphanedGrains::update(std::vector<NodeSession> sessions, std::vector<NodeA
 
 void OrphanedGrains::set_sessions(std::vector<NodeSession> sessions) {
   sessions_ = std::move(sessions);
-  owners_.update(sessions_, present_, coro::Strand::current().now());
+  owners_.update(sessions_, members_(), coro::Strand::current().now());
   for (const NodeSession& session : sessions_) watch(session);
 }
 

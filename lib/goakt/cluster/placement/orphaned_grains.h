@@ -31,12 +31,14 @@ namespace goakt::cluster {
 // It runs in the strand of the Relocator, on the member that coordinates relocation.
 class OrphanedGrains {
  public:
-  OrphanedGrains(Store& store, std::function<void(const GrainId&)> activate);
+  // Returns the members that may run actors now. A sweep asks for each page, because only the
+  // membership protects the grains of a node whose session has expired by the jump of a clock.
+  using Members = std::function<std::vector<NodeAddress>()>;
 
-  // Takes the current sessions, and the members that are present. Begins a sweep if one is due, and
-  // does not wait for it.
-  void update(std::vector<NodeSession> sessions, std::vector<NodeAddress> present,
-              bool has_go_nodes);
+  OrphanedGrains(Store& store, Members members, std::function<void(const GrainId&)> activate);
+
+  // Takes the current sessions. Begins a sweep if one is due, and does not wait for it.
+  void update(std::vector<NodeSession> sessions, bool has_go_nodes);
 
   // Makes a sweep due, because failures may have been missed.
   void suspect_all() { is_due_ = true; }
@@ -75,10 +77,10 @@ class OrphanedGrains {
   coro::Task<Status> remove(Removals removals);
 
   Store& store_;
+  const Members members_;
   const std::function<void(const GrainId&)> activate_;
 
   std::vector<NodeSession> sessions_;
-  std::vector<NodeAddress> present_;
   Owners owners_;
   bool has_go_nodes_ = false;
   // The processes that may have records, and were not gone at the last update.

@@ -25,7 +25,7 @@ Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::RpcCli
       recovery_(store_, store_.partitioning(), *options_.singletons,
                 std::bind_front(&Relocator::report_loss, this)),
       relocation_(peers.max_batch_bytes()),
-      grains_(store_,
+      grains_(store_, std::bind_front(&Relocator::possible_owners, this),
               [this](const GrainId& id) {
                 options_.missing_grains->add(id, MissingGrains::Cause::owner_gone, strand_->now());
               }),
@@ -150,6 +150,14 @@ std::vector<NodeAddress> Relocator::present_nodes() const {
   return present;
 }
 
+// A member leaves `present_` only in a settled view, but one that has just joined is not there yet.
+std::vector<NodeAddress> Relocator::possible_owners() const {
+  std::vector<NodeAddress> owners = present_;
+  const ClusterView view = options_.view();
+  for (const Member& member : view.present()) owners.push_back(member.address());
+  return owners;
+}
+
 bool Relocator::is_self(const NodeAddress& node) const {
   return std::ranges::any_of(view_.members(), [&](const Member& member) {
     return member.is_self && member.address() == node;
@@ -264,7 +272,7 @@ coro::Task<Status> Relocator::read_records() {
   if (is_coordinator()) {
     report_missing(departed);
     if (options_.activate_grain)
-      grains_.update(sessions_in(sessions_), present_, !present_go_nodes().empty());
+      grains_.update(sessions_in(sessions_), !present_go_nodes().empty());
   } else if (!has_stalled) {
     relocation_.postpone();
   }

@@ -135,6 +135,7 @@ class Relocator {
   bool is_coordinator() const { return delay_ == Duration::zero(); }
 
   std::vector<NodeAddress> present_nodes() const;
+  std::vector<NodeAddress> possible_owners() const;
   bool is_self(const NodeAddress& node) const;
   bool claims_names(const NodeAddress& node) const;
   std::vector<NodeAddress> present_go_nodes() const;

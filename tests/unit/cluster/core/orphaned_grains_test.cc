@@ -10,7 +10,9 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace orphaned_grains_test {
@@ -61,17 +63,25 @@ struct Sweeper {
 
   bool has_grain(const std::string& name) { return version_of("grains::k/" + name) != 0; }
 
+  std::vector<NodeAddress> members() {
+    std::vector<NodeAddress> now = present;
+    if (joining) present.push_back(*std::exchange(joining, std::nullopt));
+    return now;
+  }
+
   void update() {
-    strand->run([this] { grains.update(sessions, present, false); });
+    strand->run([this] { grains.update(sessions, false); });
   }
 
   FakeClock clock;
   MemoryStore store{clock};
   std::vector<NodeSession> sessions;
   std::vector<NodeAddress> present;
+  std::optional<NodeAddress> joining;  // becomes a member after the next look at them
   std::vector<std::string> activated;
   std::function<void()> on_activation = [] {};
-  OrphanedGrains grains{store, [this](const GrainId& id) {
+  OrphanedGrains grains{store, [this] { return members(); },
+                        [this](const GrainId& id) {
                           activated.push_back(id.to_string());
                           on_activation();
                         }};
@@ -146,6 +156,17 @@ TEST_CASE_FIXTURE(Sweeper, "the grain of a node whose session has only just begu
   present.pop_back();
   grains.suspect_all();
   update();
+  CHECK(has_grain("new"));
+}
+
+TEST_CASE_FIXTURE(Sweeper,
+                  "a member that joins during a sweep keeps its grains without a session") {
+  add_grain("gone", "old");
+  add_grain("c", "new");
+  joining = session_of("c").node;
+  grains.suspect_all();
+  update();
+  CHECK_FALSE(has_grain("old"));
   CHECK(has_grain("new"));
 }
 
