@@ -5,15 +5,21 @@
 
 #include <chrono>
 #include <cstdint>
+#include <span>
 #include <utility>
 
 namespace goakt::storage::postgres {
 
+namespace {
+
+// PostgreSQL has no unsigned numbers.
 Parameter server_ids(std::span<const ServerId> servers) {
   Array ids(Type::bigint);
   for (const ServerId server : servers) ids.add(bigint(static_cast<std::int64_t>(server)));
   return std::move(ids).finish();
 }
+
+}  // namespace
 
 Mark mark_in(const Table& rows, int row, int column) {
   const int time = column + 3;

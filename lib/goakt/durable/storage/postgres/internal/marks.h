@@ -3,12 +3,7 @@
 #include "goakt/durable/storage/marks/marks.h"
 #include "goakt/durable/storage/postgres/internal/values.h"
 
-#include <span>
-
 namespace goakt::storage::postgres {
-
-// PostgreSQL has no unsigned numbers.
-Parameter server_ids(std::span<const ServerId> servers);
 
 // Reads the four columns of the type `mark`, which begin at that one; see sql/functions/marks.sql.
 Mark mark_in(const Table& rows, int row, int column = 0);
