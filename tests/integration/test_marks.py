@@ -228,12 +228,15 @@ def test_a_drill_beside_production_answers_reads_and_repeats_no_work(folder, pri
         start(production, "charge", f"{service.url}/held")
         eventually("the activity runs", lambda: service.seen("/held"))
         assert try_ask(production, "Remind", name="later", amount=1, delayMs=3_600_000) == 100
+        [marks] = eventually("the node has written its marks", lambda: list(production.folder.glob("data/marks-*.json")))
+        (folder / "clone/n0/data").mkdir(parents=True)
+        shutil.copy(marks, folder / "clone/n0/data")
         spare.restore(primary.dump())
         spare.sql("UPDATE goakt.messages SET due = now(), postponed_to = NULL", "UPDATE goakt.wake_ups SET at = now()")
         before = spare.sql("SELECT id, version, state FROM goakt.actors WHERE type <> '' ORDER BY id", "SELECT count(*) FROM goakt.messages")
 
-        for _ in range(2):
-            with running(folder / "drill", spare.url, 1) as [drill]:
+        for machine in "drill", "drill", "clone", "clone":
+            with running(folder / machine, spare.url, 1) as [drill]:
                 reads(100, drill)
                 assert '"value":100' in drill.ctl("ask", "durable.counter/a", "--type", "durable.Get").replace(" ", "")
                 refused = drill.try_ctl("ask", "durable.counter/a", "--type", "durable.Add", "--json", '{"amount": 1}', "--retries", "0")

@@ -4,12 +4,15 @@
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/durable/storage/marks/marks_json.h"
+#include "goakt/durable/storage/marks/place.h"
 #include "goakt/durable/storage/storage_client.h"
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <sstream>
 #include <system_error>
 #include <utility>
@@ -29,22 +32,36 @@ std::string file_of_marks(const std::string& directory, Uuid store) {
   return directory + "/marks-" + store.to_string() + ".json";
 }
 
+struct MarksFile {
+  storage::Marks marks;
+  std::uint64_t directory = 0;  // see identity_of_file()
+};
+
+void json_fields(json_struct::Is<MarksFile> auto& file, auto field) {
+  storage::json_fields(file.marks, field);
+  field("directory", file.directory);
+}
+
+storage::KeptMarks read_marks(const std::string& directory, const Logger& log, Uuid store) {
+  const std::string path = file_of_marks(directory, store);
+  std::ostringstream text;
+  text << std::ifstream(path).rdbuf();
+  const auto file = json_struct::parse<MarksFile>(text.str(), json_struct::MissingKeys::are_errors);
+  if (!file) {
+    if (std::error_code ignored; std::filesystem::exists(path, ignored))
+      log.warn("the marks in data.dir cannot be read, so this node starts like a new machine",
+               {{"file", path}});
+    return {};
+  }
+  return {file->marks, file->directory != storage::identity_of_file(directory)};
+}
+
 }  // namespace
 
 std::unique_ptr<storage::KnownCommits> recall_marks(const config::Settings& settings,
                                                     const Logger& log) {
   return std::make_unique<storage::KnownCommits>(
-      [directory = config::data_directory(settings), log](Uuid store) {
-        const std::string path = file_of_marks(directory, store);
-        std::ostringstream text;
-        text << std::ifstream(path).rdbuf();
-        const auto marks =
-            json_struct::parse<storage::Marks>(text.str(), json_struct::MissingKeys::are_errors);
-        if (std::error_code ignored; !marks && std::filesystem::exists(path, ignored))
-          log.warn("the marks in data.dir cannot be read, so this node starts like a new machine",
-                   {{"file", path}});
-        return marks.value_or(storage::Marks());
-      });
+      std::bind_front(&read_marks, config::data_directory(settings), log));
 }
 
 MarksKeeper::MarksKeeper(const config::Settings& settings, Dependencies deps)
@@ -80,8 +97,9 @@ bool MarksKeeper::write() {
   if (marks == written_) return false;
   std::error_code ignored;  // replace_file() reports a directory that is missing.
   std::filesystem::create_directories(directory_, ignored);
+  const MarksFile file{marks, storage::identity_of_file(directory_)};
   const Status done =
-      replace_file(file_of_marks(directory_, known_.store()), json_struct::write(marks).dump());
+      replace_file(file_of_marks(directory_, known_.store()), json_struct::write(file).dump());
   if (done)
     written_ = marks;
   else if (deps_.write_error.get().empty())

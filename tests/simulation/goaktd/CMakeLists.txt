@@ -42,7 +42,7 @@ goakt_planted_fault(outage-taken-for-copy cluster/lease/copy_detector.cc
 # A node serves all acknowledged commits, or waits.
 set(known durable/storage/marks/known_commits.cc)
 goakt_planted_fault(marks-not-kept node/marks_keeper.cc
-  "marks.value_or(storage::Marks())" "storage::Marks()" --restart-without-successor)
+  "!file" "true" --restart-without-successor)
 goakt_planted_fault(commits-not-counted ${known}
   "stored->commits < mark.commits" "false" --failover-loses-commit)
 goakt_planted_fault(marks-of-peers-ignored node/lease_keeper.cc
@@ -54,7 +54,7 @@ goakt_planted_fault(hosts-not-compared durable/storage/lease/server_rule.cc
 goakt_planted_fault(copy-taken-for-original ${known}
   "!has_memory_ && examined.served_at.empty()" "!has_memory_" --store-moves)
 goakt_planted_fault(new-address-taken-for-copy ${known}
-  "!kept.counters.empty()" "false" --new-address-then-new-machine)
+  "!kept.marks.counters.empty()" "false" --new-address-then-new-machine)
 goakt_planted_fault(loss-never-forgiven ${known}
   "std::ranges::count(history.forgiven, mark.server) != 0" "false" --failover-loses-commit)
 goakt_planted_fault(store-created-unasked node/state_engine.cc

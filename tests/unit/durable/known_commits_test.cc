@@ -147,6 +147,21 @@ TEST_CASE_FIXTURE(ServingNode, "marks: a copy teaches a node nothing, so it rema
   CHECK(examine(known, copy) == Fitness::complete);
 }
 
+TEST_CASE_FIXTURE(ServingNode,
+                  "marks: copied marks exclude a server, but make no copy the original") {
+  Database backup = primary.run_as(2);
+  backup.served_at = "production";
+  commit(known, primary);
+  Database copy = primary.run_as(3);
+  copy.served_at = "production";
+  KnownCommits clone([&](Uuid) { return KeptMarks{known.marks(), /*is_copied=*/true}; });
+  CHECK(examine(clone, backup) == Fitness::behind);
+  CHECK(examine(clone, copy) == Fitness::copy);
+  CHECK(clone.marks() == Marks());
+  CHECK(examine(clone, primary) == Fitness::complete);
+  CHECK(clone.marks() == known.marks());
+}
+
 TEST_CASE_FIXTURE(ServingNode, "marks: a commit that was never acknowledged stops no cluster") {
   commit(known, primary);
   Database successor = primary.run_as(2);
@@ -212,7 +227,7 @@ TEST_CASE("marks: in random histories, a server is complete if and only if it ha
         backups.push_back(current);
       } else if (random.chance(0.3)) {
         file = known->marks();
-        known = std::make_unique<KnownCommits>([&file](Uuid) { return file; });
+        known = std::make_unique<KnownCommits>([&file](Uuid) { return KeptMarks{file}; });
         REQUIRE(examine(*known, current) == Fitness::complete);
       } else {
         const Database other = backups[random.below(backups.size())].run_as(server);

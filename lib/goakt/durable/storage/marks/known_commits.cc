@@ -53,11 +53,11 @@ Status KnownCommits::examine(Uuid store, const std::function<Result<StoreHistory
   MutexLock lock(mutex_);
   if (store != store_) {
     lock.unlock();
-    Marks kept = recall_(store);
+    KeptMarks kept = recall_(store);
     lock.lock();
     if (std::exchange(store_, store) != store) {
-      has_memory_ = !kept.counters.empty();
-      marks_ = std::move(kept);
+      has_memory_ = !kept.marks.counters.empty() && !kept.is_copied;
+      marks_ = std::move(kept.marks);
       histories_.clear();
     }
   }
@@ -75,7 +75,7 @@ Status KnownCommits::examine(Uuid store, const std::function<Result<StoreHistory
   const StoreHistory& examined = histories_.emplace_back(std::move(history));
   if (!has_memory_ && examined.served_at.empty()) {
     has_memory_ = true;
-    marks_.generation = examined.generation;
+    if (marks_.counters.empty()) marks_.generation = examined.generation;
   }
   // A running server shows only commits that it has acknowledged. After a crash, it also shows
   // those that were still waiting for a synchronous standby, so earlier runs teach nothing.
@@ -117,8 +117,9 @@ std::vector<Mark> KnownCommits::missing_from(const StoreHistory& history) const 
 Fitness KnownCommits::judge(ServerId server) const {
   const StoreHistory* const history = history_of(server);
   if (history == nullptr) return Fitness::unknown;
-  if (!has_memory_) return Fitness::copy;
-  return missing_from(*history).empty() ? Fitness::complete : Fitness::behind;
+  if (!has_memory_ && marks_.counters.empty()) return Fitness::copy;
+  if (!missing_from(*history).empty()) return Fitness::behind;
+  return has_memory_ ? Fitness::complete : Fitness::copy;
 }
 
 Fitness KnownCommits::fitness_of(ServerId server) const {
@@ -255,7 +256,7 @@ Uuid KnownCommits::store() const {
 
 Marks KnownCommits::marks() const {
   MutexLock lock(mutex_);
-  return marks_;
+  return has_memory_ ? marks_ : Marks();
 }
 
 }  // namespace goakt::storage

@@ -29,14 +29,22 @@ struct StoreHistory {
   std::string served_at = {};
 };
 
+// What an earlier process has left in data.dir.
+struct KeptMarks {
+  Marks marks = {};
+  // The directory is a copy of the one to which they were written. They still show which commits
+  // must exist, but not that this node has served the store: it may be a drill.
+  bool is_copied = false;
+};
+
 // The marks of one node, and what follows from them for each server that it reaches. An engine
 // examines each new session here, and reports each commit. Does no I/O. Thread-safe.
 class GOAKT_INTERNAL_API KnownCommits {
  public:
   // Returns the marks that an earlier process has kept for that store. It may block.
-  using Recall = std::function<Marks(Uuid store)>;
+  using Recall = std::function<KeptMarks(Uuid store)>;
 
-  explicit KnownCommits(Recall recall = [](Uuid) { return Marks(); })
+  explicit KnownCommits(Recall recall = [](Uuid) { return KeptMarks(); })
       : recall_(std::move(recall)) {}
 
   // -- For engines
@@ -71,6 +79,7 @@ class GOAKT_INTERNAL_API KnownCommits {
   Acceptance acceptance() const;
 
   Uuid store() const;
+  // They are empty until the node has found a server that is no copy.
   Marks marks() const;
   // Takes the marks of a peer.
   void merge(const Marks& theirs);
@@ -96,7 +105,7 @@ class GOAKT_INTERNAL_API KnownCommits {
   mutable Mutex mutex_;
   Uuid store_ GOAKT_GUARDED_BY(mutex_);
   Marks marks_ GOAKT_GUARDED_BY(mutex_);
-  // This process or an earlier one has found a server that is no copy. Only then are there marks.
+  // This process or an earlier one has found a server that is no copy. Only then are marks learned.
   bool has_memory_ GOAKT_GUARDED_BY(mutex_) = false;
   std::deque<StoreHistory> histories_ GOAKT_GUARDED_BY(mutex_);  // the last examined comes last
   ServerId chosen_ GOAKT_GUARDED_BY(mutex_) = 0;

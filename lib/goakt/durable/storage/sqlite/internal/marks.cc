@@ -1,13 +1,10 @@
 #include "goakt/durable/storage/sqlite/internal/marks.h"
 
 #include "goakt/base/clock.h"
-#include "goakt/base/hash.h"
 #include "goakt/durable/storage/marks/place.h"
 
 #include <algorithm>
 #include <chrono>
-#include <fcntl.h>
-#include <sys/stat.h>
 
 namespace goakt::storage::sqlite {
 
@@ -16,15 +13,6 @@ namespace {
 // SQLite has no unsigned numbers.
 std::int64_t stored_id(ServerId server) {
   return static_cast<std::int64_t>(server);
-}
-
-// New file systems use the same inode numbers, and the numbers of devices change with a reboot.
-std::uint64_t identity_of_file(const std::string& path) {
-  struct statx file {};
-
-  static_cast<void>(::statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &file));
-  return stable_hash(std::to_string(file.stx_ino) + " " + std::to_string(file.stx_btime.tv_sec) +
-                     "." + std::to_string(file.stx_btime.tv_nsec));
 }
 
 }  // namespace
