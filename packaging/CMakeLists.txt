@@ -15,9 +15,8 @@ install(FILES monitoring/alerts.yml monitoring/dashboard.json monitoring/prometh
 # The manual keeps the layout of the repository, so that its links and the paths that findings and alerts print work below this folder.
 set(manual share/doc/goaktd/manual)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs DESTINATION ${manual} COMPONENT goaktd PATTERN site EXCLUDE)
-install(FILES ${PROJECT_SOURCE_DIR}/README.md ${PROJECT_SOURCE_DIR}/CHANGELOG.md ${PROJECT_SOURCE_DIR}/SECURITY.md
-        DESTINATION ${manual} COMPONENT goaktd)
-install(FILES ${PROJECT_SOURCE_DIR}/starter/README.md DESTINATION ${manual}/starter COMPONENT goaktd)
+install(CODE "set(sources \"${PROJECT_SOURCE_DIR}\")\nset(manual \"${manual}\")" COMPONENT goaktd)
+install(SCRIPT ${system}/manual.cmake COMPONENT goaktd)
 
 # This component is not a Debian package, because each package has its own copyright file and NOTICE.
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${PROJECT_SOURCE_DIR}/NOTICE

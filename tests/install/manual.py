@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""usage: manual.py PREFIX. Follows the paths that alerts and findings print, and the links between pages, in an installed manual."""
+"""usage: manual.py PREFIX. Follows the paths that alerts and findings print, and the links of all pages, in an installed manual."""
 import os
 import pathlib
 import sys
@@ -22,8 +22,7 @@ for page in manual.rglob("*.md"):
     for match in links.LINK.finditer(links.FENCE.sub("", page.read_text(encoding="utf-8"))):
         path, _, anchor = (match[1] or match[2]).partition("#")
         target = os.path.normpath(name.parent / path) if path else str(name)
-        # Links to the sources and their tests need the repository.
-        if ":" not in path and target.startswith(("docs/", "README.md", "CHANGELOG.md")) and not target.startswith("docs/site/"):
+        if ":" not in path:
             wanted.append((name, target, anchor))
 
 broken = [f"{origin}: {target}#{anchor} is not installed" for origin, target, anchor in wanted
