@@ -132,6 +132,17 @@ def test_only_the_installation_of_a_new_store_has_the_job_that_creates_it(folder
     assert not objects["Service"]["spec"]["selector"].items() <= pod["metadata"]["labels"].items()
 
 
+def test_all_pods_get_the_root_certificate_of_the_database(folder):
+    objects = Helm(folder).render(BANK, "--set=database.rootCert=PEM")
+    for pod in objects["Pod"], objects["Job"]["spec"]["template"], objects["StatefulSet"]["spec"]["template"]:
+        (container,), (config,) = pod["spec"]["containers"], (volume for volume in pod["spec"]["volumes"] if volume["name"] == "config")
+        (directory,) = (mount["mountPath"] for mount in container["volumeMounts"] if mount["name"] == "config")
+        files = {f"{directory}/{item['path']}": item["fieldRef"]["fieldPath"] for item in config["downwardAPI"]["items"]}
+        (path,) = (variable["value"] for variable in container["env"] if variable["name"] == "PGSSLROOTCERT")
+        assert pod["metadata"]["annotations"][files[path].split("'")[1]] == "PEM"
+    assert "database-ca" not in Helm(folder).run("template", "bank", CHART, BANK, "--set=database.rootCert=")
+
+
 class Release:
     """The bank in a namespace with the level `restricted`. Without `database`, no hook connects to the URL of the documentation."""
 

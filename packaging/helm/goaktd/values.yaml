@@ -23,6 +23,8 @@ quorum: 0
 database:
   # Such as postgresql://USER:PASSWORD@HOST/DATABASE. The chart puts it into a Secret.
   url: ""
+  # The root certificate of the server, as PEM. The pods verify the server, unless the URL names a mode, such as ?sslmode=disable.
+  rootCert: ""
   # Instead of `url`: a Secret with the key `url`.
   # It is mounted at /etc/goaktd/database, so the URL can name its other keys, for example as sslrootcert.
   secret: ""

@@ -9,6 +9,7 @@ their revision, so a pod of the old revision that starts during a failed upgrade
 */}}
 {{- define "goaktd.podAnnotations" }}
 {{- $files := dict "goaktd/chart-config" (include "goaktd.config" .) "goaktd/values-config" .Values.config }}
+{{- with .Values.database.rootCert }}{{ $_ := set $files "goaktd/database-ca" . }}{{ end }}
 {{- merge $files .Values.podAnnotations | toYaml }}
 {{- end }}
 
@@ -86,6 +87,9 @@ env:
   - {name: GOAKTD_STATE_ENGINE, value: postgres}
   - {name: GOAKTD_STATE_POSTGRES_URL_FILE, value: /etc/goaktd/database/url}
   {{- end }}
+  {{- if .Values.database.rootCert }}
+  - {name: PGSSLROOTCERT, value: /etc/goaktd/conf.d/database-ca.crt}
+  {{- end }}
   {{- range .Values.env }}
   - {{ toJson . }}
   {{- end }}
@@ -113,6 +117,9 @@ volumeMounts:
     items:
       - {path: 10-chart.toml, fieldRef: {fieldPath: "metadata.annotations['goaktd/chart-config']"}}
       - {path: 20-values.toml, fieldRef: {fieldPath: "metadata.annotations['goaktd/values-config']"}}
+      {{- if .Values.database.rootCert }}
+      - {path: database-ca.crt, fieldRef: {fieldPath: "metadata.annotations['goaktd/database-ca']"}}
+      {{- end }}
 - {name: run, emptyDir: {medium: Memory, sizeLimit: 1Mi}}
 {{- if not .onlyDatabase }}
 - name: nodes-tls
