@@ -60,7 +60,7 @@ jobs:
           done
       - name: Rehearse the update, and show how the rules change
         env:
-          DATABASE_URL: postgresql://postgres:rehearsal@postgres/postgres
+          DATABASE_URL: postgresql://postgres:rehearsal@postgres/postgres?sslmode=disable
         run: |
           # The commit that adds this workflow has no earlier rules.
           [ -f old/ci/placement.yaml ] || install -D new/ci/placement.yaml old/ci/placement.yaml

@@ -32,8 +32,12 @@ def find_programs():
 
 
 def url_of(*servers, user=USER, password=PASSWORD):
-    """Returns the URL with which a node uses the first of these servers that is a primary."""
-    return f"postgresql://{user}:{password}@{','.join(server.endpoint for server in servers)}/postgres"
+    """Returns the URL with which a node uses the first of these servers that is a primary.
+
+    A server on a host of a Network has no certificate that a node would accept by default.
+    """
+    mode = "" if all(server.endpoint.startswith(("127.", "[::1]")) for server in servers) else "?sslmode=prefer"
+    return f"postgresql://{user}:{password}@{','.join(server.endpoint for server in servers)}/postgres{mode}"
 
 
 class Postgres(Server):

@@ -7,6 +7,7 @@
 #include "goakt/base/random.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/postgres/internal/tls_default.h"
 #include "goakt/net/abandonable_pool.h"
 #include "goakt/net/lookups.h"
 
@@ -92,19 +93,20 @@ PGconn* start_connection(const Target& target) {
   return PQconnectStartParams(keywords.data(), values.data(), 0);
 }
 
-// Returns the hosts, addresses and ports that libpq would use. It merges the service file and the
-// environment only into the options of a connection, so this starts one that an invalid option ends
-// before any I/O. If the service is unknown, the result is empty, and Session::open() says why.
-Target effective_hosts(Target options) {
-  options["sslmode"] = "invalid";
+// Returns the hosts, addresses, ports and sslmode that libpq would use. It merges the service file
+// and the environment only into the options of a connection, so this starts one that an invalid
+// option ends before any I/O. If the service is unknown, the result is empty, and Session::open()
+// says why.
+Target effective_options(Target options) {
+  options["channel_binding"] = "invalid";
   const std::unique_ptr<PGconn, decltype(&PQfinish)> refused(start_connection(options), &PQfinish);
   const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> merged(
       PQconninfo(refused.get()), &PQconninfoFree);
-  Target hosts;
+  Target effective;
   for (const PQconninfoOption* one = merged.get(); one && one->keyword; ++one)
-    for (const std::string_view keyword : {"host", "hostaddr", "port"})
-      if (one->val != nullptr && keyword == one->keyword) hosts[one->keyword] = one->val;
-  return hosts;
+    for (const std::string_view keyword : {"host", "hostaddr", "port", "sslmode"})
+      if (one->val != nullptr && keyword == one->keyword) effective[one->keyword] = one->val;
+  return effective;
 }
 
 // A commit whose wait for the standby is cancelled reports success, and a warning. That has the
@@ -162,8 +164,9 @@ std::string describe(const PGresult* error) {
 
 Result<std::vector<Target>> find_targets(const std::string& url, TimePoint deadline) {
   return parse_targets(url, [deadline](Target& options) -> Status {
-    GOAKT_TRY(const Target hosts,
-              read_options_until<Target>(deadline, std::bind_front(&effective_hosts, options)));
+    GOAKT_TRY(Target hosts,
+              read_options_until<Target>(deadline, std::bind_front(&effective_options, options)));
+    hosts.erase("sslmode");  // The default of libpq would look like a choice of the user.
     for (const auto& [keyword, value] : hosts) options[keyword] = value;
     return {};
   });
@@ -207,16 +210,19 @@ Session::Session(Handle handle, std::string name)
   PQsetNoticeReceiver(handle_.get(), &note, this);
 }
 
-Result<Session::Handle> Session::start(const Target& target, TimePoint deadline) {
-  return read_options_until<Handle>(deadline,
-                                    [target] { return Handle(start_connection(target)); });
+Result<Session::Started> Session::start(const Target& target, TimePoint deadline) {
+  return read_options_until<Started>(deadline, [target] {
+    Target options = target;
+    const bool verifies = verify_by_default(options, effective_options(target));
+    return Started{Handle(start_connection(options)), verifies};
+  });
 }
 
 Result<std::unique_ptr<Session>> Session::open(const Target& target, TimeLimit limit,
                                                std::optional<TimeLimit> while_silent) {
-  Result<Handle> handle = start(target, limit.deadline());
-  if (!handle) return unexpected(std::move(handle.error()).while_doing(name_of(target)));
-  std::unique_ptr<Session> session(new Session(std::move(*handle), name_of(target)));
+  Result<Started> started = start(target, limit.deadline());
+  if (!started) return unexpected(std::move(started.error()).while_doing(name_of(target)));
+  std::unique_ptr<Session> session(new Session(std::move(started->handle), name_of(target)));
   PGconn* const connection = session->handle_.get();
   auto step = PQstatus(connection) == CONNECTION_BAD ? PGRES_POLLING_FAILED : PGRES_POLLING_WRITING;
   while (step == PGRES_POLLING_READING || step == PGRES_POLLING_WRITING) {
@@ -224,7 +230,12 @@ Result<std::unique_ptr<Session>> Session::open(const Target& target, TimeLimit l
     if (!session->wait_for(step == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline))
       return session->failure(ErrorCode::state_unavailable, kNoResponse);
     if (step == PGRES_POLLING_READING) while_silent.reset();
+    const bool negotiates_tls = PQstatus(connection) == CONNECTION_SSL_STARTUP;
     step = PQconnectPoll(connection);
+    if (step == PGRES_POLLING_FAILED && negotiates_tls && started->verifies_by_default)
+      return session->failure(
+          ErrorCode::state_unavailable,
+          one_line(PQerrorMessage(connection)) + "; " + std::string(kVerificationRemedies));
   }
   if (step != PGRES_POLLING_OK || PQsetnonblocking(connection, 1) != 0 ||
       PQenterPipelineMode(connection) == 0)

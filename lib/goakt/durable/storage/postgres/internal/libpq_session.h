@@ -49,8 +49,8 @@ Result<std::vector<Target>> resolve_target(const Target& host, TimePoint deadlin
 // therefore keeps no state in the server, unless it knows that it has a dedicated server process.
 class Session {
  public:
-  // `while_silent`, if set, replaces `limit` until the server has sent something. Error:
-  // state_unavailable.
+  // `while_silent`, if set, replaces `limit` until the server has sent something. A server on
+  // another machine is verified, unless the user has named an sslmode. Error: state_unavailable.
   static Result<std::unique_ptr<Session>> open(const Target& target, TimeLimit limit,
                                                std::optional<TimeLimit> while_silent = {});
 
@@ -109,11 +109,16 @@ class Session {
 
   using Handle = std::unique_ptr<pg_conn, Finish>;
 
+  struct Started {
+    Handle handle;
+    bool verifies_by_default = false;
+  };
+
   using Names = std::map<std::string, std::string, std::less<>>;
 
   Session(Handle handle, std::string name);
 
-  static Result<Handle> start(const Target& target, TimePoint deadline);
+  static Result<Started> start(const Target& target, TimePoint deadline);
   static void note(void* session, const pg_result* notice);
   bool send(std::string_view sql, std::span<const Parameter> parameters = {});
   bool sets_isolation(std::span<const Statement> all, const Statement& statement) const;
