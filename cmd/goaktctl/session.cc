@@ -305,8 +305,10 @@ std::optional<int> Session::finish_output() {
 
 bool Session::needs_confirmation() const {
   const Context* context = contexts_.find(context_name_);
-  return !(context && context->text("confirm") == "none") && !settings_.on("yes") &&
-         !settings_.on("dry-run");
+  // A context waives confirmations only for its own endpoints.
+  const bool is_waived =
+      context && context->text("confirm") == "none" && !settings_.leaves(*context);
+  return !is_waived && !settings_.on("yes") && !settings_.on("dry-run");
 }
 
 std::optional<int> Session::confirm_moves(const std::string& action, const std::string& name,
@@ -328,7 +330,9 @@ std::optional<int> Session::confirm(const std::string& action, const std::string
   const Context* context = contexts_.find(context_name_);
   const std::string mode = context ? context->text("confirm") : std::string();
   std::string question = action + "?";
-  if (context) {
+  if (context && client_ && settings_.leaves(*context)) {
+    question = client_->endpoint().to_string() + ": " + question;
+  } else if (context) {
     const std::string hint = context->text("color-hint");
     question = context->name + (hint.empty() ? "" : " (" + hint + ")") + ": " + question;
   }

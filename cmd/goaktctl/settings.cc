@@ -195,13 +195,16 @@ Settings Settings::resolve(const GivenFlags& given, const Environment& environme
   return settings;
 }
 
-void Settings::drop_credentials_of_other_endpoints(const Context& context) {
+bool Settings::leaves(const Context& context) const {
   const Setting& used = at("endpoints");
-  if (used.origin <= Origin::context) return;
+  if (used.origin <= Origin::context) return false;
   const auto configured = context.values.find("endpoints");
-  if (configured != context.values.end() &&
-      contains_all(endpoint_list(configured->second), endpoint_list(used.values)))
-    return;
+  return configured == context.values.end() ||
+         !contains_all(endpoint_list(configured->second), endpoint_list(used.values));
+}
+
+void Settings::drop_credentials_of_other_endpoints(const Context& context) {
+  if (!leaves(context)) return;
   for (const std::string_view key : kCredentials) {
     const auto it = values_.find(key);
     if (it == values_.end() || it->second.origin != Origin::context) continue;

@@ -75,6 +75,9 @@ class Settings {
   // The keys of the context's credentials that were left out.
   const std::vector<std::string>& dropped_credentials() const { return dropped_; }
 
+  // Returns true if a flag or variable names an endpoint that the context does not have.
+  bool leaves(const Context& context) const;
+
  private:
   void drop_credentials_of_other_endpoints(const Context& context);
 
