@@ -342,6 +342,15 @@ paths:
         - {$ref: "#/components/parameters/limit"}
         - {name: Last-Event-ID, in: header, schema: {type: string}, description: continue after this event}
       responses: {"200": {description: events, content: {application/json: {schema: {$ref: "#/components/schemas/EventList"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/StreamObject"}}, text/event-stream: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/recent:
+    get:
+      tags: [observation]
+      operationId: recent
+      x-role: viewer
+      summary: Whether this node has recently seen an object start or end
+      parameters:
+        - {name: object, in: query, required: true, schema: {type: string}, description: "actor/NAME with the exact name, grain/KIND/NAME, node/NODE with the name or id, or dc/ID"}
+      responses: {"200": {description: the answer, content: {application/json: {schema: {type: object, required: [recent], properties: {recent: {type: boolean}}}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/logs:
     get:
       tags: [observation]

@@ -44,7 +44,7 @@ def test_a_wrong_path_does_not_mean_that_an_object_is_gone(folder):
     (port,) = free_ports(1)
     with Service() as proxy, Node(folder, f"--admin.listen=127.0.0.1:{port}", f"--admin.socket={folder}/admin.sock", admin_flags=False) as node:
         node.ready()
-        for endpoint, code in (f"http://127.0.0.1:{port}", 0), (f"{proxy.url}/status/404", 1), (f"http://127.0.0.1:{port}/wrong", 13):
+        for endpoint, code in (f"http://127.0.0.1:{port}", 3), (f"{proxy.url}/status/404", 1), (f"http://127.0.0.1:{port}/wrong", 13):
             assert ctl(endpoint, "wait", "actor/a", "--for", "gone").returncode == code, endpoint
 
 

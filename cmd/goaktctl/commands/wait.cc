@@ -8,6 +8,7 @@
 #include "output/terminal.h"
 #include "output/text.h"
 #include "requests/query.h"
+#include "requests/recent_object.h"
 #include "session.h"
 
 #include <algorithm>
@@ -240,30 +241,28 @@ class WaitLoop {
     const auto timeout = std::min(session_.settings().duration("timeout"), milliseconds(5'000));
     session_.client().set_timeout(timeout);
     bool has_responded = false;
-    bool was_seen = false;
     for (goakt::PollLoop poll(kPause);; poll.pause()) {
-      const Snapshot snapshot = take_snapshot(session_, o_.target, path_, subjects_);
+      Snapshot snapshot = take_snapshot(session_, o_.target, path_, subjects_);
       // A node that starts creates its socket. Once a node has responded, no other may replace it.
       has_responded = has_responded || !snapshot.failure;
       if (!has_responded && session_.find_new_sockets()) {
         session_.client().set_timeout(timeout);
         continue;
       }
+      if (const auto exit = check_name(snapshot)) {
+        status.clear();
+        return *exit;
+      }
       if (snapshot.failure) met_since.reset();
       if (const auto exit = check_failure(snapshot)) return *exit;
       const Json* object = snapshot.object ? &*snapshot.object : nullptr;
       if (!snapshot.failure) {
-        was_seen = was_seen || object != nullptr;
         if (const auto exit = check_impossible(object)) return *exit;
         const bool met = is_met(object);
         if (!met) met_since.reset();
         if (met && !met_since) met_since = Clock::now();
         if (met && Clock::now() - *met_since >= stable_) {
           status.clear();
-          // This is no error, because the object may have ended just before the first request.
-          if (!was_seen)
-            session_.info("warning: " + printable(o_.target) +
-                          " did not exist when the wait began; check the spelling");
           return done(seconds());
         }
         if (const auto exit = met ? std::nullopt : check_missing(object)) {
@@ -293,6 +292,33 @@ class WaitLoop {
     if (code == "dc-not-found" || code == "relocation-in-progress") return true;
     // A replacement shares its name with the old member until that has failed.
     return code == "ambiguous-name" && o_.target.starts_with("node/");
+  }
+
+  // Returns the exit code if the conditions are met only because the object has never existed, as
+  // with a misspelt name. If a node cannot be asked about that, the snapshot gets its failure.
+  std::optional<int> check_name(Snapshot& snapshot) {
+    is_name_known_ = is_name_known_ || snapshot.object ||
+                     (snapshot.failure && snapshot.failure->code == "relocation-in-progress");
+    if (is_name_known_ || snapshot.failure || !is_met(nullptr)) return std::nullopt;
+    // An operation stays in its list long after its end.
+    Recollection known = Recollection::none;
+    if (!o_.target.starts_with("op/")) {
+      auto recalled = recall_object(session_, o_.target);
+      if (!recalled) {
+        snapshot.failure = std::move(recalled).error();
+        return std::nullopt;
+      }
+      known = *recalled;
+    }
+    if (known == Recollection::none)
+      return session_.fail(Exit::not_found, "not-found",
+                           o_.target + " does not exist, and has not ended recently",
+                           "check the spelling");
+    if (known == Recollection::unknowable)
+      session_.info("warning: " + printable(o_.target) +
+                    " may be misspelt, because a node cannot tell whether it has ever run there");
+    is_name_known_ = true;
+    return std::nullopt;
   }
 
   // Returns the exit code if the request failed and waiting would not help. By default, the loop
@@ -363,6 +389,7 @@ class WaitLoop {
   milliseconds stable_{0};
   std::set<std::string> subjects_;
   bool has_existed_ = false;
+  bool is_name_known_ = false;
 };
 
 }  // namespace
@@ -403,7 +430,7 @@ std::vector<Command> wait_commands() {
         if (const auto exit = loop.parse()) return *exit;
         return loop.run();
       },
-      .exits = {Exit::wait_timeout, Exit::impossible},
+      .exits = {Exit::not_found, Exit::wait_timeout, Exit::impossible},
   }};
 }
 

@@ -129,6 +129,7 @@
   X(rate_samples, evicted) \
   X(operations, refused) \
   X(event_log, evicted) \
+  X(recent_names, evicted) \
   X(recent_log_lines, evicted) \
   X(metric_series, evicted)
 

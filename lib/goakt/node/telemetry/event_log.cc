@@ -88,12 +88,19 @@ struct ToRecord {
 
 // Grains, their children and the attempts of activities come and go so often that they would
 // displace the starts and stops of all other actors.
+bool comes_and_goes(std::string_view name) {
+  return name.starts_with(GrainId::kPathPrefix) || name.starts_with(internal::kAttemptActorPrefix);
+}
+
+// Returns the exact name of the actor for an address, a name or grain/KIND/NAME.
+std::string exact_name_of_subject(std::string_view subject) {
+  const auto grain = GrainId::from_text(subject);
+  return grain && grain->validate() ? grain->path() : std::string(exact_name(subject));
+}
+
 bool is_worth_recording(const Event& event) {
   const auto is_short_lived = [](const auto* routine) {
-    if (routine == nullptr) return false;
-    const auto name = exact_name(routine->actor_path);
-    return name.starts_with(GrainId::kPathPrefix) ||
-           name.starts_with(internal::kAttemptActorPrefix);
+    return routine != nullptr && comes_and_goes(exact_name(routine->actor_path));
   };
   return !is_short_lived(std::get_if<ActorStarted>(&event)) &&
          !is_short_lived(std::get_if<ActorStopped>(&event)) &&
@@ -110,10 +117,42 @@ void EventLog::Records::append(EventRecord record) {
   if (ring.add(type, std::move(record))) count_limit(Limit::event_log);
 }
 
+// A start counts too, because an actor cannot be found while it stops.
+void EventLog::Records::note_subject(const Event& event) {
+  const auto of_actor = [this](const auto* one) {
+    if (one != nullptr) note_actor(one->actor_path);
+  };
+  of_actor(std::get_if<ActorStarted>(&event));
+  of_actor(std::get_if<ActorStopped>(&event));
+  of_actor(std::get_if<ActorPassivated>(&event));
+  const auto of_member = [this](const auto* one) {
+    if (one == nullptr) return;
+    places.add("node/" + one->name);
+    places.add("node/" + one->address);
+  };
+  of_member(std::get_if<NodeLeft>(&event));
+  of_member(std::get_if<NodeFailed>(&event));
+}
+
+void EventLog::Records::note_actor(std::string_view address) {
+  const std::string_view name = exact_name(address);
+  (comes_and_goes(name) ? short_lived : actors).add(name);
+}
+
+bool EventLog::is_recent(std::string_view object) const {
+  constexpr std::string_view kActor = "actor/";
+  if (object.starts_with("node/") || object.starts_with("dc/"))
+    return records_->places.contains(object);
+  const std::string name = object.starts_with(kActor) ? std::string(object.substr(kActor.size()))
+                                                      : exact_name_of_subject(object);
+  return (comes_and_goes(name) ? records_->short_lived : records_->actors).contains(name);
+}
+
 SubscribeOptions EventLog::subscription() const {
   // The log takes the place of the subscriber's queue, and of its lock, because a full queue drops
   // its oldest event whatever its type.
   return {.filter = [records = records_](const Event& event) {
+    records->note_subject(event);
     if (is_worth_recording(event)) records->append(std::visit(ToRecord{}, event));
     return false;
   }};
@@ -124,6 +163,10 @@ void EventLog::add(std::string_view type, std::string actor, std::string reason)
 }
 
 void EventLog::add(EventRecord record) {
+  // These also concern actors that have run on other nodes, such as one that is quarantined.
+  if (record.type.starts_with("actor.") || record.type.starts_with("grain."))
+    records_->note_actor(exact_name_of_subject(record.actor));
+  if (record.type == "dc.changed") records_->places.add("dc/" + record.actor);
   records_->append(std::move(record));
 }
 

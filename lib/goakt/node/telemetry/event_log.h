@@ -4,6 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/node/telemetry/fair_ring.h"
+#include "goakt/node/telemetry/recent_names.h"
 
 #include <cstdint>
 #include <functional>
@@ -49,6 +50,10 @@ class GOAKT_INTERNAL_API EventLog {
   // The events that are kept, oldest first. The ids have gaps where events were lost.
   std::vector<EventRecord> kept();
 
+  // Returns true if "actor/NAME", "grain/KIND/NAME", "node/NODE" or "dc/ID" has recently started or
+  // ended, as far as this node has seen it. That is known for longer than the events are kept.
+  bool is_recent(std::string_view object) const;
+
   // See SequenceRing::after().
   RingPage<EventRecord> after(std::uint64_t id, std::size_t most);
   // The id of the most recent event, 0 if there is none.
@@ -62,7 +67,13 @@ class GOAKT_INTERNAL_API EventLog {
  private:
   struct Records {
     void append(EventRecord record);
+    void note_subject(const Event& event);
+    void note_actor(std::string_view address);
 
+    // Each sort has its own, so that grains displace no actors, and neither displace members.
+    RecentNames short_lived;
+    RecentNames actors;
+    RecentNames places;
     Mutex mutex;  // Publishers take it, so it is held for one event or one short page at a time.
     FairRing<EventRecord> ring GOAKT_GUARDED_BY(mutex){kKept};
   };

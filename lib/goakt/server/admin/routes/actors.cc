@@ -7,6 +7,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/node/operations/spawner.h"
+#include "goakt/node/telemetry/event_log.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 #include "goakt/server/admin/resources/actor_filter.h"
 #include "goakt/server/admin/resources/actor_json.h"
@@ -201,22 +202,24 @@ Result<std::optional<cluster::WaitingActor>> find_waiting_actor(const Request& r
 }
 
 PlannedChange remove_waiting_actor(const cluster::WaitingActor& actor,
-                                   const operations::LocalNode& node) {
+                                   const operations::LocalNode& node, telemetry::EventLog& events) {
   const std::string name(actor.record.address.name());
   return {"actor.stop", name, "would remove " + name + ", which runs on no node",
-          [actor, name, &node]() -> HandlerResult {
+          [actor, name, &node, &events]() -> HandlerResult {
             const Status removed = node.registry()->relocator.waiting_actors().remove(actor);
             if (!removed) return problem(removed.error());
+            events.add("actor.stopped", name, "it was removed while it ran on no node");
             node.registry()->relocator.wake();
             if (!quarantine_of(node.system()).admit(name)) release_from_quarantine(node, name);
             return no_content();
           }};
 }
 
-Prepared stop_actor(const Request& request, const operations::LocalNode& node) {
+Prepared stop_actor(const Request& request, const operations::LocalNode& node,
+                    telemetry::EventLog& events) {
   const auto waiting = find_waiting_actor(request, node);
   if (!waiting) return problem(waiting.error());
-  if (*waiting) return remove_waiting_actor(**waiting, node);
+  if (*waiting) return remove_waiting_actor(**waiting, node, events);
   const auto pid = find_user_actor(request, node);
   if (!pid) {
     // Children of other actors may have the name, but an actor of exactly that name does not exist.
@@ -303,7 +306,8 @@ Preparer on_actor(const operations::LocalNode& node, const char* verb, Act act,
 }  // namespace
 
 void add_actor_routes(Router& router, const operations::LocalNode& node,
-                      const operations::Spawner& spawner, std::shared_ptr<Rates> rates) {
+                      const operations::Spawner& spawner, std::shared_ptr<Rates> rates,
+                      telemetry::EventLog& events) {
   const auto with =
       [&node](HandlerResult (*handler)(const Request&, const operations::LocalNode&)) -> Handler {
     return [&node, handler](const Request& request) { return handler(request, node); };
@@ -332,7 +336,10 @@ void add_actor_routes(Router& router, const operations::LocalNode& node,
            [&node, rates](const Request& request) { return get_actor(request, node, *rates); })
       .about(Target::actor("name"))
       .or_by_remoting(with(remoting_adapter::get_actor));
-  router.change("DELETE", "/v1/actors/{name}", Role::operate, prepared(stop_actor))
+  router
+      .change(
+          "DELETE", "/v1/actors/{name}", Role::operate,
+          [&node, &events](const Request& request) { return stop_actor(request, node, events); })
       .about(Target::actor("name"))
       .or_by_remoting(adapted(remoting_adapter::stop_actor));
   router

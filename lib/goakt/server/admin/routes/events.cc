@@ -110,6 +110,16 @@ HandlerResult get_events(const Request& request, const operations::LocalNode& no
   return stored_events(request, node, events, filter, kept);
 }
 
+HandlerResult get_recent_object(const Request& request, const telemetry::EventLog& events) {
+  const std::string_view object = request.query_value("object");
+  if (object.empty())
+    return problem(Problem::invalid_argument,
+                   "object is required: actor/NAME, grain/KIND/NAME, node/NODE or dc/ID");
+  Json json;
+  json.set("recent", events.is_recent(object));
+  return json_response(json);
+}
+
 }  // namespace
 
 void add_event_routes(Router& router, const operations::LocalNode& node,
@@ -117,6 +127,8 @@ void add_event_routes(Router& router, const operations::LocalNode& node,
   router.add("GET", "/v1/events", Role::viewer, [&node, &events, &pump](const Request& request) {
     return get_events(request, node, events, pump);
   });
+  router.add("GET", "/v1/recent", Role::viewer,
+             [&events](const Request& request) { return get_recent_object(request, events); });
 }
 
 }  // namespace goakt::admin
