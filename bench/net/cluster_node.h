@@ -16,6 +16,8 @@ inline std::unique_ptr<node::Node> start_member(std::uint16_t gossip_port, std::
                                                 Kinds kinds,
                                                 config::Settings::KeyValues flags = {}) {
   flags.emplace_back("cluster.enabled", "true");
+  // The members share data.dir with earlier runs, whose replicated data must not return.
+  flags.emplace_back("replication.snapshot-interval", "off");
   flags.emplace_back("cluster.discovery-port", std::to_string(gossip_port));
   flags.emplace_back("cluster.peers-port", std::to_string(free_port()));
   flags.emplace_back("remoting.port", std::to_string(free_port()));

@@ -96,7 +96,8 @@ def test_members_converge_through_tls_and_a_late_one_gets_everything(folder):
 
 @pytest.mark.slow
 def test_a_rolling_restart_loses_nothing_without_snapshots_or_periodic_anti_entropy(folder):
-    cluster = Cluster(folder, 2, plugin_flag(), *CLUSTER_FLAGS, "--replication.anti-entropy-interval=1h")
+    cluster = Cluster(folder, 2, plugin_flag(), *CLUSTER_FLAGS, "--replication.anti-entropy-interval=1h",
+                      "--replication.snapshot-interval=off")
     cluster.seeds = cluster.gossip[:1]
     with contextlib.ExitStack() as stack:
         nodes = start_all(stack, cluster, 2)
@@ -157,6 +158,29 @@ def test_a_deletion_reaches_a_member_that_returns_with_an_old_snapshot(folder):
         converge([first, back], {SALE: None, ONLINE: {"grace"}})
         assert "deletedAt" in keys(back)[SALE]
         assert Replica(back).write(SALE, "alan").startswith("data_deleted")
+
+
+@pytest.mark.slow
+def test_a_stop_of_all_nodes_keeps_the_data_and_no_deleted_key_returns(folder):
+    cluster = Cluster(folder, 2, plugin_flag(), *CLUSTER_FLAGS, "--replication.tombstone-ttl=1s")
+    cluster.seeds = cluster.gossip[:1]
+    with contextlib.ExitStack() as stack:
+        away, other = start_all(stack, cluster, 2)
+        replica = Replica(other)
+        replica.write(VISITS, 100)
+        replica.write(SALE, "vase")
+        converge([away, other], {VISITS: 100, SALE: {"vase"}})
+        away.stop()
+        other.ctl("data", "delete", SALE, "-y")
+        eventually("the tombstone has expired", lambda: SALE not in keys(other))
+        other.stop()
+
+        away = start(stack, cluster, 0)
+        assert value(away, VISITS) == 100
+        other = start(stack, cluster, 1)
+        converge([away, other], {VISITS: 100, SALE: None})
+        Replica(away).write(SALE, "lamp")
+        converge([away, other], {SALE: {"lamp"}})
 
 
 def number_field(number, content):

@@ -34,6 +34,7 @@
   X(go_stream_backlog, refused) \
   X(flow_workers, refused) \
   X(data_keys, refused) \
+  X(data_deletions, evicted) \
   X(data_value_size, refused) \
   X(data_syncs, refused) \
   X(flow_searches, refused) \

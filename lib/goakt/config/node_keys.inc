@@ -466,9 +466,9 @@ GOAKT_KEY(kReplicationAntiEntropyInterval, "replication.anti-entropy-interval", 
           .doc = "interval at which the keys are compared with another member, to repair lost "
                  "updates")
 GOAKT_KEY(kReplicationTombstoneTtl, "replication.tombstone-ttl", duration, .default_value = "24h",
-          .doc = "a deleted key stays deleted, and cannot be updated, for this time")
+          .doc = "a deleted key cannot be used again for this time")
 GOAKT_KEY(kReplicationSnapshotInterval, "replication.snapshot-interval", duration,
-          .default_value = "off", .choices = "off",
+          .default_value = "30s", .choices = "off",
           .doc = "interval at which the data is saved in data.dir; it is also saved at shutdown")
 GOAKT_KEY(kReplicationDatacenters, "replication.datacenters", flag, .default_value = "false",
           .cluster_only = true,

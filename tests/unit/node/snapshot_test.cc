@@ -25,8 +25,7 @@ struct Directory {
 std::unique_ptr<node::Node> start_in(const Directory& directory) {
   const auto settings = config::Settings::load({{"remoting.enabled", "false"},
                                                 {"system.name", "sys"},
-                                                {"data.dir", directory.path.string()},
-                                                {"replication.snapshot-interval", "1h"}},
+                                                {"data.dir", directory.path.string()}},
                                                {});
   REQUIRE(settings);
   auto node = node::Node::create(*settings, Kinds());
@@ -37,6 +36,12 @@ std::unique_ptr<node::Node> start_in(const Directory& directory) {
 
 Status hit(node::Node& node, std::string_view key) {
   return Hits(node.system(), key).update([](crdt::Counter& counter) { counter.increment(); });
+}
+
+TEST_CASE("a node without replicated data writes no snapshot") {
+  const Directory directory;
+  start_in(directory).reset();
+  CHECK_FALSE(std::filesystem::exists(directory.path / "replicated-sys.pb"));
 }
 
 TEST_CASE("a snapshot restores values and tombstones, and a damaged one is set aside") {

@@ -1,10 +1,12 @@
 #include "goakt/cluster/crdt/core/replicator.h"
 
+#include "goakt/base/hash.h"
 #include "goakt/cluster/crdt/core/messages.h"
 #include "goakt/cluster/crdt/core/snapshot.h"
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <functional>
 #include <limits>
@@ -403,6 +405,114 @@ TEST_CASE("store: a snapshot restores values, and tombstones for the rest of the
   CHECK_FALSE(b.add("gone", "x"));
   b.clock.advance(1s);
   CHECK(b.add("gone", "x"));
+}
+
+// The snapshots of a cluster in which "gone" and "reused" were deleted while one member was down.
+struct Absence {
+  // The remaining member runs for `lasting` after the deletions.
+  explicit Absence(Duration lasting) {
+    Network network;
+    Member& stays = network.add("stays");
+    Member& leaves = network.add("leaves");
+    network.join();
+    for (const char* key : {"kept", "gone", "reused"}) REQUIRE(stays.add(key, "old"));
+    network.run();
+    REQUIRE(leaves.add("unsent", "old"));
+    outdated = encode_snapshot(leaves.store);
+    for (const char* key : {"gone", "reused"}) REQUIRE(stays.store.open(key)->erase());
+    stays.clock.advance(lasting);
+    if (lasting >= kTtl) REQUIRE(stays.add("reused", "new"));
+    current = encode_snapshot(stays.store);
+  }
+
+  std::string outdated;
+  std::string current;
+};
+
+// Adds a member long after all snapshots were taken, and lets it join.
+Member& start_late(Network& network, const std::string& name, const std::string& snapshot = {}) {
+  Member& member = network.add(name);
+  member.clock.advance(100 * kTtl);
+  if (!snapshot.empty()) REQUIRE(restore_snapshot(member.store, snapshot));
+  network.join();
+  return member;
+}
+
+TEST_CASE("snapshots: after a long stop, all data is kept and no deleted key returns") {
+  for (const Duration lasting : {Duration(1min), 3 * kTtl}) {
+    const Absence absence(lasting);
+    std::vector<std::string> order{absence.outdated, absence.current, ""};
+    std::sort(order.begin(), order.end());
+    do {
+      Network network;
+      for (const std::string& snapshot : order)
+        start_late(network, std::to_string(network.members.size()), snapshot);
+      for (int round = 0; round < 2; ++round) network.run(30s);
+      for (Member& member : network.members) {
+        CHECK(member.size("kept") == 1);
+        CHECK(member.size("unsent") == 1);
+        CHECK(member.store.open("gone")->read().empty());
+        CHECK(member.size("reused") == (lasting >= kTtl ? 1U : 0U));
+      }
+      REQUIRE(network.members.front().add("gone", "new"));
+      network.run();
+      for (Member& member : network.members) CHECK(member.size("gone") == 1);
+    } while (std::next_permutation(order.begin(), order.end()));
+  }
+}
+
+TEST_CASE("snapshots: a deletion outlasts all members that have seen its tombstone") {
+  const Absence absence(3 * kTtl);
+  Network network;
+  start_late(network, "witness", absence.current);
+  Member& replacement = start_late(network, "replacement");
+  network.members.pop_front();
+  Member& returned = start_late(network, "returned", absence.outdated);
+  for (Member* member : {&replacement, &returned}) {
+    CHECK(member->store.open("gone")->read().empty());
+    REQUIRE(member->size("reused") == 1);
+    CHECK(member->store.open("reused")->read().value->contains(Element::of(std::string("new"))));
+  }
+}
+
+TEST_CASE("snapshots: a new value replaces an obsolete one, even if it arrives first") {
+  const Absence absence(3 * kTtl);
+  Network here, there;
+  Member& current = start_late(here, "current", absence.current);
+  Member& returned = start_late(there, "returned", absence.outdated);
+  REQUIRE(current.add("reused", "newer"));
+  for (const Output& output : current.outputs()) CHECK(returned.receive(*output.message));
+  CHECK(returned.size("reused") == 2);
+}
+
+TEST_CASE("snapshots: one of release 3 is restored, and its deleted keys do not return") {
+  const Absence absence(3 * kTtl);
+  internalpb::CRDTSnapshot old;
+  REQUIRE(old.ParseFromString(absence.outdated.substr(16)));
+  for (auto& entry : *old.mutable_state()->mutable_entries())
+    entry.mutable_key()->clear_created_at_nanos();
+  const std::string body = old.SerializeAsString();
+  Network network;
+  Member& returned = start_late(network, "returned", stable_hash_text(body, 16) + body);
+  CHECK(returned.size("gone") == 1);
+  start_late(network, "current", absence.current);
+  CHECK(returned.size("gone") == 0);
+  CHECK(returned.size("unsent") == 1);
+}
+
+TEST_CASE("store: only the latest deletions are remembered") {
+  FakeClock clock;
+  Store store(clock, {.writer = "a", .tombstone_ttl = kTtl, .max_deletions = 2});
+  for (const char* key : {"c", "b", "a"}) {
+    REQUIRE(store.open(key)->erase());
+    clock.advance(kTtl);
+  }
+  static_cast<void>(store.entries());
+  clock.advance(1s);
+  const auto entries = store.entries();
+  REQUIRE(entries.size() == 2);
+  CHECK(entries.front()->id() == "a");
+  CHECK(entries.back()->id() == "b");
 }
 
 TEST_CASE("store: keys and sizes are limited") {

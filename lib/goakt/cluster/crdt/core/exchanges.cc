@@ -159,7 +159,7 @@ void Replicator::send_batch(Link& link) {
     link.has_more = !is_first && size > options_.part_size;
     if (link.has_more) break;
     if (content.value)
-      write_delta(key, *content.value, *batch->add_deltas());
+      write_delta(key, content, *batch->add_deltas());
     else
       write_tombstone(key, *content.tombstone, options_.address, *batch->add_tombstones());
     link.sent = revision;

@@ -16,6 +16,19 @@ Result<Type> read_type(const internalpb::CRDTKey& key) {
               fmt::format("the replicated key \"{}\" has the unknown type {}", key.id(), type));
 }
 
+Lifetime read_lifetime(const internalpb::CRDTKey& key) {
+  Lifetime lifetime;
+  if (key.has_created_at_nanos()) lifetime.created_at = WallTime(Duration(key.created_at_nanos()));
+  if (key.has_deleted_at_nanos()) lifetime.deleted_at = WallTime(Duration(key.deleted_at_nanos()));
+  return lifetime;
+}
+
+Result<bool> apply_deletion(Store& store, const internalpb::CRDTKey& key) {
+  GOAKT_CHECK(check_key(key.id()));
+  const std::optional<WallTime> deleted_at = read_lifetime(key).deleted_at;
+  return deleted_at && store.open(key.id())->apply_deletion(*deleted_at);
+}
+
 }  // namespace
 
 void write_key(const std::string& id, Type type, internalpb::CRDTKey& out) {
@@ -30,6 +43,19 @@ void write_tombstone(const std::string& id, const Tombstone& tombstone, const st
   // GoAkt ignores a tombstone that names the receiver, who may have restarted since.
   out.set_deleted_by_node(sender);
   out.set_age_nanos(tombstone.age.count());
+}
+
+void write_lifetime(const Lifetime& lifetime, internalpb::CRDTKey& out) {
+  if (lifetime.created_at)
+    out.set_created_at_nanos(lifetime.created_at->time_since_epoch().count());
+  if (lifetime.deleted_at)
+    out.set_deleted_at_nanos(lifetime.deleted_at->time_since_epoch().count());
+}
+
+void write_deletion(const std::string& id, WallTime deleted_at, internalpb::CRDTFullState& out) {
+  internalpb::CRDTKey& key = *out.add_deletions();
+  key.set_id(id);
+  write_lifetime({.deleted_at = deleted_at}, key);
 }
 
 Duration time_since(const Store& store, std::int64_t unix_nanos) {
@@ -51,7 +77,7 @@ Result<Value> read_value(const Store& store, const internalpb::CRDTKey& key,
 Result<bool> apply_value(Store& store, const internalpb::CRDTKey& key,
                          const internalpb::CRDTData& data, bool is_go_delta) {
   GOAKT_TRY(const Value value, read_value(store, key, data));
-  return store.open(key.id())->merge(value, is_go_delta);
+  return store.open(key.id())->merge(value, is_go_delta, read_lifetime(key));
 }
 
 Result<bool> apply_tombstone(Store& store, const internalpb::CRDTTombstone& tombstone,
@@ -78,6 +104,7 @@ Status apply_tombstones(Store& store,
 
 Status apply_state(Store& store, const internalpb::CRDTFullState& state) {
   Status status = apply_tombstones(store, state.tombstones());
+  for (const auto& key : state.deletions()) note(apply_deletion(store, key), status);
   for (const auto& entry : state.entries())
     note(apply_value(store, entry.key(), entry.data()), status);
   return status;

@@ -21,6 +21,18 @@ void write_value(const std::string& id, const Value& value, Part& out) {
   value.encode(*out.mutable_data());
 }
 
+void write_lifetime(const Lifetime& lifetime, internalpb::CRDTKey& out);
+
+// As write_value(), with the lifetime. The content must have a value.
+template <class Part>
+void write_content(const std::string& id, const Content& content, Part& out) {
+  write_value(id, *content.value, out);
+  write_lifetime(content.lifetime, *out.mutable_key());
+}
+
+// Adds the last deletion of a key to the state.
+void write_deletion(const std::string& id, WallTime deleted_at, internalpb::CRDTFullState& out);
+
 // Returns the time from `unix_nanos` until now, between zero and the lifetime of tombstones.
 Duration time_since(const Store& store, std::int64_t unix_nanos);
 

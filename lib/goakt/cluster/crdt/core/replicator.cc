@@ -2,6 +2,7 @@
 
 #include "goakt/cluster/crdt/core/replicator.h"
 
+#include "goakt/base/hash.h"
 #include "goakt/cluster/crdt/core/messages.h"
 
 #include <algorithm>
@@ -18,6 +19,14 @@ constexpr std::size_t kMaxOrigins = 16;
 // A new member may not have started its replicator yet.
 constexpr int kFetchAttempts = 4;
 constexpr Duration kFetchTimeout = std::chrono::milliseconds(500);
+// In a message, besides its key.
+constexpr std::size_t kDeletionSize = 20;
+
+// The sum of these does not depend on the order of the keys.
+std::uint64_t hash_of_deletion(const std::string& key, const Lifetime& lifetime) {
+  if (!lifetime.deleted_at) return 0;
+  return stable_hash(std::to_string(lifetime.deleted_at->time_since_epoch().count()) + ' ' + key);
+}
 
 }  // namespace
 
@@ -80,9 +89,9 @@ bool Replicator::can_send(const std::string& key, const Content& content) const 
   return content.value && store_.check_size(key, content.value->bytes());
 }
 
-void Replicator::write_delta(const std::string& key, const Value& value,
+void Replicator::write_delta(const std::string& key, const Content& content,
                              internalpb::CRDTDelta& out) const {
-  write_value(key, value, out);
+  write_content(key, content, out);
   out.set_origin_node(options_.address);
   out.set_is_whole(true);
 }
@@ -97,7 +106,7 @@ std::shared_ptr<const Replicator::Message> Replicator::message_of(const std::str
   }
   if (!can_send(key, content)) return nullptr;
   auto delta = std::make_shared<internalpb::CRDTDelta>();
-  write_delta(key, *content.value, *delta);
+  write_delta(key, content, *delta);
   return delta;
 }
 
@@ -190,7 +199,7 @@ Replicator::Received Replicator::answer_read(const internalpb::CRDTKey& key) {
     // A reply without the value would claim that there is none.
     if (Status fits = store_.check_size(key.id(), content.value->bytes()); !fits)
       return {.status = std::move(fits)};
-    write_value(key.id(), *content.value, *response);
+    write_content(key.id(), content, *response);
   }
   return {.reply = std::move(response)};
 }
@@ -238,8 +247,10 @@ Status Replicator::receive_state(const std::string& sender,
 void Replicator::send_digest(const std::string& to, bool wants_end) {
   auto digest = std::make_shared<internalpb::CRDTDigest>();
   digest->set_wants_end(wants_end);
+  std::uint64_t deletions = 0;
   for (const auto& entry : store_.entries()) {
     const Content content = entry->read();
+    deletions += hash_of_deletion(entry->id(), content.lifetime);
     if (content.tombstone)
       write_tombstone(entry->id(), *content.tombstone, options_.address, *digest->add_tombstones());
     if (!content.value) continue;
@@ -247,12 +258,37 @@ void Replicator::send_digest(const std::string& to, bool wants_end) {
     write_key(entry->id(), content.value->type(), *listed.mutable_key());
     listed.set_state_hash(content.value->hash());
   }
+  digest->set_deletions_hash(deletions);
   tell(to, std::move(digest));
+}
+
+// Every node needs all deletions, because it may be the only one left when an absent one returns.
+void Replicator::send_deletions(const std::string& to, std::uint64_t their_hash) {
+  std::vector<std::pair<std::shared_ptr<Entry>, WallTime>> deletions;
+  std::uint64_t hash = 0;
+  for (const auto& entry : store_.entries()) {
+    const Lifetime lifetime = entry->read().lifetime;
+    hash += hash_of_deletion(entry->id(), lifetime);
+    if (lifetime.deleted_at) deletions.emplace_back(entry, *lifetime.deleted_at);
+  }
+  if (hash == their_hash) return;
+  std::shared_ptr<internalpb::CRDTFullState> part;
+  std::size_t part_size = 0;
+  for (const auto& [entry, deleted_at] : deletions) {
+    const std::size_t size = entry->id().size() + kDeletionSize;
+    if (!part || part_size + size > options_.part_size) {
+      tell(to, part = std::make_shared<internalpb::CRDTFullState>());
+      part_size = 0;
+    }
+    write_deletion(entry->id(), deleted_at, *part);
+    part_size += size;
+  }
 }
 
 Status Replicator::answer_digest(const std::string& sender, const internalpb::CRDTDigest& digest) {
   Status status = apply_tombstones(store_, digest.tombstones());
   if (sender.empty()) return status;
+  if (digest.has_deletions_hash()) send_deletions(sender, digest.deletions_hash());
   std::unordered_map<std::string_view, const internalpb::CRDTDigestEntry*> listed;
   for (const auto& entry : digest.entries()) listed.emplace(entry.key().id(), &entry);
   Member non_member;
@@ -279,7 +315,7 @@ Status Replicator::answer_digest(const std::string& sender, const internalpb::CR
       tell(sender, part = std::make_shared<internalpb::CRDTFullState>());
       part_size = 0;
     }
-    write_value(entry->id(), *content.value, *part->add_entries());
+    write_content(entry->id(), content, *part->add_entries());
     part_size += size;
   }
   if (digest.wants_end()) {

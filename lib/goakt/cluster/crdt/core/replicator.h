@@ -201,7 +201,8 @@ class Replicator {
   void tell(const std::string& to, std::shared_ptr<const Message> message);
   std::uint64_t ask_for(const std::string& key, const std::string& to);
   bool can_send(const std::string& key, const Content& content) const;
-  void write_delta(const std::string& key, const Value& value, internalpb::CRDTDelta& out) const;
+  void write_delta(const std::string& key, const Content& content,
+                   internalpb::CRDTDelta& out) const;
   std::shared_ptr<const Message> message_of(const std::string& key, const Content& content) const;
   static Duration pause_after(const Content& content);
   Work& work_for(const std::string& key);
@@ -214,6 +215,7 @@ class Replicator {
   TimePoint advance_fetch();
   Status receive_state(const std::string& sender, const internalpb::CRDTFullState& state);
   void send_digest(const std::string& to, bool wants_end = false);
+  void send_deletions(const std::string& to, std::uint64_t their_hash);
   Status answer_digest(const std::string& sender, const internalpb::CRDTDigest& digest);
 
   // exchanges.cc

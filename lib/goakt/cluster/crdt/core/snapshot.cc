@@ -20,7 +20,9 @@ std::string encode_snapshot(Store& store) {
   internalpb::CRDTFullState& state = *snapshot.mutable_state();
   for (const auto& entry : store.entries()) {
     const Content content = entry->read();
-    if (content.value) write_value(entry->id(), *content.value, *state.add_entries());
+    if (content.value) write_content(entry->id(), content, *state.add_entries());
+    if (const auto deleted_at = content.lifetime.deleted_at)
+      write_deletion(entry->id(), *deleted_at, state);
     if (content.tombstone)
       write_tombstone(entry->id(), *content.tombstone, {}, *state.add_tombstones());
   }
@@ -38,6 +40,10 @@ Status restore_snapshot(Store& store, std::string_view bytes) {
   const Duration downtime = time_since(store, snapshot.saved_at_nanos());
   for (auto& tombstone : *snapshot.mutable_state()->mutable_tombstones())
     tombstone.set_age_nanos(tombstone.age_nanos() + downtime.count());
+  // Snapshots of release 3 have no lifetimes, but their values are at least as old as they are.
+  for (auto& entry : *snapshot.mutable_state()->mutable_entries())
+    if (!entry.key().has_created_at_nanos())
+      entry.mutable_key()->set_created_at_nanos(snapshot.saved_at_nanos());
   return apply_state(store, snapshot.state());
 }
 

@@ -8,7 +8,7 @@
 
 namespace goakt::crdt::core {
 
-// Returns the values and tombstones of the store. Thread-safe.
+// Returns the values, tombstones and remembered deletions of the store. Thread-safe.
 std::string encode_snapshot(Store& store);
 
 // Merges a snapshot into the store. If its checksum is wrong, nothing changes (invalid_message).

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <fmt/format.h>
 #include <set>
+#include <tuple>
 #include <utility>
 
 namespace goakt::crdt::core {
@@ -120,12 +121,19 @@ Status Entry::update(Type type, const std::function<void(Value&, Writer&)>& chan
   return check_value_size(id_, before ? 0 : value.bytes(), options.max_merged_size());
 }
 
-Result<bool> Entry::merge(const Value& value, bool is_go_delta) {
+Result<bool> Entry::merge(const Value& value, bool is_go_delta, const Lifetime& lifetime) {
   Announcement announcement(*this);
   MutexLock lock(mutex_);
-  if (is_deleted()) return false;
+  const bool has_dropped =
+      lifetime.deleted_at && drop_obsolete_value(*lifetime.deleted_at, announcement);
+  Lifetime& known = content_.lifetime;
+  const bool is_obsolete =
+      lifetime.created_at && known.deleted_at && *lifetime.created_at <= *known.deleted_at;
+  if (is_deleted() || is_obsolete) return has_dropped;
   const bool is_new = !content_.value;
   GOAKT_CHECK(prepare(value.type()));
+  if (lifetime.created_at && (is_new || *lifetime.created_at < *known.created_at))
+    known.created_at = lifetime.created_at;
   Value& own = *content_.value;
   const std::size_t limit = std::max(store_->options.max_merged_size(), own.bytes());
   std::optional<Value> before;
@@ -147,8 +155,19 @@ Result<bool> Entry::apply_tombstone(const Tombstone& tombstone) {
   // Copies of a tombstone expire at slightly different times. If a node accepted one to the very
   // end, it could return to a node on which the key is already in use again.
   const Duration ttl = store_->options.tombstone_ttl;
-  if (tombstone.age >= ttl - ttl / 100) return false;
+  if (tombstone.age >= ttl - ttl / 100) return apply_deletion(tombstone.deleted_at);
   return apply_tombstone(tombstone, Origin::remote);
+}
+
+bool Entry::apply_deletion(WallTime deleted_at) {
+  Announcement announcement(*this);
+  MutexLock lock(mutex_);
+  return drop_obsolete_value(deleted_at, announcement);
+}
+
+void Entry::forget_deletion(WallTime deleted_at) {
+  MutexLock lock(mutex_);
+  if (content_.lifetime.deleted_at == deleted_at) content_.lifetime.deleted_at.reset();
 }
 
 Result<bool> Entry::apply_tombstone(const Tombstone& tombstone, Origin origin) {
@@ -161,19 +180,46 @@ Result<bool> Entry::apply_tombstone(const Tombstone& tombstone, Origin origin) {
     if (origin == Origin::remote && tombstone.deleted_at != known) {
       known = std::max(known, tombstone.deleted_at);
       deleted_ = std::max(deleted_, deleted);
+      remember_deletion(known);
     }
     return false;
   }
   if (!content_.value) GOAKT_CHECK(occupy());
   content_.tombstone = tombstone;
+  WallTime& deleted_at = content_.tombstone->deleted_at;
+  if (origin == Origin::local)
+    deleted_at = std::max(deleted_at, content_.lifetime.created_at.value_or(deleted_at));
+  remember_deletion(deleted_at);
   deleted_ = deleted;
   changed(origin, announcement);
   if (content_.value)
     content_.tombstone->type = content_.value->type();
   else
     announcement.watchers.clear();
-  content_.value.reset();
+  drop_value();
   return true;
+}
+
+void Entry::remember_deletion(WallTime deleted_at) {
+  // A later time must remain for the next value.
+  deleted_at = std::min(deleted_at, WallTime::max() - Duration(1));
+  std::optional<WallTime>& known = content_.lifetime.deleted_at;
+  if (!known || *known < deleted_at) known = deleted_at;
+}
+
+bool Entry::drop_obsolete_value(WallTime deleted_at, Announcement& announcement) {
+  remember_deletion(deleted_at);
+  if (!content_.value || *content_.lifetime.created_at > *content_.lifetime.deleted_at)
+    return false;
+  drop_value();
+  --store_->keys;
+  changed(Origin::remote, announcement);
+  return true;
+}
+
+void Entry::drop_value() {
+  content_.value.reset();
+  content_.lifetime.created_at.reset();
 }
 
 void Entry::watch(std::weak_ptr<const Watcher> watcher) {
@@ -202,6 +248,10 @@ Status Entry::prepare(Type type) {
   if (!content_.value) {
     GOAKT_CHECK(occupy());
     content_.value.emplace(type);
+    Lifetime& lifetime = content_.lifetime;
+    const WallTime now = store_->clock.wall();
+    lifetime.created_at =
+        lifetime.deleted_at ? std::max(now, *lifetime.deleted_at + Duration(1)) : now;
   }
   if (content_.value->type() == type) return {};
   return fail(ErrorCode::invalid_argument,
@@ -273,14 +323,26 @@ std::set<std::string> Store::take_changed() {
   return std::exchange(state_->changed, {});
 }
 
-// Forgets the empty entries that nobody holds.
+// Forgets the empty entries that nobody holds, and the oldest deletions beyond the limit. All nodes
+// choose the same ones.
 void Store::prune() {
   const TimePoint now = clock().now();
   if (now < next_pruning_) return;
   next_pruning_ = now + std::chrono::seconds(1);
-  std::erase_if(entries_, [](const auto& known) {
-    return known.second.use_count() == 1 && known.second->read().empty();
+  std::vector<std::tuple<WallTime, std::string_view, Entry*>> deletions;
+  std::erase_if(entries_, [&](const auto& known) {
+    // Without another holder, the content cannot change after it was read.
+    const bool is_held = known.second.use_count() != 1;
+    const Content content = known.second->read();
+    if (!content.lifetime.deleted_at) return !is_held && content.empty();
+    deletions.emplace_back(*content.lifetime.deleted_at, known.first, known.second.get());
+    return false;
   });
+  if (!at_limit(Limit::data_deletions, deletions.size() > options().max_deletions)) return;
+  const auto kept = deletions.end() - static_cast<std::ptrdiff_t>(options().max_deletions);
+  std::nth_element(deletions.begin(), kept, deletions.end());
+  deletions.erase(kept, deletions.end());
+  for (const auto& [deleted_at, id, entry] : deletions) entry->forget_deletion(deleted_at);
 }
 
 }  // namespace goakt::crdt::core

@@ -32,6 +32,8 @@ struct StoreOptions {
   Duration tombstone_ttl = std::chrono::hours(24);
   // Counts values and tombstones.
   std::size_t max_keys = 10'000;
+  // The number of keys whose last deletion is remembered, also after their tombstones.
+  std::size_t max_deletions = 100'000;
   // An update may not enlarge a value that is larger.
   std::size_t max_value_size = std::size_t{2} << 20;
   // Called without locks when take_changed() gets something to return, on the updating thread.
@@ -49,6 +51,15 @@ struct Tombstone {
   Duration age{};
 };
 
+// Orders the value of a key and its deletions. A value that was not created after the last deletion
+// is obsolete, however long its holder has been away. Each time is that of the wall clock, but not
+// before the other one, so clocks may differ.
+struct Lifetime {
+  // The earliest of all copies that were merged. GoAkt (Go) states none.
+  std::optional<WallTime> created_at = {};
+  std::optional<WallTime> deleted_at = {};
+};
+
 // The content of one key of replicated data: a value, a tombstone that marks the key as deleted, or
 // neither.
 struct Content {
@@ -56,6 +67,8 @@ struct Content {
   std::optional<Tombstone> tombstone = {};
   // Orders the changes of all keys of this store. A local change counts when it is published.
   std::uint64_t revision = 0;
+  // It has `created_at` exactly if there is a value. An empty content may have `deleted_at`.
+  Lifetime lifetime = {};
 
   bool empty() const { return !value && !tombstone; }
 };
@@ -93,9 +106,15 @@ class Entry {
 
   // Like read(). The next local change puts the key into Store::take_changed() again.
   Content read_to_publish();
-  // These return true if the content has changed. A deleted key ignores values.
-  Result<bool> merge(const Value& value, bool is_go_delta = false);
+  // These return true if the content has changed. A key ignores all values while it has a
+  // tombstone, and obsolete ones afterwards.
+  Result<bool> merge(const Value& value, bool is_go_delta = false, const Lifetime& lifetime = {});
   Result<bool> apply_tombstone(const Tombstone& tombstone);
+  // Learns of a deletion whose tombstone may have expired, and drops a value that it makes
+  // obsolete.
+  bool apply_deletion(WallTime deleted_at);
+  // For the Store, when it remembers too many.
+  void forget_deletion(WallTime deleted_at);
 
  private:
   enum class Origin : bool { local, remote };
@@ -103,6 +122,9 @@ class Entry {
 
   Content content() GOAKT_REQUIRES(mutex_);
   bool is_deleted() GOAKT_REQUIRES(mutex_);
+  void remember_deletion(WallTime deleted_at) GOAKT_REQUIRES(mutex_);
+  bool drop_obsolete_value(WallTime deleted_at, Announcement& announcement) GOAKT_REQUIRES(mutex_);
+  void drop_value() GOAKT_REQUIRES(mutex_);
   Status prepare(Type type) GOAKT_REQUIRES(mutex_);
   Status occupy() GOAKT_REQUIRES(mutex_);
   Result<bool> apply_tombstone(const Tombstone& tombstone, Origin origin);

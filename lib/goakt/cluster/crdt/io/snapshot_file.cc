@@ -5,6 +5,7 @@
 #include "goakt/cluster/crdt/core/snapshot.h"
 #include "goakt/cluster/crdt/replica.h"
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -28,7 +29,9 @@ Status snapshot_error(const std::string& path, const std::string& what) {
 Status SnapshotFile::restore(ActorSystem& system, const std::string& path) {
   internal::Replica& replica = internal::Replica::of(system);
   std::error_code error;
-  if (!std::filesystem::exists(path, error) && !error) return {};
+  // A node that cannot look into the directory cannot overwrite the file either, and save() says
+  // so.
+  if (!std::filesystem::exists(path, error)) return {};
   const std::ifstream file(path, std::ios::binary);
   if (!file) return snapshot_error(path, "cannot be opened");
   std::ostringstream bytes;
@@ -54,6 +57,12 @@ SnapshotFile::~SnapshotFile() {
 }
 
 void SnapshotFile::save() {
+  // Most applications have no replicated data, and need no writable directory for it.
+  if (std::ranges::all_of(replica_.store.entries(), [](const auto& entry) {
+        const core::Content content = entry->read();
+        return content.empty() && !content.lifetime.deleted_at;
+      }))
+    return;
   std::error_code ignored;  // replace_file() reports the effect
   std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);
   if (const Status saved = replace_file(path_, core::encode_snapshot(replica_.store)); !saved)
