@@ -206,7 +206,7 @@ paths:
       x-role: viewer
       summary: The actors with the highest values of a metric; the first request waits for the length of the window
       parameters:
-        - {name: by, in: query, schema: {enum: [rate, mailbox, restarts, failures, processed, deadletters, latency, work, cpu], default: rate}, description: "latency is the estimated waiting time of a new message: mailbox depth divided by throughput; work is the member workers of the items (release 3.0 refuses it); cpu is not supported (501 feature-disabled)"}
+        - {name: by, in: query, schema: {enum: [rate, mailbox, restarts, failures, processed, deadletters, latency, work, cpu], default: rate}, description: "latency is the estimated waiting time of a new message: mailbox depth divided by throughput; work is the member workers of the items; cpu is not supported (501 feature-disabled)"}
         - {name: rows, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 20}}
         - {name: windowMs, in: query, schema: {type: integer, minimum: 10, maximum: 10000, default: 1000}}
         - {name: system, in: query, schema: {type: boolean}}
@@ -649,7 +649,7 @@ components:
         cordon: {type: object, properties: {reason: {type: string}, by: {type: string}, since: {$ref: "#/components/schemas/Time"}}}
     Work:
       type: object
-      description: "How much the workers of a node have had to do in the last few seconds. Members that run GoAkt (Go) or release 3.0, or are not alive, have no such object. Without `workers`, the figures of another member come from its status, and are coarse"
+      description: "How much the workers of a node have had to do in the last few seconds. Members that run GoAkt (Go) or are not alive, have no such object. Without `workers`, the figures of another member come from its status, and are coarse"
       required: [load, utilization]
       properties:
         load: {type: number, minimum: 0, description: "running and runnable actors for each worker; it can exceed 1"}
@@ -666,7 +666,7 @@ components:
         grain: {type: boolean}
         workers: {type: number, minimum: 0, description: "the average number of workers that run it: 0.25 is a quarter of the time of one worker"}
     CordonRequest: {type: object, properties: {reason: {type: string, maxLength: 500}}}
-    LeaveRequest: {type: object, properties: {reason: {type: string, maxLength: 500}, drain: {type: boolean, default: true}, requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; release 3.0 refuses the member"}}}
+    LeaveRequest: {type: object, properties: {reason: {type: string, maxLength: 500}, drain: {type: boolean, default: true}, requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one"}}}
     DrainRequest:
       type: object
       properties:
@@ -678,20 +678,20 @@ components:
         leave: {type: boolean, description: stop the node afterwards; needs the role admin}
         force: {type: boolean, description: "skip the checks, override pins and policies, and leave even if actors remain"}
         keepCordoned: {type: boolean, default: true, description: after a drain that has not succeeded}
-        requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; release 3.0 refuses the member"}
+        requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one"}
     MoveRequest:
       type: object
       properties:
         to: {type: string, description: by default the member that a drain would choose}
         allowStopStart: {type: boolean, description: required for the actors of a GoAkt (Go) node}
-        requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; release 3.0 refuses the member"}
+        requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one"}
         graceMs: {type: integer, minimum: 1, maximum: 600000, default: 10000}
     BulkMoveRequest: {allOf: [{$ref: "#/components/schemas/MoveRequest"}, {type: object, required: [from], properties: {from: {type: string}, kind: {type: string}, limit: {type: integer, minimum: 1}}}]}
     RebalanceRequest:
       type: object
       properties:
-        by: {enum: [count, work], default: count, description: "with work, saturated members hand their busiest actors and grains to less busy ones, in one round; that gets peer-unsupported while a member runs GoAkt (Go) or release 3.0, and release 3.0 refuses the member. If a rebalance by count moves nothing although a member is saturated, or the plan of a rebalance by work has no moves, its result or the `detail` of its plan has `warnings`"}
-        requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; if the node fails, no member continues the moves; release 3.0 refuses the member"}
+        by: {enum: [count, work], default: count, description: "with work, saturated members hand their busiest actors and grains to less busy ones, in one round; that gets peer-unsupported while a member runs GoAkt (Go). If a rebalance by count moves nothing although a member is saturated, or the plan of a rebalance by work has no moves, its result or the `detail` of its plan has `warnings`"}
+        requireLossless: {type: boolean, description: "refuse with wrong-state if the plan has a loss, and leave an actor running whose move would have one; if the node fails, no member continues the moves"}
         kind: {type: string, description: "only actors or grains of this kind; grains that are not durable move only if it is set, and lose their state"}
         maxMoves: {type: integer, minimum: 1, description: of actors and grains together}
         tolerance: {type: string, default: "10%"}
@@ -752,7 +752,7 @@ components:
         quorum: {type: integer, minimum: 1}
         hasQuorum: {type: boolean}
         notReady: {type: array, items: {type: string}, description: the checks of /readyz that fail on this member}
-        splitBrain: {type: object, description: "the split-brain resolver, if the store is the distributed map", required: [strategy, state, detail, unreachable], properties: {strategy: {enum: [keep-majority, static-quorum, keep-oldest, lease, "off"]}, state: {enum: [joining, active, paused, down, left, "off"]}, detail: {type: string}, unreachable: {type: array, items: {type: string}, description: members that do not respond and may still run actors}}}
+        splitBrain: {type: object, description: "the split-brain resolver, if the store is the distributed map", required: [strategy, state, detail, unreachable], properties: {strategy: {enum: [keep-majority, lease, "off"]}, state: {enum: [joining, active, paused, down, left, "off"]}, detail: {type: string}, unreachable: {type: array, items: {type: string}, description: members that do not respond and may still run actors}}}
         storeLease: {$ref: "#/components/schemas/StoreLease"}
         healthScore: {type: integer, minimum: 0, description: local health score of the gossip protocol; 0 is healthy}
         newsQueued: {type: integer, minimum: 0}
@@ -1110,7 +1110,7 @@ components:
         action: {type: string, description: "actor.stop, schedule.cancel, ..."}
         target: {type: string}
         summary: {type: string, description: a description of the change}
-        changes: {type: array, description: "of a change of policies, weights or pins; absent with skipPlan, and in release 3.0", items: {type: object, properties: {rule: {type: string}, before: {type: string, description: empty for a new rule}, after: {type: string, description: empty for a removed rule}}}}
+        changes: {type: array, description: "of a change of policies, weights or pins; absent with skipPlan", items: {type: object, properties: {rule: {type: string}, before: {type: string, description: empty for a new rule}, after: {type: string, description: empty for a removed rule}}}}
         plan:
           type: object
           description: "with `changes` that are not empty: what a rebalance of actors of any age would do under the changed rules"
@@ -1126,7 +1126,7 @@ components:
           type: object
           properties:
             descendants: {type: integer, minimum: 0, description: the number of those that would move with their top-level actors}
-            losses: {type: array, items: {$ref: "#/components/schemas/Loss"}, description: "of a drain, leave, move, rebalance or evacuation; absent in release 3.0"}
+            losses: {type: array, items: {$ref: "#/components/schemas/Loss"}, description: "of a drain, leave, move, rebalance or evacuation"}
     Loss:
       type: object
       description: All losses of one kind.
@@ -1303,7 +1303,7 @@ components:
         estimated: {type: boolean, description: "The tables are large, so actors, emptyRows, messages, reminders, activities, expiries and idempotencyKeys are estimates."}
         emptyRows: {type: integer, minimum: 0, description: rows without a state}
         messages: {type: integer, minimum: 0, description: "waiting messages, without reminders"}
-        reminders: {type: integer, minimum: 0, description: "those that grains have set; a node of release 3.0 includes activities, expiries and the positions of projections"}
+        reminders: {type: integer, minimum: 0, description: "those that grains have set"}
         activities: {type: integer, minimum: 0, description: including outcomes that await their handlers}
         expiries: {type: integer, minimum: 0, description: states with a time to live}
         failedMessages: {type: integer, minimum: 0, description: "messages and reminders that have failed and will be retried, without activities"}

@@ -101,8 +101,7 @@ GivenNames given_names(const CLI::App& parsed, const Command& command) {
 // Returns the flags that can be the cause of an error about a field of a request.
 GivenNames flags_of_request(const Command& command, const GivenFlags& global) {
   GivenNames names;
-  for (const Flag& flag : command.flags)
-    if (!flag.is_hidden() || !flag.texts().empty()) names.insert(long_name(flag.names));
+  for (const Flag& flag : command.flags) names.insert(long_name(flag.names));
   for (const SettingRow& row : setting_rows())
     if (global.contains(row.key)) names.insert(long_name(row.flags));
   return names;
@@ -129,8 +128,8 @@ int report_unknown_column(const Command& command, Session& session) {
 
 class CommandLine {
  public:
-  CommandLine(int argc, char** argv)
-      : commands_(all_commands()), words_(leading_words(argc, argv)) {
+  CommandLine(std::vector<Command> commands, int argc, char** argv)
+      : commands_(std::move(commands)), words_(leading_words(argc, argv)) {
     root_.fallthrough();  // accepts global flags anywhere; inherited by subcommands added later
     root_.set_help_flag("-h,--help");
     root_.allow_extras();  // unknown_word() reports them with a suggestion
@@ -297,9 +296,6 @@ class CommandLine {
     for (const CLI::App* app = at; app != nullptr; app = app->get_parent())
       for (const CLI::Option* option : app->get_options())
         for (const std::string& name : option->get_lnames()) known.push_back("--" + name);
-    if (const auto leaf = leaves_.find(at); leaf != leaves_.end())
-      for (const Flag& flag : leaf->second->flags)
-        if (flag.is_hidden()) std::erase(known, long_name(flag.names));
     return known;
   }
 
@@ -344,15 +340,15 @@ int run_command_line(int argc, char** argv) {
   // The words to complete are incomplete, so CLI11 must not validate them.
   if (argc > 1 && std::string_view(argv[1]) == "__complete")
     return complete({argv + 2, argv + argc});
-  // The command `version` implements --version, with its hidden flag --client.
   char noun[] = "version";
-  char flag[] = "--client";
   std::vector<char*> words(argv, argv + argc);
   const auto is_version = [](std::string_view word) { return word == "--version"; };
-  if (leading_words(argc, argv).front().empty() && std::erase_if(words, is_version) != 0)
-    words.insert(words.begin() + 1, {noun, flag});
+  const bool shows_version =
+      leading_words(argc, argv).front().empty() && std::erase_if(words, is_version) != 0;
+  if (shows_version) words.insert(words.begin() + 1, noun);
   const int count = static_cast<int>(words.size());
-  CommandLine line(count, words.data());
+  CommandLine line(shows_version ? std::vector<Command>{own_version_command()} : all_commands(),
+                   count, words.data());
   return line.run(count, words.data());
 }
 

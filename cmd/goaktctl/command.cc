@@ -44,12 +44,6 @@ Flag Flag::positive() const {
   return flag;
 }
 
-Flag Flag::formerly_for(std::string_view replacement) const {
-  Flag flag = *this;
-  flag.replaced_by = replacement;
-  return flag;
-}
-
 std::span<std::string> Flag::texts() const {
   if (auto* const* text = std::get_if<std::string*>(&target); text && !(*text)->empty())
     return {*text, 1};

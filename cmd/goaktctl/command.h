@@ -35,9 +35,6 @@ struct Flag {
   std::vector<std::string_view> needs = {};
   std::vector<std::string_view> excludes = {};
   bool refuses_zero = false;  // for a number or duration of which 0 stands for an omitted flag
-  std::string_view replaced_by = {};  // as Command::replaced_by
-
-  bool is_hidden() const { return !replaced_by.empty(); }
 
   bool is_argument() const { return !names.starts_with('-'); }
 
@@ -45,7 +42,6 @@ struct Flag {
   Flag needing(std::vector<std::string_view> one_of) const;
   Flag excluding(std::vector<std::string_view> others) const;
   Flag positive() const;
-  Flag formerly_for(std::string_view replacement) const;
 
   // The parsed values of a flag that takes text; none if it was not given.
   std::span<std::string> texts() const;
@@ -55,6 +51,12 @@ struct Flag {
 std::string_view long_name(std::string_view names);
 // Returns the long names of the flags, for Command::alternatives.
 std::vector<std::string_view> long_names(const std::vector<Flag>& flags);
+
+// Says which nodes --node may select for a command: see several_nodes() in requests/nodes.h.
+struct NodeList {
+  std::vector<std::string>* names = nullptr;  // null if it selects a single node
+  std::string_view help = {};                 // of --node
+};
 
 // The declaration of a goaktctl command. The parser, the help, the man pages, the command reference
 // and shell completion are all generated from these declarations.
@@ -68,6 +70,7 @@ struct Command {
   std::string_view http = {};     // the request that it sends; empty if it sends none
   std::vector<std::string_view> examples = {};
   std::vector<Flag> flags = {};
+  NodeList nodes = {};
   // Groups of flags and arguments that cannot be combined: {{"--cancel"}, {"--to", "--leave"}}.
   std::vector<std::vector<std::string_view>> alternatives = {};
   std::function<int(Session&)> run = {};  // returns the exit code
@@ -81,14 +84,11 @@ struct Command {
   std::string_view usage_hint = {};  // for a refused flag, instead of the reference to the help
   bool only_observes = false;        // changes no node, although it sends a POST or writes a file
   bool drives_steps = false;         // its change ends with goaktctl, so that --detach cannot apply
-  // It merges the responses of several nodes, although it has no nodes_flag().
+  // It merges the responses of several nodes, although it has no list in `nodes`.
   bool merges_nodes = false;
-  // Makes this a former spelling: it keeps working, but help, completion and hints offer only the
-  // replacement.
-  std::string_view replaced_by = {};
 
-  // Returns true for former spellings, and for the commands that generate files for the build.
-  bool is_hidden() const { return !replaced_by.empty() || noun.starts_with("__"); }
+  // Returns true for the commands that generate files for the build.
+  bool is_hidden() const { return noun.starts_with("__"); }
 
   std::string path() const;  // "schedule list"
   // What the command may do, as its other members declare it.
@@ -133,6 +133,9 @@ std::vector<Command> trace_commands();
 std::vector<Command> tree_commands();
 std::vector<Command> version_commands();
 std::vector<Command> wait_commands();
+
+// What `goaktctl --version` runs. It is not among all_commands().
+Command own_version_command();
 
 // All commands, in the order of the documentation.
 std::vector<Command> all_commands();

@@ -330,7 +330,7 @@ class Completer {
   void offer_flags() {
     if (command_)
       for (const Flag& flag : command_->flags)
-        if (!flag.is_argument() && !flag.is_hidden()) add(long_name(flag.names), flag.help);
+        if (!flag.is_argument()) add(long_name(flag.names), flag.help);
     for (const SettingRow& row : setting_rows())
       if (!command_ || applies(row, command_->uses())) add(long_name(row.flags), row.help);
     add("--help", "show examples and flags");
@@ -340,7 +340,7 @@ class Completer {
   void offer_argument() {
     std::size_t at = 0;
     for (const Flag& flag : command_->flags) {
-      if (!flag.is_argument() || flag.is_hidden()) continue;
+      if (!flag.is_argument()) continue;
       const bool many = std::holds_alternative<std::vector<std::string>*>(flag.target);
       if (at == arguments_.size() || (many && at < arguments_.size())) {
         if (!flag.completes.empty()) offer(std::string(flag.completes), last_);

@@ -16,8 +16,8 @@ namespace {
 
 // They change nothing, end by themselves, and print one document.
 constexpr std::string_view kCommandsForAll[] = {
-    "members",       "tree",  "ls",     "cluster status", "cluster check",  "health",
-    "placement get", "kinds", "events", "op list",        "quarantine list"};
+    "members",       "tree",  "ls",     "cluster check", "health",
+    "placement get", "kinds", "events", "op list",       "quarantine list"};
 // These never end, or refer to something that exists in one datacenter only.
 constexpr std::string_view kFlagsForOne[] = {"--watch", "--follow", "--page"};
 
@@ -53,7 +53,7 @@ std::optional<int> check_datacenter_flag(const Command& command, const GivenName
   if (std::ranges::count(kCommandsForAll, command.path()) == 0) {
     std::string commands;
     for (const Command& each : all_commands())
-      if (!each.is_hidden() && std::ranges::count(kCommandsForAll, each.path()) != 0)
+      if (std::ranges::count(kCommandsForAll, each.path()) != 0)
         commands.append(commands.empty() ? "" : ", ").append(each.path());
     return refuse(command.path() + (command.uses().makes_changes
                                         ? ", which makes changes"

@@ -16,9 +16,6 @@ std::string global_flags_help();
 
 // The content of docs/reference/goaktctl.md.
 std::string reference_markdown(const std::vector<Command>& commands);
-// Sections like those of the reference, with what it omits about the former spellings. The tests
-// and the compatibility records read both.
-std::string former_markdown(const std::vector<Command>& commands);
 // The man page of goaktctl, and that of a noun or of a command of one word.
 std::string man_page(const std::vector<Command>& commands);
 std::string man_page(const std::string& word, const std::vector<Command>& commands);

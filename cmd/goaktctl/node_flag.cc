@@ -23,15 +23,6 @@ bool names_self(const Flag& flag) {
   return flag.completes == "@node" && std::ranges::count(flag.texts(), std::string("self")) != 0;
 }
 
-// Returns the variable of the command's nodes_flag(), or null if it has none.
-std::vector<std::string>* node_list_of(const Command& command) {
-  for (const Flag& flag : command.flags)
-    if (auto* const* list = std::get_if<std::vector<std::string>*>(&flag.target);
-        list && flag.replaced_by == "--node")
-      return *list;
-  return nullptr;
-}
-
 bool is_node_argument(const Flag& flag) {
   return flag.is_argument() && flag.completes == "@node";
 }
@@ -47,7 +38,7 @@ bool determines_node(const Flag& flag) {
 }  // namespace
 
 bool takes_several_nodes(const Command& command) {
-  return command.merges_nodes || node_list_of(command) != nullptr;
+  return command.merges_nodes || command.nodes.names != nullptr;
 }
 
 std::optional<int> apply_node_flag(const Command& command, Session& session) {
@@ -63,7 +54,8 @@ std::optional<int> apply_node_flag(const Command& command, Session& session) {
     // Also for a value from the environment: without it, the command would act on another node.
     if (!takes_several_nodes(command))
       return session.usage("--node must be a single node " + with + ", not " + in_quotes(node));
-    if (auto* const list = node_list_of(command)) *list = {session.take_node()};
+    if (command.nodes.names != nullptr)
+      *command.nodes.names = node_names(std::vector<std::string>{session.take_node()});
     return std::nullopt;
   }
   for (const Flag& flag : command.flags)
@@ -93,7 +85,9 @@ std::optional<int> require_local_endpoint(Session& session) {
 
 std::optional<int> check_self(const Command& command, Session& session) {
   if (!command.parsed_uses().makes_changes || command.only_observes) return std::nullopt;
-  if (session.node() != "self" && std::ranges::none_of(command.flags, names_self))
+  const std::vector<std::string>* const list = command.nodes.names;
+  const bool lists_self = list != nullptr && std::ranges::count(*list, std::string("self")) != 0;
+  if (session.node() != "self" && !lists_self && std::ranges::none_of(command.flags, names_self))
     return std::nullopt;
   return require_local_endpoint(session);
 }

@@ -11,9 +11,9 @@ class Session;
 bool takes_several_nodes(const Command& command);
 
 // Settles what --node means for a command whose flags have been parsed, so that it is never
-// ignored: it is refused, or becomes the omitted argument that names a node, or the list of its
-// nodes_flag(), or stays in the session, which adds it to each request. Returns the exit code if it
-// is refused.
+// ignored: it is refused, or becomes the omitted argument that names a node, or the list
+// Command::nodes, or stays in the session, which adds it to each request. Returns the exit code if
+// it is refused.
 std::optional<int> apply_node_flag(const Command& command, Session& session);
 
 // For a change of the node that receives the request. Returns the exit code if a failover or --dc

@@ -466,8 +466,7 @@ void Session::show_plan(const Json& plan) {
                                 {"TARGET", "target", FieldType::text, 70},
                                 {"REASON", "reason", FieldType::text, 80}}};
   if (!out().is_plain_table()) return out().object(schema_of("plan"), plan);
-  // Release 3.0 has only the latter.
-  print_rule_differences(plan.items(plan.find("changes") ? "changes" : "detail.rules"));
+  print_rule_differences(plan.items("changes"));
   if (const auto moves = plan.items("detail.moves"); !moves.empty()) out().list(move, moves);
   if (const auto ending = plan.items("detail.schedules"); !ending.empty())
     out().list(schedule, ending);

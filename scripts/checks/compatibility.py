@@ -2,7 +2,8 @@
 """Compares the interfaces that docs/operate/upgrading.md#what-stays-compatible promises with their records in tests/compatibility.
 
 A record has one line for each thing on which a user can depend. `--fix` adds new lines. A line that no longer holds is a break, and
-fails the check until an upgrade step in CHANGELOG.md quotes it. `--release` also requires that the headers of plugins are recorded.
+fails the check until an upgrade step in CHANGELOG.md quotes it, or a name in it that has been removed entirely.
+`--release` also requires that the headers of plugins are recorded.
 """
 
 import json
@@ -128,7 +129,7 @@ def problems(header):
 
 
 def goaktctl(page, schemas):
-    """Takes the generated reference with the former spellings, and the source that says which members of the JSON output each table shows."""
+    """Takes the generated reference, and the source that says which members of the JSON output each table shows."""
     # The placeholder NODE stands for any text, as far as the parser is concerned.
     top, *commands = re.split(r"^###+ ", re.sub(r"^(\| `-[^`]* )NODE", r"\1TEXT", page, flags=re.M), flags=re.M)
     for first, *others in rows(top):
@@ -168,8 +169,7 @@ def surfaces():
         "application-api": application_api(read(api + "openapi.cc") + read(api + "query_operation.cc"),
                                            read("docs/develop/http-api.md")),
         "problems": problems(read(FOLDER + "base/problem/problem.h")),
-        "goaktctl": goaktctl(read("docs/reference/goaktctl.md") + read(f"{RECORDS}/goaktctl-former.md"),
-                             read("cmd/goaktctl/output/schemas.cc")),
+        "goaktctl": goaktctl(read("docs/reference/goaktctl.md"), read("cmd/goaktctl/output/schemas.cc")),
         "settings": settings(read("docs/reference/configuration.md")),
     }
 
@@ -191,12 +191,19 @@ def upgrade_steps(changelog: str) -> str:
     return "\n".join(re.findall(r"^### Upgrade steps\n(.*?)(?=^#{1,3} |\Z)", changelog, re.M | re.S))
 
 
+def about_removed_names(breaks: set[str], lines: set[str], quoted: set[str]) -> set[str]:
+    """Returns the breaks that mention a quoted command, flag or setting which no line has any more."""
+    names = [re.compile(rf"(?<![\w.-]){re.escape(name)}(?![\w.-])") for name in quoted if re.fullmatch(r"(--)?[a-z][a-z .-]+", name)]
+    return {line for line in breaks for name in names if name.search(line) and not any(map(name.search, lines))}
+
+
 def check(root, record, lines, guides, fix):
     """Compares a record with the lines that hold now, and returns a list of complaints. `fix` updates it unless a break is unexplained."""
     path, lines = pathlib.Path(root, record), set(lines) - {""}
     recorded = set(path.read_text(encoding="utf-8").splitlines())
     quoted = {*re.findall(r"`([^`\n]+)`", guides), *map(str.strip, guides.splitlines())}
-    if breaks := (recorded | released(root, record)) - lines - quoted:
+    breaks = (recorded | released(root, record)) - lines - quoted
+    if breaks := breaks - about_removed_names(breaks, lines, quoted):
         return [f"{record}: these lines no longer hold. Undo the change, or quote and explain them under \"Upgrade steps\" in CHANGELOG.md:",
                 *(f"    {line}" for line in sorted(breaks))]
     if lines != recorded and not fix:

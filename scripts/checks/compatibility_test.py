@@ -56,6 +56,12 @@ class TestRecords:
         assert self.check(["a = 1"], guides, fix=True) == []
         assert self.record.read_text() == "a = 1\n"
 
+    def test_a_name_stands_for_its_lines_only_if_it_is_removed_entirely(self):
+        self.record.write_text("ls --all\nls --nodes\ntop --nodes\n")
+        assert self.check(["ls --all", "ls --nodes"], "`--nodes`")[1:] == ["    top --nodes"]
+        assert self.check(["ls --all"], "`--node`")[1:] == ["    ls --nodes", "    top --nodes"]
+        assert self.check(["ls --all"], "`--nodes`", fix=True) == []
+
     def test_only_an_unreleased_line_can_be_deleted_by_hand(self):
         def commit():
             for arguments in ("init", "add .", "-c user.name=a -c user.email=a@example.com commit -m a"):

@@ -11,7 +11,6 @@
     any POST or PUT       the operation or the problem STATUS.CODE that its path or body names
     /v1/cluster           a cluster of three
     PATH?nodes=...        three nodes: one responds, one does not, and one runs GoAkt (Go)
-    /v1/partitions/lookup no such actor
     /hostile/STATUS/...   control characters and a forged line in every text and in the head
     anything else         503
 """
@@ -133,8 +132,6 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.nodes(path)
         elif path in OF_ENDPOINT:
             self.answer(200, json.dumps(OF_ENDPOINT[path]))
-        elif path == "/v1/partitions/lookup":
-            self.answer(404, '{"code":"actor-not-found","detail":"no actor"}', "application/problem+json")
         elif path == "/v1/events":
             self.events()
         elif path == "/v1/cluster":

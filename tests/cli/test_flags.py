@@ -127,7 +127,7 @@ def test_each_flag_is_refused_or_has_an_effect(folder, server, path):
 
 
 @pytest.mark.parametrize("line", [
-    "context set prod --context test", "help --config contexts.toml", "version --client --timeout 1s", "api /v1 --dry-run",
+    "context set prod --context test", "help --config contexts.toml", "--version --timeout 1s", "api /v1 --dry-run",
     "ls --jq . --output yaml", "ls -o json --no-headers", "ls --kind a --kind b", "ls --kind ''", "ls --limit 1 --all",
     "ls --cacert goaktd.toml", "ls --token a --token-file goaktd.toml", "ask a --int 1 --output name",
     "ask a --int 1 --idempotency-key ''", "send -f - --string a", "health --live --startup", "move --from a --limit -1",
@@ -164,8 +164,8 @@ def test_each_empty_or_malformed_value_is_refused(folder, server, path):
 
 
 @pytest.mark.parametrize("line", [
-    "ls actor/", "ls --node node/", "ls --dc dc/", "move a --to node/", "ls --nodes a,", "ls --node a,", "drain a --to b,", "get a --node a,b", "stop a --node all",
-    "ls --node all --nodes a", "drain a --no-move", "drain a --leave --no-move --to b", "ls --filter kind=a,", "ls --node a --node b",
+    "ls actor/", "ls --node node/", "ls --dc dc/", "move a --to node/", "ls --node a,", "drain a --to b,", "get a --node a,b", "stop a --node all",
+    "drain a --no-move", "drain a --leave --no-move --to b", "ls --filter kind=a,", "ls --node a --node b",
     "ls --context prod --context test", "stop a --dry-run --no-dry-run", "stop [a,b]", "stop a ++", "stop a --timeout 0",
     "send a --int 1 --count 0", "node set a --log-level debug --duration 0.1ms", "spawn a --kind b --passivate-after 0",
     "ask a --int 1 --meta k=1 --meta k=2", "debug bundle --since x", "ls --request-id 'a\nb'", "context set timeout=1s", "context rename prod -"])
@@ -175,8 +175,8 @@ def test_an_ambiguous_value_is_refused(folder, server, line):
 
 
 @pytest.mark.parametrize("line", [
-    "drain self", "drain a --to self", "node leave node/self", "node set self --weight 1", "move --from self", "placement pin a self",
-    "spawn a --kind b --node self", "config reload --nodes a,self", "config reload --node a,node/self",
+    "drain self", "drain a --to self", "drain node/self --leave", "node set self --weight 1", "move --from self", "placement pin a self",
+    "spawn a --kind b --node self", "config reload --node a,self", "config reload --node a,node/self",
     "drain self --leave --no-move", "api POST /v1/nodes/self/leave", "api POST /v1/actors?node=self",
     "config reload", "state backup /a", "cluster down-unreachable"])
 def test_a_change_does_not_apply_to_whichever_node_responds(folder, server, line):

@@ -1,7 +1,4 @@
-"""Checks that the commands and flags exist that hints, the console, the packages, the examples and the documents mention.
-
-None of them may use a former spelling.
-"""
+"""Checks that the commands and flags exist that hints, the console, the packages, the examples and the documents mention."""
 import functools
 import re
 
@@ -14,8 +11,8 @@ SOURCES = ("lib/**/*.h", "lib/**/*.cc", "cmd/**/*.h", "cmd/**/*.cc", "ui/src/**/
            "CHANGELOG.md")
 # It is generated.
 OTHERS = ("docs/reference/goaktctl.md",)
-# They may use former spellings: the steps from earlier releases, and the definitions of these spellings.
-WITH_FORMER = ("CHANGELOG.md", "docs/operate/upgrading.md", "cmd/goaktctl/commands/cluster.cc", "cmd/goaktctl/commands/drain.cc")
+# This section of the changelog names what no longer exists.
+REMOVED = re.compile(r"^#### Removed .*?(?=^#)", re.M | re.S)
 # Words that follow the name of the program in sentences, and in lists of programs.
 PROSE = {"and", "cannot", "exits", "if", "itself", "libgoakt", "only", "processes", "reference", "uses"}
 MENTION = re.compile(r"""(?<![\w.-])goaktctl ([a-z][a-z-]*)(?: ([a-z][a-z-]*))?(.*?)(?=$|[`"';|&),]|\. | #|goaktctl )""")
@@ -31,21 +28,11 @@ def documented_flags():
 
 
 @functools.cache
-def former_spelling():
-    """Returns a pattern for the former spellings. A page may omit the name of the program where the spelling begins a span of code."""
-    patterns = []
-    for path, command in TREE.commands.items():
-        patterns += [rf"{path}(?![\w-])"] * command.is_former
-        patterns += [rf"{path}(?: [^`|;&]*)? {name}(?![\w-])" if name.startswith("-") else rf"{path} (?:[A-Z]+|n\d|self|leader|node/\w+)\b"
-                     for name in command.former]
-    flags = {name for command in TREE.commands.values() for name in command.former if name.startswith("-")}
-    return re.compile(rf"(?:goaktctl (?:-\S+ (?:\S+ )?)*|`)(?:{'|'.join(patterns)})|`(?:{'|'.join(flags)})[ =`]")
-
-
-@functools.cache
 def source_lines():
     files = sorted({file for pattern in SOURCES for file in build.SOURCE.glob(pattern) if file.is_file()})
-    return {str(file.relative_to(build.SOURCE)): file.read_text(encoding="utf-8", errors="replace").splitlines() for file in files}
+    texts = {str(file.relative_to(build.SOURCE)): file.read_text(encoding="utf-8", errors="replace") for file in files}
+    texts["CHANGELOG.md"] = REMOVED.sub(lambda section: "\n" * section[0].count("\n"), texts["CHANGELOG.md"])
+    return {name: text.splitlines() for name, text in texts.items()}
 
 
 def mistakes(line, commands):
@@ -79,26 +66,8 @@ def test_every_mentioned_command_exists():
     assert not found, "\n".join(found)
 
 
-def test_former_spellings_are_found():
-    former = ["goaktctl node leave n2", "see `cluster status`.", "goaktctl --dc nyc cluster where a", "goaktctl logs -f --nodes all",
-              "with `--nodes`", "goaktctl config show n2", "goaktctl version --client"]
-    current = ["a node leaves", "goaktctl logs --node all", "goaktctl config show --node n2", "`config show` prints", "goaktctl --version"]
-    assert list(filter(former_spelling().search, former + current)) == former
-
-
-def test_no_page_or_hint_uses_a_former_spelling():
-    found = [f"{name}:{number}: {match[0]}" for name, lines in source_lines().items() if not name.startswith((*OTHERS, *WITH_FORMER))
-             for number, line in enumerate(lines, 1) if ("goaktctl " in line or "`" in line) and (match := former_spelling().search(line))]
-    assert not found, "\n".join(found)
-
-
-def test_the_reference_has_former_spellings_only_in_their_table():
-    commands, table = "\n".join(source_lines()["docs/reference/goaktctl.md"]).split("\n## Former spellings\n")
-    assert not former_spelling().search(commands) and former_spelling().search(table)
-
-
 def test_an_exempt_file_exists():
-    assert not {*OTHERS, *WITH_FORMER} - source_lines().keys()
+    assert not {*OTHERS} - source_lines().keys()
 
 
 def test_the_changelog_abbreviates_only_commands_that_exist():

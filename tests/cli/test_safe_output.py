@@ -46,7 +46,7 @@ def hostile_server(folder):
 def test_a_hostile_server_neither_controls_the_terminal_nor_forges_a_line(folder, hostile):
     commands = ["400 get a", "400 get a -o json", "502 get a", "200 get a -vvv", "200 ls", "200 ls -o name", "200 ls -o yaml", "200 tree",
                 "200 get a --jq '.name[:12]'", "200 api GET /v1/x", "200 debug stacks", "200 config show", "200 config reload --node self",
-                "200 ask a --int 1", "200 version", "200 health", "200 cluster status", "200 events", "200 members"]
+                "200 ask a --int 1", "200 version", "200 health", "200 cluster check --summary", "200 events", "200 members"]
     shown = {command: on_terminal(folder, f"{hostile}/{command}") for command in commands}
     assert not {command: text for command, text in shown.items() if CONTROL.search(text) or "2J" not in text}
 

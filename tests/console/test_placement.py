@@ -199,7 +199,7 @@ def test_a_viewer_finds_the_actor_that_keeps_another_member_busy(folder, page, p
 
 
 def test_unknown_work_is_not_shown_as_idle(folder, page, port):
-    """Members of release 3.0 report no work. Real ones would need that release, so the members are given."""
+    """Members that run GoAkt (Go) report no work. Real ones would need a Go peer, so the members are given."""
     page.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": """const original = fetch;
         const member = (name, more) => ({id: name, name, state: "active", impl: "cpp", roles: [], load: 0, ...more});
         const busiest = [{name: "grain/cart/a/b", kind: "cart", grain: true, workers: 0.75}];

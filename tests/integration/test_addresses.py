@@ -205,7 +205,7 @@ def test_ipv6_is_chosen_only_if_the_machine_or_its_seeds_have_nothing_else(folde
     assert "has no IPv4 address" in refusal(folder, machine.enter, database(V6))
     assert chosen("--remoting.bind=::", database(V6)) == chosen(ANY, seeds(V6)) == "2001:db8::1"
 
-    # The other members may run release 3.0.
+    # The other members may run GoAkt (Go).
     machine.ip("address", "add", "203.0.113.1/24", "dev", "eth0")
     assert chosen(database(V6)) == chosen(ANY, seeds(V6, PUBLIC)) == "203.0.113.1"
     assert chosen("--remoting.bind=::") == chosen(ANY, seeds(V6)) == "2001:db8::1"

@@ -77,9 +77,9 @@ def test_one_endpoint_reaches_all_nodes(folder):
         second.ctl("spawn", "till", "--kind", "demo.counter")
         third.ctl("spawn", "shop", "--kind", "demo.counter")
 
-        place, _ = rows(first, "cluster", "where", "till")
+        place = json.loads(first.ctl("api", "/v1/partitions/lookup?actor=till"))["items"]
         assert [(one["name"], one["node"], one["actorKind"]) for one in place] == [("till", ids[1], "demo.counter")]
-        assert "actor-not-found" in first.ctl("cluster", "where", "nobody", code=3)
+        assert "actor-not-found" in first.ctl("api", "/v1/partitions/lookup?actor=nobody", code=3)
         version = json.loads(first.ctl("version", "-o", "json"))["server"]["version"]
         for one in members(first).values():
             assert one["version"] == version, f"version of {one['id']}"
@@ -93,10 +93,10 @@ def test_one_endpoint_reaches_all_nodes(folder):
         assert {one["node"] for one in rows(first, "tree")[0]} == set(ids)
         top, _ = rows(first, "top")
         assert {(one["name"], one["node"]) for one in top} == {("till", ids[1]), ("shop", ids[2])}
-        assert {one["node"] for one in rows(first, "events", "--nodes", f"{ids[1]},{ids[2]}")[0]} == set(ids[1:])
+        assert {one["node"] for one in rows(first, "events", "--node", f"{ids[1]},{ids[2]}")[0]} == set(ids[1:])
         assert "till" in first.ctl("ls", "--node", ids[1]), "another node"
         assert "gives other nodes the role viewer" in first.ctl("logs", "--node", ids[1], code=5), "log without TLS"
-        assert "node-not-found" in first.ctl("tree", "--nodes", "10.0.0.1:1", code=3), "no member"
+        assert "node-not-found" in first.ctl("tree", "--node", "nobody", code=3), "no member"
 
         for words in (("tree",), ("top",), ("events",)):
             third.send(signal.SIGSTOP)
@@ -164,7 +164,7 @@ def test_trusted_members_change_each_other(folder):
         assert json.loads(second.ctl("members", "self", "-o", "json"))["logLevel"] == "debug", "log level"
         assert "would" in first.ctl("config", "reload", "--node", ids[1], "--dry-run"), "dry run"
         first.cache_stack_frames(), second.cache_stack_frames()
-        bundle = first.complete_bundle("--nodes", "all", "-y", "-f", f"{folder}/all.tar.zst")
+        bundle = first.complete_bundle("--node", "all", "-y", "-f", f"{folder}/all.tar.zst")
         assert bundle.returncode == 0, bundle.stderr
         path = "/v1/nodes/" + urllib.parse.quote(ids[1], safe="")
         audited = eventually("the audit log", lambda: [line for line in second.lines("request") if line["path"] == path])

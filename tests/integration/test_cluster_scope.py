@@ -104,19 +104,19 @@ def test_health_logs_and_reload_take_several_nodes(folder):
     ids = sorted(cluster.id(number) for number in range(3))
     with three_nodes(cluster) as nodes:
         first, drained = nodes[0], cluster.id(2)
-        assert sorted(first.ctl("health", "--nodes", "all").splitlines()) == [f"{id}: ok" for id in ids]
+        assert sorted(first.ctl("health", "--node", "all").splitlines()) == [f"{id}: ok" for id in ids]
         first.ctl("drain", drained, "-y")
         assert "the node is drained" in first.ctl("health", "--node", drained, code=11)
-        reports, _ = rows(first, "health", "--nodes", "all", code=11)
+        reports, _ = rows(first, "health", "--node", "all", code=11)
         assert [one["node"] for one in reports if one["status"] != "ok"] == [drained]
         assert 'goakt_node_state{state="drained"} 1' in first.ctl("metrics", "--prometheus", "--node", drained)
 
-        with output_of(first, "logs", "-f", "--nodes", "all", "-o", "ndjson") as followed:
+        with output_of(first, "logs", "-f", "--node", "all", "-o", "ndjson") as followed:
             eventually("the stored lines", lambda: followed().count("goaktd ready") == 3)
-            assert nodes_of(first, "config", "reload", "--nodes", "all") == ids
+            assert nodes_of(first, "config", "reload", "--node", "all") == ids
             eventually("the new lines", lambda: followed().count("configuration reloaded") == 3)
             assert followed().count("goaktd ready") == 3, "repeated lines"
-        assert sorted(one["loggedBy"] for one in rows(first, "logs", "--nodes", "all", "--grep", "reloaded")[0]) == ids
+        assert sorted(one["loggedBy"] for one in rows(first, "logs", "--node", "all", "--grep", "reloaded")[0]) == ids
 
 
 def test_a_silent_member_delays_neither_the_own_part_of_a_request_nor_the_result_of_a_check(folder):
@@ -141,7 +141,7 @@ def test_a_silent_member_delays_neither_the_own_part_of_a_request_nor_the_result
 @pytest.mark.slow
 def test_a_change_that_other_members_refuse_is_partial(folder):
     with three_nodes(Cluster(folder, 3)) as nodes:
-        results, _ = rows(nodes[1], "config", "reload", "--nodes", "all", code=10)
+        results, _ = rows(nodes[1], "config", "reload", "--node", "all", code=10)
         assert sorted(one.get("problem", {}).get("code", "") for one in results) == ["", "forbidden", "forbidden"]
 
 

@@ -67,7 +67,7 @@ def check_stream(here, there):
 def check_all_datacenters(here):
     listed = document(here, "members", "--dc", "all")["items"]
     assert {one["dc"]: names(one["document"]) for one in listed} == {"fra": ["fra-0"], "nyc": ["nyc-0", "nyc-1"]}
-    for words in (["tree"], ["ls"], ["cluster", "status"], ["health"], ["placement", "get"], ["kinds"], ["events"], ["op", "list"],
+    for words in (["tree"], ["ls"], ["health"], ["placement", "get"], ["kinds"], ["events"], ["op", "list"],
                   ["quarantine", "list"]):
         assert all(one["document"] for one in document(here, *words, "--dc", "all")["items"]), words
     fra, nyc = here.ctl("ls", "--dc", "all").split("\ndatacenter nyc\n")

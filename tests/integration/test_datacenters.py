@@ -305,9 +305,9 @@ def check_configuration(*flags):
 
 
 def test_invalid_settings_are_reported():
-    errors = check_configuration("--cluster.store=none", "--datacenter.enabled=true", "--datacenter.name=a/b",
+    errors = check_configuration("--datacenter.enabled=true", "--datacenter.name=a/b",
                                  "--datacenter.control-plane=nats", "--datacenter.heartbeat=11s", "--datacenter.labels=goaktd.drain=x")
-    for text in ("requires an actor registry", "only letters", "requires nats.servers", "reserved prefix",
+    for text in ("only letters", "requires nats.servers", "reserved prefix",
                  "at least 3 times datacenter.heartbeat"):
         assert text in errors
 

@@ -142,12 +142,12 @@ def test_a_drain_says_what_it_loses_and_can_refuse_that(folder):
         second.ctl("ask", "oak", "--int", "3")
         lost = "the state of 4 actors: oak, oak/oak-1, oak/oak-2 and 1 more"
         children = "3 children, unless their parents spawn them again"
-        for command in (("drain", ids[1]), ("node", "leave", ids[1]), ("move", "oak")):
+        for command in (("drain", ids[1]), ("drain", ids[1], "--leave"), ("move", "oak")):
             plan = first.ctl(*command, "--dry-run")
             assert "would move 1 actor with 3 descendants" in plan
             assert f"would lose {lost}" in plan and f"may lose {children}" in plan
             assert f"would lose {lost}" in first.ctl(*command, "--require-lossless", "-y", code=4)
-        plan = first.ctl("node", "leave", ids[1], "--no-drain", "--dry-run")
+        plan = first.ctl("drain", ids[1], "--leave", "--no-move", "--dry-run")
         assert "would lose the state of 1 actor: oak" in plan and "would lose 3 actors that stop with the node" in plan
         first.ctl("drain", ids[1], "--require-lossless", "--force", "--leave", "-y", code=4)
         assert state(second, ids[1]) == "active"
@@ -243,7 +243,7 @@ def check_moves_under_load(cluster, ids):
             assert sorted(len(actors(node)) for node in (second, third)) == [10, 11]
             assert "the node is drained" in first.ctl("health", code=11)
             third.ctl("wait", f"node/{ids[0]}", "--for", "drained")
-            second.ctl("node", "leave", ids[0], "-y")
+            second.ctl("drain", ids[0], "--leave", "-y")
             first.ends(0)
             second.stop()
         assert actors(third) == names | {"single0"}, "actors of the last node"

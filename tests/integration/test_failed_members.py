@@ -41,12 +41,12 @@ class Members(contextlib.ExitStack):
 
 
 def check_commands_name_the_failed_member(node, name):
-    for words, code in ((("health", "--nodes", "all"), 10),
-                        (("debug", "bundle", "--nodes", "all", "-y", "-f", str(node.folder / "all.tar.zst")), 10),
+    for words, code in ((("health", "--node", "all"), 10),
+                        (("debug", "bundle", "--node", "all", "-y", "-f", str(node.folder / "all.tar.zst")), 10),
                         (("ls",), 0), (("tree",), 0), (("events", "-q"), 0), (("deadletter", "list", "-q"), 0),
-                        (("schedule", "list", "-q"), 0), (("ls", "--nodes", f"self,{name}"), 10),
+                        (("schedule", "list", "-q"), 0), (("ls", "--node", f"self,{name}"), 10),
                         (("ls", "--node", name), 6), (("ls", "--grains", "--node", name), 6), (("metrics", "--node", name), 6),
-                        (("logs", "--nodes", name), 6), (("cordon", name), 6), (("node", "ping", name), 6)):
+                        (("logs", "--node", name), 6), (("cordon", name), 6), (("node", "ping", name), 6)):
         result = node.try_ctl(*words)
         assert (result.returncode, f"{name} is unreachable: it failed at 20" in result.stderr) == (code, True), f"{words}: {result.stderr}"
     for words in (("events",), ("deadletter", "list"), ("schedule", "list")):
@@ -54,7 +54,7 @@ def check_commands_name_the_failed_member(node, name):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("store", ["map", "etcd", "none"])
+@pytest.mark.parametrize("store", ["map", "etcd"])
 def test_a_failed_member_outlasts_its_witnesses_until_it_is_forgotten(folder, store, request):
     flags = (*request.getfixturevalue("etcd").store_flags, SHORT_LEASE) if store == "etcd" else (f"--cluster.store={store}",)
     with Members(Cluster(folder, 5, *flags)) as nodes:
@@ -65,14 +65,13 @@ def test_a_failed_member_outlasts_its_witnesses_until_it_is_forgotten(folder, st
         check_says(first, {"failed": "n2"})
         # The survivors are not ready for a moment after a crash.
         eventually(lambda: check_commands_name_the_failed_member(first, "n2"))
-        assert [one["node"] for one in rows(first, "version", "--nodes", "all", code=10)[0] if "problem" in one] == ["n2"]
+        assert [one["node"] for one in rows(first, "version", "--node", "all", code=10)[0] if "problem" in one] == ["n2"]
         assert f"failed at {since}" in first.ctl("members")
         failed = json.loads(first.ctl("members", "n2", "-o", "json"))
         assert "kinds" not in failed and f"failed at {since}" in failed["unavailable"]["kinds"]
         eventually("the event of the failure", lambda: "node.failed" in first.ctl("members", "n2"))
-        if store != "none":
-            assert "1 of 2 nodes failed" in first.ctl("uncordon", "n2", "self", "--dry-run", code=10)
-        assert "2 active, 1 failed" in first.ctl("cluster", "status")
+        assert "1 of 2 nodes failed" in first.ctl("uncordon", "n2", "self", "--dry-run", code=10)
+        assert "2 active, 1 failed" in first.try_ctl("cluster", "check", "--summary").stdout
         for spelling in (nodes.cluster.id(2), f"127.0.0.1:{nodes.cluster.remoting[2]}"):
             assert "would forget n2" in first.ctl("node", "forget", spelling, "--dry-run")
 
@@ -94,7 +93,7 @@ def test_a_failed_member_outlasts_its_witnesses_until_it_is_forgotten(folder, st
         third.ctl("node", "forget", "n2", code=3)
         assert "is not a member" in third.ctl("metrics", "--node", nodes.cluster.id(2), code=3)
         check_says_healthy(fourth)
-        fourth.ctl("health", "--nodes", "all")
+        fourth.ctl("health", "--node", "all")
 
 
 @pytest.mark.slow

@@ -44,7 +44,6 @@ def test_any_member_serves_the_grains_of_all(folder):
 
         grain = document(second, "get", PLAIN)
         assert (grain["id"], grain["node"], grain["source"]) == (PLAIN, ids[0], "live")
-        assert [place["node"] for place in rows(second, "cluster", "where", PLAIN)[0]] == [ids[0]]
         second.ctl("get", PLAIN, "--node", "self", code=3)
         listed = rows(second, "ls", "--grains")[0]
         assert {one["id"]: one["node"] for one in listed} == {PLAIN: ids[0], "grains.counter/b": ids[1]}

@@ -43,7 +43,7 @@ def test_three_nodes_join_and_leave(folder):
                 eventually("events about joins", lambda node=node, id=id: sorted(events(node, "node.joined")) == sorted(
                     other for other in ids if other != id))
             assert "INCARNATION" in first.ctl("members", "-o", "wide"), "wide table"
-            assert second.ctl("cluster", "status", "--jq", ".leader").strip() == ids[0]
+            assert second.ctl("api", "/v1/cluster", "--jq", ".leader").strip() == ids[0]
             assert json.loads(first.ctl("members", ids[1], "-o", "json"))["id"] == ids[1], "node by id"
             assert json.loads(second.ctl("members", "self", "-o", "json"))["id"] == ids[1], "node self"
             first.ctl("node", "ping", ids[1])
@@ -64,7 +64,7 @@ def test_three_nodes_join_and_leave(folder):
 
             # When the leader leaves, the other node becomes the leader.
             first.stop()
-            eventually("new leader", lambda: second.ctl("cluster", "status", "--jq", ".leader").strip() == ids[1])
+            eventually("new leader", lambda: second.ctl("api", "/v1/cluster", "--jq", ".leader").strip() == ids[1])
             eventually("event about the new leader", lambda: events(second, "node.leader-changed") == [ids[1]])
 
 
@@ -79,7 +79,7 @@ def test_a_crash_is_detected_and_the_node_can_return(folder):
             assert first.ctl("health") == "ok\n"
             first.cache_stack_frames()
             # Without TLS, the log and the configuration of the other node cannot be fetched through this one.
-            first.ctl("debug", "bundle", "--nodes", "all", "-f", str(first.folder / "all.tar.zst"), code=10)
+            first.ctl("debug", "bundle", "--node", "all", "-f", str(first.folder / "all.tar.zst"), code=10)
             second.kill()
             assert "unreachable" in first.ctl("ls", "--node", ids[1], code=6)
             eventually("event about the crash", lambda: events(first, "node.failed") == [ids[1]], CRASH_DETECTION)
@@ -102,7 +102,7 @@ def test_a_crash_is_detected_and_the_node_can_return(folder):
 
 
 def test_the_check_warns_when_a_leave_has_used_up_the_spare_member(folder):
-    cluster = Cluster(folder, 3, "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=5m", "--cluster.store=none")
+    cluster = Cluster(folder, 3, "--cluster.minimum-peers-quorum=2", "--cluster.bootstrap-timeout=5m")
     with cluster.start(0) as first, cluster.start(1), cluster.start(2) as third:
         wait_for_members(first.ready(), [cluster.id(number) for number in range(3)])
         check_says_healthy(first)

@@ -9,7 +9,7 @@ import pytest
 from support import build
 from support.actors import spawn_with_barrier, spawned
 from support.admin import admin_of
-from support.cluster import CRASH_DETECTION, Cluster, events, members, rows
+from support.cluster import CRASH_DETECTION, Cluster, events, members
 from support.etcd import SHORT_LEASE, Etcd
 from support.findings import check_says, check_says_healthy
 from support.ports import free_ports
@@ -130,7 +130,7 @@ def test_actors_are_found_by_name_on_every_node(folder, etcd):
         for node in (first, second, third):
             node.ready()
         first.ctl("spawn", "sum", "--kind", "demo.counter")
-        assert [one["node"] for one in rows(third, "cluster", "where", "sum")[0]] == [cluster.id(0)]
+        assert third.ctl("api", "/v1/partitions/lookup?actor=sum", "--jq", ".items[].node").split() == [cluster.id(0)]
         second.ctl("send", "sum", "--int", "7", "--count", "3")
         assert third.ctl("ask", "sum", "--int", "5").strip() == '"26"'
         assert json.loads(second.ctl("get", "sum", "-o", "json"))["name"] == "sum"
@@ -268,7 +268,7 @@ def test_actors_pause_while_the_actor_registry_does_not_respond(folder, etcd):
         etcd.process.send_signal(signal.SIGSTOP)
         node.said("the actor registry does not respond; actors wait until it does")
         assert "the actor registry does not respond" in node.ctl("health", code=11)
-        assert "\nready:    NO, names: the actor registry does not respond" in node.ctl("cluster", "status", "-o", "table")
+        assert "\nready:    NO, names: the actor registry does not respond" in node.try_ctl("cluster", "check", "--summary", "-o", "table").stdout
         check_says(other, {"paused": cluster.id(0), "store": "accepts no writes"})
         assert "goakt_actors_paused 1" in admin.ask("GET", "/metrics")[1]
         assert len(members(node)) == 2, "other requests work"
@@ -288,4 +288,4 @@ def test_actors_pause_while_the_actor_registry_does_not_respond(folder, etcd):
         node.ctl("wait", "actor/sum", "--for", "running")
         assert node.ctl("ask", "sum", "--int", "1").strip() == '"8"', "the tell has waited, and the expired ask was dropped"
         check_says_healthy(other)
-        assert "\nready:    yes\n" in node.ctl("cluster", "status", "-o", "table")
+        assert "\nready:    yes\n" in node.try_ctl("cluster", "check", "--summary", "-o", "table").stdout

@@ -236,8 +236,8 @@ def test_a_port_of_the_map_in_use_makes_the_start_exit_with_71(folder):
             assert "cluster.peers-port: " in node.stderr()
 
 
-def test_other_clusters_have_no_partitions(folder):
-    cluster = Cluster(folder, 1, "--cluster.store=none")
+def test_other_clusters_have_no_partitions(folder, etcd):
+    cluster = Cluster(folder, 1, *etcd.store_flags)
     with cluster.start(0) as node:
         node.ready()
         assert "has no distributed map" in node.ctl("cluster", "partitions", code=13)

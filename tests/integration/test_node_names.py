@@ -1,5 +1,6 @@
 """The names of nodes: what shows them, what accepts them, and names that are missing or shared."""
 import json
+import re
 import socket
 
 import pytest
@@ -22,7 +23,6 @@ LINES_WITH_NODE = {
     ("node ping", "NODE"): "{} --count 1 --jq .node",
     ("node set", "NODE"): "{} --weight 50 --dry-run",
     ("node forget", "NODE"): "{} --dry-run",
-    ("node leave", "NODE"): "{} --dry-run",
     ("cordon", "NODE"): "{} n3 --dry-run",
     ("uncordon", "NODE"): "{} --dry-run",
     ("drain", "NODE"): "{} --leave --no-move --dry-run",
@@ -31,9 +31,8 @@ LINES_WITH_NODE = {
     ("move", "--to"): "other --to {} --dry-run",
     ("placement set", "--exclude"): "--exclude {},n3 --dry-run",
     ("placement pin", "NODE"): "sum {} --dry-run",
-    ("config show", "NODE"): "{} --changed",
     ("config show", "--node"): "--node {} --changed",
-    ("config reload", "NODE"): "{} --dry-run",
+    ("config reload", "--node"): "--node {} --dry-run",
     ("wait", "TARGET"): "node/{} --for exists --quiet --jq .name",
 }
 # The commands that merge the responses of several nodes, and the flags that make their output the same in each run.
@@ -50,8 +49,8 @@ def check_shown(cluster, first):
     assert {line["node"]: line["id"] for line in first.said("member joined", 2)} == {"n2": cluster.id(1), "n3": cluster.id(2)}
     assert request(first, "GET", "/v1/cluster")[1]["leader"] == "n1"
     assert f'node="n1",id="{cluster.id(0)}"' in get(first, "/metrics?names=goakt_node_info")[1]
-    for words in (["members"], ["ls"], ["top"], ["cluster", "status"], ["cluster", "check", "--summary"], ["cluster", "partitions"],
-                  ["cluster", "upgrade-order"], ["health", "--nodes", "all"], ["events", "--type", "node.joined"],
+    for words in (["members"], ["ls"], ["top"], ["cluster", "check", "--summary"], ["cluster", "partitions"],
+                  ["cluster", "upgrade-order"], ["health", "--node", "all"], ["events", "--type", "node.joined"],
                   ["drain", "n2", "--dry-run"], ["move", "sum", "--to", "n3", "--dry-run"], ["stop", "sum", "--dry-run"]):
         text = first.ctl(*words)
         assert "127.0.0.1" not in text, words
@@ -96,7 +95,7 @@ def check_shared_name(cluster, first):
         found = wait_for_members(first, ids)
         twins = ids[2:]
         assert [found[id]["name"] for id in twins] == twins
-        for words in (["cordon", "n3"], ["ls", "--node", "n3"], ["ls", "--nodes", "n1,n3"], ["move", "sum", "--to", "n3"]):
+        for words in (["cordon", "n3"], ["ls", "--node", "n3"], ["ls", "--node", "n1,n3"], ["move", "sum", "--to", "n3"]):
             refusal = first.ctl(*words, code=4)
             assert "several members have the name" in refusal and all(id in refusal for id in twins), words
         assert "several members have the name" in twin.ctl("cordon", "n3", code=4), "its own name"
@@ -122,11 +121,7 @@ def test_members_are_shown_and_found_by_their_names(folder):
 def test_the_tables_have_all_commands_that_take_a_node():
     places = {(path, name) for path, command in TREE.commands.items()
               for name, value in (*command.flags.items(), *zip(command.arguments, command.arguments)) if value == "NODE"}
-    assert places | {("wait", "TARGET")} == {*LINES_WITH_NODE, *((path, flag) for path in MERGING for flag in flags_for_nodes(path))}
-
-
-def flags_for_nodes(path):
-    return [flag for flag in ("--node", "--nodes") if flag in TREE.commands[path].flags]
+    assert places | {("wait", "TARGET")} == {*LINES_WITH_NODE, *((path, "--node") for path in MERGING)}
 
 
 @pytest.mark.slow
@@ -155,26 +150,24 @@ def test_all_commands_accept_the_same_forms_of_a_node_and_show_its_name(folder, 
             expected = result(f"{path} {flags} --node n2,n3")
             assert expected[0] == 0, (path, expected)
             assert result(f"{path} {flags} --node n2,n9")[0] == 3, path
-            for flag in flags_for_nodes(path):
-                for form in forms:
-                    assert result(f"{path} {flags} {flag} {form},node/n3") == expected, (path, flag, form)
+            for form in forms:
+                assert result(f"{path} {flags} --node {form},node/n3") == expected, (path, form)
         assert sorted(first.ctl("health", "--node", "all").splitlines()) == [f"{name}: ok" for name in NAMES]
 
 
 @pytest.mark.slow
-def test_the_replacements_do_the_jobs_of_the_former_spellings(folder):
+def test_commands_find_an_actor_summarize_the_cluster_and_leave_without_moves(folder):
     cluster = Cluster(folder, 3, "--remoting.trust-loopback=true")
     with three_nodes(cluster, *([f"--node.name={name}"] for name in NAMES)) as (first, _, _):
         first.ctl("spawn", "sum", "--kind", "demo.counter", "--node", "n2")
         first.ctl("spawn", "part", "--kind", "demo.counter", "--parent", "sum")
-        assert first.ctl("get", "sum", "--jq", ".node") == first.ctl("cluster", "where", "sum", "--jq", ".items[].node") == "n2\n"
+        assert first.ctl("get", "sum", "--jq", ".node") == "n2\n"
         assert "an actor of that name runs on n2" in first.ctl("get", "part", code=3)
 
-        assert first.ctl("cluster", "check", "--summary").startswith(first.ctl("cluster", "status") + "\nhealthy")
+        assert re.search(r"^leader:   n1 .*\n\nhealthy", first.ctl("cluster", "check", "--summary"), re.M | re.S)
         assert first.ctl("cluster", "check", "--summary", "--min-members", "4", "--jq", ".cluster.leader", code=11).strip() == "n1"
 
         plan = ["--dry-run", "-o", "json"]
-        assert first.ctl("drain", "n2", "--leave", "--no-move", *plan) == first.ctl("node", "leave", "n2", "--no-drain", *plan)
         assert first.ctl("drain", "n2", "--leave", "--no-move", *plan) != first.ctl("drain", "n2", "--leave", *plan)
         first.ctl("drain", "n2", "--leave", "--no-move", "--detach", "-y")
         wait_for_members(first, [cluster.id(0), cluster.id(2)])

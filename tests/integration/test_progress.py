@@ -43,7 +43,7 @@ def spawn(node, name, *flags):
 
 
 def leader_of(node):
-    return json.loads(node.ctl("cluster", "status", "-o", "json"))["leader"]
+    return json.loads(node.ctl("api", "/v1/cluster"))["leader"]
 
 
 def test_actors_are_relocated_while_the_oldest_member_has_lost_only_etcd(folder, network):

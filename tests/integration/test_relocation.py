@@ -192,7 +192,7 @@ def spawn_many(node, prefix, count, **options):
 
 def running(node):
     """Returns the names of the actors of all members that respond, in order."""
-    listed = node.try_ctl("ls", "--nodes", "all", "--limit", "1000", "-o", "json").stdout
+    listed = node.try_ctl("ls", "--node", "all", "--limit", "1000", "-o", "json").stdout
     return sorted(one["name"] for one in json.loads(listed or "{}").get("items", []))
 
 
@@ -266,7 +266,7 @@ def test_actors_return_after_a_shutdown_of_the_whole_cluster(folder, etcd):
     def leave_without_drains(nodes):
         for node in nodes:
             # The node may end before its response has been sent.
-            node.try_ctl("node", "leave", "self", "--no-drain", "--detach", "-y")
+            node.try_ctl("drain", "self", "--leave", "--no-move", "--detach", "-y")
         for node in nodes:
             node.ends(0)
 

@@ -41,7 +41,7 @@ def start_all(stack, cluster, count):
 
 
 def check_what_operators_see(cluster, nodes):
-    copies, _ = rows(nodes[0], "data", "list", ONLINE, "--nodes", "all")
+    copies, _ = rows(nodes[0], "data", "list", ONLINE, "--node", "all")
     assert sorted(one["node"] for one in copies) == sorted(map(cluster.id, range(3)))
     assert {(one["type"], one["entries"], one["hash"]) for one in copies} == {("set", 2, copies[0]["hash"])}
     remote = json.loads(nodes[0].ctl("data", "get", VISITS, "--node", cluster.id(2), "-o", "json"))

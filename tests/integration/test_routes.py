@@ -8,7 +8,7 @@ import pytest
 from support import build
 from support.admin import admin_of, metric, post
 from support.api import REQUEST_TIMEOUT_MS
-from support.cluster import NO_DRAIN, Cluster, rows, three_nodes, wait_for_members
+from support.cluster import NO_DRAIN, Cluster, three_nodes, wait_for_members
 from support.go_peers import report, string
 from support.waiting import eventually
 
@@ -68,7 +68,7 @@ def test_a_node_with_an_outdated_address_reaches_the_new_actor(folder):
                 "system-ask": call(nodes, 2, f"system-ask {replaced('b')}"),
                 "batch": ask_in_batch(replaced("c")),
                 "find": call(nodes, 2, f"find {replaced('d')}"),
-                "where": [one["node"] for one in rows(nodes[2], "cluster", "where", replaced("e"))[0]]} == {
+                "where": nodes[2].ctl("api", f"/v1/partitions/lookup?actor={replaced('e')}", "--jq", ".items[].node").split()} == {
                     "ask": "re:hi", "system-ask": "re:hi", "batch": "re:hi",
                     "find": f"goakt://goakt@127.0.0.1:{cluster.remoting[1]}/d", "where": [cluster.id(1)]}
 

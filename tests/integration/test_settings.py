@@ -2,7 +2,6 @@
 import contextlib
 import itertools
 import json
-import os
 import pathlib
 import re
 import select
@@ -54,12 +53,6 @@ def test_a_quorum_of_two_copies_needs_a_second_member(folder, flag, command, ref
         eventually("the refusal", lambda: listens(cluster.peers[0]) and reply() == refusal)
         with cluster.start(1):
             eventually("the quorum", lambda: reply() == success)
-
-
-@pytest.mark.parametrize("quorum, outcome", [(1, "goaktd ready"), (2, "waiting for the split-brain resolver")])
-def test_a_single_member_runs_only_with_a_static_quorum_of_one(folder, quorum, outcome):
-    with Cluster(folder, 1, "--cluster.split-brain.strategy=static-quorum", f"--cluster.split-brain.quorum={quorum}").start(0) as node:
-        node.said(outcome)
 
 
 @pytest.mark.parametrize("refuse, exhausted", [(0, 0), (10, 1)])
@@ -147,17 +140,6 @@ def test_the_control_plane_has_its_own_etcd_and_prefix(folder):
         plane.flags = "--datacenter.control-plane=etcd", "--datacenter.etcd.connection=" + json.dumps({"endpoints": [plane.url]})
         Site(folder, stack, plane, "fra", 1, "--datacenter.etcd.namespace=/ours").start(0)
         eventually("the record of the datacenter", lambda: plane.keys("/ours"))
-
-
-def test_a_removed_setting_is_refused_with_advice_wherever_it_is_set(folder):
-    (folder / "old.toml").write_text('[remoting]\nkeep-alive = "1s"\n', encoding="ascii")
-    for words, variables, code, message in (
-            (["--discovery.nats.token=hunter2"], {}, 64, "--discovery.nats.token was removed in release 3.0; use nats.token instead"),
-            (["-c", "old.toml"], {}, 78, "old.toml:2:1: remoting.keep-alive was removed in release 3.0; its value is now always 15s"),
-            ([], {"GOAKTD_API_THREADS": "2"}, 78, "GOAKTD_API_THREADS: was removed in release 3.0; it had no effect"),
-            ([], {"GOAKTD_DATACENTER_NATS_PASSWORD_FILE": "old.toml"}, 78, "use nats.password instead")):
-        result = run_goaktd(*words, cwd=folder, env={**os.environ, **variables})
-        assert (result.returncode, message in result.stderr, "hunter2" in result.stderr) == (code, True, False), result.stderr
 
 
 @contextlib.contextmanager
@@ -346,16 +328,13 @@ def test_no_grain_is_rebalanced_before_the_delay(folder):
 
 @pytest.mark.slow
 def test_the_losing_side_keeps_its_actors_until_the_split_is_stable(folder):
-    cluster = Cluster(folder, 2, "--cluster.split-brain.strategy=static-quorum", "--cluster.split-brain.quorum=2",
-                      "--cluster.split-brain.stable-after=1h")
+    cluster = Cluster(folder, 2, "--cluster.split-brain.stable-after=1h")
     cluster.seeds = cluster.gossip[:1]
-    with cluster.start(0) as first:
-        first.said("waiting for the split-brain resolver")
-        with cluster.start(1) as second:
-            cluster.settled()
-            second.send(signal.SIGSTOP)
-            first.said("the cluster is split; actors are paused")
-            holds_for(22, "the actors remain", lambda: not first.lines("this side of the split has lost; actors stop"))
+    with cluster.start(0).ready() as oldest, cluster.start(1).ready() as younger:
+        cluster.settled()
+        oldest.send(signal.SIGSTOP)
+        younger.said("the cluster is split; actors are paused")
+        holds_for(22, "the actors remain", lambda: not younger.lines("this side of the split has lost; actors stop"))
 
 
 @pytest.mark.long

@@ -63,7 +63,7 @@ class Release:
             assert [pod.is_ready for pod in pods] == count * [True], f"ready: {[pod.name for pod in pods if pod.is_ready]}"
             assert not {pod.container_id for pod in pods} & {pod.container_id for pod in without}, "a container has not been replaced"
             for pod in pods:
-                members = json.loads(pod.ctl("cluster", "status", "--output=json"))["members"]
+                members = json.loads(pod.ctl("api", "/v1/cluster"))["members"]
                 assert members["active"] == count, f"{pod.name} has the members {members}"
             return pods
         return eventually(pods_are_ready, deadline=RECOVERY)

@@ -1,4 +1,4 @@
-"""Parses the output of `goaktctl __docs` with the former spellings, and finds the commands that a shell line runs."""
+"""Parses the output of `goaktctl __docs`, and finds the commands that a shell line runs."""
 
 import re
 import shlex
@@ -13,8 +13,6 @@ class Command:
         self.examples = []
         self.flags = {}     # {"--limit": "N", "--all": ""}
         self.arguments = []  # ["NAME", "NODE"]
-        self.is_former = False
-        self.former = set()  # those of its flags and arguments that are former spellings
 
     @property
     def example(self):
@@ -24,14 +22,7 @@ class Command:
 class Tree:
     def __init__(self, goaktctl):
         self.commands, self.flags, self.flags_with_values = {}, {}, set()
-        reference, former = (subprocess.run([goaktctl, "__docs", *flags], check=True, capture_output=True, text=True).stdout
-                             for flags in ([], ["--former"]))
-        self.parse(reference)
-        listed = {path: {*command.flags, *command.arguments} for path, command in self.commands.items()}
-        self.parse(former)
-        for path, command in self.commands.items():
-            command.is_former = path not in listed
-            command.former = set() if command.is_former else {*command.flags, *command.arguments} - listed[path]
+        self.parse(subprocess.run([goaktctl, "__docs"], check=True, capture_output=True, text=True).stdout)
 
     def parse(self, text):
         command = None

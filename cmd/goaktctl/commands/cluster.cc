@@ -4,7 +4,6 @@
 #include "output/text.h"
 #include "requests/nodes.h"
 #include "requests/query.h"
-#include "requests/receiver.h"
 #include "requests/simple_command.h"
 #include "session.h"
 
@@ -154,29 +153,6 @@ Command cluster_check_command() {
   };
 }
 
-Command status_command() {
-  return {
-      .noun = "cluster",
-      .verb = "status",
-      .summary = "Show the status of the cluster",
-      .http = "GET /v1/cluster",
-      .examples = {"goaktctl cluster status", "goaktctl cluster status --jq .hasQuorum"},
-      .run = [](Session& session) -> int {
-        int exit = Exit::ok;
-        const auto cluster = session.get("/v1/cluster", exit);
-        if (!cluster) return exit;
-        if (session.out().is_plain_table())
-          session.out().raw(status_text(*cluster));
-        else
-          session.out().document(*cluster);
-        return exit;
-      },
-      .exits = {Exit::unsupported},
-      .prints = Prints::document,
-      .replaced_by = "goaktctl cluster check --summary",
-  };
-}
-
 Command down_unreachable_command() {
   return {
       .noun = "cluster",
@@ -201,46 +177,6 @@ Command down_unreachable_command() {
       .exits = {Exit::unsupported},
       .confirms = true,
       .prints = Prints::document,
-  };
-}
-
-Command where_command() {
-  auto name = std::make_shared<std::string>();
-  return {
-      .noun = "cluster",
-      .verb = "where",
-      .summary = "List the nodes that run an actor or grain of that name",
-      .http = "GET /v1/partitions/lookup?actor={name}",
-      .examples = {"goaktctl cluster where order-7",
-                   "goaktctl cluster where order-7 --columns NODE",
-                   "goaktctl cluster where order-7 --jq '.items[].node'"},
-      .flags = {receiver_argument(*name)},
-      .run = [name](Session& session) -> int {
-        static const Schema schema{"ActorPlace",
-                                   "actor",
-                                   "name",
-                                   {{"NAME", "name", FieldType::text, 1000},
-                                    {"NODE", "node", FieldType::text, 95},
-                                    {"KIND", "actorKind", FieldType::text, 80},
-                                    {"STATE", "state", FieldType::state, 60},
-                                    {"ADDRESS", "address", FieldType::text, 70}}};
-        int exit = Exit::ok;
-        if (is_grain_text(*name)) {
-          const auto grain = session.get(grain_target(*name), exit);
-          if (!grain) return exit;
-          Json place = {{"name", *name}, {"actorKind", grain->text("grainKind")}};
-          for (const char* key : {"node", "address", "state"}) place.set(key, grain->text(key));
-          session.out().list(schema, std::span<const Json>(&place, 1));
-          return exit;
-        }
-        Query query("/v1/partitions/lookup");
-        const auto found = session.get(query.add("actor", plain_name(*name)).target(), exit);
-        if (found) session.out().list(schema, found->items("items"));
-        return exit;
-      },
-      .exits = {Exit::not_found, Exit::unsupported},
-      .takes_node = false,
-      .replaced_by = "goaktctl get NAME",
   };
 }
 
@@ -321,9 +257,8 @@ std::vector<Command> simple_commands() {
 }  // namespace
 
 std::vector<Command> cluster_commands() {
-  std::vector<Command> commands = {
-      status_command(),     cluster_check_command(),    where_command(),
-      partitions_command(), down_unreachable_command(), discovery_command()};
+  std::vector<Command> commands = {cluster_check_command(), partitions_command(),
+                                   down_unreachable_command(), discovery_command()};
   for (Command& command : simple_commands()) commands.push_back(std::move(command));
   return commands;
 }

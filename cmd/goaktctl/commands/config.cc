@@ -18,7 +18,6 @@ namespace goaktctl {
 namespace {
 
 struct ConfigOptions {
-  std::string id;
   bool origin = false;
   bool changed = false;
   std::vector<std::string> nodes;
@@ -29,10 +28,9 @@ struct CheckOptions {
   bool elsewhere = false;
 };
 
-// It also receives the value of --node, if that is a single node.
-Flag former_node_argument(std::string& id) {
-  return Flag{"NODE", &id, "the node (default: the node of the endpoint)", false, "@node"}
-      .formerly_for("--node");
+// The node is part of the path of these requests, so the session must not add it as a parameter.
+std::string take_single_node(Session& session) {
+  return from_name_word("@node", session.take_node());
 }
 
 std::string config_target(const std::string& id, std::string_view rest) {
@@ -41,8 +39,9 @@ std::string config_target(const std::string& id, std::string_view rest) {
 
 int print_config(Session& session, const ConfigOptions& o) {
   int exit = Exit::ok;
-  const auto items = fetch_items(session, schema_of("setting"),
-                                 Query(config_target(o.id, "/config")), INT64_MAX, exit);
+  const auto items =
+      fetch_items(session, schema_of("setting"),
+                  Query(config_target(take_single_node(session), "/config")), INT64_MAX, exit);
   if (!items) return exit;
   std::vector<Json> rows;
   for (const Json& item : *items)
@@ -174,9 +173,9 @@ std::vector<Command> config_commands() {
           .http = "GET /v1/nodes/{node}/config",
           .examples = {"goaktctl config show --changed",
                        "goaktctl config show --node n2 --origin -o json"},
-          .flags = {former_node_argument(show->id),
-                    {"--origin", &show->origin, "show the origin of each value"},
+          .flags = {{"--origin", &show->origin, "show the origin of each value"},
                     {"--changed", &show->changed, "only settings that differ from their defaults"}},
+          .nodes = {.help = "the node (default: the node of the endpoint)"},
           .run = [show](Session& session) -> int { return print_config(session, *show); },
           .exits = {Exit::not_found},
       },
@@ -186,11 +185,9 @@ std::vector<Command> config_commands() {
           .summary = "Reload the configuration of a node",
           .http = "POST /v1/nodes/{node}/reload",
           .examples = {"goaktctl config reload", "goaktctl config reload --node all"},
-          .flags = {former_node_argument(reload->id),
-                    nodes_flag(reload->nodes, DefaultNodes::endpoint)},
+          .nodes = several_nodes(reload->nodes, DefaultNodes::endpoint),
           .run = [reload](Session& session) -> int {
-            if (reload->nodes.empty()) return reload_config(session, reload->id);
-            if (!reload->id.empty()) return session.usage("NODE and --nodes exclude each other");
+            if (reload->nodes.empty()) return reload_config(session, take_single_node(session));
             return reload_nodes(session, reload->nodes);
           },
           .exits = {Exit::conflict, Exit::partial},

@@ -32,9 +32,9 @@ Command data_list_command() {
       .summary = "List the keys of replicated data; copies with the same hash have converged",
       .http = "GET /v1/data",
       .examples = {"goaktctl data list", "goaktctl data list online --node all"},
-      .flags = with_list_flags({{"PREFIX", prefix.get(), "only keys that begin with this text"},
-                                nodes_flag(paging->nodes, DefaultNodes::endpoint)},
+      .flags = with_list_flags({{"PREFIX", prefix.get(), "only keys that begin with this text"}},
                                *paging),
+      .nodes = several_nodes(paging->nodes, DefaultNodes::endpoint),
       .run = [prefix, paging](Session& session) -> int {
         return print_pages(session, schema_of("data"), Query("/v1/data").add("prefix", *prefix),
                            *paging);

@@ -34,9 +34,9 @@ Command deadletter_list_command() {
            {"--type", &o->type, "only messages of this type", false, "@type"},
            {"--reason", &o->reason, "only dead letters whose reason contains this text"},
            {"--since", &o->since,
-            "only entries since this time: a duration such as 10m, or an RFC 3339 timestamp"},
-           nodes_flag(o->paging.nodes)},
+            "only entries since this time: a duration such as 10m, or an RFC 3339 timestamp"}},
           o->paging),
+      .nodes = several_nodes(o->paging.nodes),
       .run = [o](Session& session) -> int {
         Query query("/v1/deadletters");
         query.add("to", actor_or_grain(o->to)).add("from", actor_or_grain(o->from));
@@ -102,7 +102,7 @@ Command stats_command() {
       .summary = "Count dead letters by reason, receiver and type",
       .http = "GET /v1/deadletters/stats",
       .examples = {"goaktctl deadletter stats"},
-      .flags = {nodes_flag(*nodes)},
+      .nodes = several_nodes(*nodes),
       .run = [nodes](Session& session) -> int {
         if (const auto exit = default_to_all_nodes(session, *nodes)) return *exit;
         int exit = Exit::ok;

@@ -232,11 +232,11 @@ std::vector<Command> debug_commands() {
           .flags =
               {{"-f,--file", &o->file, "path of the archive (default: goakt-debug-TIME.tar.zst)",
                 false, "@file"},
-               nodes_flag(o->nodes, DefaultNodes::endpoint),
                {"--since", &o->since,
                 "only events, dead letters and log lines since this time: a duration such as 1h, "
                 "or an RFC 3339 timestamp"},
                {"--no-logs", &o->no_logs, "omit the log"}},
+          .nodes = several_nodes(o->nodes, DefaultNodes::endpoint),
           .run = [o](Session& session) -> int { return write_bundle(session, *o); },
           .exits = {Exit::partial},
           .confirms = true,

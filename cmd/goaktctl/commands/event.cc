@@ -46,8 +46,8 @@ std::vector<Command> event_commands() {
             "only entries since this time: a duration such as 10m, or an RFC 3339 timestamp"},
            {"--limit", &o->limit, "maximum number of stored events to show"},
            {"-f,--follow", &o->follow,
-            "print new events; stored ones only with --since or --limit"},
-           nodes_flag(o->nodes)},
+            "print new events; stored ones only with --since or --limit"}},
+      .nodes = several_nodes(o->nodes),
       .run = [o](Session& session) -> int {
         std::string types;
         for (const std::string& type : o->types) types += (types.empty() ? "" : ",") + type;

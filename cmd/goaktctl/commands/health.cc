@@ -74,8 +74,8 @@ std::vector<Command> health_commands() {
       .examples = {"goaktctl health", "goaktctl health --live", "goaktctl health --node all"},
       .flags = {{"--live", &o->live, "liveness: the process responds"},
                 {"--ready", &o->ready, "readiness: the node accepts work (default)"},
-                {"--startup", &o->startup, "startup: the node has finished starting"},
-                nodes_flag(o->nodes, DefaultNodes::endpoint)},
+                {"--startup", &o->startup, "startup: the node has finished starting"}},
+      .nodes = several_nodes(o->nodes, DefaultNodes::endpoint),
       .alternatives = {{"--live"}, {"--ready"}, {"--startup"}},
       .run = [o](Session& session) -> int {
         const std::string probe = o->live ? "livez" : o->startup ? "startupz" : "readyz";

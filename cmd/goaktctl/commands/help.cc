@@ -160,7 +160,6 @@ int write_man(Session& session, const std::string& folder) {
 std::vector<Command> help_commands() {
   auto words = std::make_shared<std::vector<std::string>>();
   auto folder = std::make_shared<std::string>();
-  auto former = std::make_shared<bool>();
   Command man = {
       .noun = "__man",
       .summary = "Write the man pages",
@@ -171,9 +170,8 @@ std::vector<Command> help_commands() {
   Command docs = {
       .noun = "__docs",
       .summary = "Write docs/reference/goaktctl.md",
-      .flags = {{"--former", former.get(), "write tests/compatibility/goaktctl-former.md instead"}},
-      .run = [former](Session& session) -> int {
-        session.out().raw((*former ? former_markdown : reference_markdown)(all_commands()));
+      .run = [](Session& session) -> int {
+        session.out().raw(reference_markdown(all_commands()));
         return Exit::ok;
       },
       .prints = Prints::text,

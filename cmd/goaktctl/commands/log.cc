@@ -33,8 +33,8 @@ std::vector<Command> log_commands() {
                 {"--since", &o->since,
                  "only entries since this time: a duration such as 10m, or an RFC 3339 timestamp"},
                 {"--limit", &o->limit, "maximum number of stored lines to show"},
-                {"-f,--follow", &o->follow, "keep printing new lines"},
-                nodes_flag(o->nodes, DefaultNodes::endpoint)},
+                {"-f,--follow", &o->follow, "keep printing new lines"}},
+      .nodes = several_nodes(o->nodes, DefaultNodes::endpoint),
       .run = [o](Session& session) -> int {
         Query query("/v1/logs");
         query.add("level", o->level).add("logger", o->logger).add("grep", o->grep);

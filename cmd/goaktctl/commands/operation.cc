@@ -35,9 +35,9 @@ Command operation_list_command() {
       .flags =
           with_list_flags({{"--running", &o->running, "only operations that have not finished"},
                            {"--type", &o->type,
-                            "only operations of this type (debug.bundle, deadletter.replay, ...)"},
-                           nodes_flag(o->paging.nodes)},
+                            "only operations of this type (debug.bundle, deadletter.replay, ...)"}},
                           o->paging),
+      .nodes = several_nodes(o->paging.nodes),
       .run = [o](Session& session) -> int {
         if (!o->type.empty())
           if (const auto error = field_value_error("Operation", "type", o->type))

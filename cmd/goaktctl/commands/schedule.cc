@@ -98,7 +98,8 @@ Command schedule_list_command() {
       .summary = "List schedules",
       .http = "GET /v1/schedules",
       .examples = {"goaktctl schedule list", "goaktctl schedule list -o name"},
-      .flags = with_list_flags({nodes_flag(paging->nodes)}, *paging),
+      .flags = with_list_flags({}, *paging),
+      .nodes = several_nodes(paging->nodes),
       .run = [paging](Session& session) -> int {
         return print_cluster_pages(session, schema_of("schedule"), Query("/v1/schedules"), *paging);
       },

@@ -36,7 +36,7 @@ struct HistoryOptions {
 // Returns all that is known of a failure, which a table would cut off.
 std::string failure_details(const Json& entry) {
   constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
-      {"First at", "failure.firstTime"},   {"Node", "failure.node"},
+      {"First at", "failure.firstTime"},   {"Node", "failure.nodeName"},
       {"Message", "failure.messageType"},  {"Attempt", "failure.attempt"},
       {"Error", "failure.error"},          {"Request", "failure.httpRequest"},
       {"Status", "failure.httpStatus"},    {"Body", "failure.httpBody"},
@@ -46,9 +46,7 @@ std::string failure_details(const Json& entry) {
   std::string text = "\n" + cell_at(entry, "subject") + " " + cell_at(entry, "status") + " at " +
                      cell_at(entry, "time") + "\n";
   for (const auto& [label, path] : kLabels) {
-    std::string value = entry.text(path);
-    // A node of version 3.0 sends only the address.
-    if (path == "failure.node") value = entry.text("failure.nodeName", value);
+    const std::string value = entry.text(path);
     std::string margin = "  " + std::string(label) + ":";
     for (std::string_view rest = value; !rest.empty(); margin.clear()) {
       const std::string_view line = rest.substr(0, rest.find('\n'));

@@ -146,10 +146,10 @@ std::vector<Command> top_commands() {
                  "failures, restarts or deadletters",
                  false, "rate|work|mailbox|latency|processed|failures|restarts|deadletters"},
                 {"--limit", &o->rows, "number of actors to show"},
-                nodes_flag(o->nodes),
                 {"--interval", &o->interval, "refresh interval"},
                 {"--once", &o->once,
                  "print one sample and exit (default if stdout is not a terminal)"}},
+      .nodes = several_nodes(o->nodes),
       .run = [o](Session& session) -> int {
         if (const auto exit = default_to_all_nodes(session, o->nodes)) return *exit;
         const bool is_live = session.out().is_table() && is_terminal(STDOUT_FILENO) && !o->once;

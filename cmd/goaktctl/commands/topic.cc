@@ -30,7 +30,8 @@ Command topic_list_command() {
       .summary = "List the topics that actors have subscribed to, with a row for each node",
       .http = "GET /v1/topics",
       .examples = {"goaktctl topic list"},
-      .flags = with_list_flags({nodes_flag(paging->nodes)}, *paging),
+      .flags = with_list_flags({}, *paging),
+      .nodes = several_nodes(paging->nodes),
       .run = [paging](Session& session) -> int {
         // Nodes are counted for single topics only, because all of them must be asked.
         return print_cluster_pages(session, without_column(schema_of("topic"), "nodes"),

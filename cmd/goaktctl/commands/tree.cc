@@ -191,7 +191,6 @@ std::vector<Command> tree_commands() {
       .flags = {{"ROOT", &o->root,
                  "actor, grain or grain/KIND at the root of the tree (default: all actors)", false,
                  "@receiver"},
-                nodes_flag(o->nodes),
                 {"--depth", &o->depth, "number of levels to show"},
                 {"--max-children", &o->max_children,
                  "maximum number of children to show per actor"},
@@ -199,6 +198,7 @@ std::vector<Command> tree_commands() {
                 {"--system", &o->system, "include the runtime's own actors"},
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
                 interval_flag(o->interval)},
+      .nodes = several_nodes(o->nodes),
       .run = [o](Session& session) -> int {
         // The endpoint finds the node of a root, which has all of its descendants. The grains of a
         // kind are on all nodes.

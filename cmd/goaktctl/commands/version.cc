@@ -51,32 +51,31 @@ int print_version(Session& session, bool client_only) {
 
 }  // namespace
 
-std::vector<Command> version_commands() {
-  struct Options {
-    bool client_only = false;
-    std::vector<std::string> nodes;
+Command own_version_command() {
+  return {
+      .noun = "version",
+      .summary = "Show the version of goaktctl",
+      .run = [](Session& session) -> int { return print_version(session, true); },
+      .prints = Prints::document,
+      .usage_hint = "--version asks no node; for the version of a node, use: goaktctl version",
   };
+}
 
-  auto o = std::make_shared<Options>();
+std::vector<Command> version_commands() {
+  auto nodes = std::make_shared<std::vector<std::string>>();
   return {{
       .noun = "version",
       .summary = "Show the versions of goaktctl and of the node",
       .http = "GET /v1/version",
       .examples = {"goaktctl version", "goaktctl version --node all", "goaktctl --version"},
-      .flags = {Flag{"--client", &o->client_only, "show the version of goaktctl only", false, "",
-                     true}
-                    .formerly_for("goaktctl --version"),
-                nodes_flag(o->nodes, DefaultNodes::endpoint)},
-      .alternatives = {{"--client"}, {"--nodes"}},
-      .run = [o](Session& session) -> int {
-        return o->nodes.empty() ? print_version(session, o->client_only)
-                                : print_versions_of(session, o->nodes);
+      .nodes = several_nodes(*nodes, DefaultNodes::endpoint),
+      .run = [nodes](Session& session) -> int {
+        return nodes->empty() ? print_version(session, false) : print_versions_of(session, *nodes);
       },
       .exits = {Exit::partial},
       .adjust =
-          [o](Uses& uses) {
-            uses.sends_requests = !o->client_only;
-            if (o->nodes.empty()) uses.prints = Prints::document;
+          [nodes](Uses& uses) {
+            if (nodes->empty()) uses.prints = Prints::document;
           },
   }};
 }

@@ -20,8 +20,6 @@ std::vector<std::string> lines_of_losses(std::span<const goakt::Json> losses,
 }  // namespace
 
 std::vector<std::string> planned_loss_lines(const goakt::Json& plan) {
-  if (plan.find("detail.moves") != nullptr && plan.find("detail.losses") == nullptr)
-    return {"warning: the node runs release 3.0, which does not say what would be lost"};
   return lines_of_losses(plan.items("detail.losses"), "would lose ", "may lose ");
 }
 

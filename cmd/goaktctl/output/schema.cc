@@ -161,7 +161,7 @@ Schema without_column(Schema schema, std::string_view path) {
 }
 
 std::string id_of(const Schema& schema, const Json& object) {
-  // The scope is only the last part of the path. Nodes of release 3.0 send nothing else.
+  // The scope is only the last part of the path. GoAkt (Go) reports nothing else.
   if (!schema.scope.empty() && object.find("path")) return object.text("path");
   const std::string scope = schema.scope.empty() ? std::string() : object.text(schema.scope);
   return (scope.empty() ? "" : scope + "/") + object.text(schema.key, "-");

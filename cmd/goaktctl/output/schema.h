@@ -46,7 +46,7 @@ struct Field {
   bool only_wide = false;
   // With `only_wide`: other tables have the column, too, if one of their rows has a value.
   bool appears_when_set = false;
-  // A member that the cell shows instead, if the object has it. Older nodes may not send it.
+  // A member that the cell shows instead, if the object has it.
   std::string preferred_path = {};
 };
 

@@ -9,8 +9,6 @@
 #include <utility>
 #include <vector>
 
-// All of these requests exist in release 3.0, so its members are described like any other.
-
 namespace goaktctl {
 
 namespace {
@@ -51,8 +49,7 @@ NodeDetail read_running_kinds(Session& session, const std::string& id) {
   return kinds;
 }
 
-// A node knows its singletons without a search, except in release 3.0, where a page covers 20,000
-// actors. Further pages would make each refresh expensive.
+// A node knows its singletons without a search. Further pages would make each refresh expensive.
 NodeDetail read_singletons(Session& session, const std::string& id) {
   Query query("/v1/actors?limit=1000");
   query.add("filter", "singleton=true").add("node", id);

@@ -6,15 +6,10 @@
 
 namespace goaktctl {
 
-Flag nodes_flag(std::vector<std::string>& nodes, DefaultNodes otherwise) {
-  return {.names = "--nodes",
-          .target = &nodes,
-          .help = otherwise == DefaultNodes::all
+NodeList several_nodes(std::vector<std::string>& nodes, DefaultNodes otherwise) {
+  return {&nodes, otherwise == DefaultNodes::all
                       ? "comma-separated nodes, or all (default: all members of the cluster)"
-                      : "comma-separated nodes, or all (default: the node of the endpoint)",
-          .completes = "@node",
-          .excludes_node = true,
-          .replaced_by = "--node"};
+                      : "comma-separated nodes, or all (default: the node of the endpoint)"};
 }
 
 std::optional<int> default_to_all_nodes(Session& session, std::vector<std::string>& nodes,

@@ -16,8 +16,8 @@ namespace goaktctl {
 enum class DefaultNodes : std::uint8_t { all, endpoint };
 
 // Lets a command cover several nodes. `nodes` receives the value of --node if that is a list or
-// "all", or the values of its former spelling --nodes; otherwise it stays empty.
-Flag nodes_flag(std::vector<std::string>& nodes, DefaultNodes otherwise = DefaultNodes::all);
+// "all"; otherwise it stays empty.
+NodeList several_nodes(std::vector<std::string>& nodes, DefaultNodes otherwise = DefaultNodes::all);
 
 // What a command does if the node of the endpoint cannot reach the members yet.
 enum class IfStarting { fail, ask_it_alone };

@@ -24,7 +24,7 @@ struct Paging {
   std::string page = {};
   bool watch = false;
   std::chrono::milliseconds interval{2'000};
-  // Fetches the items of these nodes instead of those of the endpoint's node: see nodes_flag().
+  // Fetches the items of these nodes instead of those of the endpoint's node: see several_nodes().
   std::vector<std::string> nodes = {};
   // The member by which the items of several nodes are ordered; a leading minus reverses the order.
   std::string order = {};

@@ -39,7 +39,6 @@ Flag::Target target_of(As as, PartValue& value) {
     case As::time:
       return &value.time;
     case As::on:
-    case As::off:
     case As::unless:
       return &value.on;
     default:
@@ -64,7 +63,6 @@ void add_member(Json& body, const RequestPart& part, const PartValue& value) {
   if (part.as == As::number && value.number >= 0) body[part.key] = value.number;
   if (part.as == As::time && value.time.count() >= 0) body[part.key] = value.time.count();
   if (part.as == As::on && value.on) body[part.key] = true;
-  if (part.as == As::off && value.on) body[part.key] = false;
   if (part.as == As::unless && !value.on) body[part.key] = false;
 }
 
@@ -163,7 +161,6 @@ Command make_command(SimpleCommand simple) {
       .exits = std::move(exits),
       .takes_node = false,
       .confirms = command.confirms,
-      .replaced_by = command.replaced_by,
   };
 }
 

@@ -18,7 +18,6 @@ enum class As : std::uint8_t {
   number,
   time,      // in milliseconds
   on,        // true if the switch is given
-  off,       // false if the switch is given: --no-drain
   unless,    // false if the switch, which is on by default, is given in its --no- form
   if_match,  // not in the body: the header If-Match
 };
@@ -46,8 +45,7 @@ struct SimpleCommand {
   const char* prints = nullptr;
   // If set, the paths of the only columns that a table has without `-o wide`.
   std::vector<std::string_view> columns = {};
-  std::vector<int> exits = {};        // as Command::exits
-  std::string_view replaced_by = {};  // as Command::replaced_by
+  std::vector<int> exits = {};  // as Command::exits
 };
 
 // Adds exit code 13 to each command, because simple commands need features that a node may not

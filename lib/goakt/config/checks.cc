@@ -220,8 +220,6 @@ void check_datacenter(const Settings& settings, Checks& checks) {
     if (settings.text(key).empty() && checks.are_valid(key, kDatacenterEnabled))
       checks.report(kDatacenterEnabled, "requires " + key.name());
   const Topology topology = topology_of(settings);
-  if (topology.is_cluster && !topology.has_registry())
-    checks.report(kDatacenterEnabled, "requires an actor registry: cluster.store = map or etcd");
   // They are part of the key of the record, and of NAME@DATACENTER.
   for (const auto key : {kDatacenterName, kDatacenterRegion, kDatacenterZone}) {
     const std::string& text = settings.text(key);
@@ -291,19 +289,6 @@ void check_cluster(const Settings& settings, Checks& checks) {
   if (topology.is_datacenter) check_datacenter(settings, checks);
 }
 
-void find_deprecations(const Topology& topology, Checks& checks) {
-  if (topology.is_cluster && !topology.has_registry())
-    checks.report(kClusterStore, "\"none\" is deprecated; use \"map\" or \"etcd\"");
-  if (topology.arbiter == Arbiter::majority &&
-      topology.majority_rule != MajorityRule::keep_majority)
-    checks.report(kClusterSplitBrainStrategy, "\"" + std::string(strategy_name(topology)) +
-                                                  "\" is deprecated; use \"keep-majority\"");
-  if (topology.arbiter == Arbiter::etcd && topology.registry == Registry::map)
-    checks.report(kClusterSplitBrainStrategy,
-                  "\"lease\" in etcd is deprecated; use the lease in PostgreSQL, "
-                  "\"keep-majority\", or cluster.store = \"etcd\"");
-}
-
 }  // namespace
 
 std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
@@ -359,7 +344,6 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
              std::ranges::count(settings.get(kDiscoveryProviders), std::string_view("etcd")) == 0)
       checks.report(key, "has no effect unless cluster.store is \"etcd\"");
   }
-  find_deprecations(topology, checks);
   if (is_remoting_enabled(settings) && !settings.get(kTlsCert).empty() &&
       !settings.get(kTlsClientAuth) && !exposed_address(settings).empty())
     checks.report(kTlsClientAuth, "without client certificates, every machine that reaches " +

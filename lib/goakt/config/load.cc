@@ -5,7 +5,6 @@
 #include "goakt/config/checks.h"
 #include "goakt/config/file.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/config/removed_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/config/tls_directory.h"
 #include "goakt/config/topology.h"
@@ -212,11 +211,8 @@ class Loader {
       const Key* key = sources_.keys.find(entry.key);
       if (key == nullptr) {
         auto& diagnostics = sources_.permissive ? settings_.warnings_ : errors_;
-        const auto removed = removal_notice(entry.key);
-        diagnostics.push_back(
-            {entry.location,
-             removed ? entry.key + " " + *removed
-                     : "unknown setting " + entry.key + did_you_mean(sources_.keys, entry.key)});
+        diagnostics.push_back({entry.location, "unknown setting " + entry.key +
+                                                   did_you_mean(sources_.keys, entry.key)});
         mistyped_keys_.insert(sources_.keys.nearest(entry.key));
       } else if (!entry.error.empty()) {
         invalid_keys_.insert(entry.key);
@@ -252,7 +248,7 @@ class Loader {
   }
 
   // An unknown variable causes only a warning, because the environment is shared with other
-  // programs and versions. That of a removed setting was certainly meant for this program.
+  // programs and versions.
   void find_unknown_variables() {
     std::vector<std::string> known;
     for (const Key& key : sources_.keys) known.push_back(environment_name(key.name));
@@ -261,10 +257,6 @@ class Loader {
       const bool is_known = std::ranges::any_of(
           known, [&](const std::string& one) { return name == one || name == one + "_FILE"; });
       if (is_known || is_of_kubernetes_service(name, sources_)) continue;
-      if (const auto removed = removal_notice(name)) {
-        (sources_.permissive ? settings_.warnings_ : errors_).push_back({name, *removed});
-        continue;
-      }
       const std::string near = nearest_variable(name, known);
       settings_.warnings_.push_back(
           {name, "unknown variable" + (near.empty() ? "" : "; did you mean " + near + "?")});
@@ -274,8 +266,7 @@ class Loader {
   void read_flag(const std::string& name, const std::string& text) {
     const Key* key = sources_.keys.find(name);
     if (key == nullptr) {
-      errors_.push_back({"--" + name, removal_notice(name).value_or(
-                                          "unknown setting" + did_you_mean(sources_.keys, name))});
+      errors_.push_back({"--" + name, "unknown setting" + did_you_mean(sources_.keys, name)});
       mistyped_keys_.insert(sources_.keys.nearest(name));
       return;
     }

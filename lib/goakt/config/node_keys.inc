@@ -143,10 +143,10 @@ GOAKT_KEY(kClusterMinimumPeersQuorum, "cluster.minimum-peers-quorum", number, .d
                  "pause; unless it is set to 1, a node without PostgreSQL, etcd or a loopback "
                  "address also begins a cluster only with a majority of its seeds and of its "
                  "former members")
-GOAKT_KEY(kClusterStore, "cluster.store", text, .default_value = "map", .choices = "map|etcd|none",
+GOAKT_KEY(kClusterStore, "cluster.store", text, .default_value = "map", .choices = "map|etcd",
           .cluster_only = true,
           .doc = "where the actor registry is kept; map: in the memory of the members; etcd: in "
-                 "etcd; none: no registry, so names are local to each node (deprecated)")
+                 "etcd")
 GOAKT_KEY(kClusterEtcdTtl, "cluster.etcd.ttl", duration, .default_value = "10s",
           .cluster_only = true,
           .doc = "time to live of a node's lease in etcd; the actors of a failed node fail over "
@@ -206,17 +206,11 @@ GOAKT_KEY(kClusterBalanceWork, "cluster.balance-work", flag, .default_value = "t
                  "placement avoid a saturated node; must be the same on all nodes")
 GOAKT_KEY(kClusterSplitBrainStrategy, "cluster.split-brain.strategy", text,
           .default_value = "keep-majority",
-          .choices = "keep-majority|static-quorum|keep-oldest|lease|off", .cluster_only = true,
+          .choices = "keep-majority|lease|off", .cluster_only = true,
           .doc = "which side of a network partition keeps running, with cluster.store = \"map\"; "
                  "lease: the side that gets the lease of the PostgreSQL store, or one from "
                  "etcd.endpoints if those are set; off: all sides; with the provider postgres, "
-                 "the default is the lease of the store; static-quorum (a majority of at least "
-                 "cluster.split-brain.quorum members), keep-oldest (the side of the oldest "
-                 "member, unless it alone is cut off from several others) and a lease from etcd "
-                 "are deprecated")
-GOAKT_KEY(kClusterSplitBrainQuorum, "cluster.split-brain.quorum", number, .default_value = "2",
-          .min = 1, .max = 65'535, .cluster_only = true,
-          .doc = "number of members that a side needs with the deprecated strategy static-quorum")
+                 "the default is the lease of the store")
 GOAKT_KEY(kClusterSplitBrainTimeout, "cluster.split-brain.timeout", duration, .default_value = "4s",
           .cluster_only = true,
           .doc = "time after which a node that is cut off pauses its actors; must be the same on "

@@ -19,17 +19,10 @@ Arbiter arbiter_of_map(const Settings& settings, bool has_store_lease) {
   return has_store_lease && !has_chosen_etcd ? Arbiter::database : Arbiter::etcd;
 }
 
-MajorityRule majority_rule_of(std::string_view strategy) {
-  if (strategy == "static-quorum") return MajorityRule::static_quorum;
-  return strategy == "keep-oldest" ? MajorityRule::keep_oldest : MajorityRule::keep_majority;
-}
-
 std::string describe_arbiter(const Topology& topology) {
   if (topology.arbiter == Arbiter::nobody) return "none";
   if (topology.arbiter == Arbiter::database) return "database";
-  if (topology.arbiter == Arbiter::etcd) return "etcd";
-  if (topology.majority_rule == MajorityRule::keep_majority) return "majority";
-  return "majority (" + std::string(strategy_name(topology)) + ")";
+  return topology.arbiter == Arbiter::etcd ? "etcd" : "majority";
 }
 
 }  // namespace
@@ -43,14 +36,12 @@ Topology topology_of(const Settings& settings) {
   topology.has_database_discovery =
       topology.has_store_lease &&
       std::ranges::count(settings.get(kDiscoveryProviders), "postgres") != 0;
-  const std::string& store = settings.get(kClusterStore);
-  if (store == "etcd") {
+  if (settings.get(kClusterStore) == "etcd") {
     topology.registry = Registry::etcd;
     topology.arbiter = Arbiter::etcd;
-  } else if (store == "map") {
+  } else {
     topology.registry = Registry::map;
     topology.arbiter = arbiter_of_map(settings, topology.has_store_lease);
-    topology.majority_rule = majority_rule_of(settings.get(kClusterSplitBrainStrategy));
   }
   return topology;
 }
@@ -62,9 +53,7 @@ std::string_view to_string(Registry registry) {
 
 std::string_view strategy_name(const Topology& topology) {
   if (topology.arbiter == Arbiter::nobody) return "off";
-  if (topology.arbiter != Arbiter::majority) return "lease";
-  if (topology.majority_rule == MajorityRule::static_quorum) return "static-quorum";
-  return topology.majority_rule == MajorityRule::keep_oldest ? "keep-oldest" : "keep-majority";
+  return topology.arbiter == Arbiter::majority ? "keep-majority" : "lease";
 }
 
 std::string to_string(const Topology& topology) {

@@ -11,7 +11,7 @@ namespace goakt::config {
 
 // Where the members of a cluster keep the names of their actors.
 enum class Registry : std::uint8_t {
-  // Each node has its own names.
+  // That of a standalone node.
   none,
   map,
   etcd,
@@ -21,15 +21,13 @@ enum class Registry : std::uint8_t {
 enum class Arbiter : std::uint8_t {
   // All sides keep running.
   nobody,
-  // The members count themselves, by a MajorityRule.
+  // The members count themselves.
   majority,
   // The store lease (docs/internals/membership.md#the-store-lease).
   database,
   // The sessions of the members if etcd is the registry, and otherwise a lease beside the map.
   etcd,
 };
-
-enum class MajorityRule : std::uint8_t { keep_majority, static_quorum, keep_oldest };
 
 // A summary of how a node is deployed: whether it belongs to a cluster, which actor registry it
 // uses, and which mechanism decides which side of a network partition keeps running. It is derived
@@ -39,16 +37,12 @@ struct Topology {
   bool is_cluster = false;
   Registry registry = Registry::none;
   Arbiter arbiter = Arbiter::nobody;
-  // Applies to Arbiter::majority.
-  MajorityRule majority_rule = MajorityRule::keep_majority;
   // True for each member of a cluster on PostgreSQL, whoever the arbiter is.
   bool has_store_lease = false;
   // The members also find each other in that database.
   bool has_database_discovery = false;
   // The cluster is one of several datacenters.
   bool is_datacenter = false;
-
-  bool has_registry() const { return registry != Registry::none; }
 
   // Returns true if the registry or the arbiter is etcd. Discovery and control planes do not count.
   bool uses_etcd() const { return arbiter == Arbiter::etcd; }

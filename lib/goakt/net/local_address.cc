@@ -160,7 +160,7 @@ std::vector<TargetRoute> find_routes(const std::vector<RouteTarget>& targets,
   return routes;
 }
 
-// Members of release 3.0 and of GoAkt reach only IPv4 addresses, so a machine with both families
+// Members of GoAkt reach only IPv4 addresses, so a machine with both families
 // keeps IPv4 unless its seeds show that the cluster does not use it.
 bool is_v6_cluster(const InterfaceTable& usable, const std::vector<TargetRoute>& routes) {
   if (std::ranges::all_of(usable, [](const auto& one) { return one.first.is_v6(); })) return true;

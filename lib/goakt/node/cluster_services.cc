@@ -134,9 +134,8 @@ std::vector<std::uint32_t> digests_of_handlers(const GrainAccess& grains,
 
 ClusterPorts cluster_ports(const config::Topology& topology, const Kinds& kinds) {
   ClusterPorts ports;
-  if (topology.is_cluster)
+  if (topology.is_cluster) {
     ports.topic_relay = std::make_shared<cluster::RemoteTopics>(kinds.serializers());
-  if (topology.has_registry()) {
     ports.directory = std::make_shared<cluster::ActorDirectory>();
     ports.grains = std::make_shared<cluster::GrainPlacer>();
   }
@@ -211,10 +210,9 @@ remote::ServiceOptions ClusterServices::service_options() const {
   options.client_kinds = kinds_.names();
   if (!RemoteAccess(system_).ports().topic_relay) return options;  // every member has one
   options.kinds = [&kinds = kinds_] { return kinds.names(); };
-  options.exchange_status = [placement = placement_, states = states_](const std::string& status) {
-    return placement ? placement->exchange_status(status) : states->exchange(status);
+  options.exchange_status = [placement = placement_](const std::string& status) {
+    return placement->exchange_status(status);
   };
-  if (!directory_) return options;
   options.placement = placement_;
   options.has_joined = [directory = directory_] { return directory->store() != nullptr; };
   options.on_leaving = [nodes = departed_go_nodes_](const auto& node, const auto& actors,
@@ -248,7 +246,6 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
       {"replication", [this] { crdt::replicate_with(system_, view_); }},
       {"cluster state", [this] { watch_->follow(view_); }, [this] { watch_->follow(nullptr); }},
   }));
-  if (!directory_) return stages.start({lease_entry});
   return stages.start({
       status,
       only_if(!has_lease, rules),
@@ -266,24 +263,20 @@ Status ClusterServices::open(Environment environment, Stages& stages) {
 }
 
 Status ClusterServices::start_placement(Stages& stages) {
-  const cluster::PlacementDependencies cluster =
-      directory_ ? placement_dependencies()
-                 : cluster::PlacementDependencies{view_, environment_.client};
+  const cluster::PlacementDependencies cluster = placement_dependencies();
   return stages.start({
       {"event relay", [this] { relay_events(); }},
-      only_if(grains_ != nullptr,
-              {"grains", [&] { grains_->open(cluster); }, [this] { grains_->close(); }}),
+      {"grains", [&] { grains_->open(cluster); }, [this] { grains_->close(); }},
       {"spawns", [&] { placer_->open(cluster); }, [this] { placer_->close(); }},
   });
 }
 
 Status ClusterServices::start_moves(Stages& stages) {
-  if (directory_)
-    GOAKT_CHECK(stages.start({
-        {"relocator", [this] { start_relocator(); }, [this] { relocator_->stop(); }},
-        {"reconciler", [this] { start_reconciler(); }, [this] { reconciler_->close(); }},
-    }));
-  return stages.start({{"reports", [this] { start_reports(); }}});
+  return stages.start({
+      {"relocator", [this] { start_relocator(); }, [this] { relocator_->stop(); }},
+      {"reconciler", [this] { start_reconciler(); }, [this] { reconciler_->close(); }},
+      {"reports", [this] { start_reports(); }},
+  });
 }
 
 // Reads the backup before this node can get any work. If that fails, the node starts nevertheless,
@@ -391,7 +384,7 @@ Status ClusterServices::await_acceptance() {
       return false;
     return unexpected(
         std::move(accepted).error().with_hint("run goaktctl cluster check --summary on another "
-                                              "member, and check cluster.split-brain.quorum"));
+                                              "member"));
   });
 }
 

@@ -149,14 +149,14 @@ class GOAKT_INTERNAL_API ClusterServices {
   // Requires a topology with a registry.
   cluster::PlacementService& placement() const { return *placement_; }
 
-  // These require a registry, and that open() has succeeded.
+  // These require that open() has succeeded.
   cluster::ActorDirectory& directory() const { return *directory_; }
 
   cluster::SharedRules& rules() const { return *rules_; }
 
   cluster::ActorMover& mover() const { return *mover_; }
 
-  // Null without a registry, and before start_moves().
+  // Null before start_moves().
   cluster::RelocationService* relocator() const { return relocator_.get(); }
 
   // Returns how many actors were stopped because another node had their name.
@@ -201,7 +201,7 @@ class GOAKT_INTERNAL_API ClusterServices {
   const std::shared_ptr<ActorPause> pause_;
   const std::shared_ptr<cluster::ActorPlacer> placer_;
   const std::shared_ptr<cluster::ClusterWatch> watch_;
-  // These five are null without a registry.
+  // These five are null on a standalone node.
   const std::shared_ptr<cluster::ActorDirectory> directory_;
   const std::shared_ptr<cluster::GrainPlacer> grains_;
   std::shared_ptr<cluster::PlacementService> placement_;

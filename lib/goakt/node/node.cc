@@ -154,7 +154,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
                                           options.log.named("cluster"));
     system_options.state.engine = lease->engine();
   }
-  const auto admission = std::make_shared<StoreAdmission>(known_store, topology.has_registry(),
+  const auto admission = std::make_shared<StoreAdmission>(known_store, topology.is_cluster,
                                                           options.log.named("state"));
   const auto types = std::make_shared<TypeCheck>(kinds, settings.get(config::kClusterAppVersion));
   system_options.state.admit = [admission, types, &known = *marks,

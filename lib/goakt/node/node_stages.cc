@@ -91,7 +91,6 @@ Status blame_providers(Status joined, const std::vector<discovery::ProviderStatu
 Status Node::start() {
   const config::Topology topology = config::topology_of(reloader_.settings());
   const bool is_member = topology.is_cluster;
-  const bool has_registry = topology.has_registry();
   const Stage actors{"actors", {}, [this] { return system_->stop(); }};
   Status started = stages_.start({
       only_if(trace_exporter_ != nullptr, {"tracing", {}, [this] { trace_exporter_->close(); }}),
@@ -105,15 +104,15 @@ Status Node::start() {
       {"kinds of grains", [this] { return plugin::register_grains(*system_, *kinds_); }},
       // As in GoAkt, the node stays a member until its actors have stopped.
       only_if(is_member, {"cluster", [this] { return join_cluster(); }}),
-      only_if(has_registry, {"maintenance", [this] { start_maintenance(); }}),
+      only_if(is_member, {"maintenance", [this] { start_maintenance(); }}),
       only_if(is_member, {"placement", [this] { return services_->start_placement(stages_); }}),
       actors,
-      only_if(has_registry, {"forwarding", {}, [this] { maintenance_->finish_forwarding(); }}),
+      only_if(is_member, {"forwarding", {}, [this] { maintenance_->finish_forwarding(); }}),
       {"crash note", {}, [this] { crashes_->note_stop(); }},
-      only_if(has_registry, {"hand-over", {}, [this] { services_->hand_over(); }}),
+      only_if(is_member, {"hand-over", {}, [this] { services_->hand_over(); }}),
       only_if(is_member, {"moves", [this] { return services_->start_moves(stages_); }}),
       {"schedules", {}, [this] { operations::log_ending_schedules(*system_, options_.log); }},
-      only_if(has_registry, {"drain", {}, [this] { maintenance_->shut_down(); }}),
+      only_if(is_member, {"drain", {}, [this] { maintenance_->shut_down(); }}),
       only_if(is_member, {"operations", [this] { publish_cluster(); }}),
       only_if(datacenters_ != nullptr, {"datacenters", [this] { start_datacenters(); }}),
       {"durable work", [this] { start_polling(); }},
@@ -272,9 +271,8 @@ Status Node::join() {
 void Node::follow_members() {
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
-  if (store_->store)
-    store_admission_->open(
-        {services_->view(), services_->states(), remoting_->shared_client(), store_->etcd});
+  store_admission_->open(
+      {services_->view(), services_->states(), remoting_->shared_client(), store_->etcd});
   bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
   roster_ = std::make_unique<cluster::Roster>(*services_->view(), services_->states(),
                                               remoting_->client(), RemoteAccess(*system_).clock());
@@ -317,12 +315,11 @@ void Node::share_crash_log() {
 }
 
 void Node::publish_cluster() {
-  operations::Cluster joined{*store_->authority, *membership_, *roster_, *peer_finder_,
-                             datacenters_.get()};
-  if (store_->store)
-    joined.registry.emplace(
-        operations::Registry{*store_->store, services_->directory(), *services_->relocator(),
-                             *maintenance_, store_->map.get(), services_->stopped_duplicates()});
+  const operations::Registry registry{*store_->store,          services_->directory(),
+                                      *services_->relocator(), *maintenance_,
+                                      store_->map.get(),       services_->stopped_duplicates()};
+  operations::Cluster joined{*store_->authority, *membership_,       *roster_,
+                             *peer_finder_,      datacenters_.get(), registry};
   joined.lease = lease_.get();
   joined.role = role_.get();
   local_.set_cluster(joined);

@@ -34,7 +34,7 @@ struct GOAKT_INTERNAL_API MoveRequest {
   std::string target;  // the id of a member
   // How long an actor may take to finish its message.
   Duration grace{};
-  // See cluster::MoveOptions. Release 3.0 ignores it, and reports no losses.
+  // See cluster::MoveOptions.
   bool requires_lossless = false;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
@@ -61,7 +61,7 @@ struct GOAKT_INTERNAL_API FindExempt {
 
 // A request that asks another goaktd to describe some of its top-level actors and their
 // descendants, so that moves of these actors can be planned. Send it only to a node that can move
-// an actor together with its descendants (Abilities::moves_trees).
+// an actor together with its descendants (Abilities::moves_actors).
 struct GOAKT_INTERNAL_API DescribeTrees {
   using Response = std::vector<wire::TreeSummary>;
 

@@ -46,7 +46,7 @@ goakt_planted_fault(marks-not-kept node/marks_keeper.cc
 goakt_planted_fault(commits-not-counted ${known}
   "stored->commits < mark.commits" "false" --failover-loses-commit)
 goakt_planted_fault(marks-of-peers-ignored node/lease_keeper.cc
-  "known_.merge(peer.report->marks)" "void()" --both-primaries-commit)
+  "known_.merge(peer.report.marks)" "void()" --both-primaries-commit)
 goakt_planted_fault(two-members-suffice ${agreement}
   "listed_on_own_server() < members" "listed_on_own_server() < 2" --failover-loses-commit)
 goakt_planted_fault(hosts-not-compared durable/storage/lease/server_rule.cc
@@ -114,8 +114,8 @@ goakt_planted_fault(grandchildren-not-started ${arrival}
   "start_children(child, *place)" "void()" --drain-with-failing-target)
 goakt_planted_fault(resumed-without-descendants actor/ports/move.cc
   "std::move(departure->descendants)" "std::vector<Descendant>()" --target-of-tree-dies)
-goakt_planted_fault(evacuated-without-descendants cluster/placement/mover.cc
-  "*moves_trees" "false" --evacuation-of-tree)
+goakt_planted_fault(evacuated-without-descendants cluster/placement/packed_tree.cc
+  "!target.abilities.moves_actors" "true" --evacuation-of-tree)
 
 # Plans and their execution.
 goakt_planted_fault(never-planned-again cluster/placement/io/plan_executor.cc

@@ -186,31 +186,6 @@ void even_split(Deployment& cluster) {
   throughout(15s, "the losers stay out", remaining_loser);
 }
 
-// Separates the oldest of five nodes and one with the other role from the rest. Returns both sides.
-std::pair<Nodes, Nodes> split_off_oldest(Deployment& cluster) {
-  actors::spawn_assortment(cluster.nodes());
-  os::sleep_up_to(3s);
-  Node& oldest = oldest_of(cluster.nodes());
-  Node& partner = *divide_by_role(cluster.nodes(), oldest).second.front();
-  const std::pair sides(Nodes{&oldest, &partner},
-                        without(without(cluster.nodes(), oldest), partner));
-  separate(sides.first, sides.second);
-  return sides;
-}
-
-void keep_oldest(Deployment& cluster) {
-  const auto sides = split_off_oldest(cluster);
-  within(15s, "the majority has stopped its actors", [&] { return remaining(sides.second); });
-  within(60s, "the side of the oldest serves", [&] { return actors::unserved(sides.first); });
-}
-
-// The quorum is four.
-void static_quorum(Deployment& cluster) {
-  split_off_oldest(cluster);
-  within(15s, "both sides have stopped their actors", [&] { return remaining(cluster.nodes()); });
-  throughout(15s, "they stay out", [&] { return remaining(cluster.nodes()); });
-}
-
 // The timeout is 12 seconds, which is longer than gossip needs to declare a member dead.
 void split_with_lease_in_etcd(Deployment& cluster) {
   Node* const one = cluster.nodes().front();
@@ -308,16 +283,6 @@ std::vector<Scenario> actor_scenarios() {
             .nodes = 4,
             .flags = {"--cluster.split-brain.stable-after=3s"}},
            even_split},
-          {"keep-oldest",
-           {.nodes = 5,
-            .flags = {"--cluster.split-brain.strategy=keep-oldest",
-                      "--cluster.split-brain.stable-after=3s"}},
-           keep_oldest},
-          {"static-quorum",
-           {.nodes = 5,
-            .flags = {"--cluster.split-brain.strategy=static-quorum",
-                      "--cluster.split-brain.quorum=4", "--cluster.split-brain.stable-after=3s"}},
-           static_quorum},
           {"split-with-lease-in-etcd",
            {.nodes = 2,
             .flags = {"--cluster.split-brain.strategy=lease", "--cluster.split-brain.timeout=12s",

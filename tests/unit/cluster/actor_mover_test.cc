@@ -836,11 +836,13 @@ TEST_CASE("as a last resort, a tree moves without the subtree whose kind the tar
 
 TEST_CASE("a target that takes no children does not hide a child that was spawned too late") {
   Host target;
-  target.abilities.moves_trees = false;
+  target.abilities.moves_actors = false;
   const MovingTree tree{"x", 0, {}, {Loss{"x/late", Loss::Kind::child}}};
   const auto packed = pack_tree(tree, target, 10'000);
   REQUIRE(packed);
-  CHECK(packed->losses == tree.losses);
+  REQUIRE(packed->losses.size() == 2);
+  CHECK(packed->losses[0].kind == Loss::Kind::state);
+  CHECK(packed->losses[1] == tree.losses[0]);
 }
 
 TEST_CASE("a descendant whose kind is too long is lost instead of its whole tree") {

@@ -246,7 +246,7 @@ TEST_CASE("a singleton starts on a drained member only in a mixed cluster") {
   trio.all[0]->self.status.state = NodeState::drained;
   trio.publish();
   CHECK(trio.spawn(1, "one", {.singleton = Singleton()}) == "2");
-  trio.all[2]->self.abilities.moves_trees = false;
+  trio.all[2]->self.abilities.moves_actors = false;
   trio.publish();
   CHECK(trio.spawn(1, "two", {.singleton = Singleton()}) == "1");
 }

@@ -135,7 +135,8 @@ MembershipOptions node_options(std::uint16_t number, const std::string& system =
   options.node = {system, "127.0.0.1", 0, number, 0, {}, NodeMeta::Mark{}};
   options.birthdate = SystemClock::instance().wall();
   options.authority = std::make_shared<EtcdAuthority>(
-      std::make_shared<CurrentView>(member_of(options.node, options.birthdate)), quorum, nullptr);
+      std::make_shared<CurrentView>(member_of(options.node, options.birthdate)), quorum,
+      [](const std::string&) {});
   options.profile = quick_profile();
   return options;
 }

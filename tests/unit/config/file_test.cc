@@ -292,9 +292,9 @@ TEST_CASE("settings without effect are reported, with and without a cluster") {
   has(warnings({{"cluster.peers-port", "3420"}}), "has no effect unless cluster.enabled is true");
   CHECK(warnings({{"cluster.enabled", "true"}, {"cluster.peers-port", "3420"}}).empty());
   has(warnings({{"cluster.enabled", "true"},
-                {"cluster.store", "none"},
-                {"cluster.split-brain.quorum", "3"}}),
-      "--cluster.split-brain.quorum: has no effect unless cluster.store is");
+                {"cluster.store", "etcd"},
+                {"cluster.split-brain.timeout", "3s"}}),
+      "--cluster.split-brain.timeout: has no effect unless cluster.store is");
 }
 
 TEST_CASE("nodes that accept clients without a certificate are reported") {

@@ -24,7 +24,7 @@ std::string defaults_on_postgres(Settings::KeyValues flags) {
 
 }  // namespace
 
-TEST_CASE("settings select a topology, and a deprecated one causes a warning") {
+TEST_CASE("settings select a topology") {
   using Flag = Settings::KeyValues::value_type;
   const Flag member{"cluster.enabled", "true"};
   const Flag url{"state.postgres.url", "host=db"};
@@ -40,12 +40,11 @@ TEST_CASE("settings select a topology, and a deprecated one causes a warning") {
     std::string topology;
     // What the resolver is told, if the registry is the map.
     std::string strategy = {};
-    bool is_deprecated = false;
   };
 
   const std::vector<Row> rows = {
       {{}, "standalone"},
-      {{url, store("none"), strategy("keep-oldest")}, "standalone"},
+      {{url, store("etcd"), strategy("off")}, "standalone"},
       {{member}, map + "majority", "keep-majority"},
       {{member, strategy("off")}, map + "none", "off"},
       {{member, url}, map + "database" + anchored, "lease"},
@@ -53,7 +52,7 @@ TEST_CASE("settings select a topology, and a deprecated one causes a warning") {
       {{member, url, strategy("keep-majority")}, map + "majority" + anchored, "keep-majority"},
       {{member, url, seeds}, map + "majority, store lease", "keep-majority"},
       {{member, url, seeds, strategy("lease")}, map + "database, store lease", "lease"},
-      {{member, store("etcd"), strategy("keep-oldest")}, "cluster, registry: etcd, arbiter: etcd"},
+      {{member, store("etcd"), strategy("off")}, "cluster, registry: etcd, arbiter: etcd"},
       {{member, url, store("etcd")}, "cluster, registry: etcd, arbiter: etcd, store lease"},
       {{member,
         url,
@@ -62,14 +61,8 @@ TEST_CASE("settings select a topology, and a deprecated one causes a warning") {
         {"datacenter.control-plane", "etcd"}},
        "datacenter, registry: map, arbiter: majority" + anchored,
        "keep-majority"},
-      {{member, strategy("keep-oldest")}, map + "majority (keep-oldest)", "keep-oldest", true},
-      {{member, strategy("static-quorum")},
-       map + "majority (static-quorum)",
-       "static-quorum",
-       true},
-      {{member, strategy("lease")}, map + "etcd", "lease", true},
-      {{member, url, endpoints, strategy("lease")}, map + "etcd" + anchored, "lease", true},
-      {{member, store("none")}, "cluster, registry: none, arbiter: none", "", true},
+      {{member, strategy("lease")}, map + "etcd", "lease"},
+      {{member, url, endpoints, strategy("lease")}, map + "etcd" + anchored, "lease"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.topology);
@@ -79,10 +72,6 @@ TEST_CASE("settings select a topology, and a deprecated one causes a warning") {
     CHECK(to_string(topology) == row.topology);
     if (topology.registry == Registry::map)
       CHECK(std::string(strategy_name(topology)) == row.strategy);
-    const bool warns = std::ranges::any_of(settings->warnings(), [](const Diagnostic& warning) {
-      return warning.text.find("is deprecated") != std::string::npos;
-    });
-    CHECK(warns == row.is_deprecated);
   }
 }
 

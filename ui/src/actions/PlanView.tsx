@@ -17,9 +17,6 @@ function Moves({ detail }: { detail?: PlannedMoves }) {
         <Notice key={warning} tone="warning" title={warning} />
       ))}
       <Losses of={detail} isPlan />
-      {detail?.moves && !detail.losses && (
-        <Notice tone="warning" title="The member runs release 3.0, which does not say what would be lost." />
-      )}
       <LostSchedules of={detail} />
       {moves.length > 0 && (
         <Table

@@ -19,7 +19,7 @@ export interface Change {
 export const optionsOf = ({ method, query, body = {}, refusesKey }: Change) =>
   method === "DELETE" ? { method, query } : { method: method ?? ("POST" as const), query, body, refusesKey };
 
-/** Adds `requireLossless` to a drain, a move or a rebalance. Release 3.0 refuses it, so its default is omitted. */
+/** Adds `requireLossless` to a drain, a move or a rebalance. */
 export function requireLossless(change: Change, isRequired: boolean): Change {
   if (!isRequired) return change;
   return {

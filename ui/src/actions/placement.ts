@@ -82,7 +82,7 @@ export function unpin(name: string): Change {
 }
 
 export function rebalance(by: string, kind: string, movesNew: boolean): Change {
-  // Release 3.0 refuses `by`, so its default is omitted.
+  // The command that is shown omits the default.
   const unlessDefault = by === "count" ? undefined : by;
   return {
     path: "/v1/placement/rebalance",

@@ -65,7 +65,7 @@ export interface Member {
   actors?: number;
   grains?: number;
   mailbox?: number;
-  /** Members of release 3.0 omit it too. */
+  /** Members that run GoAkt (Go) omit it. */
   work?: Work;
   weight?: number;
   nodeZone?: string;
@@ -281,7 +281,7 @@ export interface Operation {
   result?: PlannedSchedules & WithLosses;
 }
 
-/** A plan of release 3.0 has no `losses`, and neither has a result without any. */
+/** A result omits `losses` if it has none. */
 export interface WithLosses {
   losses?: { what: string; certain: boolean; summary: string }[];
 }
@@ -297,7 +297,6 @@ export interface PlannedMoves extends PlannedSchedules, WithLosses {
   warnings?: string[];
 }
 
-/** Release 3.0 has neither member. */
 export interface RuleChanges {
   /** A rule that does not exist is an empty text. */
   changes?: { rule: string; before: string; after: string }[];

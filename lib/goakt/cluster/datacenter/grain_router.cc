@@ -142,7 +142,7 @@ Status GrainRouter::check_wait(const GrainId& id, Duration waited) const {
   if (record.datacenter.label(controlplane::kSystemLabel).empty())
     return fail(ErrorCode::invalid_argument,
                 "the datacenter " + id.datacenter() +
-                    " runs GoAkt (Go) or an older goaktd, whose grains cannot be called from here");
+                    " runs GoAkt (Go), whose grains cannot be called from here");
   if (waited < cluster::kGrainWait) return {};
   return fail(ErrorCode::datacenter_not_ready,
               "no member of the datacenter " + id.datacenter() + " responds");

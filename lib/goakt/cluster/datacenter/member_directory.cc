@@ -45,8 +45,7 @@ Result<MemberStatus> status_in(const Result<std::string>& response, const std::s
   if (!response) return unexpected(response.error().clone());
   auto status = MemberStatus::decode(*response);
   if (status && status->datacenter == id) return *std::move(status);
-  return fail(ErrorCode::invalid_response,
-              "it is still starting, belongs to another cluster, or runs an older goaktd");
+  return fail(ErrorCode::invalid_response, "it is still starting, or belongs to another cluster");
 }
 
 // Turns the errors that are not the response of the datacenter into unreachable.

@@ -87,13 +87,13 @@ ServerReport ServerAgreement::report(TimePoint now) const {
 Status ServerAgreement::compare(TimePoint now, const PeerServer& peer, bool has_started) {
   const ProcessKey process = peer.process.key();
   const ServerReport own = report(now);
-  const ServerReport theirs = peer.report.value_or(ServerReport());
+  const ServerReport& theirs = peer.report;
   if (stores_.size() >= kMaxKnownPeers) stores_.clear();
   if (theirs.store != 0) stores_[process] = theirs.store;
   // A node that has given way reaches no server, and keeps comparing the one that it has left.
   // node::StoreAdmission deals with another store.
-  const bool can_compare = own.server != 0 && (own.is_current || !obstacle().empty()) &&
-                           (!peer.report || theirs.store == own.store);
+  const bool can_compare =
+      own.server != 0 && (own.is_current || !obstacle().empty()) && theirs.store == own.store;
   const auto known = conflicts_.find(process);
   if (own.server != 0 && theirs.server == own.server) {
     if (sharing_.size() < kMaxKnownPeers) sharing_.emplace(process, now);
@@ -102,7 +102,7 @@ Status ServerAgreement::compare(TimePoint now, const PeerServer& peer, bool has_
     const bool both_run = !lease_.is_held() || now - reached_since_ >= kMaxReportAge;
     const bool gives_way = both_run && peer.has_started && should_give_way(theirs, has_started);
     return note_conflict(now, peer, true, gives_way);
-  } else if (can_compare && peer.report && known != conflicts_.end() && known->second.is_certain &&
+  } else if (can_compare && known != conflicts_.end() && known->second.is_certain &&
              known->second.gives_way) {
     return note_conflict(now, peer, true, true);  // An outage of its server changes nothing.
   } else if (own.cluster != 0 && theirs.cluster != 0 && own.cluster != theirs.cluster &&
@@ -142,7 +142,7 @@ Status ServerAgreement::note_conflict(TimePoint now, const PeerServer& peer, boo
   const Conflict conflict{peer, known == conflicts_.end() ? now : known->second.since, now,
                           is_certain, gives_way};
   // A restore drill must not disturb this node. It is starting, or knows that it has a copy.
-  const bool may_serve = peer.has_started && (!peer.report || peer.report->is_complete);
+  const bool may_serve = peer.has_started && peer.report.is_complete;
   if (may_serve && (known != conflicts_.end() ||
                     !at_limit(Limit::link_reports, conflicts_.size() >= kMaxConflicts)))
     conflicts_[process] = conflict;
@@ -185,15 +185,14 @@ storage::ServerRule ServerAgreement::rule() const {
   if (lease_.read_at != TimePoint::min()) rule.confirmed = is_comparing() ? 0 : lease_.server.id;
   if (lease_.server.is_superseded) rule.superseded = lease_.server.id;
   for (const auto& [process, conflict] : conflicts_)
-    if (conflict.is_certain && conflict.gives_way) rule.required = conflict.peer.report->server;
+    if (conflict.is_certain && conflict.gives_way) rule.required = conflict.peer.report.server;
   return rule;
 }
 
 std::string ServerAgreement::obstacle() const {
   for (const auto& [process, conflict] : conflicts_)
-    if (conflict.gives_way &&
-        (conflict.is_certain ? conflict.peer.report->server != lease_.server.id
-                             : !sharing_.contains(process)))
+    if (conflict.gives_way && (conflict.is_certain ? conflict.peer.report.server != lease_.server.id
+                                                   : !sharing_.contains(process)))
       return describe(conflict);
   return {};
 }

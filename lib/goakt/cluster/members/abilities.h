@@ -3,22 +3,22 @@
 namespace goakt::cluster {
 
 // The optional features that a member supports, besides running actors and exchanging messages. The
-// defaults describe a goaktd of this release; a GoAkt (Go) node has fewer. Code outside this folder
-// must test for the feature that it needs, and never for whether a member is written in Go or C++
-// (see go/adapter.h). Plain value.
+// defaults describe a goaktd; a GoAkt (Go) node has fewer. Code outside this folder must test for
+// the feature that it needs, and never for whether a member is written in Go or C++ (see
+// go/adapter.h). Plain value.
 struct Abilities {
-  // It exchanges a MemberStatus, and reports its loads of grains.
+  // It exchanges a MemberStatus, and reports its work and its loads of grains.
   bool reports_status = true;
-  // It has a session in the registry, and can do work for the whole cluster, such as a relocation.
+  // It has a session in the registry, and can do work for the whole cluster, such as a relocation,
+  // or spreading the copies of the map over the zones.
   bool coordinates = true;
   // It claims the name of an actor or a grain that it is asked to start, and replaces a record
   // whose session has ended. For a member that does not, the caller has to check or write the
   // record.
   bool claims_names = true;
-  // Running actors and grains can move to it and from it, with their mailboxes and their state.
+  // Running actors and grains can move to it and from it, with their mailboxes, their state and
+  // their descendants.
   bool moves_actors = true;
-  // The descendants of an actor move with it.
-  bool moves_trees = true;
   // It accepts the notices of other members: of committed events, crashes, singletons and outdated
   // names.
   bool takes_notices = true;
@@ -38,15 +38,10 @@ struct Abilities {
   bool drops_duplicates = true;
   // It can start an actor from a record of GoAkt (Go), whose dependencies are Go types.
   bool runs_go_records = false;
-  // It can have a zone, and as the coordinator of the map it spreads the copies over the zones.
-  bool knows_zones = true;
-  // It measures its work, and has it in its status.
-  bool reports_work = true;
 
   // Returns those of a member about which nothing is known.
   static constexpr Abilities none() {
-    return {false, false, false, false, false, false, false, false,
-            false, false, false, false, false, false, false};
+    return {false, false, false, false, false, false, false, false, false, false, false, false};
   }
 
   bool operator==(const Abilities&) const = default;

@@ -19,6 +19,7 @@ static void json_fields(json_struct::Is<LinkNode> auto& node, auto field) {
   field("gossip_port", node.gossip_port);
   field("map_port", node.map_port);
   field("remoting_port", node.remoting_port);
+  field("is_forwarded", node.is_forwarded);
 }
 
 static void json_fields(json_struct::Is<BrokenLink> auto& link, auto field) {
@@ -33,6 +34,7 @@ static void json_fields(json_struct::Is<LinkReport> auto& report, auto field) {
   field("round", report.round);
   field("broken", report.broken);
   field("age_ms", report.age_ms);
+  field("is_arbiter", report.is_arbiter);
 }
 
 static void json_fields(json_struct::Is<ServerReport> auto& report, auto field) {
@@ -46,7 +48,6 @@ static void json_fields(json_struct::Is<ServerReport> auto& report, auto field) 
   field("marks", report.marks);
 }
 
-// Release 3.0 sends only these, and requires all of them.
 static void json_fields(json_struct::Is<LinkMessage> auto& message, auto field) {
   field("kind", message.kind);
   field("sender", message.sender);
@@ -55,6 +56,7 @@ static void json_fields(json_struct::Is<LinkMessage> auto& message, auto field) 
   field("reports", message.reports);
   field("broken", message.broken);
   field("has_started", message.has_started);
+  field("database", message.database);
   field("has_go_members", message.has_go_members);
   field("members", message.members);
 }
@@ -109,18 +111,7 @@ std::vector<std::string> choose_isolated(const std::vector<LinkNode>& nodes,
 }
 
 std::string LinkMessage::encode() const {
-  Json json = json_struct::write(*this);
-  if (database) json.set("database", json_struct::write(*database));
-  Json& arbiters = json["arbiters"] = Json::array();
-  for (const LinkReport& report : reports)
-    if (report.is_arbiter) arbiters.push_back(report.node.id);
-  if (sender.is_forwarded) json.set("is_forwarded", true);
-  Json forwarded = Json::array();
-  for (const LinkNode& member : members)
-    if (member.is_forwarded) forwarded.push_back(member.id);
-  if (std::ranges::any_of(members, &LinkNode::is_forwarded))
-    json.set("forwarded", std::move(forwarded));
-  return json.dump();
+  return json_struct::write(*this).dump();
 }
 
 std::optional<LinkMessage> LinkMessage::decode(std::string_view bytes) {
@@ -129,15 +120,6 @@ std::optional<LinkMessage> LinkMessage::decode(std::string_view bytes) {
   constexpr auto kRequired = json_struct::MissingKeys::are_errors;
   LinkMessage message;
   if (!json || !json_struct::read(*json, message, kRequired)) return std::nullopt;
-  if (const Json* const report = json->find("database"))
-    if (!json_struct::read(*report, message.database.emplace(), kRequired)) return std::nullopt;
-  std::set<std::string> arbiters;
-  for (const Json& id : json->items("arbiters")) arbiters.insert(id.text());
-  for (LinkReport& report : message.reports) report.is_arbiter = arbiters.contains(report.node.id);
-  message.sender.is_forwarded = json->find("is_forwarded") != nullptr;
-  std::set<std::string> forwarded;
-  for (const Json& id : json->items("forwarded")) forwarded.insert(id.text());
-  for (LinkNode& member : message.members) member.is_forwarded = forwarded.contains(member.id);
   return message;
 }
 

@@ -25,7 +25,7 @@ struct LinkNode {
   std::uint16_t gossip_port = 0;
   std::uint16_t map_port = 0;
   std::uint16_t remoting_port = 0;
-  // See NodeMeta::Mark. A LinkReport does not carry it.
+  // See NodeMeta::Mark.
   bool is_forwarded = false;
 
   GOAKT_INTERNAL_API std::string gossip_address() const;
@@ -101,8 +101,8 @@ struct LinkMessage {
   BrokenLinks broken = {};
 
   bool has_started = false;  // see LinkView
-  // Of the sender. It is empty without a store lease, and missing in release 3.0.
-  std::optional<ServerReport> database = {};
+  // Of the sender. It is empty without a store lease.
+  ServerReport database = {};
 
   // These are set in the response to Kind::members; see LinkView.
   std::vector<LinkNode> members = {};

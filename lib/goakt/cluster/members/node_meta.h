@@ -26,8 +26,7 @@ struct GOAKT_INTERNAL_API NodeMeta {
     // Port of the admin API, or 0 if it has none or that is not known.
     std::uint16_t admin_port = 0;
     // Identifies the store in which the node registers the names of its actors. Empty while it
-    // cannot register any: it is starting, or the store does not respond. Always empty if the
-    // cluster has no actor registry.
+    // cannot register any: it is starting, or the store does not respond.
     std::string store = {};
     // The node takes part in the replication of data.
     bool has_replicator = false;

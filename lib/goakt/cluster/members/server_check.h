@@ -5,7 +5,6 @@
 #include "goakt/durable/storage/marks/marks.h"
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -37,8 +36,7 @@ struct PeerServer {
   std::string name = {};
   // It has ended its first search for other members.
   bool has_started = false;
-  // Release 3.0 sends none.
-  std::optional<ServerReport> report = {};
+  ServerReport report = {};
 };
 
 // An interface that keeps nodes from forming a cluster if they write to different PostgreSQL

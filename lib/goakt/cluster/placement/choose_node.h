@@ -122,14 +122,14 @@ GOAKT_INTERNAL_API NodeChoice choose_node(const PlacedActor& actor, const std::v
                                           const PlacementRules& rules,
                                           const ChoiceOptions& options = {});
 
-// Returns true for a singleton in a mixed cluster. GoAkt (Go) and release 3.0 choose the oldest
-// member for it, and all members must agree. So it ignores pins, policies and weights, and moves
-// only when its node leaves.
+// Returns true for a singleton in a mixed cluster. GoAkt (Go) chooses the oldest member for it, and
+// all members must agree. So it ignores pins, policies and weights, and moves only when its node
+// leaves.
 GOAKT_INTERNAL_API bool is_bound_to_oldest(const PlacedActor& actor,
                                            const std::vector<Host>& hosts);
 
 // The reason for that, as a clause for people.
-inline constexpr const char* kWhileMixed = "while a member runs GoAkt (Go) or release 3.0";
+inline constexpr const char* kWhileMixed = "while a member runs GoAkt (Go)";
 
 // Returns the node to which the actor is pinned, or an empty text.
 GOAKT_INTERNAL_API std::string_view pin_of(const PlacedActor& actor, const PlacementRules& rules);

@@ -26,12 +26,9 @@ struct ForeignMember {
   // Returns what people see, for example "10.0.0.4:3320@nyc".
   std::string name() const { return node() + "@" + datacenter; }
 
-  // Returns it as it is before it has reported a status. Its release is not known.
+  // Returns it as it is before it has reported a status.
   Member as_member() const {
-    return {.id = id(),
-            .name = name(),
-            .abilities = {.moves_trees = false},
-            .status = {.id = id(), .remoting = NodeAddress(node())}};
+    return {.id = id(), .name = name(), .status = {.id = id(), .remoting = NodeAddress(node())}};
   }
 
   Address address_of(std::string_view actor) const {

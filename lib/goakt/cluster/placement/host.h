@@ -33,10 +33,10 @@ struct GOAKT_INTERNAL_API Host : Member {
   bool can_run(const std::string& kind, const std::string& role) const;
 };
 
-// Returns true if a member runs GoAkt (Go) or release 3.0.
+// Returns true if a member runs GoAkt (Go).
 inline bool is_mixed(const ClusterView& view) {
   return std::ranges::any_of(view.present(),
-                             [](const Member& member) { return !member.abilities.moves_trees; });
+                             [](const Member& member) { return !member.abilities.moves_actors; });
 }
 
 // Returns the members that are present and match, the oldest first. They have not been asked, so

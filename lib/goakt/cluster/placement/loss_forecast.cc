@@ -33,7 +33,7 @@ LossItems losses_of_actor(const PlannedMove& move, const Inventory& inventory,
     return {{LossKind::state, move.name, "it is stopped and started, without its children"}};
   const auto known = inventory.trees.find(move.name);
   if (known == inventory.trees.end())
-    return {{LossKind::unknown, move.name, "its node runs release 3.0 or has not responded"}};
+    return {{LossKind::unknown, move.name, "its node has not responded"}};
   const wire::TreeSummary& tree = known->second;
   const Host& target = *find_in_inventory(inventory, move.to);
   const std::string no_snapshot = "it saves no snapshot";
@@ -42,7 +42,7 @@ LossItems losses_of_actor(const PlannedMove& move, const Inventory& inventory,
     items.push_back({LossKind::state, move.name, no_snapshot});
   else if (!target.abilities.moves_actors)
     items.push_back({LossKind::state, move.name, target.name + " cannot take snapshots"});
-  if (!target.abilities.moves_trees) {
+  if (!target.abilities.moves_actors) {
     add_sample(LossKind::child, tree.descendants, target.name + " cannot take children", items);
     return items;
   }

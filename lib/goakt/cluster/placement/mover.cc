@@ -148,14 +148,6 @@ coro::Task<Result<std::vector<MoveResult>>> Mover::move_batch(std::vector<std::s
     batch->target->kinds = *std::move(kinds);
   else
     batch->kinds_queried = unexpected(std::move(kinds).error());
-  if (batch->foreign && batch->kinds_queried) {
-    auto question =
-        peers_.call(batch->node(), wire::MovesTrees(), batch->options.start_timeout).on(*strand_);
-    if (auto moves_trees = co_await question)
-      batch->target->abilities.moves_trees = *moves_trees;
-    else
-      batch->kinds_queried = unexpected(std::move(moves_trees).error());
-  }
   if (batch->foreign && batch->kinds_queried) co_await check_foreign_names(*batch, names);
 
   for (std::size_t i = 0; i < names.size(); ++i)

@@ -13,14 +13,14 @@ namespace goakt::cluster {
 
 namespace {
 
-// Returns the losses at a target that takes only the top-level actor.
+// Returns the losses at a target that only starts the top-level actor anew.
 std::vector<Loss> losses_without_descendants(const MovingTree& tree, const Host& target) {
   std::set<std::string_view> paths;
   for (const Descendant& descendant : tree.descendants) paths.insert(descendant.path);
   std::vector<Loss> losses;
   for (const Loss& loss : tree.losses)
     if (!paths.contains(loss.what) || loss.kind == Loss::Kind::messages) losses.push_back(loss);
-  if (!target.abilities.moves_actors && (losses.empty() || losses.front().what != tree.name))
+  if (losses.empty() || losses.front().what != tree.name)
     losses.insert(losses.begin(),
                   {tree.name, Loss::Kind::state, target.name + " cannot take snapshots"});
   for (const Descendant& descendant : tree.descendants)
@@ -38,7 +38,7 @@ bool is_below_any(std::string_view path, const std::set<std::string_view>& ances
 
 Result<PackedTree> pack_tree(const MovingTree& tree, const Host& target, std::size_t max_bytes,
                              bool may_lose_children) {
-  if (!target.abilities.moves_trees)
+  if (!target.abilities.moves_actors)
     return PackedTree{.losses = losses_without_descendants(tree, target)};
 
   PackedTree packed{.losses = tree.losses};

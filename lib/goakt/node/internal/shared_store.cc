@@ -60,9 +60,6 @@ cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,
   cluster::SplitBrainOptions options;
   options.strategy.kind = Strategy::parse(strategy_name(config::topology_of(settings)))
                               .value_or(Strategy::Kind::keep_majority);
-  if (options.strategy.kind == Strategy::Kind::static_quorum)
-    options.strategy.quorum =
-        static_cast<std::size_t>(settings.get(config::kClusterSplitBrainQuorum));
   options.timeout = settings.get(config::kClusterSplitBrainTimeout);
   options.stable_after = settings.get(config::kClusterSplitBrainStableAfter);
   options.name_of = std::move(name_of);
@@ -170,9 +167,6 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   if (topology.registry == config::Registry::etcd) {
     shared.store = std::make_shared<operations::MeteredStore>(etcd);
     shared.session_ttl = settings.get(config::kClusterEtcdTtl);
-  }
-  if (topology.registry != config::Registry::map) {
-    if (!topology.has_registry()) announce = nullptr;
     shared.authority = std::make_shared<cluster::EtcdAuthority>(view, quorum, std::move(announce));
     return shared;
   }

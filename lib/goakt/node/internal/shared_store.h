@@ -27,7 +27,6 @@ namespace goakt::node {
 // which members may run actors, because each store needs a different implementation of the
 // Authority.
 struct SharedStore {
-  // Null if the members share none: each has its own names.
   std::shared_ptr<operations::MeteredStore> store = nullptr;
   // This node's part of the distributed map. Null for other stores.
   std::shared_ptr<dmap::MapService> map = nullptr;

@@ -72,13 +72,9 @@ coro::Task<Result<Host>> query_foreign_host(remote::Client& client, cluster::Mem
   const cluster::ForeignMember member = *cluster::ForeignMember::from_id(status.id);
   auto of_kinds = client.call(member.remoting, wire::GetKinds(), cluster::kProbeTimeout).on(strand);
   auto of_load = client.call(member.remoting, wire::GetLoad(), cluster::kProbeTimeout).on(strand);
-  auto of_trees =
-      client.call(member.remoting, wire::MovesTrees(), cluster::kProbeTimeout).on(strand);
   GOAKT_CO_TRY(std::vector<std::string> kinds, co_await of_kinds);
   const Result<std::uint64_t> load = co_await of_load;
-  const Result<bool> moves_trees = co_await of_trees;
   Host host{member.as_member(), std::move(kinds), load.value_or(0)};
-  host.abilities.moves_trees = moves_trees.value_or(false);
   host.node.roles = status.roles;
   host.status = std::move(status);
   co_return std::move(host);

@@ -26,7 +26,7 @@ std::string LocalNode::remoting_address() const {
 }
 
 const Registry* LocalNode::registry() const {
-  return has_joined_ && cluster_->registry ? &*cluster_->registry : nullptr;
+  return has_joined_ ? &cluster_->registry : nullptr;
 }
 
 datacenter::Datacenters* LocalNode::datacenters() const {

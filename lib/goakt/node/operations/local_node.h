@@ -50,7 +50,7 @@ namespace goakt::operations {
 
 class MeteredStore;
 
-// References to the components that a node has only if its cluster has an actor registry.
+// References to the components of a member that use the actor registry.
 struct Registry {
   MeteredStore& store;
   cluster::ActorDirectory& directory;
@@ -67,8 +67,8 @@ struct Cluster {
   cluster::Membership& gossip;  // for its counters and broken links; the view has the members
   cluster::Roster& roster;
   discovery::PeerFinder& peer_finder;
-  datacenter::Datacenters* datacenters;      // null unless datacenter.enabled is set
-  std::optional<Registry> registry = {};     // not set if cluster.store is "none"
+  datacenter::Datacenters* datacenters;  // null unless datacenter.enabled is set
+  Registry registry;
   const node::LeaseKeeper* lease = nullptr;  // null unless the state database is PostgreSQL
   node::DatacenterRole* role = nullptr;      // null unless datacenter.enabled is set
 };

@@ -134,14 +134,6 @@ Encoded<std::vector<std::string>> GetKinds::encode(const HostPort& node) const {
   });
 }
 
-Encoded<bool> MovesTrees::encode(const HostPort& node) const {
-  internalpb::GetKindsRequest query;
-  query.set_node_address(join_host_port(node.host, node.port));
-  query.set_asks_for_trees(true);
-  return expect<Response, internalpb::GetKindsResponse>(
-      std::move(query), [](const auto& answer) -> Result<bool> { return answer.moves_trees(); });
-}
-
 Encoded<std::vector<GrainLoad>> GetGrainLoads::encode(const HostPort&) const {
   return expect<Response, goaktd::v1::GrainLoadsResponse>(goaktd::v1::GrainLoadsRequest(),
                                                           &read_grain_loads);
@@ -159,8 +151,7 @@ Encoded<std::uint64_t> HandOverGrains::encode(const HostPort&) const {
   goaktd::v1::HandOverGrainsRequest query;
   query.set_kind(kind);
   query.set_target(target);
-  // Release 3.0 ignores the names, and would move that many other grains.
-  query.set_count(names.empty() ? count : 0);
+  query.set_count(count);
   query.set_keep(keep);
   for (const std::string& name : names) query.add_names(name);
   return expect<Response, goaktd::v1::HandOverGrainsResponse>(

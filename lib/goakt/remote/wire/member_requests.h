@@ -67,14 +67,6 @@ struct GOAKT_INTERNAL_API GetKinds {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// A request that asks a node whether it can move actors together with their children
-// (Abilities::moves_trees). It is needed for nodes in other datacenters, whose abilities are not
-// known from gossip.
-struct GOAKT_INTERNAL_API MovesTrees {
-  using Response = bool;
-  Encoded<Response> encode(const HostPort& node) const;
-};
-
 // The number of active grains of one kind on one member.
 struct GrainLoad {
   std::string kind;  // in lower case
@@ -96,7 +88,7 @@ struct GOAKT_INTERNAL_API GetGrainLoads {
 
 // A request for the load of another goaktd. The response contains the grain counts of that node, as
 // for GetGrainLoads, and a WorkReport. The report says how busy the node's workers are, and lists
-// the actors that cause the most work. A node of release 3.0 sends an empty report.
+// the actors that cause the most work.
 //
 // The report comes from another node, so it is sanitized. Its load and utilization are clamped by
 // plausible_work(), and the number of workers is capped at kMaxWorkers. The list of actors is
@@ -127,7 +119,7 @@ struct GOAKT_INTERNAL_API HandOverGrains {
   // At least so many grains of the kind stay.
   std::uint64_t keep = 0;
   // If it is set, exactly these `count` grains move, even if they are busy. Each is a
-  // GrainId::text(). `kind` and `keep` then do not apply, and release 3.0 moves nothing.
+  // GrainId::text(). `kind` and `keep` then do not apply.
   std::vector<std::string> names = {};
   Encoded<Response> encode(const HostPort& node) const;
 };

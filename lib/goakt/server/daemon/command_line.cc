@@ -4,7 +4,6 @@
 #include "goakt/config/file.h"
 #include "goakt/config/keys.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/config/removed_keys.h"
 #include "goakt/node/settings_check.h"
 #include "goakt/plugin/application.h"
 #include "goakt/server/common/listen_address.h"
@@ -123,10 +122,6 @@ std::string describe_extra_arguments(const std::vector<std::string>& words,
     const bool is_flag = argument.starts_with('-');
     if (!is_flag && !text.empty()) continue;
     const std::string word = argument.substr(0, argument.find_first_of("=: "));
-    if (const auto removed = config::removal_notice(word.starts_with("--") ? word.substr(2) : "")) {
-      text += "goaktd: " + word + " " + *removed + "\n";
-      continue;
-    }
     std::string near = nearest(word, is_flag ? flags : commands);
     if (near.empty() && word.starts_with("--"))
       if (const std::string key = keys.nearest(word.substr(2)); !key.empty()) near = "--" + key;

@@ -119,7 +119,7 @@ TEST_CASE_FIXTURE(Fleet, "any selection of hosts knows whether the cluster is mi
     return is_bound_to_oldest(actor, hosts_of(ClusterView(members), is_new));
   };
   CHECK_FALSE(is_bound());
-  members[1].abilities.moves_trees = false;
+  members[1].abilities.moves_actors = false;
   CHECK(is_bound());
   members[1].standing = Standing::gone;
   CHECK_FALSE(is_bound());

@@ -128,8 +128,8 @@ TEST_CASE_FIXTURE(Fleet, "no grain is yielded while members join, fail or differ
   SUBCASE("another application") {
     third.status.app_version = "2";
   }
-  SUBCASE("release 3.0") {
-    third.abilities.moves_trees = false;
+  SUBCASE("GoAkt (Go)") {
+    third.abilities.moves_actors = false;
   }
   CHECK(choose().empty());
 }

@@ -322,8 +322,6 @@ TEST_CASE("no member isolates itself if the others could not continue, or beside
   };
   Network of_three(3, {}, 3);
   CHECK(muted(of_three) == "");
-  Network static_three(3, {.kind = SplitBrainStrategy::Kind::static_quorum, .quorum = 3});
-  CHECK(muted(static_three) == "");
   Network mixed(4);
   mixed['d'].is_go = true;
   CHECK(muted(mixed) == "");

@@ -231,11 +231,12 @@ TEST_CASE_FIXTURE(DrainedShop, "children that their parents must spawn again are
   CHECK(planned.losses.check_lossless().has_value());
 }
 
-TEST_CASE_FIXTURE(DrainedShop, "a plan names the children that an older target cannot take") {
-  inventory.hosts[1].abilities.moves_trees = false;
+TEST_CASE_FIXTURE(DrainedShop, "a plan names the children that a target in Go cannot take") {
+  inventory.hosts[1].abilities.moves_actors = false;
   const Plan planned = forecast();
   CHECK(planned.descendants == 0);
   CHECK(planned.losses.describe() ==
+        "the state of 1 actor: shop (n1 cannot take snapshots); "
         "5 children: shop/a, shop/b, shop/c and 2 more (shop/a: n1 cannot take children)");
   CHECK_FALSE(planned.losses.check_lossless().has_value());
 }

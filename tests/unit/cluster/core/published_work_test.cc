@@ -29,7 +29,7 @@ NodeWork received(const std::string& work) {
   return MemberStatus::decode(R"({"id":"a","work":)" + work + "}").value().work;
 }
 
-TEST_CASE("the work in a status is read as it was written, and is 0 in a status of release 3.0") {
+TEST_CASE("the work in a status is read as it was written, and is 0 in a status that has none") {
   const MemberStatus status{.id = "a", .work = {12.07, 0.93}};
   CHECK((MemberStatus::decode(status.encode()) == status));
   CHECK((MemberStatus::decode(R"({"id":"a"})").value().work == NodeWork()));

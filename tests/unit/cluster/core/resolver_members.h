@@ -33,7 +33,7 @@ class Members {
   explicit Members(std::size_t size, Kind kind = Kind::keep_majority) {
     Ids all;
     for (std::size_t i = 0; i < size; ++i) {
-      add({kind, kind == Kind::static_quorum ? size / 2 + 1 : 1}, all);
+      add({kind}, all);
       all.push_back(i);
     }
     run_for(1s);

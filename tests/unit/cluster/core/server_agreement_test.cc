@@ -9,9 +9,9 @@
 namespace goakt::cluster {
 namespace {
 
-// A starting node whose server lists one other process, which is of release 3.0.
+// A starting node whose server lists one other process, which has not reached a server.
 struct StartingNode {
-  const PeerServer old_member{{1, "n1:3320", "n1:3322"}, "n1", true};
+  const PeerServer old_member{{1, "n1:3320", "n1:3322"}, "n1", true, {.store = 1}};
   ServerAgreement agreement;
   TimePoint now{std::chrono::hours(1)};
 
@@ -48,7 +48,7 @@ TEST_CASE_FIXTURE(StartingNode,
   PeerServer member = old_member;
   member.report = {.store = 1, .server = 13, .cluster = 5, .is_current = true};
   CHECK_FALSE(compare(member));
-  member.report->is_current = false;
+  member.report.is_current = false;
   CHECK_FALSE(compare(member));
   CHECK(agreement.rule().required == 13);
   read_lease(7, {}, 13);
@@ -107,7 +107,7 @@ TEST_CASE("the arbiter of a split is not isolated, and its report says so") {
   const LinkMessage received = LinkMessage::decode(sent.encode()).value();
   CHECK_FALSE(received.reports[0].is_arbiter);
   CHECK(received.reports[1].is_arbiter);
-  CHECK_FALSE(received.database);
+  CHECK(received.database.server == 0);
 }
 
 }  // namespace

@@ -18,8 +18,7 @@
 
 namespace split_brain_test {
 
-constexpr Kind kStrategies[] = {Kind::keep_majority, Kind::static_quorum, Kind::keep_oldest,
-                                Kind::lease};
+constexpr Kind kStrategies[] = {Kind::keep_majority, Kind::lease};
 
 TEST_CASE("a member of a calm cluster needs two ticks a second") {
   Members members(3);
@@ -30,7 +29,7 @@ TEST_CASE("a member of a calm cluster needs two ticks a second") {
 
 TEST_CASE("no strategy lets both sides win") {
   for (const Kind kind : kStrategies) {
-    const SplitBrainStrategy strategy{kind, 2};
+    const SplitBrainStrategy strategy{kind};
     CHECK(SplitBrainStrategy::parse(strategy.name()) == kind);
     for (std::size_t total = 2; total < 9; ++total)
       for (std::size_t size = 1; size < total; ++size)
@@ -50,11 +49,6 @@ TEST_CASE("each strategy decides splits of 2 and 3 and of 2 and 2 members, which
   };
   CHECK(outcome(Kind::keep_majority, {0, 1}, {2, 3, 4}) == "ddaaa");
   CHECK(outcome(Kind::keep_majority, {0, 3}, {1, 2}) == "adda");
-  CHECK(outcome(Kind::static_quorum, {0, 1}, {2, 3, 4}) == "ddaaa");
-  CHECK(outcome(Kind::static_quorum, {0, 3}, {1, 2}) == "dddd");
-  CHECK(outcome(Kind::keep_oldest, {0, 1}, {2, 3, 4}) == "aaddd");
-  CHECK(outcome(Kind::keep_oldest, {0, 3}, {1, 2}) == "adda");
-  CHECK(outcome(Kind::keep_oldest, {0}, {1, 2}) == "daa");
   CHECK(outcome(Kind::lease, {0, 1}, {2, 3, 4}) == "ddaaa");
   CHECK(outcome(Kind::lease, {0, 3}, {1, 2}) == "adda");
 }
@@ -429,7 +423,7 @@ TEST_CASE("the crash of a Go member is no split, even before gossip reports it")
 
 TEST_CASE("members with another strategy are reported") {
   Members members(2);
-  members.add({Kind::keep_oldest}, {0, 1});
+  members.add({Kind::lease}, {0, 1});
   members.add({Kind::off}, {0, 1, 2});
   members.run_for(2s);
   auto reported = members[0].status().misconfigured;

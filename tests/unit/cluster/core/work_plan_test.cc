@@ -459,8 +459,8 @@ TEST_CASE_FIXTURE(Fleet, "the members are not calm while they change or differ")
   SUBCASE("version") {
     last.status.app_version = "2";
   }
-  SUBCASE("release") {
-    last.abilities.moves_trees = false;
+  SUBCASE("GoAkt (Go)") {
+    last.abilities.moves_actors = false;
   }
   CHECK_FALSE(is_cluster_calm(view()));
 }

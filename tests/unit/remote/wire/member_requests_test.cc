@@ -35,13 +35,6 @@ TEST_CASE("a sound report of work arrives as it was sent") {
   CHECK(received(report) == report);
 }
 
-TEST_CASE("a member of release 3.0 reports no work") {
-  const auto exchange = wire::GetWork().encode({});
-  static_cast<GrainLoadsResponse&>(*exchange->messages.response).add_loads()->set_kind("cart");
-  CHECK(exchange->read()->grain_loads.at(0).kind == "cart");
-  CHECK(exchange->read()->work == WorkReport());
-}
-
 TEST_CASE("absurd figures of work are bounded") {
   using Limits = std::numeric_limits<double>;
   for (const double none : {-Limits::infinity(), -1.0}) {
@@ -70,16 +63,6 @@ TEST_CASE("the busiest actors of a peer are few, distinct, in order and have pos
   WorkReport many{{1, 1}, 1};
   for (int i = 0; i < 1'000; ++i) many.busiest.push_back({std::to_string(i), "k", false, 0.001});
   CHECK(received(many).busiest.size() == WorkReport::kMaxBusiest);
-}
-
-TEST_CASE("a request for named grains lets a member of release 3.0 move no others") {
-  const auto count_on_wire = [](const wire::HandOverGrains& request) {
-    const auto exchange = request.encode({});
-    return static_cast<const goaktd::v1::HandOverGrainsRequest&>(*exchange->messages.request)
-        .count();
-  };
-  CHECK(count_on_wire({"cart", "member", 1, 0}) == 1);
-  CHECK(count_on_wire({"cart", "member", 1, 0, {"grain/cart/1"}}) == 0);
 }
 
 }  // namespace member_requests_test

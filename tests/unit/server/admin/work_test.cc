@@ -51,9 +51,9 @@ TEST_CASE("a member without current figures is not taken for an idle one") {
   member.status.sequence = 1;
   CHECK(has_known_work(member));
 
-  cluster::Member of_older_release = member;
-  of_older_release.abilities.reports_work = false;
-  CHECK_FALSE(has_known_work(of_older_release));
+  cluster::Member in_go = member;
+  in_go.abilities.reports_status = false;
+  CHECK_FALSE(has_known_work(in_go));
 
   member.gossip.liveness = cluster::Liveness::failed;
   CHECK_FALSE(has_known_work(member));

@@ -48,10 +48,10 @@ TEST_CASE("a cluster without zones, in one zone or in three even ones has no fin
 
 TEST_CASE("members without a zone are named if another has one") {
   ZoneLayout layout = layout_of({"a", "a", "", ""});
-  layout.members[3].abilities.knows_zones = false;
+  layout.members[3].abilities.coordinates = false;
   const Details risks = risks_of(layout);
   REQUIRE(risks.size() == 1);
-  CHECK(risks.at("").ends_with("have none: n2, n3 (Go or release 3.0)"));
+  CHECK(risks.at("").ends_with("have none: n2, n3 (Go)"));
 }
 
 TEST_CASE("a zone is reported if the other members cannot continue without it") {
@@ -69,7 +69,7 @@ TEST_CASE("a zone is reported if the other members cannot continue without it") 
 TEST_CASE("a zone with all copies of a partition is reported with the cause") {
   ZoneLayout layout = layout_of({"a", "a", "b", "b", ""});
   layout.map.coordinator = "n4";
-  layout.members[4].abilities.knows_zones = false;
+  layout.members[4].abilities.coordinates = false;
   layout.map.partitions = {{{"n0"}, {"n1"}}, {{"n1"}, {"n2"}}, {{"n2"}, {"n4"}}};
   Details risks = risks_of(layout);
   CHECK(!risks.contains("b/registry"));

@@ -33,7 +33,7 @@ async function findFailures(get: Get, name: string) {
   const isOfKind = ({ actorKind = "" }) => kindKey(actorKind) === kindKey(name);
   const [{ items, silent }, quarantine] = await Promise.all([
     gather<List<TopRow>>(get, "/v1/top", { by: "failures", rows: RANKED, windowMs: WINDOW_MS }),
-    // A node without an actor registry has no quarantine.
+    // A standalone node has no quarantine.
     get<List<QuarantinedActor>>("/v1/quarantine").catch(absentIf(501)),
   ]);
   const rankings = items.map((list) => list.items.filter(({ metrics }) => metrics.failures > 0));

@@ -41,8 +41,8 @@ void EtcdAuthority::on_session(const std::string& registry) {
 }
 
 void EtcdAuthority::start_lease(StoreLease& lease, std::function<bool()> has_joined) {
-  start_lease_with(lease, [has_joined, has_registry = announce_ != nullptr](const Member& member) {
-    return has_joined() && (!has_registry || !member.node.store().empty());
+  start_lease_with(lease, [has_joined](const Member& member) {
+    return has_joined() && !member.node.store().empty();
   });
 }
 

@@ -15,14 +15,11 @@ namespace goakt::cluster {
 // has a session in etcd, so the members need not agree on anything among themselves. Each member
 // announces its session through gossip, but only so that the others know where they can place
 // actors.
-//
-// This class is also used in a cluster without a registry, where all members may run actors.
 class GOAKT_INTERNAL_API EtcdAuthority final : public Authority {
  public:
   // See Membership::announce_store.
   using Announce = std::function<void(std::string store)>;
 
-  // `announce` is empty if the cluster has no registry.
   EtcdAuthority(std::shared_ptr<CurrentView> view, std::size_t quorum, Announce announce);
 
   void on_session(const std::string& registry) override;

@@ -6,10 +6,7 @@ namespace goakt::cluster {
 
 bool Arbitration::may_found_cluster(bool has_operator_fence) const {
   if (!node_.is_whole()) return false;
-  if (node_.state == ResolverState::joining) {
-    const auto others = std::ranges::count_if(node_.voters, &Voter::counts);
-    return node_.has_common_view() && static_cast<std::size_t>(others) + 1 >= node_.strategy.quorum;
-  }
+  if (node_.state == ResolverState::joining) return node_.has_common_view();
   if (has_operator_fence) return true;
   // While this node was fenced, a member may have joined or returned that has won since.
   const std::uint64_t view = node_.voters.view(node_.responded_within(node_.timeout));

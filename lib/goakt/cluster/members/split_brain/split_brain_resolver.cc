@@ -25,8 +25,7 @@ std::unique_ptr<Arbitration> choose_arbitration(const ResolverNode& node, coro::
 }  // namespace
 
 std::uint64_t SplitBrainOptions::digest() const {
-  return stable_hash(std::string(strategy.name()) + "/" + std::to_string(strategy.quorum) + "/" +
-                     std::to_string(timeout.count()));
+  return stable_hash(std::string(strategy.name()) + "/" + std::to_string(timeout.count()));
 }
 
 SplitBrainResolver::SplitBrainResolver(Clock& clock, SplitBrainOptions options,

@@ -6,8 +6,7 @@ namespace goakt::cluster {
 
 namespace {
 
-constexpr std::string_view kStrategyNames[] = {"keep-majority", "static-quorum", "keep-oldest",
-                                               "lease", "off"};
+constexpr std::string_view kStrategyNames[] = {"keep-majority", "lease", "off"};
 
 bool is_majority(const Side& side) {
   return 2 * side.members > side.total || (2 * side.members == side.total && side.has_oldest);
@@ -29,11 +28,6 @@ bool SplitBrainStrategy::wins(const Side& side) const {
   switch (kind) {
     case Kind::keep_majority:
       return is_majority(side);
-    case Kind::static_quorum:
-      return side.members >= quorum && is_majority(side);
-    case Kind::keep_oldest:
-      if (side.total <= 2) return side.has_oldest;
-      return side.has_oldest ? side.members > 1 : side.members + 1 == side.total;
     case Kind::lease:
       return side.has_lease;
     case Kind::off:

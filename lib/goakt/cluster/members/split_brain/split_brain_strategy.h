@@ -26,11 +26,6 @@ struct GOAKT_INTERNAL_API SplitBrainStrategy {
   enum class Kind : std::uint8_t {
     // More than half of the members, or half of them with the oldest one.
     keep_majority,
-    // At least `quorum` members. If the cluster has grown so that two sides can have them, the side
-    // must also be the majority.
-    static_quorum,
-    // The side of the oldest member, unless that one is cut off from two or more others alone.
-    keep_oldest,
     // The side that holds the lease.
     lease,
     // All sides continue.
@@ -38,7 +33,6 @@ struct GOAKT_INTERNAL_API SplitBrainStrategy {
   };
 
   Kind kind = Kind::keep_majority;
-  std::size_t quorum = 1;
 
   // The names are those of the configuration, such as "keep-majority".
   static std::optional<Kind> parse(std::string_view name);

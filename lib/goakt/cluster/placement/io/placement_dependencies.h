@@ -30,8 +30,7 @@ class SharedRules;
 class Store;
 
 // The cluster components that are passed to a member's placement classes. Those classes include
-// ActorPlacer, GrainPlacer, ActorMover and RelocationService. In a cluster without a registry, only
-// `view` and `client` are set.
+// ActorPlacer, GrainPlacer, ActorMover and RelocationService.
 struct PlacementDependencies {
   std::shared_ptr<const CurrentView> view;
   std::shared_ptr<remote::Client> client;

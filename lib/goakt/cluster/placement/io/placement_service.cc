@@ -419,7 +419,7 @@ coro::Task<std::map<std::string, wire::TreeSummary>> PlacementService::describe_
         trees.emplace(name, remote::summarize_tree(actors.find({}, name)));
       continue;
     }
-    if (!member.is_present() || !member.abilities.moves_trees) continue;
+    if (!member.is_present() || !member.abilities.moves_actors) continue;
     for (auto& chunk : split_names(own, remote::DescribeTrees::kMaxNames)) {
       const remote::DescribeTrees request{std::move(chunk)};
       auto response = open->client.call(member.address(), request, kLoadQueryTimeout)
@@ -483,7 +483,7 @@ coro::Task<Result<std::vector<MoveResult>>> PlacementService::try_move(const Mov
       foreign && from.abilities.moves_actors && std::ranges::none_of(batch.names, is_grain_name);
   GOAKT_CO_TRY(const Member to, is_foreign ? Result<Member>(foreign->as_member())
                                            : find_present(view, batch.to, open->view));
-  if (requires_lossless && !from.abilities.moves_trees &&
+  if (requires_lossless && !from.abilities.moves_actors &&
       std::ranges::none_of(batch.names, is_grain_name))
     co_return fail(ErrorCode::invalid_argument, from.name + " cannot tell what a move would lose");
   std::vector<MoveResult> results;

@@ -114,14 +114,14 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   // node are stopped and started, which loses their waiting messages. `stop` applies to the actors
   // of this node: see MoveOptions::is_cancelled. If the source can move actors, their target may be
   // a ForeignMember. The losses, and MoveOptions::requires_lossless, concern actors, not grains. A
-  // source of release 3.0 reports no losses, and is not asked for a move that must be lossless.
+  // source in Go reports no losses, and is not asked for a move that must be lossless.
   coro::Task<std::vector<MoveResult>> move(const MoveBatch& batch, Duration grace,
                                            std::stop_token stop, bool requires_lossless = false);
 
   // Asks the members that share grains for their Host::grain_loads, and returns those that respond
   // within two seconds.
   coro::Task<std::vector<Host>> query_grain_loads() const;
-  // The same with their Host::work too. That of a member of release 3.0 has no workers.
+  // The same with their Host::work too.
   coro::Task<std::vector<Host>> query_work() const;
   // Asks the source to hand the grains over, and returns how many have moved. Errors: those of
   // remoting; request_canceled after a stop.

@@ -182,7 +182,7 @@ void MapStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
         });
 }
 
-// Members written in Go and those of release 3.0 ignore the options, and reply with the value.
+// Members written in Go ignore the options, and reply with the value.
 void MapStore::is_unchanged(std::shared_ptr<const StoreEntry> known, Callback<bool> done) {
   if (Status usable = options_.check(); !usable) return done(unexpected(std::move(usable).error()));
   send_(dmap::encode_request({"dm.get", kMapName, known->key, "ONLY", "VERSION"}),

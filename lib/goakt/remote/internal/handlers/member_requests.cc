@@ -65,7 +65,6 @@ void add_member_requests(Handlers& handlers, HandlerContext& node) {
         if (auto ok = check_member(node, query); !ok)
           return tl::unexpected<wire::RemoteError>(ok.error());
         GetKindsResponse response;
-        response.set_moves_trees(query.asks_for_trees());
         for (const std::string& kind : node.options.kinds())
           response.add_kinds(names::normalize_type(kind));
         return response;

@@ -218,13 +218,12 @@ void inspect_standby(MemberInspection& in, const node::RoleStatus& role,
   if (!role.has_records) unserved.caused_by(FindingKind::datacenter);
 }
 
-// Members of release 3.0 report no server, but their writes are missing from this one.
+// A member whose report has not arrived is found by its writes, which this server lacks.
 void inspect_servers(MemberInspection& in, const node::LeaseKeeper& keeper) {
   const cluster::ServerAgreement servers = keeper.servers();
   const TimePoint now = SystemClock::instance().now();
   std::vector<std::string> names = servers.on_other_servers(now);
   for (const cluster::Member& member : in.view.peers()) {
-    if (in.node.registry() == nullptr) continue;
     const cluster::MemberStatus& status = member.status;
     if (!status.durable_kinds.empty() && !status.lacks_database &&
         servers.silence_of(now, member.process()) >= kLastingSilence &&

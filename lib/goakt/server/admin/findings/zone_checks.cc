@@ -55,7 +55,7 @@ class ZoneLoss {
     return {};
   }
 
-  // It reads the actual routing table, which a coordinator of another release may have computed.
+  // It reads the actual routing table, which a coordinator in Go may have computed.
   std::string harm_to_registry() const {
     const auto& partitions = layout_.map.partitions;
     const auto is_lost = [&](const std::string& id) { return lost_.contains(id); };
@@ -87,9 +87,9 @@ class ZoneLoss {
     if (std::ranges::all_of(layout_.map.partitions, has_no_backup))
       return ", because cluster.replica-count is 1";
     for (const cluster::Host& member : layout_.members)
-      if (member.id.text() == layout_.map.coordinator && !member.abilities.knows_zones)
+      if (member.id.text() == layout_.map.coordinator && !member.abilities.coordinates)
         return ", because the oldest member, " + member.name +
-               ", runs GoAkt (Go) or release 3.0 and distributes them without regard to zones";
+               ", runs GoAkt (Go) and distributes them without regard to zones";
     return {};
   }
 
@@ -120,7 +120,7 @@ class ZoneLoss {
 // The kinds of actors take a request to each member, so only one member checks them.
 bool checks_kinds_of_zones(const cluster::ClusterView& view) {
   const auto oldest = std::ranges::find_if(view.members(), [](const cluster::Member& member) {
-    return member.is_working() && member.abilities.knows_zones;
+    return member.is_working() && member.abilities.coordinates;
   });
   return oldest != view.members().end() && oldest->is_self;
 }
@@ -134,8 +134,7 @@ Findings find_zone_risks(const ZoneLayout& layout) {
   std::vector<std::string> without_zone;
   for (const cluster::Host& member : layout.members)
     if (member.node.zone.empty())
-      without_zone.push_back(member.name +
-                             (member.abilities.knows_zones ? "" : " (Go or release 3.0)"));
+      without_zone.push_back(member.name + (member.abilities.coordinates ? "" : " (Go)"));
   if (!without_zone.empty())
     found.push_back({FindingKind::zone_missing,
                      {},

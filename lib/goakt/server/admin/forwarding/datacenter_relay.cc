@@ -24,8 +24,7 @@ namespace goakt::admin {
 
 namespace {
 
-// A probe has this path, and a request has it before its own. It is no route, so an older goaktd
-// refuses both, and does not take them for requests of a member.
+// A probe has this path, and a request has it before its own.
 constexpr std::string_view kRelayedPath = "/datacenter";
 
 constexpr std::chrono::seconds kMemberSearchTimeout{5};
@@ -54,10 +53,9 @@ void probe_member(remote::Client& client, const std::string& id, const HostPort&
       .then([member, done = std::move(done)](Result<remote::AdminResponse> response) {
         if (response && response->status == 204) return done(datacenter::SearchResult{member});
         const std::string reason =
-            !response                 ? response.error().message()
-            : response->status == 0   ? "it does not serve the admin API"
-            : response->status == 404 ? "it runs an older goaktd"
-                                      : Json::parse(response->body).value_or(Json()).text("detail");
+            !response               ? response.error().message()
+            : response->status == 0 ? "it does not serve the admin API"
+                                    : Json::parse(response->body).value_or(Json()).text("detail");
         done(fail(ErrorCode::unreachable, reason));
       });
 }

@@ -54,7 +54,7 @@ std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
 }
 
 bool passes_filter(const storage::MessageRow& row, const MessageFilter& filter) {
-  // Release 3.0 has documented that the list of reminders shows when a state expires.
+  // The list of reminders also shows when a state expires.
   const std::string& name = row.message.reminder;
   if (filter.only_reminders && !storage::is_row_of<storage::work::Reminder>(name) &&
       !storage::is_row_of<storage::work::Expiry>(name))

@@ -19,9 +19,9 @@ Needed<const operations::Cluster> need_cluster(const operations::LocalNode& node
 }
 
 Needed<const operations::Registry> need_registry(const operations::LocalNode& node) {
-  if (const auto* const registry = node.registry()) return registry;
-  return missing_part(node, "this needs a cluster with an actor registry",
-                      "set cluster.store to map or etcd");
+  const auto cluster = need_cluster(node);
+  if (!cluster) return problem(cluster.error());
+  return &(*cluster)->registry;
 }
 
 Needed<dmap::MapService> need_map(const operations::LocalNode& node) {

@@ -245,10 +245,6 @@ tl::expected<operations::SpawnRequest, ProblemDetails> read_spawn(
                        "--prefer-node-zone"));
   }
   if (spawn.singleton && node.cluster() == nullptr) return problem(unsupported("singletons", node));
-  if (spawn.singleton && node.registry() == nullptr)
-    return problem(
-        Problem::feature_disabled,
-        "singletons need an actor registry, which this cluster does not have: cluster.store");
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   return spawn;

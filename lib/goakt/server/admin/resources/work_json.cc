@@ -48,7 +48,7 @@ Json work_json(const WorkReport& report) {
 }
 
 bool has_known_work(const cluster::Member& member) {
-  return member.gossip.liveness == cluster::Liveness::alive && member.abilities.reports_work &&
+  return member.gossip.liveness == cluster::Liveness::alive && member.abilities.reports_status &&
          member.status.has_reported();
 }
 

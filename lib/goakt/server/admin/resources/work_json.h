@@ -25,8 +25,8 @@ Json work_json(const NodeWork& work);
 // The same with all members.
 Json work_json(const WorkReport& report);
 
-// Returns false if the status of the member has no current figures: it runs GoAkt (Go) or release
-// 3.0, has not reported yet, or is not alive. Its zeros must not be taken for an idle node.
+// Returns false if the status of the member has no current figures: it runs GoAkt (Go), has not
+// reported yet, or is not alive. Its zeros must not be taken for an idle node.
 bool has_known_work(const cluster::Member& member);
 
 // Returns the result of PlacementService::query_work(). Blocks for up to two seconds.

@@ -266,10 +266,6 @@ Prepared remove_state(const Request& request, const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
   if (const auto allowed = check_removable_state(store, id); !allowed)
     return problem(allowed.error());
-  // A client of release 2.0 must not believe that the events are gone.
-  if (query_flag(request, "events"))
-    return problem(Problem::invalid_argument, "this route does not delete events",
-                   "use goaktctl state erase");
   const storage::Repair repair = storage::delete_state(id);
   const auto run = [=] {
     return run_repair(store, repair, no_state(id)).map([&](auto) {

@@ -223,7 +223,6 @@ void Converter::print_elsewhere(const Message& message, JsonStyle style,
   AdminRequest request{
       .method = "POST", .path = std::string(kPrintPath), .body = *std::move(bytes)};
   request.query["type"] = message.type_name();
-  request.query["defaults"];  // Otherwise a member of release 2.0 omits them.
   if (style.is_lossless) request.query["lossless"];
   // Only this node may know the type, from a descriptor set.
   schema::Printed own = schema::print_message(*types_, message);
