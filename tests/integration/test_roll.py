@@ -73,7 +73,7 @@ def test_a_roll_stops_at_each_fault_and_can_be_continued(folder):
 
         create_actor(nodes[2], {"name": "pinned", "kind": "demo.counter"})
         nodes[2].ctl("placement", "pin", "pinned", "n2")
-        refused(cluster.roll(), 4, "goaktctl cluster roll --force")
+        refused(cluster.roll(), 4, "placement explain pinned, or add --force")
         nodes[2].ctl("placement", "unpin", "pinned")
         nodes[2].ctl("stop", "pinned", "-y")
 

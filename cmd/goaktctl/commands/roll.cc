@@ -108,23 +108,13 @@ std::string remedy_for_member(const Json& node) {
          goakt::hint_word("node", node.text("name"));
 }
 
-// A node that refuses a drain does not know that it belongs to a roll.
-CallFailure with_hint_for_roll(CallFailure failure) {
-  constexpr std::string_view kOfDrain = "goaktctl drain --force";
-  for (std::string* const text : {&failure.hint, &failure.document})
-    if (const auto at = text->find(kOfDrain); at != std::string::npos)
-      text->replace(at, kOfDrain.size(), "goaktctl cluster roll --force");
-  return failure;
-}
-
 // Fails if the plan or the result of a drain leaves an actor on the node.
-// Only the reason identifies a singleton that moves later, or an actor that has ended meanwhile.
+// A singleton that moves later is no obstacle, and neither is an actor that has ended meanwhile.
 OrFailure<> check_nothing_stays(const std::string& node, const std::vector<Json>& staying,
                                 bool has_unlisted) {
   const auto found = std::ranges::find_if(staying, [](const Json& actor) {
-    const std::string reason = actor.text("reason");
-    return !reason.ends_with("a singleton moves when its node leaves") &&
-           reason != "it no longer needs to move";
+    const std::string code = actor.text("reasonCode");
+    return code != "moves-at-leave" && code != "no-longer-needed";
   });
   if (found == staying.end() && !has_unlisted) return {};
   return roll_failure(Exit::conflict, "actors-remain",
@@ -313,8 +303,7 @@ class Roll {
     Query query(item_target("/v1/nodes", node.text("name"), "/drain"));
     // With --dry-run, the client adds the parameter.
     query.add_switch("dryRun", only_plans && !session_.settings().on("dry-run"));
-    return Session::parse(session_.client().post(query.target(), body.dump()))
-        .map_error(with_hint_for_roll);
+    return Session::parse(session_.client().post(query.target(), body.dump()));
   }
 
   // Finds the position, and returns what remains to be done for each node. A new roll is refused

@@ -154,7 +154,8 @@ class NodeChooser {
 
   bool apply_constraints() {
     const std::string& kind = actor_.kind;
-    if (!require_target()) return refuse(NodeChoice::kNoTarget);
+    choice_.lacks_target = !require_target();
+    if (choice_.lacks_target) return refuse("no target is active and responds");
     const char* const only_go = "only GoAkt (Go) nodes support its options";
     if (actor_.needs_go &&
         !require(only_go, [](const Host& host) { return host.abilities.runs_go_records; }))

@@ -79,12 +79,11 @@ struct Verdict {
 GOAKT_INTERNAL_API std::string_view to_string(Verdict::Rank rank);
 
 struct NodeChoice {
-  // The only reason for having no place that may pass without an operator.
-  static constexpr const char* kNoTarget = "no target is active and responds";
-
   // Why `best` was chosen or why no host is eligible; the latter also for programs.
   std::string reason;
   Problem problem = Problem::no_eligible_node;
+  // No other host is in service and responds. Only this obstacle may pass without an operator.
+  bool lacks_target = false;
   std::size_t best = 0;  // an index of `hosts`
   // The indexes of the hosts that satisfy rules 1 and 2; empty if the actor has no place. The first
   // `preferred` are left after rule 4, for strategies that replace rule 5: the oldest first, or in

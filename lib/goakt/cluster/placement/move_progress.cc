@@ -85,7 +85,7 @@ std::vector<MoveBatch> MoveProgress::set_plan(const Plan& plan, TimePoint now) {
     if (entry.outcome.kind != MoveOutcome::Kind::unattempted) continue;
     // This remains true unless the new plan has the actor.
     entry.outcome.kind = MoveOutcome::Kind::stayed;
-    // `goaktctl cluster roll` recognises this reason, which release 3.0 sends too.
+    entry.outcome.move.stay = StayReason::no_longer_needed;
     entry.outcome.move.reason = "it no longer needs to move";
   }
   for (const PlannedMove& move : plan.staying)

@@ -279,6 +279,7 @@ Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit,
     Json actor;
     actor.set("from", name_of(move.from)).set("name", move.name);
     actor.set("outcome", to_string(kind)).set("reason", move.reason);
+    if (kind == Kind::stayed) actor.set("reasonCode", to_string(move.stay));
     if (kind == Kind::moved || kind == Kind::restarted) actor.set("to", name_of(move.to));
     actors.push_back(std::move(actor));
   }

@@ -7,9 +7,45 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::cluster {
+
+// Why a Plan leaves an actor where it is. Programs decide by this, never by PlannedMove::reason.
+enum class StayReason : std::uint8_t {
+  // It moves or starts.
+  none,
+  // No other member is in service and responds. This may pass without an operator.
+  no_target,
+  // The members that respond cannot run it, or a placement rule forbids the move.
+  no_suitable_target,
+  not_relocatable,
+  // It is a singleton in a mixed cluster, and moves when its node leaves.
+  moves_at_leave,
+  // It is a singleton, and the target is another datacenter.
+  bound_to_cluster,
+  // The other datacenter has an actor with its name.
+  name_taken,
+  // A rebalance spares it, for example because it is young or busy.
+  exempt,
+  // An earlier plan has named it, but the latest one does not.
+  no_longer_needed,
+};
+
+// Returns the `reasonCode` of the admin API. Scripts depend on these words.
+constexpr std::string_view to_string(StayReason reason) {
+  constexpr std::string_view kWords[] = {"",
+                                         "no-target",
+                                         "no-suitable-target",
+                                         "not-relocatable",
+                                         "moves-at-leave",
+                                         "bound-to-cluster",
+                                         "name-taken",
+                                         "exempt",
+                                         "no-longer-needed"};
+  return kWords[static_cast<std::uint8_t>(reason)];
+}
 
 // One step of a Plan that concerns a single named actor or grain, with its current member and its
 // target member.
@@ -21,8 +57,9 @@ struct PlannedMove {
   MemberId to;
   // Why it moves, or why not; for people.
   std::string reason;
-  // The same for programs, if it does not move.
+  // The problem of a request that depends on the move, if it does not move.
   Problem problem = Problem::wrong_state;
+  StayReason stay = StayReason::none;
   // The target was chosen despite its cordon. One that is cordoned later refuses the move.
   bool overrides_cordon = false;
   // The losses of the move that its MoveResult will not name.

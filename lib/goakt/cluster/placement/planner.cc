@@ -20,9 +20,13 @@ PlannedMove assign(const PlacedActor& actor, NodeChoice choice, std::vector<Host
           .overrides_cordon = is_cordoned(target)};
 }
 
-PlannedMove leave_in_place(const PlacedActor& actor, std::string reason,
+PlannedMove leave_in_place(const PlacedActor& actor, StayReason stay, std::string reason,
                            Problem problem = Problem::wrong_state) {
-  return {actor.name, actor.node, {}, std::move(reason), problem};
+  return {actor.name, actor.node, {}, std::move(reason), problem, stay};
+}
+
+StayReason stay_reason_of(const NodeChoice& refusal) {
+  return refusal.lacks_target ? StayReason::no_target : StayReason::no_suitable_target;
 }
 
 void plan_start(const PlacedActor& actor, const PlacementRules& rules, std::vector<Host>& hosts,
@@ -33,8 +37,8 @@ void plan_start(const PlacedActor& actor, const PlacementRules& rules, std::vect
   const std::string role = actor.role.empty() ? "" : " and the role " + actor.role;
   const std::string none =
       actor.needs_go ? "it uses a queue of GoAkt, and no Go node" : "no other node";
-  plan.blocked.push_back(
-      leave_in_place(actor, none + " has the kind " + actor.kind + role, choice.problem));
+  plan.blocked.push_back(leave_in_place(
+      actor, stay_reason_of(choice), none + " has the kind " + actor.kind + role, choice.problem));
 }
 
 void plan_deactivations(const Vacate& wish, const PlacementRules& rules, const Inventory& inventory,
@@ -56,16 +60,17 @@ void plan_move(const PlacedActor& actor, const Vacate& wish, const PlacementRule
     how.use_excluded = wish.to.empty() ? UseExcluded::if_no_other : UseExcluded::like_any_other;
   const bool is_bound = is_bound_to_oldest(actor, hosts);
   if (is_bound && !wish.moves_singletons) {
-    // `goaktctl cluster roll` recognises the end of this reason, which release 3.0 sends too.
     plan.staying.push_back(
-        leave_in_place(actor, std::string(kWhileMixed) + ", a singleton moves when its node leaves",
+        leave_in_place(actor, StayReason::moves_at_leave,
+                       std::string(kWhileMixed) + ", a singleton moves when its node leaves",
                        Problem::singleton_not_movable));
   } else if (!actor.is_relocatable) {
-    plan.staying.push_back(leave_in_place(actor, std::string(actor.stays_because)));
+    plan.staying.push_back(
+        leave_in_place(actor, StayReason::not_relocatable, std::string(actor.stays_because)));
   } else if (auto choice = choose_node(actor, hosts, rules, how); choice.eligible.empty()) {
     // The leader, which may be a GoAkt node, starts a singleton that remains after the leave.
     auto& list = is_bound ? plan.staying : plan.blocked;
-    list.push_back(leave_in_place(actor, choice.reason, choice.problem));
+    list.push_back(leave_in_place(actor, stay_reason_of(choice), choice.reason, choice.problem));
   } else {
     plan.moves.push_back(assign(actor, std::move(choice), hosts));
   }
@@ -77,14 +82,16 @@ void plan_emigration(const PlacedActor& actor, const Vacate& wish, bool is_name_
   static const PlacementRules kNoRules;
   if (is_name_taken && !actor.failed_targets.empty())
     plan.blocked.push_back(
-        leave_in_place(actor,
+        leave_in_place(actor, StayReason::name_taken,
                        "its move has failed, but " + wish.successor +
                            " has an actor of that name now, which may be a copy; stop one of them",
                        Problem::already_exists));
   else if (is_name_taken)
-    plan.staying.push_back(leave_in_place(actor, "the name also exists in " + wish.successor));
+    plan.staying.push_back(
+        leave_in_place(actor, StayReason::name_taken, "the name also exists in " + wish.successor));
   else if (actor.is_singleton)
-    plan.staying.push_back(leave_in_place(actor, "a singleton stays in its cluster"));
+    plan.staying.push_back(
+        leave_in_place(actor, StayReason::bound_to_cluster, "a singleton stays in its cluster"));
   else
     plan_move(actor, wish, kNoRules, hosts, plan);
 }

@@ -102,9 +102,8 @@ OrProblem<void> check_drain_of_grains(const MemberId& id, std::vector<Host> host
     const NodeChoice choice = choose_node(
         grain, hosts, rules, {.use_excluded = UseExcluded::if_no_other, .explains = true});
     if (choice.eligible.empty())
-      return problem(
-          choice.problem, "no other member can run the grains of the kind " + kind,
-          "start a member that has the kind and its role, or use goaktctl drain --force");
+      return problem(choice.problem, "no other member can run the grains of the kind " + kind,
+                     "start a member that has the kind and its role, or add --force");
     const Verdict& verdict = choice.verdicts[choice.best];
     // Grains outside their preferred zones would still be worse off on an avoided host.
     const BrokenPreference broken = broken_preference(grain, *source, rules);
@@ -113,7 +112,7 @@ OrProblem<void> check_drain_of_grains(const MemberId& id, std::vector<Host> host
       return problem(Problem::no_eligible_node,
                      "the grains of the kind " + kind + " would run against a preference (" +
                          hosts[choice.best].name + ": " + verdict.reason + ")",
-                     "change the rule, or use goaktctl drain --force");
+                     "change the rule, or add --force");
   }
   return {};
 }

@@ -216,7 +216,7 @@ OrProblem<void> Drainer::check_survivors() const {
                  active == 0 ? "no other member is active"
                              : "the number of active members would be " + std::to_string(active) +
                                    "; cluster.minimum-peers-quorum is " + std::to_string(quorum),
-                 "add or uncordon a member first, or use goaktctl drain --force");
+                 "add or uncordon a member first, or add --force");
 }
 
 std::vector<cluster::PlacedActor> Drainer::local_actors() const {
@@ -291,7 +291,7 @@ OrProblem<void> Drainer::check_grains(const cluster::PlacementRules& rules) cons
   for (const auto& [target, node] : rules.pins)
     if (GrainId::from_text(target) && cluster::is_named(view.self(), node))
       return problem(Problem::wrong_state, target + " cannot move: it is pinned to its node",
-                     "unpin it, or use goaktctl drain --force");
+                     "unpin it, or add --force");
   return cluster::check_drain_of_grains(view.self().id, cluster::hosts_of(view), rules);
 }
 
@@ -313,10 +313,9 @@ OrProblem<cluster::Plan> Drainer::plan(const DrainRequest& request) {
   if (const auto rules = deps_.rules.read(); !rules) return problem(rules.error());
   cluster::Plan plan = *coro::block_on(planning);
   for (const cluster::PlannedMove& actor : plan.blocked)
-    if (actor.reason != cluster::NodeChoice::kNoTarget)
-      return problem(
-          actor.problem, actor.name + " cannot move: " + actor.reason,
-          "see goaktctl placement explain " + actor.name + ", or use goaktctl drain --force");
+    if (actor.stay != cluster::StayReason::no_target)
+      return problem(actor.problem, actor.name + " cannot move: " + actor.reason,
+                     "see goaktctl placement explain " + actor.name + ", or add --force");
   if (auto placed = check_grains(*deps_.rules.cached()); !placed) return problem(placed.error());
   return plan;
 }

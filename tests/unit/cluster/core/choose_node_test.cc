@@ -266,7 +266,8 @@ TEST_CASE_FIXTURE(Fleet, "an activation gives up one preference after another, b
       CHECK(broken_preference(actor, *host, rules).reason.empty() == (host->id == "d"));
       host->status.state = NodeState::drained;
     }
-    CHECK(choose({UseExcluded::if_others_fail}) == NodeChoice::kNoTarget);
+    CHECK(choose({UseExcluded::if_others_fail}) == "no target is active and responds");
+    CHECK(choose_node(actor, hosts, rules, {UseExcluded::if_others_fail}).lacks_target);
   }
   SUBCASE("they lose the database") {
     for (auto host = hosts.rbegin(); host != hosts.rend(); ++host) {

@@ -135,7 +135,10 @@ TEST_CASE_FIXTURE(Fleet, "an evacuation says why actors do not move") {
   CHECK(plan.blocked[2].reason == "it is pinned to its node");
   REQUIRE(plan.staying.size() == 2);
   CHECK(plan.staying[1].reason.starts_with(kWhileMixed));
-  // `goaktctl cluster roll` depends on these words.
+  for (const PlannedMove& move : plan.blocked) CHECK(move.stay == StayReason::no_suitable_target);
+  CHECK(to_string(plan.staying[0].stay) == "not-relocatable");
+  // `goaktctl cluster roll` depends on this code.
+  CHECK(to_string(plan.staying[1].stay) == "moves-at-leave");
   CHECK(plan.staying[1].reason.ends_with("a singleton moves when its node leaves"));
 
   hosts[1].actors = 100;
@@ -221,6 +224,24 @@ TEST_CASE_FIXTURE(Fleet, "a move that fails is tried three times, also with anot
       outcomes_json(outcomes, 1, &MemberId::text).dump() ==
       R"({"actors":[{"from":"a","name":"n0","outcome":"failed","reason":"moving to b: no room"}],)"
       R"("actorsTruncated":1,"remaining":1})");
+}
+
+TEST_CASE_FIXTURE(Fleet, "a plan has a code of its own if no target responds") {
+  add(1, "a");
+  for (Host& host : hosts) host.responds = false;
+  CHECK(evacuation().blocked.at(0).stay == StayReason::no_target);
+}
+
+TEST_CASE_FIXTURE(Fleet, "the result has a code for an actor that a later plan no longer names") {
+  add(1, "a");
+  MoveProgress progress(1);
+  REQUIRE(progress.set_plan(evacuation(), now).size() == 1);
+  REQUIRE(progress.set_plan({}, now).empty());
+  const Json result = outcomes_json(progress.outcomes(), 1, &MemberId::text);
+  REQUIRE(result.items("actors").size() == 1);
+  CHECK(result.items("actors").front().text("outcome") == "stayed");
+  // `goaktctl cluster roll` depends on this code.
+  CHECK(result.items("actors").front().text("reasonCode") == "no-longer-needed");
 }
 
 TEST_CASE_FIXTURE(Fleet, "an actor that another planner moves away is no failure") {

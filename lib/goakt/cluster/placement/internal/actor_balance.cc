@@ -205,7 +205,12 @@ void balance_actors(const RebalanceOptions& options, const PlacementRules& rules
     std::size_t listed = moves.size();
     for (const PlannedMove& move : ideal)
       if (inventory.exempt.contains(move.name) && listed++ < ideal.size())
-        plan.staying.push_back({move.name, move.from, {}, "it is younger than --min-age, or busy"});
+        plan.staying.push_back({move.name,
+                                move.from,
+                                {},
+                                "it is younger than --min-age, or busy",
+                                Problem::wrong_state,
+                                StayReason::exempt});
   }
   std::ranges::move(moves, std::back_inserter(plan.moves));
 }

@@ -107,7 +107,12 @@ class WorkBalancer {
       const BusyActor& actor = *candidate.actor;
       const Host& from = *candidate.from->host;
       if (wish_.options && !candidate.obstacle.empty() && candidate.share() >= kMinRelief)
-        plan.staying.push_back({actor.name, from.id, {}, candidate.obstacle});
+        plan.staying.push_back({actor.name,
+                                from.id,
+                                {},
+                                candidate.obstacle,
+                                Problem::wrong_state,
+                                StayReason::exempt});
       if (!is_worth_moving(candidate)) continue;
       const MemberId& to = candidate.to->host->id;
       std::string reason = "it takes " + as_percent(candidate.time) +

@@ -100,6 +100,7 @@ void describe_plan(const cluster::Plan& plan, const operations::LocalNode& node,
       Json actor;
       actor.set("name", move.name).set("from", node.name_of(move.from));
       if (!move.to.empty()) actor.set("to", placement.name_of(move.to));
+      if (move.to.empty()) actor.set("reasonCode", to_string(move.stay));
       actors.push_back(std::move(actor.set("reason", move.reason)));
     }
   }
