@@ -572,6 +572,7 @@ components:
         node: {type: string}
         retryable: {type: boolean, description: "the error may be temporary; with status 424, true only if the request has an Idempotency-Key and the handler has ended with a temporary error of the runtime"}
         executed: {type: boolean, description: "with code node-unreachable: false if the request has not reached that node; absent if it may have"}
+        unknownRoute: {type: boolean, description: "with code not-found: true if the path is unknown, so that no object was looked for"}
         errorType: {type: string, description: "with code actor-error: the type of the error, if the actor has defined it", examples: [bank.Overdrawn]}
         hint: {type: string}
         errors: {type: array, items: {type: object, required: [pointer, detail], properties: {pointer: {type: string}, detail: {type: string}}}}

@@ -78,6 +78,12 @@ ProblemDetails ProblemDetails::invalid(std::vector<FieldError> errors) {
   return details;
 }
 
+ProblemDetails ProblemDetails::unknown_route(const std::string& path) {
+  ProblemDetails details(Problem::not_found, "no resource " + path);
+  details.is_unknown_route_ = true;
+  return details;
+}
+
 ProblemDetails ProblemDetails::with_code(Problem code) && {
   code_ = code;
   is_not_executed_ = is_not_executed_ && code == Problem::node_unreachable;
@@ -148,6 +154,7 @@ Json ProblemDetails::to_json(std::string_view instance, std::string_view request
   json.set("code", code).set("requestId", request_id);
   json.set("retryable", status == 429 || status >= 502);
   if (is_not_executed_) json.set("executed", false);
+  if (is_unknown_route_) json.set("unknownRoute", true);
   if (!error_type_.empty()) json.set("errorType", error_type_);
   if (!hint_.empty()) json.set("hint", hint_);
   if (!errors_.empty()) {

@@ -46,6 +46,8 @@ class GOAKT_INTERNAL_API ProblemDetails {
   static ProblemDetails from_error(const Error& error);
   // Invalid members of a request's body.
   static ProblemDetails invalid(std::vector<FieldError> errors);
+  // Nothing is served at this path. The code is not_found, but says nothing about an object.
+  static ProblemDetails unknown_route(const std::string& path);
 
   // Replaces the code.
   ProblemDetails with_code(Problem code) &&;
@@ -94,6 +96,7 @@ class GOAKT_INTERNAL_API ProblemDetails {
   std::vector<FieldError> errors_;
   bool is_disclosed_;
   bool is_not_executed_ = false;
+  bool is_unknown_route_ = false;
   bool is_retryable_with_key_ = false;
 };
 

@@ -159,8 +159,7 @@ std::optional<ProblemDetails> Router::match(Request& request) const {
 
   // Callers without credentials do not even learn which resources exist.
   if (route == nullptr && request.role == Role::none) return check_role(request, Role::viewer);
-  // goaktctl tells an unknown route from a missing object by the beginning of this text.
-  if (!most) return ProblemDetails(Problem::not_found, "no resource " + request.path);
+  if (!most) return ProblemDetails::unknown_route(request.path);
   if (route == nullptr) {
     std::string allowed;
     for (const Route& other : routes_) {

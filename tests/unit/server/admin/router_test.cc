@@ -55,6 +55,7 @@ TEST_CASE("an unknown path is a 404 problem and a wrong method a 405 that names 
   CHECK(missing.status == 404);
   CHECK(missing.content_type == kProblemType);
   CHECK(missing.body.find("\"code\":\"not-found\"") != std::string::npos);
+  CHECK(missing.body.find("\"unknownRoute\":true") != std::string::npos);
   CHECK(missing.body.find("\"requestId\":\"r-1\"") != std::string::npos);
 
   const Response wrong = dispatch(request_for("PUT", "/v1/actors/x"));

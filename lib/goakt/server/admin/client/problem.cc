@@ -76,7 +76,7 @@ CallFailure CallFailure::from_answer(int status, std::string_view body) {
   }
   failure.exit = exit_of_problem_code(failure.code, status);
   // The router uses the code of missing objects, although it has not looked for one.
-  if (failure.code == "not-found" && failure.detail.starts_with("no resource ")) {
+  if (document.is_true("unknownRoute")) {
     failure.code = "unknown-route";
     failure.exit = 13;
     if (failure.hint.empty())

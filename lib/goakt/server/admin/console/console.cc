@@ -25,7 +25,7 @@ std::string_view console_content_type(std::string_view name) {
 HandlerResult serve_console_file(const Request& request, std::string_view name) {
   const auto files = console_files();
   const auto file = std::ranges::find(files, name, &EmbeddedFile::name);
-  if (file == files.end()) return problem(Problem::not_found, "no resource " + request.path);
+  if (file == files.end()) return problem(ProblemDetails::unknown_route(request.path));
 
   Response response;
   response.content_type = console_content_type(name);
