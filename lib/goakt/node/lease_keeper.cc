@@ -87,7 +87,12 @@ void LeaseKeeper::start(const cluster::MemberProcess& self, cluster::Authority& 
   options.random_seed = Rng::entropy();
   options.exchange = [this](const storage::LeaseRequest& request,
                             const Callback<storage::LeaseView>& done) {
-    thread_.submit([this, request, done] { done(connection_->exchange(request)); });
+    thread_.submit([this, request, done] {
+      const std::uint64_t waits = engine_->migration_waits();
+      Result<storage::LeaseView> view = connection_->exchange(request);
+      if (!view) has_met_migration_ = engine_->migration_waits() != waits;
+      done(std::move(view));
+    });
   };
   options.may_enter = [this](const auto& present) {
     MutexLock lock(mutex_);

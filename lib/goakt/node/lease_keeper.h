@@ -79,6 +79,9 @@ class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
   // The same after start(), but it also makes the lease notice a new session at once.
   cluster::LeaseStatus poll() const;
 
+  // Returns true if a migration of the store has caused the latest LeaseStatus::error.
+  bool has_met_migration() const { return has_met_migration_; }
+
   // Requires start(). Thread-safe.
   void set_datacenters(cluster::DatacenterFacts facts) const {
     lease_->set_datacenters(std::move(facts));
@@ -118,6 +121,7 @@ class GOAKT_INTERNAL_API LeaseKeeper final : public cluster::ServerCheck {
   std::unique_ptr<ProcessFile> process_file_;
   std::atomic<bool> has_joined_{false};
   std::atomic<bool> is_leaving_{false};
+  std::atomic<bool> has_met_migration_{false};
   bool has_stopped_ = false;
 
   mutable Mutex mutex_;

@@ -111,8 +111,10 @@ std::vector<std::string> table_names(Store& store) {
 // Repeats the first request, as a node does while the store is locked.
 Result<Uuid> first_request(Connection& db) {
   Result<Uuid> id = db.store_id();
-  while (!id && id.error().message().find("SQLSTATE 55P03") != std::string::npos)
-    id = db.store_id();
+  const auto has_state = [&](const std::string& state) {
+    return id.error().message().find("SQLSTATE " + state) != std::string::npos;
+  };
+  while (!id && (has_state("55P03") || has_state("55L02"))) id = db.store_id();
   return id;
 }
 

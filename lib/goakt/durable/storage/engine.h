@@ -669,6 +669,10 @@ class Engine {
   // the schema version as it is, or null if the store is too old for that.
   virtual Result<std::unique_ptr<Connection>> check(std::string_view system) = 0;
 
+  // Returns how many requests have failed because this node or another one was migrating the store.
+  // A caller whose request has failed compares this with the number before it.
+  virtual std::uint64_t migration_waits() const { return 0; }
+
   // See EngineOptions.
   virtual KnownCommits* known_commits() const { return nullptr; }
 

@@ -6,7 +6,7 @@
 #include "goakt/config/actors.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/config/topology.h"
-#include "goakt/durable/storage/migration/migrator.h"
+#include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/lease_keeper.h"
@@ -140,8 +140,7 @@ class ActorStarter {
 bool is_entering_lease(const node::LeaseKeeper* keeper) {
   if (keeper == nullptr) return false;
   const cluster::LeaseStatus lease = keeper->status();
-  if (!lease.error.empty())
-    return storage::Migrator::is_progress(Error(ErrorCode::state_unavailable, lease.error));
+  if (!lease.error.empty()) return keeper->has_met_migration();
   return !lease.is_held() && lease.state != cluster::LeaseState::foreign &&
          keeper->contenders().empty();
 }
@@ -175,14 +174,15 @@ void await_store_migration(node::Node& node, const std::vector<SpawnRequest>& ac
   if (actors.empty() &&
       std::ranges::count(node.local().kinds().hooks, HookTime::start, &Hook::time) == 0)
     return;
+  const storage::Engine& engine = *client->options().engine;
   const auto database = client->connect(node.system().name());
   for (PollLoop poll(std::chrono::milliseconds(200)); node.system().is_running(); poll.pause()) {
     const bool is_entering = is_entering_lease(node.local().store_lease());
+    const std::uint64_t waits = engine.migration_waits();
     const auto store = database->store_id();
     if (store) return;
     // If a hook failed, the node would end before an operator could accept a loss.
-    if (storage::Migrator::is_progress(store.error()) ||
-        client->fitness() == storage::Fitness::behind)
+    if (engine.migration_waits() != waits || client->fitness() == storage::Fitness::behind)
       on_progress(store.error().message());
     else if (!is_entering)
       return;

@@ -16,6 +16,7 @@ Status Migrator::await(Migration migration, TimePoint deadline) {
   const std::shared_ptr<Completion<>> outcome = outcome_;
   lock.unlock();
   if (outcome->wait_for(deadline - SystemClock::instance().now())) return outcome->wait();
+  ++waits_;
   return fail(ErrorCode::state_unavailable, "the store is being migrated to schema version " +
                                                 std::to_string(schema_.version) + " (" +
                                                 step_.get() + ")");

@@ -7,6 +7,7 @@
 #include "goakt/base/result.h"
 #include "goakt/durable/storage/migration/sql_schema.h"
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -39,10 +40,11 @@ class Migrator {
   // with the reason of its failure or, at the deadline, with its progress.
   Status await(Migration migration, TimePoint deadline);
 
-  // Returns true if a request has failed because this node or another one is migrating the store.
-  static bool is_progress(const Error& error) {
-    return error.message().find("the store is being migrated") != std::string::npos;
-  }
+  // See Engine::migration_waits().
+  std::uint64_t waits() const { return waits_; }
+
+  // Counts a request that has failed because another node is migrating the store.
+  void count_wait() { ++waits_; }
 
   // -- For the running migration
 
@@ -65,6 +67,7 @@ class Migrator {
   const Logger log_;
   Completion<> stopped_;
   Guarded<std::string> step_{""};
+  std::atomic<std::uint64_t> waits_{0};
   Mutex mutex_;
   std::shared_ptr<Completion<>> outcome_ GOAKT_GUARDED_BY(mutex_);  // of the last migration
   // These belong to the thread.

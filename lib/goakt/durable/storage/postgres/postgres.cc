@@ -41,6 +41,8 @@ class ServerEngine final : public Engine {
     return unmigrated ? ServerEngine(std::move(unmigrated)).connect({}) : nullptr;
   }
 
+  std::uint64_t migration_waits() const override { return store_->migration_waits(); }
+
   KnownCommits* known_commits() const override { return store_->options().known_commits; }
 
   std::unique_ptr<LeaseConnection> connect_lease(std::string_view system,

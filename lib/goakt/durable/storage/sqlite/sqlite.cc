@@ -611,6 +611,8 @@ class FileEngine final : public Engine {
     return unmigrated->connect();
   }
 
+  std::uint64_t migration_waits() const override { return store_->migrator.waits(); }
+
   KnownCommits* known_commits() const override { return store_->options.known_commits; }
 
  private:

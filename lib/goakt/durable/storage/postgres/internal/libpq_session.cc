@@ -129,9 +129,9 @@ ErrorCode classify(const PGresult* error) {
   if (field_of(error, PG_DIAG_SEVERITY_NONLOCALIZED) != "ERROR" || state.starts_with("08") ||
       state == "40003")
     return ErrorCode::state_outcome_unknown;
-  // A lock timeout, a deadlock, a serialization failure, and a statement that was cancelled, by its
-  // timeout or by an administrator. One row of a batch may be the cause.
-  for (const char* transient : {"55P03", "40P01", "40001", "57014"})
+  // A lock timeout, also behind a migration, a deadlock, a serialization failure, and a statement
+  // that was cancelled, by its timeout or by an administrator. One row of a batch may be the cause.
+  for (const char* transient : {"55P03", "55L02", "40P01", "40001", "57014"})
     if (state == transient) return ErrorCode::request_timeout;
   // A prepared statement refers to types by their ids, which a restore of the schema changes.
   if (state == "XX000" &&
@@ -197,6 +197,10 @@ bool is_unknown_statement(const Error& error) {
 
 bool is_lock_timeout(const Error& error) {
   return error.message().find("(SQLSTATE 55P03)") != std::string::npos;
+}
+
+bool is_locked_by_migration(const Error& error) {
+  return error.message().find("(SQLSTATE 55L02)") != std::string::npos;
 }
 
 void Session::Finish::operator()(pg_conn* connection) const {

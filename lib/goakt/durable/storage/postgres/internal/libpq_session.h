@@ -158,4 +158,7 @@ bool is_denied(const Error& error);
 // Returns true if a statement of a Session has waited for a lock in vain.
 bool is_lock_timeout(const Error& error);
 
+// Returns true if setup.wait_for_meta has found that another node is migrating the store.
+bool is_locked_by_migration(const Error& error);
+
 }  // namespace goakt::storage::postgres

@@ -201,6 +201,7 @@ Result<Store::Meta> Store::find_or_create(Session& session, const Target& server
   }
   const Statement reads[] = {named_read("setup.wait_for_meta"), named_read("setup.read_meta")};
   std::vector<Result<Table>> results = session.execute_all(reads, limit.deadline());
+  if (!results.back() && is_locked_by_migration(results.back().error())) migrator_.count_wait();
   GOAKT_TRY(const Table row, std::move(results.back()));
   if (row.rows() != 1)
     return session.failure(ErrorCode::state_unavailable,

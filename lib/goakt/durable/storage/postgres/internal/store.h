@@ -84,6 +84,8 @@ class Store {
   // SqlSchema::limited_to.
   std::shared_ptr<Store> without_migration() const;
 
+  std::uint64_t migration_waits() const { return migrator_.waits(); }
+
   // None until a session was opened.
   Uuid id() const {
     MutexLock lock(mutex_);

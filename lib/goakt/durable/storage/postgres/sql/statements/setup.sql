@@ -13,7 +13,7 @@ DO $$ BEGIN
   PERFORM FROM {schema}.meta;
 EXCEPTION WHEN lock_not_available THEN
   IF pg_try_advisory_xact_lock_shared(hashtext('goakt'), hashtext('{schema}')) THEN RAISE; END IF;
-  RAISE lock_not_available USING MESSAGE = 'the store is being migrated; the node that does so logs the progress';
+  RAISE SQLSTATE '55L02' USING MESSAGE = 'the store is being migrated; the node that does so logs the progress';
 END $$;
 
 -- name: read_meta()
