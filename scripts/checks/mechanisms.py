@@ -74,7 +74,7 @@ RULES = [
     Rule(r"\b(?:SplitBrainResolver|Arbitration|(?:Map|Etcd)Authority|StoreLease)\b", "ask the cluster::Authority",
          ("cluster/members/", "cluster/lease/",
           # These create them.
-          "node/internal/shared_store.cc", "node/lease_keeper.", "testkit/cluster/")),
+          "node/internal/shared_store.", "node/lease_keeper.", "testkit/cluster/")),
     Rule(r"(?:\.|->)goaktd\b(?!\.renew)", "ask for one of the member's Abilities",
          ("cluster/go/adapter.cc", "cluster/members/", "node/internal/clustering.cc")),
 

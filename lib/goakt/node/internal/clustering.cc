@@ -158,6 +158,7 @@ Result<std::unique_ptr<cluster::Membership>> open_gossip(const config::Settings&
   options.client_tls = remoting.tls().client;
   options.map = store.map;
   options.authority = store.authority;
+  options.resolver = store.resolver;
   options.servers = lease;
   options.on_event = std::bind_front(&report_membership, std::ref(system));
   const auto is_go = [](const cluster::Member& peer) {

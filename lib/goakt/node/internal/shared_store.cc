@@ -175,6 +175,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   const auto resolver = std::make_shared<cluster::SplitBrainResolver>(
       SystemClock::instance(), split_brain_options(settings, name_of), std::move(etcd));
   shared.authority = std::make_shared<cluster::MapAuthority>(view, quorum, resolver);
+  shared.resolver = resolver;
   cluster::MapStoreOptions options;
   options.check = [resolver] { return resolver->check(); };
   options.partitions = static_cast<std::size_t>(settings.get(config::kClusterPartitionCount));

@@ -14,6 +14,7 @@
 namespace goakt::cluster {
 class Authority;
 class CurrentView;
+class SplitBrainResolver;
 }  // namespace goakt::cluster
 
 namespace goakt::dmap {
@@ -31,6 +32,8 @@ struct SharedStore {
   // This node's part of the distributed map. Null for other stores.
   std::shared_ptr<dmap::MapService> map = nullptr;
   std::shared_ptr<cluster::Authority> authority = nullptr;
+  // It decides for the authority of the distributed map. Null for other stores.
+  std::shared_ptr<cluster::SplitBrainResolver> resolver = nullptr;
   // Set if `store` or `authority` uses etcd, and owned by them.
   std::weak_ptr<cluster::Store> etcd = {};
   // For how long the names of a node that has failed remain taken.

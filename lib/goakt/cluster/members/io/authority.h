@@ -16,7 +16,6 @@
 
 namespace goakt::cluster {
 
-class SplitBrainResolver;
 class StoreLease;
 struct RegistryOptions;
 
@@ -109,11 +108,6 @@ class GOAKT_INTERNAL_API Authority {
   void start_lease_with(StoreLease& lease, std::function<bool(const Member&)> counts);
 
  private:
-  // It carries the heartbeats, and lets the link monitor see who responds.
-  friend class Membership;
-
-  virtual std::shared_ptr<SplitBrainResolver> resolver() const { return nullptr; }
-
   void judge_and_publish(std::vector<Member> members) GOAKT_REQUIRES(mutex_);
 
   // Lowers the standing of the present members that may not run actors. Returns

@@ -13,6 +13,8 @@
 
 namespace goakt::cluster {
 
+class SplitBrainResolver;
+
 // The Authority of a cluster whose actor registry is the distributed map. During a network
 // partition, the map keeps working on each side, so the members must agree on which side continues.
 // This class leaves that decision to a SplitBrainResolver, which bases it either on a majority of
@@ -48,8 +50,6 @@ class GOAKT_INTERNAL_API MapAuthority final : public Authority {
     std::vector<std::string> split_off;
     bool is_settled;
   };
-
-  std::shared_ptr<SplitBrainResolver> resolver() const override { return resolver_; }
 
   bool judge(std::vector<Member>& members) const override;
   bool can_continue(std::size_t members, std::size_t total) const override;

@@ -164,7 +164,7 @@ class Membership::Impl {
   const MembershipOptions options_;
   Authority& authority_ = *options_.authority;
   CurrentView& view_ = *authority_.view();
-  const std::shared_ptr<SplitBrainResolver> resolver_ = authority_.resolver();
+  const std::shared_ptr<SplitBrainResolver> resolver_ = options_.resolver;
   const bool probes_links_ =
       authority_.judges_links() && options_.node.goaktd && options_.node.remoting_port != 0;
   const std::string id_;

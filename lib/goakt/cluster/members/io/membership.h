@@ -31,6 +31,7 @@ namespace goakt::cluster {
 
 class Authority;
 class ServerCheck;
+class SplitBrainResolver;
 
 // A change in the cluster. All events except `leader_changed` concern other nodes only.
 struct MembershipEvent {
@@ -57,6 +58,9 @@ struct MembershipOptions {
   NodeMeta node;
   // Gets the members as they come and go, and says how many join() waits for. Required.
   std::shared_ptr<Authority> authority = nullptr;
+  // The resolver of a MapAuthority, and otherwise null. The membership carries its heartbeats, and
+  // lets the link monitor see who responds.
+  std::shared_ptr<SplitBrainResolver> resolver = nullptr;
   // When this process has started. It decides which member is the oldest.
   WallTime birthdate = {};
   // The kind of store that the members share, such as "etcd". Members with another kind are
